@@ -19,7 +19,7 @@ import {
   type StepEnd,
 } from './action-context.ts';
 import { createGuard } from './guard.ts';
-import { disarm, tryWrite } from './steps/full-database.ts';
+import { compare, disarm, tryWrite } from './steps/end-alarm.ts';
 import { compact, defragment } from './steps/make-room.ts';
 import { moveLeader } from './steps/move-leader.ts';
 import { contents, growth } from './steps/see-writes.ts';
@@ -32,6 +32,7 @@ const runs: { readonly [Kind in PlanStep['kind']]: RunStep<Extract<PlanStep, { k
   compact,
   defragment,
   'move-leader': moveLeader,
+  compare,
   disarm,
   'try-write': tryWrite,
   contents,

@@ -1,3 +1,5 @@
+import { namesOf } from '../model/basics/format.ts';
+import { isOn } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
 import { type Asked, ask, eachMember, type MemberAnswer } from './each-member.ts';
@@ -12,7 +14,7 @@ type HashGroup = readonly (readonly string[])[];
 const hashDeadlineFactor = 12;
 
 /** Compares the hashes of all voters at the highest revision that every one of them has. */
-export const hashKv: Diagnostic = {
+export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
   id: 'hashkv',
   title: 'Same data on all members',
   effect: 'read',
@@ -34,9 +36,27 @@ export const hashKv: Diagnostic = {
     );
     if (!hashes) return undefined;
     const silent = revisions.filter(({ value }) => value.error !== undefined);
-    return conclude(revision, [...hashes, ...silent] as MemberAnswer<Asked<Hash>>[], context);
+    const found = conclude(revision, [...hashes, ...silent] as MemberAnswer<Asked<Hash>>[], context);
+    return found.verdict === 'ok' && isOn(context.view, 'CORRUPT') ? withLastWrites(found, revisions) : found;
   },
 };
+
+/** A member that lacks the last writes has the same hash up to there. That shows only while nothing can be written. */
+function withLastWrites(found: Conclusion, revisions: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
+  const sides = [...Map.groupBy(revisions, ({ value }) => value.value)].map(
+    ([revision, same]) => `${namesOf(same.map(({ member }) => member))} at ${revision}`,
+  );
+  if (sides.length === 1) return found;
+  return {
+    ...found,
+    verdict: 'warning',
+    summary: `members are at different revisions, though the alarm CORRUPT stops all writes: ${sides.join(' against ')}`,
+    notes: [
+      ...found.notes,
+      'A member that has just joined catches up: run it again. One that stays behind has lost writes.',
+    ],
+  };
+}
 
 async function revisionOf(member: MemberView, { client, deadlineMs, signal }: DiagnosticContext): Promise<bigint> {
   return (await client(member.id).status(deadlineMs, signal)).status.revision;

@@ -42,8 +42,20 @@ export function compactCommand(): Command {
 }
 
 export function disarmCommand(): Command {
-  const command = new Command('disarm').description('end the alarm NOSPACE, once there is room again');
-  return finish(command, async () => (await load()).disarm);
+  const command = new Command('disarm')
+    .description('end an alarm, once its cause is gone')
+    .argument(
+      '[alarms...]',
+      'nospace, corrupt or both; without one nospace',
+      (text: string, before: readonly string[] = []) => [
+        ...before,
+        oneOf(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase(),
+      ],
+    );
+  const more = `
+It ends what you name, and no other alarm: NOSPACE once there is room again, CORRUPT once it has seen that all voters hold the same data.
+${asks}`;
+  return finish(command, async () => (await load()).disarm, more);
 }
 
 export function moveLeaderCommand(): Command {

@@ -1,9 +1,11 @@
 import type { MakePlan } from '../../actions/prepare-action.ts';
+import { planDisarm } from '../../model/actions/disarm.ts';
 import { planBack, planDrainReady, planRelease } from '../../model/actions/drain-ready.ts';
 import { nobodyTells } from '../../model/actions/members.ts';
 import { planRescue } from '../../model/actions/rescue.ts';
-import { planCompaction, planDisarm, planMoveLeader, planSnapshot } from '../../model/actions/single.ts';
+import { planCompaction, planMoveLeader, planSnapshot } from '../../model/actions/single.ts';
 import type { ActionId } from '../../model/basics/action-id.ts';
+import type { KnownAlarm } from '../../model/sample/alarms.ts';
 import { membersNamed } from '../../model/view/member-order.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { refuseUnwritable } from '../../system/whole-file.ts';
@@ -88,7 +90,8 @@ function memberIn({ members }: ClusterView, name: string): MemberView | undefine
 export const compact = (revision: bigint | undefined, flags: ActionFlags): Promise<number> =>
   single('compact', flags, (view) => planCompaction(view, revision));
 
-export const disarm = (flags: ActionFlags): Promise<number> => single('disarm', flags, planDisarm);
+export const disarm = (alarms: readonly KnownAlarm[], flags: ActionFlags): Promise<number> =>
+  single('disarm', flags, (view) => planDisarm(view, alarms.length === 0 ? undefined : alarms));
 
 async function single(
   action: ActionId,

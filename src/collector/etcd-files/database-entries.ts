@@ -1,3 +1,4 @@
+import { knownAlarms } from '../../model/sample/alarms.ts';
 import { firstField, numberOf, textOf } from './fields.ts';
 
 /** A revision as the key of an entry in the bucket `key`: its main number, and whether it deletes. Others are no revision. */
@@ -48,9 +49,6 @@ export function readMember(key: Buffer, value: Buffer): StoredMember {
   }
 }
 
-/** The alarms by their number. */
-const alarmNames: Readonly<Record<number, string>> = { 1: 'NOSPACE', 2: 'CORRUPT' };
-
 /** The name of an alarm in the bucket `alarm`, whose keys are messages: member=1, alarm=2. */
 export function readAlarm(key: Uint8Array): string {
   let alarm = 0;
@@ -59,7 +57,7 @@ export function readAlarm(key: Uint8Array): string {
   } catch {
     // An entry of another version: it is an alarm all the same.
   }
-  return alarmNames[alarm] ?? `alarm ${alarm}`;
+  return knownAlarms[alarm - 1] ?? `alarm ${alarm}`;
 }
 
 /** What the bucket `cluster` says: the version that all members have reached. */

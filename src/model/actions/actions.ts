@@ -1,11 +1,12 @@
 import type { ActionId } from '../basics/action-id.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
+import { planDisarm } from './disarm.ts';
 import { planDrainReady } from './drain-ready.ts';
 import type { ActionPlan, NoPlan } from './plan.ts';
 import { planRescue } from './rescue.ts';
 import type { DiskHere } from './room.ts';
-import { planCompaction, planDisarm, planMoveLeader } from './single.ts';
+import { planCompaction, planMoveLeader } from './single.ts';
 
 /** An action as it is listed and planned without any flags. */
 export type ActionEntry = {
@@ -33,7 +34,7 @@ export const actions: readonly ActionEntry[] = [
     plan: (view, _, disk) => planDefragmentation(view, usualDefrag, disk),
   },
   { id: 'compact', title: 'remove old revisions of the keys', plan: (view) => planCompaction(view, undefined) },
-  { id: 'disarm', title: 'end the alarm NOSPACE, once there is room', plan: planDisarm },
+  { id: 'disarm', title: 'end the alarm NOSPACE, once there is room', plan: (view) => planDisarm(view) },
   {
     id: 'move-leader',
     title: 'hand the leadership to the chosen member, or the fittest',

@@ -28,7 +28,7 @@ export type DefragRequest = {
   /** Whether to stop at a member whose data alone fills its quota. */
   readonly needsRoom?: boolean | undefined;
   /** Ends the alarm NOSPACE at the end; undefined leaves it. */
-  readonly disarm?: Omit<DisarmStep, 'kind'> | undefined;
+  readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;
   /** Of all members, leaves out those that name a loopback address only. */
   readonly excludeLocalhost?: boolean | undefined;
   /** Whether all members are looked at, and not only the chosen ones. */
@@ -55,7 +55,9 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
   const steps: PlanStep[] = [
     ...(request.compaction ? [{ kind: 'compact' } as const] : []),
     ...able.map((member) => stepFor(member, view, request)),
-    ...(request.disarm === undefined ? [] : ([{ kind: 'disarm', ...request.disarm }, { kind: 'try-write' }] as const)),
+    ...(request.disarm === undefined
+      ? []
+      : ([{ kind: 'disarm', alarms: ['NOSPACE'], ...request.disarm }, { kind: 'try-write' }] as const)),
   ];
   return {
     action: 'defrag',

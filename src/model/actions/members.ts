@@ -1,7 +1,7 @@
 import { formatInteger, namesOf } from '../basics/format.ts';
 import { followersOf, inStepEntries, isInStep, isVoter, whyUnfit } from '../maintenance/voter-state.ts';
 import { alarmsRefused, refusedText, whyRefused } from '../sample/refusal.ts';
-import { otherAlarms, unknownAlarmText } from '../view/alarms.ts';
+import { alarmText, disarmCorruptWords, keepsAlarmsApart, otherAlarms, unknownAlarmText } from '../view/alarms.ts';
 import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
 import { type NamedMember, type NoPlan, refused } from './plan.ts';
 
@@ -23,14 +23,23 @@ export function withoutMembers(view: ClusterView, without: readonly NamedMember[
   return { ...view, members: view.members.filter(({ id }) => !without.some((one) => one.id === id)) };
 }
 
-/** The same view with the alarm NOSPACE alone. */
-export const withoutOtherAlarms = (view: ClusterView): ClusterView => {
-  const others = otherAlarms(view);
-  if (others.length === 0) return view;
-  const isLeft = (alarm: Alarm) => alarm.type === 'NOSPACE';
+/** The same view, as if these alarms had ended. */
+export function withoutAlarms(view: ClusterView, ...ended: readonly Alarm['type'][]): ClusterView {
+  const isLeft = ({ type }: Alarm) => !ended.includes(type);
   const members = view.members.map((member) => ({ ...member, alarms: member.alarms.filter(isLeft) }));
   return { ...view, members, alarms: view.alarms.filter(isLeft) };
-};
+}
+
+/** Why these alarms may not be ended now, whatever has raised them; undefined when they may. */
+export function whyNotDisarm(view: ClusterView, ended: readonly Alarm['type'][]): NoPlan | undefined {
+  const unfit = whyNotNow(withoutAlarms(view, 'CORRUPT'));
+  const [staying] = withoutAlarms(view, ...ended).alarms;
+  if (unfit !== undefined || staying === undefined || view.members.every(keepsAlarmsApart)) return unfit;
+  return refused(`${alarmText(staying)} is on, too: etcd before 3.6 would take writes in spite of it`, {
+    where: 'this ends both, and only when all members agree',
+    command: `etcdoc ${disarmCorruptWords(view)}`,
+  });
+}
 
 /** Why nothing may be changed now; undefined when it may. `but` is left out: it is the member that is treated. */
 export function whyNotNow(view: ClusterView, but?: NamedMember): NoPlan | undefined {

@@ -1,6 +1,7 @@
 import type { ActionId } from '../basics/action-id.ts';
 import type { Confirmation } from '../basics/consent.ts';
 import type { Step } from '../basics/step.ts';
+import type { KnownAlarm } from '../sample/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { DefragRule } from './defrag-rule.ts';
 
@@ -11,6 +12,7 @@ export type PlanStep =
   | CompactStep
   | DefragmentStep
   | MoveLeaderStep
+  | CompareStep
   | DisarmStep
   | TryWriteStep
   | ContentsStep
@@ -56,8 +58,12 @@ export type MoveLeaderStep = {
   readonly to?: NamedMember | undefined;
 };
 
+/** Fails unless all voters hold the same data. */
+export type CompareStep = { readonly kind: 'compare' };
+
 export type DisarmStep = {
   readonly kind: 'disarm';
+  readonly alarms: readonly KnownAlarm[];
   /** The share of its quota up to which a member is not full any more. */
   readonly below: number;
   /** The quota that a person gave; undefined takes that of each member. */

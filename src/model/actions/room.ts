@@ -13,7 +13,7 @@ const usualQuotaBytes = 2 * 2 ** 30;
 /** Members whose database has hardly any room left, each with how full it is. */
 export function stillFull(
   { members }: Pick<ClusterView, 'members'>,
-  { below, quotaBytes }: Omit<DisarmStep, 'kind'>,
+  { below, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
 ): string[] {
   return members.flatMap(({ label, readings }) => {
     const quota = quotaBytes ?? readings.quotaBytes.value;

@@ -1,13 +1,10 @@
-import { capitalised } from '../basics/capitalised.ts';
 import { formatInteger } from '../basics/format.ts';
-import { hasNoQuota } from '../basics/reading.ts';
 import { fittestSuccessor, isInStep, isVoter, reachedBy, whyUnfit } from '../maintenance/voter-state.ts';
 import { whyRefused } from '../sample/refusal.ts';
-import { alarmText, otherAlarms, unknownAlarmText } from '../view/alarms.ts';
-import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
-import { named, nobodyTells, whyNotLeader, whyNotNow, withoutOtherAlarms } from './members.ts';
+import { isOn } from '../view/alarms.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { named, nobodyTells, whyNotLeader, whyNotNow } from './members.ts';
 import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, nothingToDo, refused } from './plan.ts';
-import { fullRatio, stillFull } from './room.ts';
 
 /** Moves the leadership to a member, or to the fittest voter. */
 export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
@@ -67,52 +64,6 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
   };
 }
 
-/** Ends the alarm NOSPACE and no other one, whichever is on beside it. */
-export function planDisarm(whole: ClusterView): ActionPlan | NoPlan {
-  const view = withoutOtherAlarms(whole);
-  const unfit = whyNotNow(view);
-  if (unfit !== undefined) return unfit;
-  const [other] = otherAlarms(whole);
-  if (view.alarms.length === 0) return other === undefined ? nothingToDo('no alarm is on') : whyNotEnded(other);
-  const full = stillFull(view, { below: fullRatio });
-  if (full.length > 0)
-    return refused(`${full.join('; ')}: the alarm would soon be back`, {
-      where: 'make room first',
-      command: 'etcdoc defrag --cluster',
-    });
-  const unknown = view.members.filter(
-    ({ readings: { quotaBytes } }) => quotaBytes.value === undefined && !hasNoQuota(quotaBytes),
-  );
-  return {
-    action: 'disarm',
-    title: 'end the alarm NOSPACE',
-    steps: [
-      { kind: 'disarm', below: fullRatio },
-      // It would only be refused.
-      ...(other === undefined ? ([{ kind: 'try-write' }] as const) : []),
-    ],
-    cautions: [
-      ...(unknown.length === 0
-        ? []
-        : ['The quota is not known of all members: the alarm comes back with the next write if one is still full.']),
-      ...(other === undefined ? [] : [`${capitalised(alarmText(other))} stays on: etcd goes on refusing writes.`]),
-    ],
-    confirm: confirmCluster(view),
-  };
-}
-
-/** Without the alarm each member would go on by itself with data that differs. */
-function whyNotEnded(alarm: Alarm): NoPlan {
-  if (alarm.type !== 'CORRUPT') return refused(unknownAlarmText(alarm), 'see etcdoc check');
-  return refused(
-    'alarm CORRUPT is on, and is not ended here: the data of the members differs, and writes would make it differ more',
-    {
-      where: 'compare it, and end the alarm by etcdctl alarm disarm only when all members agree',
-      command: 'etcdoc diagnose hashkv',
-    },
-  );
-}
-
 /** Reads the database of one member into a file, or to standard output without one: of a follower that is in step, if there is one. It works without a quorum, too. */
 export function planSnapshot(view: ClusterView, file: string | undefined, replace: boolean): ActionPlan | NoPlan {
   const able = view.members.filter(
@@ -135,7 +86,7 @@ export function planSnapshot(view: ClusterView, file: string | undefined, replac
     steps: [{ kind: 'snapshot', member: named(from), file, replace, bytes: from.readings.dbSizeBytes.value }],
     cautions: [
       ...(unfit === undefined ? [] : [`It may not be the latest state: ${unfit}.`]),
-      ...(view.alarms.some(({ type }) => type === 'CORRUPT')
+      ...(isOn(view, 'CORRUPT')
         ? ['Alarm CORRUPT is on: the data of the members differs, and this is that of one of them.']
         : []),
     ],

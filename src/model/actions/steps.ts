@@ -1,12 +1,13 @@
 import { formatBytes, formatDuration, formatInteger } from '../basics/format.ts';
 import { canDrain } from '../maintenance/can-drain.ts';
 import { fittestSuccessor, isInStep, isVoter, whyUnfit } from '../maintenance/voter-state.ts';
-import { alarmText } from '../view/alarms.ts';
+import { alarmsNamed, alarmText, isOn } from '../view/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
-import { behindText, whyNotLeader, whyNotNow, withoutOtherAlarms } from './members.ts';
+import { behindText, whyNotDisarm, whyNotLeader, whyNotNow } from './members.ts';
 import type {
   BackStep,
   CompactStep,
+  CompareStep,
   ContentsStep,
   DefragmentStep,
   DisarmStep,
@@ -34,7 +35,8 @@ export const canBeLost = (step: PlanStep): boolean => kindOf(step).lost !== unde
 export const lostEffect = (step: PlanStep, view: ClusterView): string | undefined => kindOf(step).lost?.(step, view);
 
 export function stepVerdict(step: PlanStep, view: ClusterView): StepVerdict {
-  const unfit = changesCluster(step) ? whyNotNow(step.kind === 'disarm' ? withoutOtherAlarms(view) : view) : undefined;
+  const whyNot = () => (step.kind === 'disarm' ? whyNotDisarm(view, step.alarms) : whyNotNow(view));
+  const unfit = changesCluster(step) ? whyNot() : undefined;
   return unfit === undefined ? (kindOf(step).verdict?.(step, view) ?? on) : stop(unfit.because);
 }
 
@@ -140,16 +142,17 @@ const moveLeader: StepKind<MoveLeaderStep> = {
 const disarm: StepKind<DisarmStep> = {
   changes: true,
   name: () => 'the end of the alarm',
-  says: () => 'end the alarm NOSPACE, and no other one',
+  says: ({ alarms }) => `end ${alarmsNamed(alarms)}, and no other one`,
   verdict: (step, view) => {
-    if (!view.alarms.some(({ type }) => type === 'NOSPACE')) return skip('no alarm NOSPACE is on');
-    const full = stillFull(view, step);
+    if (!step.alarms.some((type) => isOn(view, type))) return skip(`no alarm ${step.alarms.join(' or ')} is on`);
+    // No room can be made before CORRUPT has ended.
+    const full = step.alarms.includes('CORRUPT') ? [] : stillFull(view, step);
     return full.length === 0 ? on : stop(`${full.join('; ')}: the alarm would soon be back`);
   },
-  lost: (_, { alarms }) => (alarms.some(({ type }) => type === 'NOSPACE') ? fullAgain : undefined),
+  lost: ({ alarms }, view) => alarms.filter((type) => isOn(view, type)).map(onAgain)[0],
 };
 
-const fullAgain = 'the alarm NOSPACE is on again: every write is refused';
+const onAgain = (type: string): string => `the alarm ${type} is on again: every write is refused`;
 
 const tryWrite: StepKind<TryWriteStep> = {
   changes: true,
@@ -159,12 +162,17 @@ const tryWrite: StepKind<TryWriteStep> = {
 };
 
 function whyNoWrites({ alarms, quorum }: ClusterView): string | undefined {
-  if (alarms.some(({ type }) => type === 'NOSPACE')) return fullAgain;
+  if (isOn({ alarms }, 'NOSPACE')) return onAgain('NOSPACE');
   if (alarms[0] !== undefined) return `${alarmText(alarms[0])} is on by now: writes are refused`;
   return quorum.state === 'lost' ? 'there is no quorum any more: no write works' : undefined;
 }
 
 // These steps change nothing in the cluster, so that they are done whatever its state is.
+
+const compare: StepKind<CompareStep> = {
+  name: () => 'the comparison of the data',
+  says: () => 'compare the data of all voters, and stop unless it is the same: each reads its database once',
+};
 
 const contents: StepKind<ContentsStep> = {
   optional: true,
@@ -217,6 +225,7 @@ const kinds: { readonly [Kind in PlanStep['kind']]: StepKind<Extract<PlanStep, {
   compact,
   defragment,
   'move-leader': moveLeader,
+  compare,
   disarm,
   'try-write': tryWrite,
   contents,

@@ -1,5 +1,4 @@
-import { remarked } from '../basics/step.ts';
-import { leaderLast } from '../view/member-order.ts';
+import { disarmCorruptWords } from '../view/alarms.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, onlyOne } from './evidence.ts';
 
@@ -14,7 +13,6 @@ export const dataDiffers: CauseRow = {
     if (support.length === 0) return [];
     const { commands, view } = context;
     const named = view.members.filter(({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT'));
-    const asked = leaderLast(view.members).at(-1);
     return {
       about: onlyOne(named),
       confidence: 'high',
@@ -26,7 +24,7 @@ export const dataDiffers: CauseRow = {
       steps: [
         commands.etcdoc('diagnose hashkv', 'shows which member differs'),
         'replace that member, after a snapshot of it, and only if all others agree',
-        asked && remarked(commands.etcdctl(asked, 'alarm disarm'), 'when all agree; it ends every alarm'),
+        commands.etcdoc(disarmCorruptWords(view), 'ends the alarm, and only when all agree'),
       ],
     };
   },

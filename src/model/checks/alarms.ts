@@ -39,7 +39,7 @@ export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
 export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
   effect: () => 'no writes; members disagree on data',
-  remedy: `${remedies['alarm-corrupt']} Only when all agree, end the alarm: etcdctl alarm disarm, which ends every alarm.`,
+  remedy: `${remedies['alarm-corrupt']} Only when all agree, end the alarm: etcdoc disarm corrupt.`,
   source: 'etcd data corruption guide',
 });
 

@@ -2,11 +2,16 @@ import { getOrCreate } from '../basics/get-or-create.ts';
 import { seriesOf } from './metric-set.ts';
 import type { ClusterSample, MemberSample } from './sample.ts';
 
+/** The alarms of etcd, in the order of their numbers in its API and its database, from 1. */
+export const knownAlarms = ['NOSPACE', 'CORRUPT'] as const;
+
+export type KnownAlarm = (typeof knownAlarms)[number];
+
 /** An alarm that is on, as etcd names it. */
 export type RaisedAlarm = {
   /** `0` where the alarm has no member: etcd raises CORRUPT so since 3.4.23 and 3.5.7. */
   readonly memberId: string;
-  readonly type: 'NOSPACE' | 'CORRUPT' | 'UNKNOWN';
+  readonly type: KnownAlarm | 'UNKNOWN';
   /** What etcd calls a type that is UNKNOWN here. */
   readonly calledByEtcd?: string | undefined;
 };

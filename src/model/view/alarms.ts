@@ -1,8 +1,9 @@
 import { labelById, labelOf } from '../sample/access.ts';
-import { alarmName, alarmsIn, alarmsInText, noMember } from '../sample/alarms.ts';
+import { alarmName, alarmsIn, alarmsInText, type KnownAlarm, noMember } from '../sample/alarms.ts';
 import type { ClusterSample } from '../sample/sample.ts';
+import { compareVersions } from '../sample/versions.ts';
 import { compareNames } from './member-order.ts';
-import type { Alarm } from './view.ts';
+import type { Alarm, ClusterView, MemberView } from './view.ts';
 
 /** An entry of Status.errors for people: "alarm NOSPACE of cp-2" instead of a decimal member id, which is shown nowhere else. */
 export function alarmWords(error: string, members: readonly { readonly id: string; readonly label: string }[]): string {
@@ -19,6 +20,24 @@ export const alarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
 /** "alarm 3 is on, which is not known here". */
 export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
   `${alarmText(alarm)} is on, which is not known here`;
+
+/** "the alarm NOSPACE", "the alarms CORRUPT and NOSPACE". */
+export const alarmsNamed = (types: readonly KnownAlarm[]): string =>
+  `the ${types.length === 1 ? 'alarm' : 'alarms'} ${types.join(' and ')}`;
+
+export const isOn = ({ alarms }: Pick<ClusterView, 'alarms'>, wanted: KnownAlarm): boolean =>
+  alarms.some(({ type }) => type === wanted);
+
+/**
+ * Whether a member goes on refusing writes for one alarm when the other one has ended. Before 3.6 it takes them until its next start, and refuses
+ * them from then on, while the others go on: then their data differs.
+ */
+export const keepsAlarmsApart = ({ version }: MemberView): boolean =>
+  version !== undefined && compareVersions(version, '3.6.0') >= 0;
+
+/** What follows `etcdoc` to end the alarm CORRUPT of this cluster. */
+export const disarmCorruptWords = (view: Pick<ClusterView, 'alarms' | 'members'>): string =>
+  isOn(view, 'NOSPACE') && !view.members.every(keepsAlarmsApart) ? 'disarm corrupt nospace' : 'disarm corrupt';
 
 /** All but NOSPACE, CORRUPT first. */
 export const otherAlarms = ({ alarms }: { readonly alarms: readonly Alarm[] }): readonly Alarm[] =>

@@ -27,7 +27,7 @@ test('a signal that comes when all is done changes nothing; one that ends a wait
   });
 });
 
-const disarm: PlanStep = { kind: 'disarm', below: 0.98 };
+const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], below: 0.98 };
 const over: StepOutcome = { step: disarm, how: 'done', text: 'the alarm NOSPACE is over' };
 const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
   concludeAction(plan, { outcomes, left: [], cancelled: false, now });

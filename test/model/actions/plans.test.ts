@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { type DefragRequest, planDefragmentation } from '../../../src/model/actions/defrag.ts';
 import { afterFailure } from '../../../src/model/actions/defrag-cautions.ts';
 import { type DefragRule, parseDefragRule } from '../../../src/model/actions/defrag-rule.ts';
+import { planDisarm } from '../../../src/model/actions/disarm.ts';
 import { planDrainReady } from '../../../src/model/actions/drain-ready.ts';
 import { isPlan } from '../../../src/model/actions/plan.ts';
 import { planRescue } from '../../../src/model/actions/rescue.ts';
-import { planCompaction, planDisarm, planMoveLeader } from '../../../src/model/actions/single.ts';
+import { planCompaction, planMoveLeader } from '../../../src/model/actions/single.ts';
 import { planStepText, stepVerdict } from '../../../src/model/actions/steps.ts';
 import type { Alarm, ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { clusterView, downMember, memberView, readingsOf } from '../views.ts';
@@ -290,8 +291,32 @@ describe('while another alarm is on', () => {
     for (const step of defrag(healthy).steps) expect(stepVerdict(step, raised(type))).toMatchObject({ go: 'stop' });
   });
 
-  test('NOSPACE alone is ended, and the other one is said to stay', () => {
-    const both = raised('CORRUPT', 'NOSPACE');
+  const bothOn = (...versions: readonly (string | undefined)[]): ClusterView => {
+    const view = raised('CORRUPT', 'NOSPACE');
+    return { ...view, members: view.members.map((member, at) => ({ ...member, version: versions[at] })) };
+  };
+
+  test.each(['3.5.37', undefined])('one of two is not ended alone beside a member of release %s', (version) => {
+    const both = bothOn('3.6.0', version, '3.6.0');
+    for (const type of ['NOSPACE', 'CORRUPT'] as const) {
+      expect(planDisarm(both, [type])).toMatchObject({
+        kind: 'refused',
+        first: { command: 'etcdoc disarm corrupt nospace' },
+      });
+      expect(stepVerdict({ kind: 'disarm', alarms: [type], below: 0.9 }, both)).toMatchObject({ go: 'stop' });
+    }
+    expect(planDisarm(both, ['NOSPACE', 'CORRUPT'])).toMatchObject({
+      steps: [{ kind: 'compare' }, { kind: 'disarm', alarms: ['CORRUPT', 'NOSPACE'] }, { kind: 'try-write' }],
+      cautions: [expect.stringMatching(/^Stop the clients first/)],
+    });
+  });
+
+  test('to name one that is not on is no success while the other one is', () => {
+    expect(planDisarm(raised('NOSPACE'), ['CORRUPT'])).toMatchObject({ kind: 'refused' });
+  });
+
+  test('from 3.6 on NOSPACE alone is ended, and the other one is said to stay', () => {
+    const both = bothOn('3.6.0', '3.6.17', '3.7.4');
     const plan = planDisarm(both);
     expect(plan).toMatchObject({
       steps: [{ kind: 'disarm' }],
@@ -301,7 +326,7 @@ describe('while another alarm is on', () => {
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
   });
 
-  test('CORRUPT is not ended, and why', () => {
+  test('CORRUPT is not ended unless it is named', () => {
     expect(planDisarm(raised('CORRUPT'))).toMatchObject({
       because: expect.stringContaining('the data of the members differs'),
       first: { where: expect.stringContaining('only when all members agree') },

@@ -29,7 +29,7 @@ describe('alarms without a member, and no quota', () => {
     expect(report.unmeasured.map((one: { check: string }) => one.check)).not.toContain('quota-used');
   });
 
-  test('check never passes while a put is refused, and disarm ends NOSPACE alone', async () => {
+  test('check never passes while a put is refused, and nothing runs but what ends the alarm', async () => {
     const { api } = await currentLeader(cluster);
     await api.raiseAlarm(noMember, 'CORRUPT');
     await expect(api.put('key', 'value')).rejects.toThrow('corrupt cluster');
@@ -43,12 +43,25 @@ describe('alarms without a member, and no quota', () => {
     for (const action of [['defrag', '--cluster'], ['compact'], ['disarm']])
       expect((await program.run([...action, '--yes'])).stdout).toMatch(/^REFUSED .*alarm CORRUPT is on/);
 
-    await api.raiseAlarm(noMember, 'NOSPACE');
-    const ended = await program.run(['disarm', '--yes']);
-    expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is over/);
-    expect((await api.status()).errors.map((text) => text.trim())).toEqual(['alarm:CORRUPT']);
+    const ended = await program.run(['disarm', 'CORRUPT', '--yes']);
+    expect(ended.stdout).toMatch(/\nOK disarm: the alarm CORRUPT is over; writes work/);
+    await api.put('key', 'value');
+  });
 
-    await api.disarmAlarm(noMember, 'CORRUPT');
+  test.each([
+    ['nospace', 'alarm:CORRUPT'],
+    ['corrupt', 'alarm:NOSPACE'],
+  ])('with both alarms on, no write is taken after disarm %s', async (named, other) => {
+    const { api } = await currentLeader(cluster);
+    for (const type of ['NOSPACE', 'CORRUPT'] as const) await api.raiseAlarm(noMember, type);
+    const { code } = await program.run(['disarm', named, '--yes']);
+    await expect(api.put('key', 'value')).rejects.toThrow('etcdserver');
+    const { version, errors } = await api.status();
+    expect({ code, on: errors.map((text) => text.trim()).toSorted() }).toEqual(
+      /^3\.[45]\./.test(version) ? { code: 1, on: ['alarm:CORRUPT', 'alarm:NOSPACE'] } : { code: 0, on: [other] },
+    );
+
+    expect(await program.run(['disarm', 'corrupt', 'nospace', '--yes'])).toMatchObject({ code: 0 });
     await api.put('key', 'value');
   });
 });

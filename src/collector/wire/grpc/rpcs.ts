@@ -1,4 +1,5 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { type KnownAlarm, knownAlarms } from '../../../model/sample/alarms.ts';
 import * as answers from './answers.ts';
 import { type Fields, type Message, readMessage } from './answers.ts';
 import {
@@ -63,12 +64,12 @@ export const requests = {
     to.tag(2, WireType.Varint).bool(true);
   },
   moveLeader: ({ to: target }: { readonly to: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).uint64(target),
-  /** Ends the alarm NOSPACE of one member. With neither type nor member it would end every alarm. */
-  disarm: ({ memberId }: { readonly memberId: bigint }, to: BinaryWriter) => {
-    // Enums of etcd: 2 is to deactivate, 1 is NOSPACE.
+  /** Ends one alarm of one member. */
+  disarm: ({ type, memberId }: { readonly type: KnownAlarm; readonly memberId: bigint }, to: BinaryWriter) => {
+    // An enum of etcd: 2 is to deactivate.
     to.tag(1, WireType.Varint).int32(2);
     to.tag(2, WireType.Varint).uint64(memberId);
-    to.tag(3, WireType.Varint).int32(1);
+    to.tag(3, WireType.Varint).int32(knownAlarms.indexOf(type) + 1);
   },
   authenticate: ({ name, password }: { readonly name: string; readonly password: string }, to: BinaryWriter) => {
     to.tag(1, WireType.LengthDelimited).string(name);

@@ -1,3 +1,4 @@
+import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { asRoot } from './as-root.ts';
 import { type KeepAlive, whilePinged } from './keep-alive.ts';
@@ -55,9 +56,9 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
     moveLeader: async (to: string, deadlineMs: number) => {
       await asRoot(askMember(rpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
     },
-    /** Ends the alarm NOSPACE that a member has raised, or that of no member, whose id is 0. All others stay on. */
-    disarm: async (id: string, deadlineMs: number) => {
-      await asRoot(ask(rpcs.disarm({ memberId: BigInt(`0x${id}`) }), deadlineMs));
+    /** Ends an alarm that a member has raised, or that of no member, whose id is 0. All others stay on. */
+    disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
+      await asRoot(ask(rpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
     },
     close,
   };

@@ -124,7 +124,7 @@ test('requests are written as etcd reads them', () => {
       { targetID: 2n ** 63n + 5n },
     ],
     [
-      written(requests.disarm, { memberId: 2n ** 63n + 5n }),
+      written(requests.disarm, { type: 'NOSPACE', memberId: 2n ** 63n + 5n }),
       generated.AlarmRequestSchema,
       { action: 2, memberID: 2n ** 63n + 5n, alarm: 1 },
     ],

@@ -1,0 +1,74 @@
+import { capitalised } from '../basics/capitalised.ts';
+import { hasNoQuota } from '../basics/reading.ts';
+import type { KnownAlarm } from '../sample/alarms.ts';
+import { alarmsNamed, alarmText, disarmCorruptWords, isOn, keepsAlarmsApart } from '../view/alarms.ts';
+import type { ClusterView } from '../view/view.ts';
+import { whyNotDisarm, whyNotNow, withoutAlarms } from './members.ts';
+import { type ActionPlan, confirmCluster, type NoPlan, nothingToDo, refused } from './plan.ts';
+import { fullRatio, stillFull } from './room.ts';
+
+/** Ends the alarms that are named, and no other one: NOSPACE once there is room, CORRUPT once all voters hold the same data. */
+export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['NOSPACE']): ActionPlan | NoPlan {
+  const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((type) => named.includes(type) && isOn(view, type));
+  if (alarms.length === 0) return whyNotNow(withoutAlarms(view, 'CORRUPT')) ?? noneToEnd(view);
+  const compares = alarms.includes('CORRUPT');
+  const unfit = whyNotDisarm(view, alarms) ?? (compares ? undefined : whyNoRoom(view));
+  if (unfit !== undefined) return unfit;
+  const [staying] = withoutAlarms(view, ...alarms).alarms;
+  return {
+    action: 'disarm',
+    title: `end ${alarmsNamed(alarms)}`,
+    steps: [
+      ...(compares ? ([{ kind: 'compare' }] as const) : []),
+      { kind: 'disarm', alarms, below: fullRatio },
+      // It would only be refused.
+      ...(staying === undefined ? ([{ kind: 'try-write' }] as const) : []),
+    ],
+    cautions: [
+      ...(alarms.includes('NOSPACE') ? cautionsOfRoom(view) : []),
+      ...(staying === undefined ? [] : [`${capitalised(alarmText(staying))} stays on: etcd goes on refusing writes.`]),
+      ...(alarms.length > 1 && new Set(view.members.map(keepsAlarmsApart)).size > 1
+        ? ['Stop the clients first: members before etcd 3.6 take writes a moment sooner than the others.']
+        : []),
+    ],
+    confirm: confirmCluster(view),
+    endsAtFailure: true,
+    next: (now) =>
+      compares && isOn(now, 'NOSPACE') && !isOn(now, 'CORRUPT')
+        ? { where: 'make room before a member is restarted', command: 'etcdoc rescue nospace' }
+        : undefined,
+  };
+}
+
+/** Success would read as "writes work" while an alarm is on that was not named. */
+function noneToEnd(view: ClusterView): NoPlan {
+  if (isOn(view, 'CORRUPT'))
+    return refused('alarm CORRUPT is on, and was not named: the data of the members differs', {
+      where: 'this ends it, and only when all members agree',
+      command: `etcdoc ${disarmCorruptWords(view)}`,
+    });
+  if (isOn(view, 'NOSPACE'))
+    return refused('alarm NOSPACE is on, and was not named', { command: 'etcdoc disarm nospace' });
+  return nothingToDo('no alarm is on');
+}
+
+function whyNoRoom(view: ClusterView): NoPlan | undefined {
+  const full = stillFull(view, { below: fullRatio });
+  if (full.length === 0) return undefined;
+  return refused(`${full.join('; ')}: the alarm would soon be back`, {
+    where: 'make room first',
+    command: 'etcdoc defrag --cluster',
+  });
+}
+
+/** No room can be made while CORRUPT is on: NOSPACE that ends with it may end too early. */
+function cautionsOfRoom(view: ClusterView): string[] {
+  const full = stillFull(view, { below: fullRatio });
+  if (full.length > 0) return [`${full.join('; ')}: the alarm NOSPACE comes back with the next write.`];
+  const isUnknown = view.members.some(
+    ({ readings: { quotaBytes } }) => quotaBytes.value === undefined && !hasNoQuota(quotaBytes),
+  );
+  return isUnknown
+    ? ['The quota is not known of all members: the alarm comes back with the next write if one is still full.']
+    : [];
+}
