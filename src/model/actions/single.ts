@@ -11,6 +11,11 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
   // A target that is unfit is said to be so, and not only that somebody is.
   const unfit = whyNotNow(view, target);
   if (unfit !== undefined) return unfit;
+  if (isOn(view, 'NOSPACE'))
+    return refused('alarm NOSPACE is on, and another leader does not end it', {
+      where: 'this ends it, and moves the leader where that helps',
+      command: 'etcdoc rescue nospace',
+    });
   const leader = view.members.find(({ id }) => id === view.leader.id);
   if (leader === undefined)
     return refused('the leader is not among the members that are asked', 'leave out --no-expand');

@@ -83,7 +83,10 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     steps: [
       onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
       onHost(member, 'pidstat -d 1', 'who else writes there'),
-      leads && successor && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
+      leads &&
+        context.view.alarms.length === 0 &&
+        successor &&
+        context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
     ],
   };
 }

@@ -311,6 +311,15 @@ describe('while another alarm is on', () => {
     });
   });
 
+  test('NOSPACE: the leader is moved only on the way to its end', () => {
+    const full = raised('NOSPACE');
+    expect(planMoveLeader(full, undefined)).toMatchObject({
+      kind: 'refused',
+      first: { command: 'etcdoc rescue nospace' },
+    });
+    expect(stepVerdict({ kind: 'move-leader', from: leader }, full)).toEqual({ go: 'on' });
+  });
+
   test('to name one that is not on is no success while the other one is', () => {
     expect(planDisarm(raised('NOSPACE'), ['CORRUPT'])).toMatchObject({ kind: 'refused' });
   });
