@@ -11,6 +11,8 @@ type Health = {
   readonly serializable: Asked<number>;
   /** Undefined for learners, which refuse such reads. */
   readonly linearizable: Asked<number> | undefined;
+  /** Those of Status, or the alarm list where Status is refused; undefined when neither was told. */
+  readonly errors: readonly string[] | undefined;
 };
 
 /** Asks each member for its status, a read from its own data and a read through the leader. */
@@ -19,7 +21,7 @@ export const health: Diagnostic = {
   title: 'Health of each member',
   effect: 'read',
   needs: 'members',
-  help: 'Asks each member for Status, a local read and a read through the leader (one round of heartbeats each); no key is read.',
+  help: 'Asks each member for Status, a local read and a read through the leader (one round of heartbeats each); no key is read. Where Status is refused it asks for the alarm list (one raft entry each).',
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const answers = yield* eachMember(started, context, (member) => examine(member, context));
@@ -36,7 +38,8 @@ async function examine(member: MemberView, context: DiagnosticContext): Promise<
     read('serializable'),
     member.role === 'learner' ? undefined : read('linearizable'),
   ]);
-  return { status, serializable, linearizable };
+  const listed = status.refused ? await ask(context, () => client(member.id).alarmList(deadlineMs, signal)) : undefined;
+  return { status, serializable, linearizable, errors: status.value?.errors ?? listed?.value };
 }
 
 function conclude(answers: readonly MemberAnswer<Health>[], { view }: DiagnosticContext): Conclusion {
@@ -44,7 +47,7 @@ function conclude(answers: readonly MemberAnswer<Health>[], { view }: Diagnostic
   const withProblems = answers.filter(({ value }) => problemsOf(value).length > 0);
   const rejecting = withProblems.filter(({ value }) => isOnlyRefused(value));
   const unhealthy = withProblems.filter((answer) => !rejecting.includes(answer));
-  const reached = answers.filter(({ value }) => value.status.value || value.serializable.value !== undefined);
+  const reached = answers.filter(({ value }) => value.errors !== undefined || value.serializable.value !== undefined);
   return {
     verdict: verdictOf(reached.length, unhealthy.length, rejecting.length, unstarted.length),
     summary: summaryOf(answers.length, reached.length, unhealthy, rejecting, unstarted.length),
@@ -55,13 +58,15 @@ function conclude(answers: readonly MemberAnswer<Health>[], { view }: Diagnostic
         value.status.value ? formatSeconds(value.status.value.rttSeconds) : 'failed',
         durationText(value.serializable),
         value.linearizable === undefined ? '-' : durationText(value.linearizable),
-        value.status.value?.errors.map((text) => alarmWords(text, view.members)).join('; ') || '-',
+        value.errors?.map((text) => alarmWords(text, view.members)).join('; ') || '-',
       ]),
     },
     notes: [
       ...withProblems.flatMap(({ member, value }) =>
         problemsOf(value, view.members).map((text) => `${member.label}: ${text}`),
       ),
+      rejecting.some(({ value }) => value.status.refused && value.errors !== undefined) &&
+        'The alarm list says that no alarm is on.',
       ...answers
         .filter(({ value }) => !value.linearizable)
         .map(({ member }) => `${member.label} is a learner: it serves local reads only.`),
@@ -73,21 +78,25 @@ function conclude(answers: readonly MemberAnswer<Health>[], { view }: Diagnostic
 
 const durationText = ({ value }: Asked<number>) => (value === undefined ? 'failed' : formatSeconds(value));
 
-function problemsOf({ status, serializable, linearizable }: Health, members: readonly MemberView[] = []): string[] {
+function problemsOf(
+  { status, serializable, linearizable, errors = [] }: Health,
+  members: readonly MemberView[] = [],
+): string[] {
+  const reported = errors.map((text) => `reports ${alarmWords(text, members)}`);
   if (status.error !== undefined && serializable.error !== undefined)
-    return [`${status.refused ? 'refuses our calls' : 'no answer'}: ${status.error}`];
+    return [`${status.refused ? 'refuses our calls' : 'no answer'}: ${status.error}`, ...reported];
   return [
     status.error === undefined ? undefined : `Status failed: ${status.error}`,
     serializable.error === undefined ? undefined : `local read failed: ${serializable.error}`,
     linearizable?.error === undefined ? undefined : `read through the leader failed: ${linearizable.error}`,
-    ...(status.value?.errors.map((text) => `reports ${alarmWords(text, members)}`) ?? []),
+    ...reported,
   ].filter((text) => text !== undefined);
 }
 
 /** Whether every failure is a rejected user or password, which says nothing about the health of the member. */
-function isOnlyRefused({ status, serializable, linearizable }: Health): boolean {
+function isOnlyRefused({ status, serializable, linearizable, errors }: Health): boolean {
   const failed = [status, serializable, linearizable].filter((asked) => asked?.error !== undefined);
-  return failed.length > 0 && failed.every((asked) => asked?.refused === true) && !status.value?.errors.length;
+  return failed.length > 0 && failed.every((asked) => asked?.refused === true) && !errors?.length;
 }
 
 function verdictOf(reached: number, troubled: number, refusing: number, unstarted: number): Level {
@@ -112,14 +121,14 @@ function summaryOf(
   return `${who}, locally and through the leader${others}`;
 }
 
-function dataOf(member: MemberView, { status, serializable, linearizable }: Health) {
+function dataOf(member: MemberView, { status, serializable, linearizable, errors = [] }: Health) {
   return {
     member: member.id,
     name: member.label,
     statusSeconds: status.value?.rttSeconds ?? null,
     serializableSeconds: serializable.value ?? null,
     linearizableSeconds: linearizable?.value ?? null,
-    errors: status.value?.errors ?? [],
+    errors,
     failures: [status.error, serializable.error, linearizable?.error].filter((text) => text !== undefined),
   };
 }

@@ -88,6 +88,7 @@ function fakeClient(member: FakeMember, asked: bigint[]): EtcdClient {
     status: () =>
       answer({ from: { clusterId: '1', memberId: '1' }, status: { ...status, revision, errors: member.errors ?? [] } }),
     memberList: () => Promise.reject(new Error('not asked by diagnostics')),
+    alarmList: () => answer(member.errors ?? []),
     read: (how) =>
       member.readsLocked
         ? Promise.reject(new EtcdError('auth', 'user name is empty'))

@@ -123,6 +123,15 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
         if (isTold) expect(stdout).toContain(kind);
       });
     }
+    // Where Status is refused, the metrics tell `check` of the alarm, and the alarm list tells the diagnostic.
+    for (const command of [
+      ['check', '--window', '1'],
+      ['diagnose', 'health'],
+    ])
+      await patiently(async () => {
+        const ran = await runProgram([...command, ...(reach['a user without a role'] ?? [])]);
+        expect(ran).toMatchObject({ code: 1, stdout: expect.stringContaining(kind) });
+      });
     await api.disarmAlarm(id, kind);
     await api.put('key', 'value');
   });

@@ -26,7 +26,7 @@ const refusals: readonly (Refusal & { readonly said: RegExp })[] = [
   {
     said: /permission denied/,
     why: 'Status needs the role root here',
-    remedy: `${asRoot}. From 3.5.32 and 3.6.12 on etcd tells its Status to every user.`,
+    remedy: `${asRoot}. From 3.5.32 and 3.6.12 on etcd tells its Status to every user. Some earlier releases tell every user their alarms: etcdoc diagnose health asks.`,
   },
 ];
 

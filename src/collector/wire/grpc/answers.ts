@@ -98,6 +98,11 @@ export const hashKVResponse = {
   hashRevision: signed64(4),
 };
 
+export const alarmResponse = {
+  header: message(1, header),
+  alarms: messages(2, { memberID: unsigned64(1), alarm: unsigned32(2) }),
+};
+
 export const snapshotResponse = { remainingBytes: unsigned64(2), blob: bytes(3) };
 
 const member = { ID: unsigned64(1), name: text(2), peerURLs: texts(3), clientURLs: texts(4), isLearner: bool(5) };

@@ -1,3 +1,4 @@
+import { knownAlarms } from '../../../model/sample/alarms.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { overTwoConnections, SilentConnection } from '../second-connection.ts';
@@ -56,6 +57,13 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     memberList: async (deadlineMs: number, signal?: AbortSignal) => {
       const { message } = await ask(rpcs.memberList, deadlineMs, signal);
       return { from: senderOf(message.header), members: message.members.map(listedMember) };
+    },
+    /** The alarms, in the words of Status.errors. It changes nothing, but etcd passes the question through raft: it is never asked on a timer. */
+    alarmList: async (deadlineMs: number, signal?: AbortSignal): Promise<readonly string[]> => {
+      const { alarms } = (await ask(rpcs.alarmList, deadlineMs, signal)).message;
+      return shortenAll(
+        alarms.map(({ memberID, alarm }) => `memberID:${memberID} alarm:${knownAlarms[alarm - 1] ?? alarm}`),
+      );
     },
     /** Reads the key "health", which does not exist; no value is ever read. */
     read: async (how: 'serializable' | 'linearizable', deadlineMs: number, signal?: AbortSignal) => {

@@ -97,6 +97,8 @@ const rpc =
 export const rpcs = {
   status: rpc('Maintenance/Status', writeNothing, answers.statusResponse)({}),
   hashKV: rpc('Maintenance/HashKV', requests.hashKV, answers.hashKVResponse),
+  // Without a field the alarms are listed.
+  alarmList: rpc('Maintenance/Alarm', writeNothing, answers.alarmResponse)({}),
   // Without a field the member answers by itself.
   memberList: rpc('Cluster/MemberList', writeNothing, answers.memberListResponse)({}),
   range: rpc('KV/Range', requests.range, answers.rangeResponse),

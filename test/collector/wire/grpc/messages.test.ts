@@ -11,6 +11,7 @@ import * as generated from './gen/etcd_pb.ts';
 test.each<[string, DescMessage, Fields]>([
   ['StatusResponse', generated.StatusResponseSchema, answers.statusResponse],
   ['HashKVResponse', generated.HashKVResponseSchema, answers.hashKVResponse],
+  ['AlarmResponse', generated.AlarmResponseSchema, answers.alarmResponse],
   ['SnapshotResponse', generated.SnapshotResponseSchema, answers.snapshotResponse],
   ['MemberListResponse', generated.MemberListResponseSchema, answers.memberListResponse],
   ['RangeResponse', generated.RangeResponseSchema, answers.keyResponse],
