@@ -1,8 +1,11 @@
 import { defineConfig } from 'vitest/config';
+import { goReleases } from './test/lab/go-servers.ts';
 
 const minute = 60_000;
 const slow = 'test/**/*.slow.test.{ts,tsx}';
 const scenarios = 'test/real/scenarios/*.test.ts';
+/** The quick tests need no Go, whichever release one of them names. */
+const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
 
 /**
  * `npm test` runs `fast` and then `real`, which starts etcd servers; `npm run test:all` runs `slow`: every file named *.slow.test.ts,
@@ -33,6 +36,7 @@ export default defineConfig({
       {
         test: {
           name: 'real',
+          env: withoutGo,
           include: ['test/real/**/*.test.{ts,tsx}'],
           exclude: [slow],
           provide: { scenarioClusters: 'first' },
@@ -89,6 +93,7 @@ export default defineConfig({
       {
         test: {
           name: 'bun',
+          env: withoutGo,
           include: [
             'test/{system,collector,actions}/**/*.test.ts',
             'test/daemon/{http,log,outputs,peers}/**/*.test.ts',

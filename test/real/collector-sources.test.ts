@@ -77,8 +77,8 @@ describe('other ways to a member', () => {
 describe('user and password', () => {
   const password = 'a secret that is not to be seen';
 
-  test.each(['3.5', '3.7'] as const)('a token is renewed when etcd %s has forgotten it', async (version) => {
-    const cluster = await clusterOf({ members: 1, version, auth: { password } });
+  test('a token is renewed when etcd has forgotten it', async () => {
+    const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     const one = polling(connectionTo(cluster, { user: { name: 'root', password } }));
     await one.until('the member', allFull(1));
     await one.until('a linearizable read', ({ members }) => members[0]?.linearizable?.seconds !== undefined);

@@ -3,7 +3,6 @@ import { createEtcdClient } from '../../src/collector/wire/grpc/etcd-client.ts';
 import { createWritingClient } from '../../src/collector/wire/grpc/writing-client.ts';
 import { clientContextOf } from '../../src/collector/wire/member-clients.ts';
 import { jwtFlag } from '../lab/auth.ts';
-import type { EtcdVersion } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { connectionTo } from '../lab/connection-to.ts';
 
@@ -12,23 +11,20 @@ afterAll(async () => {
   for (const close of closers.reverse()) await close();
 });
 
-test.each<EtcdVersion>(['3.4', '3.7'])(
-  'a change of users ends each JSON Web Token of etcd %s, and no call fails for it',
-  async (version) => {
-    const cluster = await startCluster({ version, auth: { password: 'secret' }, extraArgs: [jwtFlag()] });
-    closers.push(cluster.stop);
-    const [member] = cluster.members;
-    if (member === undefined) throw new Error('the cluster has a member');
-    const context = clientContextOf(connectionTo(cluster, { user: { name: 'root', password: 'secret' } }));
-    const reader = createEtcdClient(member.clientUrl, context);
-    const writer = createWritingClient(member.clientUrl, context);
-    closers.push(reader.close, writer.close);
-    const key = Buffer.from('k');
-    const lease = await writer.grantLease(60, 5_000);
-    expect((await reader.getLatest(key, 5_000)).found).toBeUndefined();
-    await member.api.userAdd('somebody', 'x');
-    await writer.put({ key, value: Buffer.from('v'), lease }, 5_000);
-    await member.api.userAdd('somebody-else', 'x');
-    expect(Buffer.from((await reader.getLatest(key, 5_000)).found?.value ?? []).toString()).toBe('v');
-  },
-);
+test('a change of users ends each JSON Web Token, and no call fails for it', async () => {
+  const cluster = await startCluster({ auth: { password: 'secret' }, extraArgs: [jwtFlag()] });
+  closers.push(cluster.stop);
+  const [member] = cluster.members;
+  if (member === undefined) throw new Error('the cluster has a member');
+  const context = clientContextOf(connectionTo(cluster, { user: { name: 'root', password: 'secret' } }));
+  const reader = createEtcdClient(member.clientUrl, context);
+  const writer = createWritingClient(member.clientUrl, context);
+  closers.push(reader.close, writer.close);
+  const key = Buffer.from('k');
+  const lease = await writer.grantLease(60, 5_000);
+  expect((await reader.getLatest(key, 5_000)).found).toBeUndefined();
+  await member.api.userAdd('somebody', 'x');
+  await writer.put({ key, value: Buffer.from('v'), lease }, 5_000);
+  await member.api.userAdd('somebody-else', 'x');
+  expect(Buffer.from((await reader.getLatest(key, 5_000)).found?.value ?? []).toString()).toBe('v');
+});
