@@ -102,7 +102,7 @@ const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
     expect((await api.status()).errors).toEqual([]);
   },
   defrag: async (told) => expect((await told('defrag')).stdout).toMatch(/^Finished defragmenting/),
-  // etcdctl has it since 3.6, of which there is no package: here it is only seen to arrive there as it was meant.
+  // etcdctl has it since 3.6: on 3.5 it is only seen to arrive there as it was meant.
   'downgrade cancel': async (told) =>
     expect((await told('downgrade cancel')).stderr).toMatch(/^Error: unknown command "downgrade" for "etcdctl"/),
   'member list': async (told) => expect((await told('member list')).stdout.trim().split('\n')).toHaveLength(3),
@@ -124,7 +124,10 @@ const promises: Readonly<Record<EtcdctlCommand, (told: Told) => unknown>> = {
   },
   'member update': async (told) => {
     const { id, peerUrl } = await someFollower(cluster);
-    expect((await told('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(`Member ${id} updated`);
+    // etcdctl writes spaces for the zeros with which an id begins.
+    expect((await told('member update', id, `--peer-urls=${peerUrl}`)).stdout).toContain(
+      `Member ${id.padStart(16)} updated`,
+    );
   },
   'member promote': async () => {
     const learner = await addLearner(cluster, 'late');
