@@ -4,6 +4,7 @@ import { writers } from '../../diagnostics/writers.ts';
 import { growthText } from '../../model/actions/growth-text.ts';
 import type { ContentsStep, GrowthStep } from '../../model/actions/plan.ts';
 import { formatDuration } from '../../model/basics/format.ts';
+import { isOn } from '../../model/view/alarms.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { EndOfRun, progress, type RunStep, type StepContext } from '../action-context.ts';
@@ -41,7 +42,7 @@ export const growth: RunStep<GrowthStep> = async function* ({ seconds }, context
   throw new EndOfRun(`it is full again ${after}: stop ${writer ?? 'what writes'} first, then do this again; ${who}`);
 };
 
-const isFull = ({ alarms }: ClusterView): boolean => alarms.some(({ type }) => type === 'NOSPACE');
+const isFull = (view: ClusterView): boolean => isOn(view, 'NOSPACE');
 
 type Writing = {
   /** Who writes most, or what is written where that is not known. */

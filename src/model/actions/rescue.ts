@@ -2,6 +2,7 @@ import { capitalised } from '../basics/capitalised.ts';
 import { formatRatio, namesOf } from '../basics/format.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { whyUnfit } from '../maintenance/voter-state.ts';
+import { isOn } from '../view/alarms.ts';
 import { awayVoters, isAway, mayStillFail } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
@@ -30,7 +31,7 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
   const view = withoutMembers(whole, without);
   if (without.length > 0 && mayStillFail(view) < 0)
     return refused(`without ${namesOf(without)} there is no quorum`, 'bring voters back, as etcdoc check says');
-  const hasAlarm = view.alarms.some(({ type }) => type === 'NOSPACE');
+  const hasAlarm = isOn(view, 'NOSPACE');
   const used = Math.max(0, ...view.members.flatMap(({ readings }) => readings.quotaUsedRatio.value ?? []));
   const disarm = hasAlarm ? { below: fullRatio } : undefined;
   const plan = planDefragmentation(

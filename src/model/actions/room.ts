@@ -1,5 +1,6 @@
 import { formatBytes, formatRatio } from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
+import { isOn } from '../view/alarms.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { ruleVariables } from './defrag-rule.ts';
 import type { DefragDue, DisarmStep } from './plan.ts';
@@ -41,7 +42,7 @@ export function isDue(
   const holdsWith = (inUseBytes: number) =>
     rule.holds(ruleVariables({ sizeBytes: size, inUseBytes, quotaBytes: quota }));
   // etcd counts what a compaction has freed at the next change that it stores. A full database may take none: so far all may be free.
-  return holdsWith(inUse) || (alarms.some(({ type }) => type === 'NOSPACE') && holdsWith(0));
+  return holdsWith(inUse) || (isOn({ alarms }, 'NOSPACE') && holdsWith(0));
 }
 
 /** What may be taken of the disk of the etcd on this host. */

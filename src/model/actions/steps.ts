@@ -13,6 +13,7 @@ import type {
   DisarmStep,
   GrowthStep,
   MoveLeaderStep,
+  NoPlan,
   PlanStep,
   ReadyStep,
   ReleaseStep,
@@ -35,9 +36,9 @@ export const canBeLost = (step: PlanStep): boolean => kindOf(step).lost !== unde
 export const lostEffect = (step: PlanStep, view: ClusterView): string | undefined => kindOf(step).lost?.(step, view);
 
 export function stepVerdict(step: PlanStep, view: ClusterView): StepVerdict {
-  const whyNot = () => (step.kind === 'disarm' ? whyNotDisarm(view, step.alarms) : whyNotNow(view));
-  const unfit = changesCluster(step) ? whyNot() : undefined;
-  return unfit === undefined ? (kindOf(step).verdict?.(step, view) ?? on) : stop(unfit.because);
+  const { changes, whyNot = () => whyNotNow(view), verdict } = kindOf(step);
+  const unfit = changes ? whyNot(step, view) : undefined;
+  return unfit === undefined ? (verdict?.(step, view) ?? on) : stop(unfit.because);
 }
 
 /** Whether a step is done now. `skip`: it is not needed any more. `stop`: it would do harm, and so would those after it. */
@@ -49,6 +50,8 @@ export type StepVerdict =
 type StepKind<One extends PlanStep> = {
   /** Whether it changes the cluster: then it stands in the events, and is done only while the cluster is as it has to be for any change. */
   readonly changes?: boolean | undefined;
+  /** Why the cluster may not be changed by this step, where that differs from other changes. */
+  readonly whyNot?: ((step: One, view: ClusterView) => NoPlan | undefined) | undefined;
   /** Whether the plan has reached its end also when this step has failed. */
   readonly optional?: boolean | undefined;
   /** The step in a few words, as a subject: "the compaction". */
@@ -141,6 +144,7 @@ const moveLeader: StepKind<MoveLeaderStep> = {
 
 const disarm: StepKind<DisarmStep> = {
   changes: true,
+  whyNot: ({ alarms }, view) => whyNotDisarm(view, alarms),
   name: () => 'the end of the alarm',
   says: ({ alarms }) => `end ${alarmsNamed(alarms)}, and no other one`,
   verdict: (step, view) => {

@@ -1,4 +1,4 @@
-import { disarmCorruptWords } from '../view/alarms.ts';
+import { disarmCorruptWords, isOn } from '../view/alarms.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, onlyOne } from './evidence.ts';
 
@@ -12,7 +12,7 @@ export const dataDiffers: CauseRow = {
     const support = findingsOf(context, ['alarm-corrupt']);
     if (support.length === 0) return [];
     const { commands, view } = context;
-    const named = view.members.filter(({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT'));
+    const named = view.members.filter((member) => isOn(member, 'CORRUPT'));
     return {
       about: onlyOne(named),
       confidence: 'high',

@@ -4,7 +4,7 @@ import { hasNoQuota } from '../basics/reading.ts';
 import type { Step } from '../basics/step.ts';
 import { fragmentationBounds } from '../checks/database-size.ts';
 import { shellWord } from '../commands/command-line.ts';
-import { alarmText, otherAlarms } from '../view/alarms.ts';
+import { alarmText, isOn, otherAlarms } from '../view/alarms.ts';
 import { awayVoters, mayStillFail } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
@@ -70,7 +70,7 @@ export const quotaSoon: CauseRow = {
   find: (context) => {
     const support = findingsOf(context, ['quota-used', 'growth-forecast']);
     const fullest = highestReading(context.view.members, 'quotaUsedRatio');
-    if (support.length === 0 || !fullest || context.view.alarms.some(({ type }) => type === 'NOSPACE')) return [];
+    if (support.length === 0 || !fullest || isOn(context.view, 'NOSPACE')) return [];
     const { member, value } = fullest;
     const share = member.readings.dbInUseRatio.value;
     const left = member.readings.secondsToQuota.value;

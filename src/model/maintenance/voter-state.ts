@@ -1,6 +1,7 @@
 import { formatDuration, formatValue, namesOf } from '../basics/format.ts';
 import { activeLinks } from '../causes/evidence.ts';
 import { isLearner, refusesAll, seesLeader } from '../sample/access.ts';
+import { isOn } from '../view/alarms.ts';
 import { standsStill } from '../view/health.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -39,7 +40,7 @@ const absences = [
     passes: never,
   },
   {
-    holds: ({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT'),
+    holds: (member) => isOn(member, 'CORRUPT'),
     text: () => 'has damaged data (alarm CORRUPT)',
     passes: never,
   },

@@ -15,6 +15,7 @@ import {
 } from '../sample/access.ts';
 import { refusalOf } from '../sample/refusal.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
+import { isOn } from './alarms.ts';
 import type { Alarm, HealthWord, MemberView } from './view.ts';
 
 /** What a member's health is judged by. */
@@ -79,14 +80,14 @@ const states: readonly State[] = [
   {
     word: 'CORRUPT',
     level: 'critical',
-    holds: ({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT'),
+    holds: (member) => isOn(member, 'CORRUPT'),
     text: () =>
       'alarm CORRUPT: members disagree on data; compare all of them before one is replaced (etcdoc diagnose hashkv)',
   },
   {
     word: 'NOSPACE',
     level: 'critical',
-    holds: ({ alarms }) => alarms.some(({ type }) => type === 'NOSPACE'),
+    holds: (member) => isOn(member, 'NOSPACE'),
     text: () => 'alarm NOSPACE: no writes until space is freed and the alarm disarmed',
   },
   {
