@@ -72,9 +72,10 @@ const module = new URL('../../../src/diagnostics/fsync/place.ts', import.meta.ur
 
 test.skipIf(process.getuid?.() !== 0)('who is not root is told to be', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
-  const script = `import { findPlace } from ${JSON.stringify(module.href)}; console.log(findPlace(${JSON.stringify({ dataDir })}).why)`;
+  // The user changes after the import: the checkout may lie where only root can read.
+  const script = `import { findPlace } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findPlace(${JSON.stringify({ dataDir })}).why)`;
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', script];
-  const { stdout, stderr } = spawnSync(process.execPath, args, { uid: 65534, gid: 65534, encoding: 'utf8', cwd: '/' });
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', cwd: '/' });
   expect(`${stdout}${stderr}`).toBe(
     `nothing may be written beside ${dataDir}: run as root, in a container with the directory mounted for writing\n`,
   );

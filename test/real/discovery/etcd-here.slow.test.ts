@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runAsNobody } from '../../cli/as-nobody.ts';
 import { runProgram } from '../../cli/program.ts';
@@ -46,14 +46,14 @@ test('who may not look is told so, and nothing of the other one is taken for it'
   const { plain, apart } = etcds();
   for (const { member, cluster } of [plain, apart]) {
     const other = member === plain.member ? apart : plain;
-    const before = readdirSync(dirname(cluster.directory));
+    const before = readdirSync(cluster.directory);
     const { stdout } = await runAsNobody(folder, argsFor(member.clientUrl, ...all.slice(0, 5)));
     const texts = textsOf(stdout);
     expect(texts.get('disk')).toMatch(/permission denied, run as root/);
     expect(texts.get('fsync')).toMatch(/run as root/);
     expect(texts.get('logs')).toMatch(/only root/);
     expect(stdout).not.toContain(other.cluster.directory);
-    expect(readdirSync(dirname(cluster.directory))).toEqual(expect.arrayContaining(before));
+    expect(readdirSync(cluster.directory)).toEqual(before);
   }
 });
 

@@ -11,7 +11,7 @@ type LoneMember = { readonly cluster: LabCluster; readonly member: LabMember };
 export type TwoEtcds = {
   /** Of 3.4, with its log in its data directory. */
   readonly plain: LoneMember;
-  /** Of 3.7, with its log in `walDir`. */
+  /** Of 3.5, with its log in `walDir`. */
   readonly apart: LoneMember;
   readonly walDir: string;
   readonly directory: string;
