@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { MemberNode } from '../../model/sample/member-node.ts';
 import { largestValue, type MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
@@ -66,6 +67,16 @@ const linearizable = z.object({
   error: error.optional(),
 } satisfies FieldsOf<samples.LinearizableSample>);
 
+const memberNode = z.object({
+  name: text,
+  cordoned: z.boolean(),
+  cordonedAt: time.optional(),
+  ready: z.boolean().optional(),
+  kubeletAt: time.optional(),
+  podsLeft: bytes.optional(),
+  evictedAt: time.optional(),
+} satisfies FieldsOf<MemberNode>);
+
 const member = z.object({
   id: text,
   name: text,
@@ -79,6 +90,8 @@ const member = z.object({
   metricsError: error.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: time.optional(),
+  node: memberNode.optional(),
+  nodeProblem: text.optional(),
 } satisfies FieldsOf<samples.MemberSample>);
 
 const otherCluster = z.object({

@@ -1,8 +1,6 @@
-import { firstFew } from '../basics/first-few.ts';
 import { formatDuration } from '../basics/format.ts';
 import { severityWords } from '../basics/severity-words.ts';
 import { causeNote } from '../causes/cause-words.ts';
-import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import { lastRestart } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
 import { isLearner, labelOf, unstarted } from '../sample/access.ts';
@@ -11,6 +9,7 @@ import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
 import { leaderChanges } from '../view/leadership.ts';
 import { type AlertChange, clearedText } from './alerts.ts';
+import { nodeEventsOf } from './node-events.ts';
 
 /** An alert that returned more often than this has no more lines; the list of alerts goes on counting. */
 const loggedReturns = 3;
@@ -30,7 +29,7 @@ export function eventsOf(
     ...(before ? membershipOf(sample, before) : []),
     ...restartsOf(moment),
     ...leaderOf(moment),
-    ...cordonsOf(moment),
+    ...nodeEventsOf(moment),
     ...changes.flatMap((change) => alertLine(sample, change, causes) ?? []),
   ];
 }
@@ -108,32 +107,6 @@ function leaderOf(moment: Moment): EventEntry[] {
   const term = to.value.term === undefined ? '' : `, term ${to.value.term}`;
   // A change without a pause is what maintenance does; too many of them are an alert.
   return [{ at: moment.at, kind: gap ? 'WARN' : 'INFO', text: `leader changed: ${who}${without}${term}` }];
-}
-
-/** Nodes that were drained or given back, as the log of etcd says. */
-function cordonsOf(moment: Moment): EventEntry[] {
-  const changes = moment.changes('cordoned');
-  const change = changes.at(-1);
-  if (change?.sampleNumber !== moment.sampleNumber) return [];
-  const before = changes.at(-2)?.value ?? [];
-  const isAmong = (nodes: readonly CordonedNode[], { name }: CordonedNode) => nodes.some((one) => one.name === name);
-  const isDeleted = ({ name }: CordonedNode) =>
-    moment.sample.writes?.nodes?.findLast((node) => node.name === name)?.state === 'deleted';
-  const gone = Map.groupBy(
-    before.filter((node) => !isAmong(change.value, node)),
-    isDeleted,
-  );
-  const news = {
-    // What was cordoned before anything was read of it is no news.
-    cordoned: change.value.filter((node) => node.since !== undefined && !isAmong(before, node)),
-    uncordoned: gone.get(false) ?? [],
-    deleted: gone.get(true) ?? [],
-  };
-  return Object.entries(news).flatMap(([what, nodes]): EventEntry[] => {
-    const names = nodes.map(({ name }) => name);
-    const text = `node${names.length === 1 ? '' : 's'} ${firstFew(names, 5)} ${what}`;
-    return names.length === 0 ? [] : [{ at: moment.at, kind: 'INFO', text }];
-  });
 }
 
 function alertLine(

@@ -3,6 +3,7 @@ import { type ReportedLeader, reportedLeader, sameLeader } from '../sample/repor
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonedNodes } from './cordoned-nodes.ts';
 import { createCommitWatch } from './log-progress.ts';
+import { createNodeSteps, type NodeSteps } from './node-steps.ts';
 import { readAt, restartedBetween } from './process-start.ts';
 import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
 
@@ -18,6 +19,8 @@ export type ClusterValues = {
   readonly anyAnswered: boolean;
   /** The nodes of Kubernetes that are known to be cordoned. */
   readonly cordoned: readonly CordonedNode[];
+  /** Each maintenance of the node of a member, oldest first. */
+  readonly nodeSteps: readonly NodeSteps[];
 };
 
 export type MemberValues = { readonly access: Access; readonly run: ProcessRun };
@@ -41,9 +44,11 @@ export function createClusterChanges(): ClusterChanges {
     allAnswered: createValueChanges(),
     anyAnswered: createValueChanges(),
     cordoned: createValueChanges(),
+    nodeSteps: createValueChanges(),
   };
   const commitsNothingSince = createCommitWatch();
   const cordonedAfter = createCordonedNodes();
+  const stepsAfter = createNodeSteps();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
   return {
     cluster,
@@ -56,13 +61,16 @@ export function createClusterChanges(): ClusterChanges {
       const started = sample.members.filter((member) => !unstarted(member));
       cluster.allAnswered.record(when, started.length > 0 && !started.some(tellsNothing));
       cluster.anyAnswered.record(when, sample.members.some(answered));
-      cluster.cordoned.record(when, cordonedAfter(sample));
+      const cordoned = cordonedAfter(sample);
+      cluster.cordoned.record(when, cordoned);
+      const restarted = new Set<string>();
       for (const member of sample.members) {
         const changes = members.get(member.id) ?? createMemberChanges();
         members.delete(member.id);
         members.set(member.id, changes);
-        changes.record(when, sample, member);
+        if (changes.record(when, sample, member)) restarted.add(member.id);
       }
+      cluster.nodeSteps.record(when, stepsAfter(sample, { cordoned, restarted }));
       for (const id of members.keys()) {
         if (members.size <= Math.max(64, 2 * sample.members.length)) break;
         members.delete(id);
@@ -82,7 +90,8 @@ function createMemberChanges() {
   return {
     access,
     run: runs,
-    record(when: When, sample: ClusterSample, member: MemberSample) {
+    /** Returns whether the member has restarted since its last answer. */
+    record(when: When, sample: ClusterSample, member: MemberSample): boolean {
       access.record(when, accessOf(member));
       const now = member.status?.version;
       // Another version is another process, also when there is no metrics page yet or the counters are too low to show it.
@@ -99,6 +108,7 @@ function createMemberChanges() {
       } else counted ||= replaced;
       if (restarted) run += 1;
       if (answered(member)) runs.record(when, { run, version });
+      return restarted;
     },
   };
 }

@@ -1,4 +1,5 @@
-import type { ClusterSample } from '../sample/sample.ts';
+import { type MemberNode, nodeNamesOf } from '../sample/member-node.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 /** A node that is cordoned. `since`, in wall ms, is not known of one that was so before anything was read of it. */
 export type CordonedNode = { readonly name: string; readonly since?: number | undefined };
@@ -26,3 +27,10 @@ export function createCordonedNodes(): (sample: ClusterSample) => readonly Cordo
 }
 
 const byName = (a: CordonedNode, b: CordonedNode) => a.name.localeCompare(b.name);
+
+/** The node of a member. Recordings of earlier releases have only the cordons that the log showed. */
+export function nodeOf(member: MemberSample, cordoned: readonly CordonedNode[]): MemberNode | undefined {
+  if (member.node !== undefined || cordoned.length === 0) return member.node;
+  const [found] = nodeNamesOf(member.name).flatMap((name) => cordoned.filter((one) => one.name === name));
+  return found && { name: found.name, cordoned: true, cordonedAt: found.since };
+}

@@ -1,3 +1,4 @@
+import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { WritesSample } from './writes-sample.ts';
 
@@ -93,6 +94,10 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** When the certificate that the member shows to clients ends, ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
+  /** Its node, as it was last read; also while the member is down. */
+  readonly node?: MemberNode | undefined;
+  /** Why no node is known, where etcd has nodes or may have them. */
+  readonly nodeProblem?: string | undefined;
 };
 
 /** By how many seconds a clock is ahead of the one here, and how exact that is. */

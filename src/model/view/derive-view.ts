@@ -24,7 +24,7 @@ import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts'
 import { writesOver, writesSeconds } from './writes.ts';
 
 /** The view without findings and what follows from them: what the checks read. */
-export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events'>;
+export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'happenings'>;
 
 /** The facts of a moment; rates and percentiles are taken over the window before it. */
 export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: number): Facts {
@@ -57,6 +57,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     reservation: sample.reservation,
     given: sample.given,
     writes: writesOver(moment, writesSeconds(windowSeconds)),
+    nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
     notices: sample.notices,
     rtt: Object.fromEntries(
       contexts

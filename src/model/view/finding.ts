@@ -70,4 +70,8 @@ export type EventEntry = {
   readonly cause?: string | undefined;
   /** The key of the alert that the line is about, if any: the screen shows its duration and values. */
   readonly alertKey?: string | undefined;
+  /** The step in the maintenance of the member's node that the line is about, if any. */
+  readonly step?: NodeStep | undefined;
 };
+
+export type NodeStep = 'cordoned' | 'drained' | 'down' | 'back' | 'uncordoned';

@@ -1,6 +1,7 @@
 import type { Reading } from '../basics/reading.ts';
 import type { RuleSetId } from '../basics/rules-option.ts';
 import type { Level } from '../basics/severity.ts';
+import type { NodeSteps } from '../history/node-steps.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
 import type { ChangedBounds } from '../metrics/thresholds.ts';
@@ -9,6 +10,7 @@ import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { EndpointSample, MemberSample, Reservation } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
+import type { Happening } from './happening.ts';
 import type { WritesView } from './writes-view.ts';
 
 /** All that the screen, the reports and /metrics show of one moment. It is derived from raw samples and never stored. */
@@ -49,6 +51,8 @@ export type ClusterView = {
   readonly given?: readonly string[] | undefined;
   /** Who writes; undefined where no log of a member can be read. */
   readonly writes?: WritesView | undefined;
+  /** Each maintenance of the node of a member that was seen, oldest first. */
+  readonly nodeSteps?: readonly NodeSteps[] | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** Round trips in seconds, by the ids of the member that measures and of its peer. */
@@ -65,6 +69,8 @@ export type ClusterView = {
   readonly alerts: readonly Alert[];
   /** Newest first. */
   readonly events: readonly EventEntry[];
+  /** The events, told as one line for each thing that happened; newest first. */
+  readonly happenings?: readonly Happening[] | undefined;
 };
 
 /** `partial`: some members did not answer this poll; `stale`: no member has answered for more than three intervals. */

@@ -75,12 +75,13 @@ function append(line: Span[], next: Span): void {
 }
 
 /** States as signs that can be told apart without colour. */
-export type Sign = 'well' | 'attention' | 'down' | 'unknown' | 'none';
+export type Sign = 'well' | 'attention' | 'down' | 'planned' | 'unknown' | 'none';
 
 const signs: Readonly<Record<Sign, readonly [drawn: string, ascii: string]>> = {
   well: ['●', 'o'],
   attention: ['▲', '!'],
   down: ['■', 'X'],
+  planned: ['▼', 'v'],
   unknown: ['○', '?'],
   none: [' ', ' '],
 };

@@ -1,0 +1,21 @@
+import type { Severity } from '../basics/severity.ts';
+import type { EventEntry } from './finding.ts';
+
+/** One thing that happened, as a person would tell it: many events, one line. */
+export type Happening = {
+  /** The same in every view that has it. */
+  readonly id: string;
+  /** `maintenance`: of the node of a member. `load`: a drain, a rollout, a burst. `trouble`: a cause or an alert. `note`: all else. */
+  readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
+  /** Wall ms. What takes no time ends when it begins; what still goes on has no end. */
+  readonly at: number;
+  readonly endedAt?: number | undefined;
+  /** The worst that it has reached. */
+  readonly severity: Severity;
+  /** What it was and what it meant: "cp-2 rebooted as planned: away 50s, writes went on". */
+  readonly text: string;
+  /** For little room: "cp-2 rebooted as planned". */
+  readonly short: string;
+  /** Oldest first. */
+  readonly events: readonly EventEntry[];
+};
