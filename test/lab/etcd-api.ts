@@ -89,6 +89,7 @@ export function etcdApi(channel: Channel, token: () => string | undefined) {
         [3, 100],
         [7, options.serializable ?? false],
       ]),
+    delete: (key: string) => call('KV/DeleteRange', [[1, key]]),
     deleteRange: (prefix: string) =>
       call('KV/DeleteRange', [
         [1, prefix],

@@ -60,6 +60,16 @@ const sample: EveryField<ClusterSample> = {
       metricsError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       servingCertNotAfter: 1_790_000_000_000,
+      node: {
+        name: 'cp-1',
+        cordoned: true,
+        cordonedAt: 1_759_999_900_000,
+        ready: true,
+        kubeletAt: 1_759_999_995_000,
+        podsLeft: 14,
+        evictedAt: 1_759_999_998_000,
+      },
+      nodeProblem: 'the nodes are encrypted in etcd',
     },
   ],
   endpoints: [
