@@ -32,6 +32,7 @@ export function perform(action: Action, before: UiState, after: UiState, host: H
   else if (action.kind === 'copy')
     tell(host.copy(after.overlay.kind === 'view' ? linesToSave(after, host).join('\n') : tools.text()), tools);
   else if (action.kind === 'record') tell(host.toggleRecording(), tools);
+  else if (action.kind === 'report') writeReport(host, tools);
 }
 
 const intervals: readonly number[] = [0.5, 1, 2, 5, 10, 30];
@@ -64,6 +65,11 @@ function submit({ overlay }: UiState, host: Host, tools: ScreenTools): void {
     host.mark(name);
     tools.notify(`marked: ${name}`, 'ok');
   }
+}
+
+function writeReport(host: Host, tools: ScreenTools): void {
+  tools.notify('writing the report ...', 'ok');
+  tell(host.writeReport(), tools);
 }
 
 function tell(answer: Promise<string>, tools: ScreenTools): void {

@@ -24,6 +24,8 @@ export type Host = {
   mark(text: string): void;
   /** Writes the sample as JSON and the screen as text beside each other. */
   writeSample(number: number, screen: string): Promise<string>;
+  /** Writes the report of the maintenance, or else of all that is held, as HTML. */
+  writeReport(): Promise<string>;
   copy(text: string): Promise<string>;
   toggleRecording(): Promise<string>;
   /** Bytes written so far, while recording. */

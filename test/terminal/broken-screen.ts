@@ -53,6 +53,7 @@ const host: Host = {
   },
   mark() {},
   writeSample: () => Promise.reject(new Error('the disk is full')),
+  writeReport: () => Promise.reject(new Error('the disk is full')),
   copy: () => Promise.reject(new Error('the disk is full')),
   toggleRecording: () => Promise.reject(new Error('the disk is full')),
   async *runDiagnostic() {},

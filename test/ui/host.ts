@@ -23,6 +23,7 @@ export function hostOf(monitor: Monitor, given: Partial<Host> = {}): RecordedHos
     sampleNow: () => asked.push('sample'),
     mark: (text) => asked.push(`mark ${text}`),
     writeSample: async (number) => `wrote sample ${number}`,
+    writeReport: async () => 'wrote the report',
     copy: async (text) => `copied ${text.split('\n').length} lines`,
     toggleRecording: async () => 'recording',
     recording: undefined,

@@ -161,6 +161,7 @@ describe('what leaves the screen', () => {
     };
     expect(await said('y')).toBe('copied 2 lines');
     expect(await said('o')).toBe('wrote sample 29');
+    expect(await said('O')).toBe('wrote the report');
     expect(await said('R')).toBe('recording');
   });
 

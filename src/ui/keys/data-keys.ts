@@ -79,6 +79,12 @@ export const outputKeys: readonly KeyRow[] = [
     whenDisabled: noSample,
   },
   {
+    keys: ['O'],
+    help: 'write a report of the maintenance, else of all that is held, as HTML',
+    action: { kind: 'report' },
+    whenDisabled: noSample,
+  },
+  {
     keys: ['R'],
     help: 'start or stop a recording',
     action: { kind: 'record' },

@@ -10,7 +10,7 @@ export type Motion = 'up' | 'down' | 'pageUp' | 'pageDown' | 'top' | 'bottom';
 
 /** All that a key can set off. The reducer answers with a new state, effects with a request to the host; most need only one of the two. */
 export type Action =
-  | { readonly kind: 'quit' | 'suspend' | 'repaint' | 'sampleNow' | 'write' | 'copy' | 'record' }
+  | { readonly kind: 'quit' | 'suspend' | 'repaint' | 'sampleNow' | 'write' | 'copy' | 'record' | 'report' }
   | { readonly kind: 'move'; readonly by: Motion }
   | { readonly kind: 'focusNext' | 'focusPrevious' | 'zoom' }
   | { readonly kind: 'open' | 'back' }

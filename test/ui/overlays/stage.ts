@@ -30,6 +30,7 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
     whyNoActions: undefined,
     runAction: never,
     writeSample: never,
+    writeReport: never,
     copy: never,
     toggleRecording: never,
     recording: undefined,
