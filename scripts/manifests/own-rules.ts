@@ -1,13 +1,13 @@
 import { alertName } from '../../src/daemon/outputs/alertmanager-alert.ts';
 import { type CheckId, checkIds } from '../../src/model/basics/check-id.ts';
-import { checks } from '../../src/model/checks/checks.ts';
+import { checks, quietChecks } from '../../src/model/checks/checks.ts';
 import { remedyFor } from '../../src/model/rules/rule.ts';
 import { type AlertingRule, prometheusRule } from './rule-object.ts';
 
 /** The alerts that etcdoc itself raises, one rule per check, and what is to be said when etcdoc is not well. */
 export function ownRulesObject() {
   return prometheusRule('etcdoc', [
-    { name: 'etcdoc', rules: checkIds.map(checkRule) },
+    { name: 'etcdoc', rules: checkIds.filter((id) => !quietChecks.includes(id)).map(checkRule) },
     { name: 'etcdoc-itself', rules: itself },
   ]);
 }

@@ -1,6 +1,7 @@
 import { createHeartbeatClock } from '../model/alerts/heartbeat.ts';
 import type { Notice } from '../model/alerts/notice.ts';
 import { createNotices, type NewNotices } from '../model/alerts/notices.ts';
+import { createQuietNotices } from '../model/alerts/quiet-notices.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import { createCounters } from './counters.ts';
@@ -37,6 +38,7 @@ export function createDaemon(options: DaemonOptions) {
   const { clock, peers } = options;
   const counters = createCounters(options);
   const notices = createNotices(settings.repeatSeconds);
+  const quietNotices = createQuietNotices();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   let monitor = monitorOf(settings);
   let lastMono = clock().mono;
@@ -62,9 +64,9 @@ export function createDaemon(options: DaemonOptions) {
     },
   };
 
-  function report({ changes, reported }: NewNotices, heartbeats: readonly Notice[] = []) {
+  function report({ changes, reported }: NewNotices, others: readonly Notice[] = []) {
     counters.alerts(changes);
-    const all = [...reported, ...heartbeats];
+    const all = [...reported, ...others];
     if (all.length > 0) options.report(all);
   }
 
@@ -85,7 +87,7 @@ export function createDaemon(options: DaemonOptions) {
       const isOurs = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
       const news = notices.update(warningOfLocalMetrics(view, localId), taken.mono, isOurs);
       const beat = heartbeat.due(view, taken.mono, { status: statusOf(state), firing: state.firing.length });
-      report(news, beat ? [beat] : []);
+      report(news, [...quietNotices(view, isOurs), ...(beat ? [beat] : [])]);
       return view;
     },
     /** To be called between samples: raises an alert when they stop coming. */

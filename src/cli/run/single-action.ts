@@ -78,7 +78,11 @@ export const rescue = (from: keyof typeof rescues, flags: RescueFlags): Promise<
 
 /** The member with this name or id; undefined while nobody answers, because nothing is known of names then. */
 function memberIn({ members }: ClusterView, name: string): MemberView | undefined {
-  const [found, ...others] = membersNamed(members, name, (member) => member);
+  const [found, ...others] = membersNamed(members, name, ({ label, id, sample }) => ({
+    label,
+    id,
+    node: sample.node?.name,
+  }));
   if (members.length === 0 || (found !== undefined && others.length === 0)) return found;
   const problem = found === undefined ? `there is no member ${name}` : `${name} stands for several members`;
   throw new UsageError(

@@ -1,5 +1,5 @@
 import { clearedText } from '../../model/alerts/alerts.ts';
-import type { AlertNotice, Heartbeat, Notice } from '../../model/alerts/notice.ts';
+import type { AlertNotice, Heartbeat, Notice, QuietNotice } from '../../model/alerts/notice.ts';
 import { stepText } from '../../model/basics/step.ts';
 import { causeText } from '../../model/view/cause.ts';
 import { metricOfCheck } from '../../report/metric-of-check.ts';
@@ -8,6 +8,7 @@ import type { LogEntry } from './log-line.ts';
 
 /** The log entry of a notice; `node` is the host of this daemon. */
 export function entryOf(notice: Notice, node: string): LogEntry {
+  if (notice.kind === 'quiet') return quietEntry(notice, node);
   return notice.kind === 'alert' ? alertEntry(notice, node) : heartbeatEntry(notice, node);
 }
 
@@ -72,4 +73,10 @@ function heartbeatEntry({ at, status, firing, summary }: Heartbeat, node: string
     fields: { status, firing, node, message: summary },
     text: `${status}, ${firing} firing: ${summary}`,
   };
+}
+
+function quietEntry({ at, alert: { check, subject, subjectName, finding } }: QuietNotice, node: string): LogEntry {
+  const message = `${subjectName} ${finding.text}`;
+  const fields = { check, member: subjectName, memberId: subject, node, message };
+  return { at, level: 'info', msg: 'ETCD_MAINTENANCE', fields, text: message };
 }

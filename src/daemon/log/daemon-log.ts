@@ -34,7 +34,7 @@ export function createDaemonLog(
     entry: (entry) => write(entry),
     notices: (notices) => {
       for (const notice of notices)
-        write(entryOf(notice, node), notice.kind === 'heartbeat' || notice.occasion === 'repeated');
+        write(entryOf(notice, node), notice.kind !== 'alert' || notice.occasion === 'repeated');
     },
     message: (level, msg, text, fields = {}) => write(messageOf(level, msg, text, fields)),
   };

@@ -36,4 +36,7 @@ export type Heartbeat = {
   readonly summary: string;
 };
 
-export type Notice = AlertNotice | Heartbeat;
+/** What is worth a line in the log and no alert: a planned reboot. */
+export type QuietNotice = { readonly kind: 'quiet'; readonly at: number; readonly alert: Alert };
+
+export type Notice = AlertNotice | Heartbeat | QuietNotice;

@@ -1,6 +1,7 @@
 import { isDue } from '../basics/due.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import { causeOf } from '../causes/cause-words.ts';
+import { quietChecks } from '../checks/checks.ts';
 import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { changeOf, hasFinding } from './alerts.ts';
@@ -92,6 +93,7 @@ export function createNotices(repeatSeconds: number): Notices {
         (alert) =>
           alert.clearedAt === undefined &&
           alert.finding.severity !== 'info' &&
+          !quietChecks.includes(alert.check) &&
           (firing.has(alert.key) || !isPlanned(view, alert)),
       );
       const keys = new Set(present.map(({ key }) => key));

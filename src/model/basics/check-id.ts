@@ -55,6 +55,8 @@ export const checkIds = [
   'access-denied',
   'unlisted-endpoint',
   'stale',
+  'planned-reboot',
+  'nodes-cordoned',
 ] as const;
 
 export type CheckId = (typeof checkIds)[number];

@@ -9,6 +9,7 @@ import { leaderFlapping } from './leader-flapping.ts';
 import { learnerStalled } from './learner-stalled.ts';
 import { memberDown, memberHung, restart } from './member-down.ts';
 import { noAnswer } from './no-answer.ts';
+import { nodesCordoned, plannedReboot } from './node-maintenance.ts';
 import { overload } from './overload.ts';
 import { partition } from './partition.ts';
 import { quorumLost } from './quorum-lost.ts';
@@ -26,6 +27,8 @@ export const causes: readonly CauseRow[] = [
   certificate,
   noAnswer,
   quorumLost,
+  nodesCordoned,
+  plannedReboot,
   partition,
   entriesNotStored,
   memberHung,

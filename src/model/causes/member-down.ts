@@ -7,6 +7,7 @@ import type { ErrorKind } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
+import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 
 /** A planned restart takes less than this; a longer absence is treated as a failure. */
@@ -26,7 +27,7 @@ export const memberDown: CauseRow = {
       .map((member): PossibleCause => {
         const recent = isRecent(context, member, restartGraceSeconds);
         const { disconnectedPeers } = peerConnectionsOf(context, member.id);
-        return {
+        return asFailedReboot(context, member, {
           about: member,
           confidence: recent ? 'low' : disconnectedPeers.length > 0 ? 'high' : 'medium',
           severity: recent ? 'info' : undefined,
@@ -48,7 +49,7 @@ export const memberDown: CauseRow = {
             context.commands.logs(member),
             'start it again with the data directory it has',
           ],
-        };
+        });
       }),
     ...repeatedRestarts(context),
   ],
@@ -68,7 +69,7 @@ export const memberHung: CauseRow = {
       const recent = joining || isStarting(context, member) || isRecent(context, member, hangGraceSeconds);
       const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, member.id);
       const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
-      return {
+      return asFailedReboot(context, member, {
         about: member,
         confidence: recent ? 'low' : connected ? 'high' : 'medium',
         severity: recent ? 'info' : undefined,
@@ -91,7 +92,7 @@ export const memberHung: CauseRow = {
           onHost(member, 'iostat -x 1 3; dmesg | tail'),
           'kill and start it again only when the host is well',
         ],
-      };
+      });
     }),
 };
 

@@ -48,6 +48,8 @@ export type Check = AlertTimes & {
   readonly cleared?: ((alert: Alert, seconds: number) => string) | undefined;
   /** Writes no events, because another event reports the same. */
   readonly silent?: boolean | undefined;
+  /** Wakes nobody: the daemon writes one line of information, and no alert fires. */
+  readonly quiet?: boolean | undefined;
 };
 
 /** What a check returns: its id is added to it, and the subject where it names none. */

@@ -11,7 +11,9 @@ import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCh
 import { linearizableReadCheck } from './linearizable-read.ts';
 import { memberDownCheck, memberRestartedCheck, memberUnstartedCheck, metricsUnavailableCheck } from './members.ts';
 import { levelChecks } from './metric-levels.ts';
+import { nodesCordonedCheck } from './nodes-cordoned.ts';
 import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
+import { plannedRebootCheck } from './planned-reboot.ts';
 import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
@@ -30,6 +32,8 @@ export const checks: readonly Check[] = [
   noNewEntryCheck,
   leaderChangesCheck,
   splitViewCheck,
+  nodesCordonedCheck,
+  plannedRebootCheck,
   memberDownCheck,
   memberUnstartedCheck,
   memberRestartedCheck,
@@ -74,3 +78,6 @@ export const boundedChecks: readonly CheckId[] = checks
 export const checksOfSmallNumbers: readonly CheckId[] = checks
   .filter(({ levels }) => levels?.below)
   .map(({ id }) => id);
+
+/** The checks that wake nobody. */
+export const quietChecks: readonly CheckId[] = checks.filter(({ quiet }) => quiet).map(({ id }) => id);

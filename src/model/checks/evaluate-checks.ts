@@ -7,6 +7,7 @@ import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import { endedOutage } from '../view/outage.ts';
 import { type CheckContext, type ChecksContext, ofCluster, ofMember, usualUnmeasured } from './check.ts';
 import { checks } from './checks.ts';
+import { followsFromReboot } from './planned-reboot.ts';
 
 /** What all checks say that are not switched off: the findings, worst first, and what cannot be measured now. */
 export function evaluateChecks(facts: Facts, context: ChecksContext, thresholds: Thresholds | undefined) {
@@ -25,7 +26,12 @@ export function evaluateChecks(facts: Facts, context: ChecksContext, thresholds:
     for (const one of [(check.unmeasured ?? usualUnmeasured(check))(facts, own)].flat())
       unmeasured.push({ check: id, ...one });
   }
-  const lowered = worstFirst(findings).map((finding) => loweredAfterOutage(context.moment, finding));
+  const lowered = worstFirst(findings).map(
+    (finding): Finding =>
+      followsFromReboot(finding, findings, facts)
+        ? { ...finding, severity: 'info' }
+        : loweredAfterOutage(context.moment, finding),
+  );
   return { findings: worstFirst(lowered), unmeasured };
 }
 

@@ -6,6 +6,7 @@ import { createCommitWatch } from './log-progress.ts';
 import { createNodeSteps, type NodeSteps } from './node-steps.ts';
 import { readAt, restartedBetween } from './process-start.ts';
 import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
+import { type WritesState, writesStateIn } from './writes-pause.ts';
 
 /** What can only be seen over several samples, and is kept as changes. */
 export type ClusterValues = {
@@ -14,6 +15,7 @@ export type ClusterValues = {
   readonly quorumSeesLeader: boolean;
   /** Since when (wall ms) the leader has proposals in hand and commits nothing; undefined while it commits. */
   readonly commitsNothing: number | undefined;
+  readonly writes: WritesState;
   /** Whether every member that was ever started answered. */
   readonly allAnswered: boolean;
   readonly anyAnswered: boolean;
@@ -31,7 +33,8 @@ type ProcessRun = { readonly run: number; readonly version?: string | undefined 
 type ChangesOf<Values> = { readonly [What in keyof Values]: ValueChanges<Values[What]> };
 
 export type ClusterChanges = {
-  record(when: When, sample: ClusterSample): void;
+  /** `gapFrom` is the wall ms of the sample before, where samples are missing since. */
+  record(when: When, sample: ClusterSample, gapFrom?: number): void;
   readonly cluster: ChangesOf<ClusterValues>;
   member(id: string): ChangesOf<MemberValues> | undefined;
 };
@@ -41,6 +44,7 @@ export function createClusterChanges(): ClusterChanges {
     leader: createValueChanges(sameLeader),
     quorumSeesLeader: createValueChanges(),
     commitsNothing: createValueChanges(),
+    writes: createValueChanges(),
     allAnswered: createValueChanges(),
     anyAnswered: createValueChanges(),
     cordoned: createValueChanges(),
@@ -53,11 +57,15 @@ export function createClusterChanges(): ClusterChanges {
   return {
     cluster,
     member: (id) => members.get(id),
-    record(when, sample) {
+    record(when, sample, gapFrom) {
       cluster.leader.record(when, reportedLeader(sample));
       const voters = votersOf(sample);
       cluster.quorumSeesLeader.record(when, voters.healthy >= voters.needed);
-      cluster.commitsNothing.record(when, commitsNothingSince(sample));
+      const stuckSince = commitsNothingSince(sample);
+      cluster.commitsNothing.record(when, stuckSince);
+      if (gapFrom !== undefined)
+        cluster.writes.record({ sampleNumber: when.sampleNumber, mono: when.mono, at: gapFrom }, 'unknown');
+      cluster.writes.record(when, writesStateIn(sample, stuckSince !== undefined));
       const started = sample.members.filter((member) => !unstarted(member));
       cluster.allAnswered.record(when, started.length > 0 && !started.some(tellsNothing));
       cluster.anyAnswered.record(when, sample.members.some(answered));

@@ -47,7 +47,7 @@ export function createHistory(memberSamples = defaultMemberSamples, mostBytes = 
       const forwardFrom = before && sample.at >= before.at ? before.forwardFrom : sampleNumber;
       const moment = new Moment(timeline, shared, { sampleNumber, comparableFrom, forwardFrom });
       held.push(moment);
-      timeline.changes.record(moment, shared);
+      timeline.changes.record(moment, shared, comparableFrom === sampleNumber ? before?.at : undefined);
       heldMembers += memberCount(shared);
       const size = sizeOf(shared, before?.sample);
       sizes.push(size);

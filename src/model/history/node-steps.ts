@@ -118,7 +118,7 @@ function advanced(steps: NodeSteps, look: Look): NodeSteps {
 }
 
 /** `kubectl drain` asks again every five seconds for a pod that may not leave yet. */
-const quietMs = 6000;
+export const quietMs = 6000;
 
 function drainedAt(steps: NodeSteps, { node, now }: Look): number | undefined {
   if (steps.downAt !== undefined || !node?.cordoned || node.podsLeft === undefined) return steps.drainedAt;

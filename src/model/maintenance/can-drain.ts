@@ -1,20 +1,29 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { formatDuration } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { type Commands, commandsFor } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import type { Access } from '../sample/access.ts';
+import { labelOf } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
 import { membersNamed } from '../view/member-order.ts';
+import { cordonedVoters, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import {
+  isRecentlyStarted,
+  recentStartsBrief,
+  recentStartsText,
+  secondsUntilSound,
+  tellsUptime,
+  waitForUptime,
+} from './recent-starts.ts';
 import { reservedText } from './reservation.ts';
 import { cutOffPairs, fittestSuccessor, isVoter, largestGroup, problemOf, whyUntried } from './voter-state.ts';
 
 /**
  * Whether a member may be taken down now. `after`: yes, after the steps in `first`. `wait`: not yet, because other
- * members have just started.
+ * members have just started or are in maintenance.
  */
 export type DrainAnswer = 'yes' | 'after' | 'wait' | 'no' | 'unknown';
 
@@ -22,9 +31,15 @@ export type DrainAnswer = 'yes' | 'after' | 'wait' | 'no' | 'unknown';
 export type Drain = {
   readonly memberId: string;
   readonly label: string;
+  /** The name of its node, where that is known. */
+  readonly node?: string | undefined;
   readonly leader: boolean;
   readonly answer: DrainAnswer;
   readonly reasons: readonly string[];
+  /** The main reason in a few words. */
+  readonly brief: string;
+  /** For how long other voters have still to run, where it waits for that. */
+  readonly secondsLeft?: number | undefined;
   readonly first: readonly Step[];
   /** Whether the answer can become yes without anybody's help, so that it makes sense to wait. */
   readonly passes: boolean;
@@ -33,10 +48,17 @@ export type Drain = {
 /** The answer for every member, in the order of the view. */
 export function canDrain(view: ClusterView, distribution?: DistributionId, reach?: ConnectionSettings): Drain[] {
   const commands = commandsFor(distribution, reach, view);
-  return view.members.map((member) => {
-    const verdict = answerFor(view, member, commands);
-    return { memberId: member.id, label: member.label, leader: member.role === 'leader', ...verdict };
-  });
+  return view.members.map((member) => canDrainOne(view, member, commands));
+}
+
+/** The answer for one member of the view. */
+export function canDrainOne(
+  view: ClusterView,
+  member: MemberView,
+  commands: Commands = commandsFor(undefined, undefined, view),
+): Drain {
+  const { id: memberId, label, role, sample } = member;
+  return { memberId, label, node: sample.node?.name, leader: role === 'leader', ...answerFor(view, member, commands) };
 }
 
 /**
@@ -48,19 +70,21 @@ export function drainExitCode(drains: readonly Drain[], all: boolean): 0 | 1 | 3
   return drains.some(({ answer }) => answer === 'unknown') ? 3 : 0;
 }
 
-/** The members with this name, id or beginning of an id, or every member for `all`. */
+/** The members with this name, node, id or beginning of an id, or every member for `all`. */
 export function drainsNamed(drains: readonly Drain[], name: string): Drain[] {
-  return name === 'all' ? [...drains] : membersNamed(drains, name, ({ label, memberId }) => ({ label, id: memberId }));
+  return name === 'all'
+    ? [...drains]
+    : membersNamed(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
 }
 
-type Verdict = Pick<Drain, 'answer' | 'reasons' | 'first' | 'passes'>;
+type Verdict = Pick<Drain, 'answer' | 'reasons' | 'brief' | 'secondsLeft' | 'first' | 'passes'>;
 
 const say = (
   answer: DrainAnswer,
   reasons: string | readonly string[],
   first: readonly Step[] = [],
   passes: boolean = false,
-): Verdict => ({ answer, reasons: [reasons].flat(), first, passes });
+): Verdict => ({ answer, reasons: [reasons].flat(), brief: [reasons].flat()[0] ?? '', first, passes });
 
 function answerFor(view: ClusterView, member: MemberView, commands: Commands): Verdict {
   const { quorum } = view;
@@ -82,7 +106,30 @@ function answerFor(view: ClusterView, member: MemberView, commands: Commands): V
     return say('no', 'the only voter: etcd stops with it', ['add members, or take a snapshot and accept the outage']);
   const reserved = reservedText(view, member);
   if (reserved !== undefined) return say('no', reserved, [waitAndAsk], true);
-  return answerBeside(view, member, commands);
+  return besideNodes(view, member, answerBeside(view, member, commands));
+}
+
+/** One node at a time: a voter whose node is cordoned or not ready may go down at any moment, however well it is. */
+function besideNodes(view: ClusterView, member: MemberView, verdict: Verdict): Verdict {
+  const isRefusedForGood = verdict.answer === 'no' && !verdict.passes;
+  if (member.access === 'down' || isRefusedForGood) return verdict;
+  const others = view.members.filter((other) => other !== member && isVoter(other));
+  const away = others.find((other) => isRebooting(view, other));
+  if (away)
+    return {
+      ...say('wait', `${away.label} is rebooting, as planned`, [waitAndAsk], true),
+      brief: `${away.label} is away`,
+    };
+  if (verdict.answer === 'no') return verdict;
+  const cordoned = cordonedVoters(view).find((other) => other !== member);
+  if (cordoned) {
+    const first = `finish the maintenance of ${cordoned.label}, and uncordon its node`;
+    const isBack = stepsOf(view, cordoned)?.backAt !== undefined;
+    const reason = `${cordoned.label} is ${isBack ? 'still ' : ''}cordoned`;
+    return { ...say('wait', reason, [first], true), secondsLeft: isBack ? verdict.secondsLeft : undefined };
+  }
+  const notReady = others.find(({ access, sample }) => access !== 'down' && sample.node?.ready === false);
+  return notReady ? say('wait', `the node of ${notReady.label} is not ready`, [waitAndAsk], true) : verdict;
 }
 
 /** The answer for a voter while there is a quorum: it follows from the voters that would be left. */
@@ -104,14 +151,20 @@ function answerBeside(view: ClusterView, member: MemberView, commands: Commands)
     if (sound.length >= quorum.needed) return say('yes', `it is down already; ${left}`, [], passes);
     return say('no', `it is down already, but its host may be what brings it back; ${left}`, [], passes);
   }
-  if (onlyRecentlyStarted && obstacles.length === 0) return say('wait', recentStartsOf(view), [waitForUptime], passes);
+  if (onlyRecentlyStarted && obstacles.length === 0)
+    return {
+      ...say('wait', recentStartsOf(view), [waitForUptime], passes),
+      brief: recentStartsBrief(recentAmong(view)),
+      secondsLeft: secondsUntilSound(running, quorum.needed),
+    };
   if (onlyRecentlyStarted) return say('no', [...obstacleTexts, recentStartsOf(view)], [waitOrClearAlarm(view)], passes);
   if (sound.length < quorum.needed) {
     const recent = running.length > sound.length ? [recentStartsOf(view, running)] : [];
     const why = [...unsound.map(({ label, text }) => `${label} ${text}`), ...recent];
     const first =
       unsound.length === 0 ? 'add a voter before this one goes' : 'wait until the other voters are sound, or mend them';
-    return say('no', [why.length > 0 ? `${left}: ${why.join(', ')}` : left, ...obstacleTexts], [first], passes);
+    const reason = why.length > 0 ? `${left}: ${why.join(', ')}` : left;
+    return { ...say('no', [reason, ...obstacleTexts], [first], passes), brief: why[0] ?? 'writes would stop' };
   }
   const group = largestGroup(sound, view);
   if (group.length < quorum.needed) {
@@ -121,11 +174,15 @@ function answerBeside(view: ClusterView, member: MemberView, commands: Commands)
   }
   if (obstacles.length > 0) return say('no', obstacleTexts, [waitOrClearAlarm(view)], passes);
   const untried = whyUntried(group, quorum.needed);
-  if (untried !== undefined) return say('unknown', untried, [writeAndAsk], true);
+  if (untried !== undefined)
+    return { ...say('unknown', untried, [writeAndAsk], true), brief: 'too little was written to tell' };
   const reasons = [left, ...notMeasuredTexts(others)];
   if (member.role !== 'leader') return say('yes', reasons, [], passes);
   const successor = fittestSuccessor(view, sound);
-  const move = successor ? commands.moveLeader(successor) : 'move the leader to another voter';
+  // A command needs the whole name, also in a view with short ones.
+  const move = successor
+    ? commands.moveLeader({ ...successor, label: labelOf(successor.sample) })
+    : 'move the leader to another voter';
   return say('after', ['it leads: moving the leader first spares an election', ...reasons], [move]);
 }
 
@@ -158,8 +215,11 @@ function votersLeftText(sound: number, running: number, { voters, needed }: Clus
 }
 
 /** Voters that have just started, whichever member the question is about, so that equal answers can be joined. */
-const recentStartsOf = (view: ClusterView, among: readonly MemberView[] = view.members): string =>
-  recentStartsText(among.filter((one) => isVoter(one) && isRecentlyStarted(one) && problemOf(one, view) === undefined));
+const recentAmong = (view: ClusterView, among: readonly MemberView[] = view.members): readonly MemberView[] =>
+  among.filter((one) => isVoter(one) && isRecentlyStarted(one) && problemOf(one, view) === undefined);
+
+const recentStartsOf = (view: ClusterView, among?: readonly MemberView[]): string =>
+  recentStartsText(recentAmong(view, among));
 
 /** ★ Reasons to take no member down at all. */
 function obstaclesOf(view: ClusterView, others: readonly MemberView[]): { text: string; passes: boolean }[] {
@@ -184,37 +244,4 @@ function notMeasuredTexts(others: readonly MemberView[]): string[] {
     ...(withoutMetrics.length === 0 ? [] : [`the disks of ${withoutMetrics.join(', ')} are not known (no metrics)`]),
     ...(withoutApi.length === 0 ? [] : [`only the metrics of ${withoutApi.join(', ')} answer, not the API`]),
   ];
-}
-
-/** A voter must have run for this long before the next one may be taken down. */
-const neededUptimeSeconds = 60;
-
-/** For how long it has run at least: its uptime, or how long we have seen it answer. */
-const ranSeconds = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
-const isRecentlyStarted = (member: MemberView): boolean => ranSeconds(member) < neededUptimeSeconds;
-const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
-
-const waitForUptime = `wait until every other voter has run for ${formatDuration(neededUptimeSeconds)}`;
-
-/** "m2, m3 started 20s to 31s ago (sound after 1m00s)". For members without an uptime it says how long they were seen running. */
-function recentStartsText(recent: readonly MemberView[]): string {
-  const [withUptime, withoutUptime] = [recent.filter(tellsUptime), recent.filter((member) => !tellsUptime(member))];
-  return [
-    ...(withUptime.length === 0 ? [] : [`${namesOf(withUptime)} started ${agesText(withUptime)} ago`]),
-    ...(withoutUptime.length === 0
-      ? []
-      : [
-          `${namesOf(withoutUptime)} ${withoutUptime.length === 1 ? 'shows no uptime and was' : 'show no uptime and were'} seen running for ${agesText(withoutUptime)}`,
-        ]),
-  ]
-    .join(', ')
-    .concat(` (sound after ${formatDuration(neededUptimeSeconds)})`);
-}
-
-const namesOf = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
-
-function agesText(members: readonly MemberView[]): string {
-  const seconds = members.map(ranSeconds);
-  const [least, most] = [formatDuration(Math.min(...seconds)), formatDuration(Math.max(...seconds))];
-  return least === most ? least : `${least} to ${most}`;
 }

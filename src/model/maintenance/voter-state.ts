@@ -3,6 +3,7 @@ import { activeLinks } from '../causes/evidence.ts';
 import { isLearner, refusesAll, seesLeader } from '../sample/access.ts';
 import { isOn } from '../view/alarms.ts';
 import { standsStill } from '../view/health.ts';
+import { isRebooting } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Voters have a part in the quorum, also those that were added and have never started. */
@@ -22,8 +23,8 @@ const never = () => false;
 /** A host that reboots is back within this time. */
 const restartSeconds = 300;
 /** A voter that was seen to answer may only be restarting; one that never did is down for good, as far as one can tell. */
-const hasJustAnswered = ({ ageSeconds }: MemberView): boolean =>
-  ageSeconds !== undefined && ageSeconds < restartSeconds;
+const mayComeBack = (member: MemberView, view: ClusterView): boolean =>
+  isRebooting(view, member) || (member.ageSeconds !== undefined && member.ageSeconds < restartSeconds);
 
 /** A disk that stops for a moment goes on within this time. */
 const passingSeconds = 30;
@@ -32,8 +33,8 @@ const passingSeconds = 30;
 const absences = [
   { holds: ({ role }) => role === 'unstarted', text: () => 'has never started', passes: never },
   { holds: ({ health }) => health === 'DEFRAG', text: () => 'is being defragmented', passes: always },
-  { holds: ({ health }) => health === 'HUNG', text: () => 'hangs', passes: hasJustAnswered },
-  { holds: ({ access }) => access === 'down', text: () => 'does not answer', passes: hasJustAnswered },
+  { holds: ({ health }) => health === 'HUNG', text: () => 'hangs', passes: mayComeBack },
+  { holds: ({ access }) => access === 'down', text: () => 'does not answer', passes: mayComeBack },
   {
     holds: ({ sample }) => refusesAll(sample),
     text: ({ trouble }) => `is not measured: ${trouble}`,

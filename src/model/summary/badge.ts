@@ -4,6 +4,7 @@ import { clockTime } from '../basics/clock.ts';
 import { formatDuration } from '../basics/format.ts';
 import type { Level } from '../basics/severity.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
+import { runningMaintenance } from '../maintenance/progress.ts';
 import { isHidden } from '../sample/access.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import type { CauseId } from '../view/cause.ts';
@@ -12,7 +13,15 @@ import type { Alarm, ClusterView } from '../view/view.ts';
 import { judge } from './verdict.ts';
 
 /** ★ The states of a cluster for its clients, worst first. */
-export const badgeWords = ['NO ANSWER', 'NO WRITES', 'AT RISK', 'DEGRADED', 'UNKNOWN', 'HEALTHY'] as const;
+export const badgeWords = [
+  'NO ANSWER',
+  'NO WRITES',
+  'AT RISK',
+  'DEGRADED',
+  'UNKNOWN',
+  'MAINTENANCE',
+  'HEALTHY',
+] as const;
 
 /** The state of the cluster for its clients, in one or two words; `why` gives the reason. */
 export type Badge = {
@@ -21,7 +30,7 @@ export type Badge = {
   readonly why?: string | undefined;
 };
 
-type BadgeRow = Badge & {
+export type BadgeRow = Badge & {
   readonly holds: (view: ClusterView) => boolean;
   /** The causes and checks that explain this state: the first of them that is there makes the headline. */
   readonly explainedBy: readonly (CauseId | CheckId)[];
@@ -47,12 +56,14 @@ export const rowFor = (view: ClusterView): BadgeRow | undefined => badges.find((
 export const healthy: Badge = { word: 'HEALTHY', level: 'ok' };
 
 const missingMembers = [
+  'nodes-cordoned',
   'member-down',
   'member-hung',
   'partition',
   'entries-not-stored',
   'certificate',
   'restart',
+  'planned-reboot',
 ] as const;
 const withoutLeader = {
   works: 'Only stale reads work.',
@@ -146,6 +157,16 @@ const badges: readonly BadgeRow[] = [
     works: 'Whether writes work is not known from here.',
   },
   {
+    word: 'MAINTENANCE',
+    level: 'ok',
+    // It stands before the states that a planned reboot alone would bring.
+    holds: (view) => runningMaintenance(view) !== undefined && isWellButForReboot(view),
+    explainedBy: [],
+    headline: () => 'Nodes are in maintenance.',
+    works: ({ quorum: { canLose, healthy: well, voters } }) =>
+      `Reads and writes work.${canLose === 0 && well < voters ? ' If one more node fails, writes stop.' : ''}`,
+  },
+  {
     word: 'AT RISK',
     level: 'warning',
     // A cluster of one voter can never lose one.
@@ -153,6 +174,15 @@ const badges: readonly BadgeRow[] = [
     explainedBy: missingMembers,
     headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are well.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',
+  },
+  {
+    word: 'AT RISK',
+    level: 'warning',
+    holds: ({ findings }) =>
+      findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
+    explainedBy: ['nodes-cordoned'],
+    headline: () => 'More nodes are cordoned than etcd can do without.',
+    works: 'Reads and writes work.',
   },
   {
     word: 'DEGRADED',
@@ -189,6 +219,14 @@ export function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterVi
   const when =
     since === undefined ? '' : ` since ${clockTime(since)} (${formatDuration(Math.round((view.at - since) / 1000))})`;
   return `${fails.what}${when}. ${works}`.trimEnd();
+}
+
+function isWellButForReboot(view: ClusterView): boolean {
+  const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');
+  const causes = view.causes.filter(({ cause }) => cause !== 'planned-reboot');
+  const rebooting = view.findings.length - findings.length;
+  const { healthy: well, voters } = view.quorum;
+  return well + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
 }
 
 function alarmed(type: Alarm['type']) {

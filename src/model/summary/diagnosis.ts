@@ -1,8 +1,11 @@
 import { joinNames } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
+import { type GoOn, stageOf } from '../maintenance/go-on.ts';
+import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
 import type { CauseId, ChartId } from '../view/cause.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import type { BadgeRow } from './badge.ts';
 import { type Badge, effectOf, healthy, rowFor } from './badge.ts';
 import { type Problem, problemsOf } from './problems.ts';
 
@@ -26,18 +29,34 @@ export type Diagnosis = {
   readonly others: readonly Problem[];
   /** What happens and is no trouble: a burst of writes, an upgrade; each one sentence. */
   readonly notes: readonly string[];
+  /** While nodes are in maintenance: whether to go on with it. */
+  readonly goOn?: GoOn | undefined;
 };
 
 /** The diagnosis of a view. The badge is never greener than the truth, and the headline tells what the badge is about. */
 export function diagnosisOf(view: ClusterView): Diagnosis {
   const row = rowFor(view);
+  const stage = stageOf(view);
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && told.has(cause) ? [headline] : [],
   );
+  const calm = { why: [], do: [], chart: 'load', subject: 'cluster', others: [], notes } as const;
   if (row === undefined) {
-    const calm = { effect: '', why: [], do: [], chart: 'load', subject: 'cluster', others: [] } as const;
-    return { badge: healthy, headline: calmHeadline(view), ...calm, notes };
+    const unused = view.causes.find(({ cause }) => cause === 'clients-gone')?.headline;
+    const headline = unused ?? endedText(view) ?? calmHeadline(view);
+    return { ...calm, badge: healthy, headline, effect: '', notes: notes.filter((note) => note !== unused) };
   }
+  if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage && heldBack(stage.goOn, row) };
+  const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
+  const badge = { word: row.word, level: row.level };
+  return { ...calm, badge, headline: stage?.headline ?? row.headline(view), effect, goOn: stage?.goOn };
+}
+
+/** The last step asks nothing of `canDrain`, and must not be green below a red badge. */
+const heldBack = (goOn: GoOn, { level }: Badge): GoOn =>
+  goOn.word === 'GO' && level === 'critical' ? { word: 'STOP', text: 'Mend this first.' } : goOn;
+
+function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
   const { word, level, why } = row;
   const badge: Badge = { word, level, why };
   const problems = problemsOf(view, row.explainedBy);

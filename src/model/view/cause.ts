@@ -31,6 +31,8 @@ export const causeIds = [
   'read-burst',
   'clients-gone',
   'data-differs',
+  'planned-reboot',
+  'nodes-cordoned',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];

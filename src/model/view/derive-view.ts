@@ -58,6 +58,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     given: sample.given,
     writes: writesOver(moment, writesSeconds(windowSeconds)),
     nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
+    writesStates: [...moment.changes('writes')],
     notices: sample.notices,
     rtt: Object.fromEntries(
       contexts

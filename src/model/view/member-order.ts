@@ -21,14 +21,16 @@ export function leaderLast(members: readonly MemberView[]): MemberView[] {
   return able.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
 }
 
-/** Those with this name, this id, or an id that begins so, when at least four digits are given. */
+/** Those with this name or id, on the node of this name, or with an id that begins so, when at least four digits are given. */
 export function membersNamed<Member>(
   members: readonly Member[],
   name: string,
-  of: (member: Member) => { readonly label: string; readonly id: string },
+  of: (member: Member) => { readonly label: string; readonly id: string; readonly node?: string | undefined },
 ): Member[] {
   const id = name.toLowerCase();
   const exact = members.filter((member) => of(member).label === name || of(member).id === id);
-  if (exact.length > 0 || name.length < 4) return exact;
+  if (exact.length > 0) return exact;
+  const onNode = members.filter((member) => of(member).node === name);
+  if (onNode.length > 0 || name.length < 4) return onNode;
   return members.filter((member) => of(member).id.startsWith(id));
 }

@@ -2,6 +2,8 @@ import type { Reading } from '../basics/reading.ts';
 import type { RuleSetId } from '../basics/rules-option.ts';
 import type { Level } from '../basics/severity.ts';
 import type { NodeSteps } from '../history/node-steps.ts';
+import type { Change } from '../history/value-changes.ts';
+import type { WritesState } from '../history/writes-pause.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
 import type { ChangedBounds } from '../metrics/thresholds.ts';
@@ -53,6 +55,8 @@ export type ClusterView = {
   readonly writes?: WritesView | undefined;
   /** Each maintenance of the node of a member that was seen, oldest first. */
   readonly nodeSteps?: readonly NodeSteps[] | undefined;
+  /** When writes worked and when they did not, oldest first. */
+  readonly writesStates?: readonly Change<WritesState>[] | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** Round trips in seconds, by the ids of the member that measures and of its peer. */

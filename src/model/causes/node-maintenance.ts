@@ -1,0 +1,87 @@
+import { clockTime } from '../basics/clock.ts';
+import { formatDuration } from '../basics/format.ts';
+import type { Step } from '../basics/step.ts';
+import { secondCordon } from '../checks/nodes-cordoned.ts';
+import { followsFromReboot, whyNotAlone } from '../checks/planned-reboot.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { downForText, rebootOf, stepsOf } from '../view/reboots.ts';
+import type { MemberView } from '../view/view.ts';
+import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
+import { findingsOf } from './evidence.ts';
+
+/** A member that went down while its node was cordoned, and is not late. */
+export const plannedReboot: CauseRow = {
+  id: 'planned-reboot',
+  title: 'planned reboot',
+  reads: 'Status of each member and its node',
+  namedBy: ['planned-reboot'],
+  find: (context) =>
+    context.view.members.flatMap((member): PossibleCause | [] => {
+      const { findings, view } = context;
+      const [finding] = findingsOf(context, ['planned-reboot'], member.id);
+      if (finding === undefined) return [];
+      return {
+        about: member,
+        confidence: 'high',
+        headline: `${member.label} ${finding.text}.`,
+        dont: 'cordon or reboot the node of another voter',
+        support: [finding],
+        consequences: findings.filter(
+          (one) =>
+            followsFromReboot(one, findings, view) || (one.check === 'peer-disconnected' && one.severity === 'info'),
+        ),
+        evidence: [cordonText(context, member), `it becomes an alarm after ${formatDuration(finding.threshold ?? 0)}`],
+        steps: ['wait until it is back', uncordon(context, member)],
+      };
+    }),
+};
+
+/** More nodes are in maintenance than etcd can spare. */
+export const nodesCordoned: CauseRow = {
+  id: 'nodes-cordoned',
+  title: 'second node cordoned',
+  reads: 'the nodes of the voters',
+  namedBy: ['nodes-cordoned'],
+  find: (context) => {
+    const support = findingsOf(context, ['nodes-cordoned']);
+    const found = support.length > 0 ? secondCordon(context.view) : undefined;
+    if (found === undefined) return [];
+    const { voters, needed } = context.view.quorum;
+    return {
+      confidence: 'high',
+      headline: `${found.text}.`,
+      dont: 'reboot any node now',
+      support,
+      evidence: [
+        `a cordon comes before a reboot, and etcd needs ${needed} of its ${voters} voters`,
+        ...found.surplus.map((member) => cordonText(context, member)),
+      ],
+      steps: [
+        ...found.surplus.map((member) => uncordon(context, member)),
+        'if no person has cordoned it, stop what upgrades or reboots the nodes',
+      ],
+    };
+  },
+};
+
+/** The cause of a missing member, told as a reboot that is no longer in order where it is one. */
+export function asFailedReboot(context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause {
+  const steps = rebootOf(context.view, member);
+  if (steps === undefined) return cause;
+  const why = whyNotAlone(context.view, member) ?? 'it has not come back';
+  return {
+    ...cause,
+    confidence: 'high',
+    severity: undefined,
+    headline: `${member.label} has been down ${downForText(context.view, steps)}.`,
+    evidence: [`its node is cordoned as for a reboot, but ${why}`, ...cause.evidence],
+  };
+}
+
+function cordonText({ view }: CauseContext, member: MemberView): string {
+  const at = stepsOf(view, member)?.cordonedAt;
+  return `the node of ${member.label} ${at === undefined ? 'is cordoned' : `was cordoned at ${clockTime(at)}`}`;
+}
+
+const uncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
+  commands.kubectl(`uncordon ${shellWord(stepsOf(view, member)?.node ?? member.label)}`);

@@ -1,0 +1,97 @@
+import type { CheckId } from '../basics/check-id.ts';
+import { median } from '../basics/median.ts';
+import { secondsWithoutLeader } from '../history/member-state.ts';
+import { isLearner } from '../sample/access.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { Finding } from '../view/finding.ts';
+import { standsStill } from '../view/health.ts';
+import { isAway } from '../view/quorum.ts';
+import { cordonedVoters, downForText, downSeconds, pastReboots, rebootOf } from '../view/reboots.ts';
+import type { MemberView } from '../view/view.ts';
+import type { Check } from './check.ts';
+
+/** What the checks have in common that read the nodes of the members. */
+export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
+  unmeasured: ({ members }) =>
+    members.flatMap(({ id, label, sample: { nodeProblem: text } }) =>
+      text === undefined ? [] : [{ subject: id, subjectName: label, text }],
+    ),
+  notApplicable: (members) =>
+    members.some(({ sample }) => sample.node) ? undefined : 'no node of Kubernetes is known',
+};
+
+/** While it finds something, the absence of the member is no alarm; when it stops before the member is back, `member-down` is one. */
+export const plannedRebootCheck: Check = {
+  id: 'planned-reboot',
+  title: 'planned reboot',
+  reads: 'Status of each member and its node; bounds in seconds that a reboot may take, learned unless given',
+  levels: {},
+  quiet: true,
+  silent: true,
+  ...ofNodes,
+  ofMember: (member, { moment, bounds }, facts) => {
+    const steps = rebootOf(facts, member);
+    if (steps === undefined || secondsWithoutLeader(moment, member.id) !== undefined) return undefined;
+    const [value, threshold] = [downSeconds(facts, steps), bounds.critical ?? bounds.warning ?? learnedSeconds(facts)];
+    if (value > threshold || whyNotAlone(facts, member) !== undefined) return undefined;
+    return {
+      severity: 'warning',
+      value,
+      threshold,
+      unit: 'seconds',
+      text: `is rebooting, as planned, ${downForText(facts, steps)}`,
+      remedy: 'Wait until it is back, then uncordon its node; take no other voter down meanwhile.',
+      source: 'its node was cordoned before it went down',
+    };
+  },
+};
+
+/** A server that tests its memory needs several minutes. */
+const limitSeconds = { unlearned: 600, least: 180, most: 1800 };
+const muchLonger = 3;
+
+function learnedSeconds(facts: Facts): number {
+  const seen = pastReboots(facts).map(({ seconds }) => seconds);
+  if (seen.length === 0) return limitSeconds.unlearned;
+  return Math.min(limitSeconds.most, Math.max(limitSeconds.least, muchLonger * median(seen)));
+}
+
+/** Why the others cannot safely do without a member that reboots; undefined when they can. */
+export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefined {
+  const others = facts.members.filter((other) => other.id !== id && !isLearner(other.sample));
+  if (facts.quorum.state === 'lost' || others.length < facts.quorum.needed) return 'there is no quorum without it';
+  const cordoned = cordonedVoters(facts);
+  for (const other of others) {
+    if (isAway(other) || standsStill(other)) return `${other.label} is missing too`;
+    if (cordoned.includes(other)) return `${other.label} is cordoned too`;
+    if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
+  }
+  return undefined;
+}
+
+/** What the end of a leader brings, and for how many seconds: an election, and requests that waited for it, which stay in the window. */
+const electionSeconds = 10;
+const ofElection: readonly CheckId[] = ['no-leader', 'quorum-margin', 'split-view', 'linearizable-read'];
+const ofRequests: readonly CheckId[] = [
+  'slow-apply',
+  'slow-read-index',
+  'grpc-slow',
+  'grpc-failed',
+  'proposals-failed',
+];
+
+/** Whether a finding is only what a planned reboot brings with it. `all` are the findings of that moment. */
+export function followsFromReboot(finding: Finding, all: readonly Finding[], facts: Facts): boolean {
+  const { check, subject, severity } = finding;
+  if (check === 'planned-reboot') return false;
+  return (facts.nodeSteps ?? []).some((steps) => {
+    const { memberId, led, downAt, backAt, unplanned } = steps;
+    if (downAt === undefined || unplanned) return false;
+    const isOn = backAt === undefined && all.some((one) => one.check === 'planned-reboot' && one.subject === memberId);
+    if (isOn && subject === memberId && !check.startsWith('alarm-')) return true;
+    if (isOn && check === 'quorum-margin' && severity === 'warning') return true;
+    const seconds = downSeconds(facts, steps);
+    if (led && isOn && ofElection.includes(check)) return seconds <= electionSeconds;
+    return led === true && ofRequests.includes(check) && seconds <= electionSeconds + 60;
+  });
+}

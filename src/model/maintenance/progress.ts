@@ -1,0 +1,69 @@
+import { formatDuration } from '../basics/format.ts';
+import { goesOn, type NodeSteps } from '../history/node-steps.ts';
+import { pauseIn } from '../history/writes-pause.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
+import { isVoter } from './voter-state.ts';
+
+/** The maintenance of the members' nodes, one after the other. Times are wall ms. */
+export type Maintenance = {
+  readonly since: number;
+  /** Set when all voters are done, or nobody has gone on for a while. */
+  readonly endedAt?: number | undefined;
+  /** The latest steps of each member that has any, by its id. */
+  readonly steps: ReadonlyMap<string, NodeSteps>;
+  /** The voters that were rebooted and uncordoned. */
+  readonly done: readonly MemberView[];
+  /** The voter that is best taken next. */
+  readonly next?: MemberView | undefined;
+};
+
+/** After so long without a step a maintenance counts as ended, and for so long its end is told. A node that comes within the hour still belongs to it. */
+const idleMs = 15 * 60_000;
+const hourMs = 3_600_000;
+
+/** The maintenance that goes on or has just ended. */
+export function maintenanceOf(view: ClusterView): Maintenance | undefined {
+  const voters = view.members.filter(isVoter);
+  const steps = new Map<string, NodeSteps>();
+  const doneOf = () => voters.filter(({ id }) => isDone(steps.get(id)));
+  let [since, lastAt] = [0, Number.NEGATIVE_INFINITY];
+  // A cordon that was taken back before anything happened is no step.
+  for (const one of view.nodeSteps?.filter((any) => goesOn(any) || isDone(any)) ?? []) {
+    if (one.seenAt - lastAt > hourMs || (one.seenAt > lastAt && doneOf().length === voters.length)) steps.clear();
+    if (steps.size === 0) since = one.cordonedAt ?? one.seenAt;
+    steps.set(one.memberId, one);
+    lastAt = Math.max(lastAt, goesOn(one) ? view.at : Math.max(one.backAt ?? 0, one.uncordonedAt ?? 0));
+  }
+  const done = doneOf();
+  const isWhole = done.length === voters.length && ![...steps.values()].some(goesOn);
+  const overAt = isWhole ? lastAt : lastAt + idleMs;
+  if (steps.size === 0 || view.at > overAt + idleMs) return undefined;
+  // One that started shortly before may have been done before the first look; the leader goes last, so that it is moved once.
+  const rank = ({ startedAt = 0, role }: MemberView) =>
+    2 * Number(startedAt > since - hourMs) + Number(role === 'leader');
+  const [next] = voters.filter(({ id }) => !steps.has(id)).toSorted((a, b) => rank(a) - rank(b));
+  return { since, endedAt: view.at >= overAt ? lastAt : undefined, steps, done, next };
+}
+
+/** The same while it goes on. */
+export function runningMaintenance(view: ClusterView): Maintenance | undefined {
+  const maintenance = maintenanceOf(view);
+  return maintenance?.endedAt === undefined ? maintenance : undefined;
+}
+
+const isDone = (steps: NodeSteps | undefined): boolean => steps?.backAt !== undefined && !goesOn(steps);
+
+/** "3 nodes rebooted in 21m; writes never stopped." Undefined unless a maintenance has just ended. */
+export function endedText(view: ClusterView): string | undefined {
+  const maintenance = maintenanceOf(view);
+  if (maintenance?.endedAt === undefined) return undefined;
+  const { since, endedAt, steps } = maintenance;
+  const seconds = Math.round((endedAt - since) / 1000);
+  const took = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
+  const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} rebooted in ${took}`;
+  const { failedSeconds, unknownSeconds } = pauseIn(view.writesStates ?? [], since, endedAt);
+  if (failedSeconds > 0) return `${what}; writes stopped for ${formatDuration(failedSeconds)}.`;
+  if (unknownSeconds > 0) return `${what}; not all of it was watched.`;
+  const led = [...steps.values()].some((one) => one.led);
+  return `${what}; writes ${led ? 'only waited for a new leader' : 'never stopped'}.`;
+}

@@ -1,0 +1,48 @@
+import { formatDuration, joinNames } from '../basics/format.ts';
+import type { MemberView } from '../view/view.ts';
+
+/** A voter must have run for this long before the next one may be taken down. */
+const neededUptimeSeconds = 60;
+
+/** For how long it has run at least: its uptime, or how long we have seen it answer. */
+const ranSeconds = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
+export const isRecentlyStarted = (member: MemberView): boolean => ranSeconds(member) < neededUptimeSeconds;
+export const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
+
+export const waitForUptime = `wait until every other voter has run for ${formatDuration(neededUptimeSeconds)}`;
+
+/** "m2, m3 started 20s to 31s ago (sound after 1m00s)". For members without an uptime it says how long they were seen running. */
+export function recentStartsText(recent: readonly MemberView[]): string {
+  const [withUptime, withoutUptime] = [recent.filter(tellsUptime), recent.filter((member) => !tellsUptime(member))];
+  return [
+    ...(withUptime.length === 0 ? [] : [`${namesOf(withUptime)} started ${agesText(withUptime)} ago`]),
+    ...(withoutUptime.length === 0
+      ? []
+      : [
+          `${namesOf(withoutUptime)} ${withoutUptime.length === 1 ? 'shows no uptime and was' : 'show no uptime and were'} seen running for ${agesText(withoutUptime)}`,
+        ]),
+  ]
+    .join(', ')
+    .concat(` (sound after ${formatDuration(neededUptimeSeconds)})`);
+}
+
+const namesOf = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
+
+function agesText(members: readonly MemberView[]): string {
+  const seconds = members.map(ranSeconds);
+  const [least, most] = [formatDuration(Math.min(...seconds)), formatDuration(Math.max(...seconds))];
+  return least === most ? least : `${least} to ${most}`;
+}
+
+/** In how many seconds `needed` of these voters will have run for long enough; undefined when they have. */
+export function secondsUntilSound(running: readonly MemberView[], needed: number): number | undefined {
+  const ran = running.map(ranSeconds).toSorted((a, b) => b - a)[needed - 1] ?? 0;
+  return ran < neededUptimeSeconds ? Math.ceil(neededUptimeSeconds - ran) : undefined;
+}
+
+/** `recentStartsText` in a few words. */
+export function recentStartsBrief(recent: readonly MemberView[]): string {
+  const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
+  if (!recent.every(tellsUptime)) return `the uptime of ${names} is not known`;
+  return `${names} ${recent.length > 1 ? 'have only just started' : 'is only just back'}`;
+}

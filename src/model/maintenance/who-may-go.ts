@@ -1,0 +1,24 @@
+import { formatDuration, namesOf } from '../basics/format.ts';
+import type { ClusterView } from '../view/view.ts';
+import { canDrain, type Drain } from './can-drain.ts';
+import { isVoter } from './voter-state.ts';
+
+/** `canDrain` of all voters in two sentences: "cp-1 or cp-3 may go down in 13s: cp-2 is only just back. cp-1 leads: move that." */
+export function whoMayGo(view: ClusterView): string {
+  const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
+  const drains = canDrain(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
+  const names = (some: readonly Drain[]) => (some.length === drains.length ? 'Any one' : namesOf(some, 'or'));
+  const leads = (some: readonly Drain[]) =>
+    some.flatMap(({ leader, label }) => (leader ? ` ${label} leads: move that.` : [])).join('');
+  // Those that wait come first: the one that may go at once is the one that they wait for, and it is done.
+  const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
+  const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
+  if (longest?.secondsLeft !== undefined)
+    return `${names(waiting)} may go down in ${formatDuration(longest.secondsLeft)}: ${longest.brief}.${leads(waiting)}`;
+  const may = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
+  const refused = drains.find((drain) => !may.includes(drain));
+  if (refused === undefined)
+    return may.length === 0 ? 'Not known who may go down.' : `Any one may go down now.${leads(may)}`;
+  if (may.length > 0) return `Only ${names(may)} may go down: ${refused.brief}.${leads(may)}`;
+  return `${refused.answer === 'unknown' ? 'Not known who' : 'None'} may go down: ${refused.brief}.`;
+}
