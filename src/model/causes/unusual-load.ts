@@ -1,21 +1,17 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { clockTime } from '../basics/clock.ts';
-import { formatBytes, formatPerSecond, formatSeconds, joinNames } from '../basics/format.ts';
+import { formatBytes, formatPerSecond, formatSeconds } from '../basics/format.ts';
 import { isRunaway } from '../checks/unusual-writes.ts';
-import { type RateOverTime, rateOverTime, rateText, secondsWhile } from '../history/rate-over-time.ts';
-import type { ClusterSample } from '../sample/sample.ts';
+import { rateOverTime, rateText, secondsWhile } from '../history/rate-over-time.ts';
+import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
-import { mainWriter, recentWrites } from '../view/main-writer.ts';
+import { mainWriter } from '../view/main-writer.ts';
 import { revisionOf } from '../view/revision.ts';
-import { writesOver } from '../view/writes.ts';
-import { type WritesView, whatIsWritten } from '../view/writes-view.ts';
+import { whatIsWritten } from '../view/writes-view.ts';
+import { activityAt } from './activity.ts';
+import { burstOf } from './burst.ts';
 import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { highestReading } from './evidence.ts';
-
-/** A burst is this many times the usual rate, and at least `leastWrites` or `leastSentBytes` per second. */
-const burstFactor = 5;
-const leastWrites = 20;
-const leastSentBytes = 2 ** 20;
 
 /**
  * Kubernetes renews leases every few seconds, so its clients are taken for gone only when there are this few writes
@@ -32,7 +28,7 @@ export const writeBurst: CauseRow = {
   reads: 'revisions per second now and before, walFsyncP99',
   find: (context) => {
     const rate = rateOverTime(context.moment, revisionOf);
-    return rate && isRunaway(context.moment, rate) ? [] : burst(context, rate, leastWrites, formatPerSecond, 'writes');
+    return rate && isRunaway(context.moment, rate) ? [] : burst(context, formatPerSecond, 'writes');
   },
 };
 
@@ -41,52 +37,45 @@ export const readBurst: CauseRow = {
   id: 'read-burst',
   title: 'more reads than usual',
   reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
-  find: (context) =>
-    burst(
-      context,
-      rateOverTime(context.moment, sentBytes),
-      leastSentBytes,
-      (bytes) => `${formatBytes(bytes)}B/s`,
-      'reads',
-    ),
+  find: (context) => burst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
 };
+
+/** The headline of `clientsGone` when the watchers are gone too. */
+export const nobodyUsesIt = 'etcd is well, but nobody uses it: is the API server down?';
 
 /** Writes have almost stopped: etcd is healthy, but its clients may be down. */
 export const clientsGone: CauseRow = {
   id: 'clients-gone',
   title: 'clients gone',
-  reads: 'revisions per second now and before',
+  reads: 'revisions per second now and before, watchers',
   find: (context) => {
     const rate = rateOverTime(context.moment, revisionOf);
-    const seconds =
-      rate === undefined ? 0 : secondsWhile(rate, (one) => one < Math.min(silentWrites, rate.usual / silentFactor));
-    if (rate === undefined || seconds < silentSeconds || rate.usual < 1 || hasWarnings(context)) return [];
+    if (rate === undefined || rate.now >= silentWrites || hasWarnings(context)) return [];
+    // Without watchers it holds also when the silence has become the usual thing.
+    const isUnused = lostAllWatchers(context);
+    const seconds = secondsWhile(rate, (one) => one < silentWrites && (isUnused || one < rate.usual / silentFactor));
+    if (seconds < silentSeconds || (rate.usual < 1 && !isUnused)) return [];
     return {
       severity: 'info',
       support: [],
-      confidence: 'medium',
-      headline: `Hardly anybody writes since ${clockTime(context.view.at - seconds * 1000)}: who uses etcd may be down.`,
+      confidence: isUnused ? 'high' : 'medium',
+      headline: isUnused
+        ? nobodyUsesIt
+        : `Hardly anybody writes since ${clockTime(context.view.at - seconds * 1000)}: who uses etcd may be down.`,
       since: context.view.at - seconds * 1000,
-      evidence: [rateText(rate, formatPerSecond, ' revisions')],
+      evidence: [rateText(rate, formatPerSecond, ' revisions'), isUnused && 'all watchers are gone'],
       steps: [context.commands.kubectl('get --raw /readyz', 'is the API server well?')],
     };
   },
 };
 
-function burst(
-  context: CauseContext,
-  rate: RateOverTime | undefined,
-  least: number,
-  format: (value: number) => string,
-  what: 'writes' | 'reads',
-): PossibleCause | [] {
-  const isMore = (one: number) => one >= least && one >= burstFactor * (rate?.usual ?? 0);
-  if (rate === undefined || !isMore(rate.now)) return [];
-  const seconds = secondsWhile(rate, isMore);
-  const since = context.view.at - seconds * 1000;
-  const times = rate.usual >= least / 100 ? `, ${Math.round(rate.now / rate.usual)} times the usual,` : '';
+function burst(context: CauseContext, format: (value: number) => string, what: 'writes' | 'reads'): PossibleCause | [] {
+  const found = burstOf(context.moment, what);
+  if (found === undefined) return [];
+  const { rate, since } = found;
+  const times = found.times === undefined ? '' : `, ${found.times} times the usual,`;
   const disk = highestReading(context.view.members, 'walFsyncP99');
-  const activity = what === 'writes' ? activityAt(context) : undefined;
+  const activity = what === 'writes' ? activityAt(context.moment)?.text : undefined;
   const writer = what === 'writes' && activity === undefined ? mainWriter(context.moment) : undefined;
   const mostly = writer && `mostly ${whatIsWritten(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
   return {
@@ -109,7 +98,7 @@ function burst(
   };
 }
 
-type Burst = {
+type Headline = {
   readonly activity: string | undefined;
   readonly mostly: string | undefined;
   readonly what: string;
@@ -124,7 +113,7 @@ type Burst = {
  * "Writes 131/s, 60 times the usual, since 06:43; fsync p99 1 ms: etcd takes it.", and with what it is, where that is known:
  * "A drain of w-01: writes 131/s, 60 times the usual, since 06:43; fsync p99 1 ms: etcd takes it."
  */
-function burstHeadline({ activity, mostly, what, rate, times, since, fsync, takes }: Burst): string {
+function burstHeadline({ activity, mostly, what, rate, times, since, fsync, takes }: Headline): string {
   const lead = activity === undefined ? '' : `${activity}: `;
   const who = mostly === undefined ? '' : `, ${mostly}`;
   const disk = fsync === undefined ? '' : `; fsync p99 ${formatSeconds(fsync)}`;
@@ -134,48 +123,14 @@ function burstHeadline({ activity, mostly, what, rate, times, since, fsync, take
 
 const hasWarnings = ({ findings }: CauseContext): boolean => findings.some(({ severity }) => severity !== 'info');
 
-/** Bytes that all members have sent to clients; undefined when one member does not report it. */
-function sentBytes({ members }: ClusterSample): number | undefined {
-  let sum = 0;
-  for (const { metrics } of members) {
-    const sent = metrics && total(metrics.set, 'etcd_network_client_grpc_sent_bytes_total');
-    if (sent === undefined) return undefined;
-    sum += sent;
-  }
-  return members.length === 0 ? undefined : sum;
-}
+/** An API server has a watcher for each resource: dozens. */
+const leastWatchers = 10;
+/** How many seconds back watchers are looked for. */
+const lookedBack = [30, 60, 120, 300, 600, 1200, 2400, Number.POSITIVE_INFINITY];
 
-/** Who writes now, who did in the last minutes, and which nodes were cordoned in them. */
-type Look = { readonly now: WritesView; readonly lately: WritesView; readonly cordoned: readonly string[] };
-
-/** Pods are evicted and replaced for some minutes after a node was cordoned or a rollout began. */
-const activeSeconds = 300;
-
-/** What changes the objects of a rollout without having begun it. */
-const followers: ReadonlySet<string | undefined> = new Set(['kube-controller-manager', 'kube-apiserver', undefined]);
-const rolledOut: ReadonlySet<string> = new Set(['deployments', 'statefulsets', 'daemonsets']);
-
-/** ★ What Kubernetes is doing when it writes more than usual, by what it writes; the first that fits is told. */
-const activities: readonly ((look: Look) => string | undefined)[] = [
-  ({ now, cordoned }) =>
-    cordoned.length > 0 && now.writers.some(({ resource }) => resource === 'pods')
-      ? `a drain of ${cordoned.length > 3 ? `${cordoned.length} nodes` : joinNames(cordoned)}`
-      : undefined,
-  ({ lately }) => {
-    const started = lately.writers.filter(({ resource, writer }) => rolledOut.has(resource) && !followers.has(writer));
-    const [first] = started;
-    return first && `a rollout of ${whatIsWritten(first)}`;
-  },
-];
-
-/** "a drain of w-01 and w-02"; undefined where no log is read, or when it is neither. */
-function activityAt({ moment, view }: Pick<CauseContext, 'moment' | 'view'>) {
-  const now = recentWrites(moment);
-  const lately = writesOver(moment, activeSeconds);
-  if (now === undefined || lately === undefined) return undefined;
-  const cordoned = (moment.changes('cordoned').at(-1)?.value ?? []).filter(
-    ({ since = 0 }) => since >= view.at - activeSeconds * 1000,
-  );
-  const look = { now, lately, cordoned: cordoned.map(({ name }) => name) };
-  return activities.map((find) => find(look)).find((text) => text !== undefined);
+/** Whether there is no watcher on any member, and there were many. */
+function lostAllWatchers({ view, moment }: CauseContext): boolean {
+  const hasMany = ({ metrics }: MemberSample) =>
+    metrics !== undefined && (total(metrics.set, 'etcd_debugging_mvcc_watcher_total') ?? 0) >= leastWatchers;
+  return view.totals.watchers === 0 && lookedBack.some((seconds) => moment.since(seconds).sample.members.some(hasMany));
 }

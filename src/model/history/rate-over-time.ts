@@ -41,12 +41,16 @@ const blockSecondsOf = ({ sample }: Moment): number => Math.max(shortestBlock, s
 function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined {
   const blockSeconds = blockSecondsOf(moment);
   const blocks: Block[] = [];
+  const pauses = moment.changes('writes').filter(({ value }) => value !== 'work');
   let later = moment;
   for (let block = 1; block <= mostBlocks; block += 1) {
     const earlier = moment.since(block * blockSeconds);
     const rate = rateBetween(counter(earlier.sample), counter(later.sample), later.secondsSince(earlier));
     if (rate === undefined) break;
-    blocks.push({ rate, counts: takesWrites(earlier.sample) && takesWrites(later.sample) });
+    const hasPause = pauses.some(
+      ({ sampleNumber }) => sampleNumber > earlier.sampleNumber && sampleNumber < later.sampleNumber,
+    );
+    blocks.push({ rate, counts: !hasPause && takesWrites(earlier.sample) && takesWrites(later.sample) });
     later = earlier;
   }
   const [latest, ...others] = blocks;
@@ -82,6 +86,14 @@ function rateBetween(
 ): number | undefined {
   if (from === undefined || to === undefined || from > to || seconds < shortestBlock / 2) return undefined;
   return (Number(to) - Number(from)) / seconds;
+}
+
+/** How fast a counter grew from the sample before to this one. */
+export function rateSinceBefore(moment: Moment, counter: Counter): number | undefined {
+  const { before } = moment;
+  const [from, to] = [before && counter(before.sample), counter(moment.sample)];
+  if (before === undefined || from === undefined || to === undefined) return undefined;
+  return (Number(to) - Number(from)) / moment.secondsSince(before);
 }
 
 /** How much more history it takes before a rate can be compared with the usual one; at most 0 when there is enough. */
