@@ -8,6 +8,7 @@ import { evaluateChecks } from './checks/evaluate-checks.ts';
 import { commandsFor } from './commands/commands.ts';
 import type { DistributionId } from './commands/distributions.ts';
 import type { ConnectionSettings } from './commands/etcdctl.ts';
+import { createHappenings } from './happenings/happenings.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { createValueChanges } from './history/value-changes.ts';
@@ -18,6 +19,7 @@ import { ruleSetOf } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
 import { deriveFacts, type Facts } from './view/derive-view.ts';
 import type { Alert, EventEntry } from './view/finding.ts';
+import type { Happening } from './view/happening.ts';
 import type { ClusterView } from './view/view.ts';
 
 export type MonitorOptions = DetectorOptions & {
@@ -63,6 +65,8 @@ export function createMonitor(options: MonitorOptions): Monitor {
   const alerts = createAlerts(rules === undefined ? options.alertDelay : 'none');
   /** The alerts at each sample; a list never changes, so it is kept by reference. */
   const alertLists = createValueChanges<readonly Alert[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const happeningsAfter = createHappenings();
+  const happeningLists = createValueChanges<readonly Happening[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
   const levelsOf = levelsWith(thresholds);
   const bounds = changedBounds(thresholds);
@@ -81,7 +85,8 @@ export function createMonitor(options: MonitorOptions): Monitor {
     const alertsBefore = alertLists.at(number - 1)?.value ?? [];
     const found = evaluateCauses({ moment, view: facts, findings, alerts: alertsBefore, commands });
     const causes = rules === undefined ? found : limitToFindingSeverity(found);
-    return { ...facts, rules, bounds, findings, causes, unmeasured, alerts: alertsThen, events: eventsUpTo(number) };
+    const past = { events: eventsUpTo(number), happenings: happeningLists.at(number)?.value };
+    return { ...facts, rules, bounds, findings, causes, unmeasured, alerts: alertsThen, ...past };
   }
 
   function eventsUpTo(number: number): readonly EventEntry[] {
@@ -105,7 +110,15 @@ export function createMonitor(options: MonitorOptions): Monitor {
       alertLists.forgetBefore(history.oldest);
       const entries = eventsOf(moment, before, changes, derived.causes);
       if (entries.length > 0) events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-keptEvents);
-      latest = { ...derived, alerts: alerts.list, events: entries.length > 0 ? eventsUpTo(number) : derived.events };
+      const view = {
+        ...derived,
+        alerts: alerts.list,
+        events: entries.length > 0 ? eventsUpTo(number) : derived.events,
+      };
+      const happenings = happeningsAfter({ moment, view, events: entries });
+      happeningLists.record(moment, happenings);
+      happeningLists.forgetBefore(history.oldest);
+      latest = { ...view, happenings };
       shown = undefined;
       return latest;
     },

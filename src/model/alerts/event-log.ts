@@ -25,14 +25,20 @@ export function eventsOf(
   return [
     ...(before ? [] : [startOf(sample)]),
     ...marksOf(sample),
-    ...noticesOf(sample, before),
-    ...(before ? membershipOf(sample, before) : []),
-    ...restartsOf(moment),
-    ...leaderOf(moment),
-    ...nodeEventsOf(moment),
+    ...allAbout('notice', noticesOf(sample, before)),
+    ...(before ? allAbout('membership', membershipOf(sample, before)) : []),
+    ...allAbout('restart', restartsOf(moment)),
+    ...allAbout('leader', leaderOf(moment)),
+    ...allAbout('node', nodeEventsOf(moment)),
     ...changes.flatMap((change) => alertLine(sample, change, causes) ?? []),
   ];
 }
+
+/** The line for the end of a notice. */
+export const noticeOver = (text: string): string => `over: ${text}`;
+
+const allAbout = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
+  events.map((event) => ({ ...event, about }));
 
 function startOf(sample: ClusterSample): EventEntry {
   const count = sample.members.length;
@@ -54,7 +60,7 @@ function noticesOf({ at, notices = [] }: ClusterSample, before: ClusterSample | 
     ...notices.filter((text) => !known.includes(text)).map((text): EventEntry => ({ at, kind: 'WARN', text })),
     ...known
       .filter((text) => !notices.includes(text))
-      .map((text): EventEntry => ({ at, kind: 'OK', text: `over: ${text}` })),
+      .map((text): EventEntry => ({ at, kind: 'OK', text: noticeOver(text) })),
   ];
 }
 

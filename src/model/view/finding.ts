@@ -70,6 +70,8 @@ export type EventEntry = {
   readonly cause?: string | undefined;
   /** The key of the alert that the line is about, if any: the screen shows its duration and values. */
   readonly alertKey?: string | undefined;
+  /** What kind of change it tells, where it may be a part of something larger. */
+  readonly about?: 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
   /** The step in the maintenance of the member's node that the line is about, if any. */
   readonly step?: NodeStep | undefined;
 };

@@ -3,7 +3,7 @@ import type { EventEntry } from './finding.ts';
 
 /** One thing that happened, as a person would tell it: many events, one line. */
 export type Happening = {
-  /** The same in every view that has it. */
+  /** The same in every view that has it. A later view lacks it when it has turned out to be a part of another one. */
   readonly id: string;
   /** `maintenance`: of the node of a member. `load`: a drain, a rollout, a burst. `trouble`: a cause or an alert. `note`: all else. */
   readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
@@ -14,8 +14,12 @@ export type Happening = {
   readonly severity: Severity;
   /** What it was and what it meant: "cp-2 rebooted as planned: away 50s, writes went on". */
   readonly text: string;
+  /** With fewer figures, where the end of `text` matters more than its middle. */
+  readonly medium?: string | undefined;
   /** For little room: "cp-2 rebooted as planned". */
   readonly short: string;
-  /** Oldest first. */
+  /** The keys of the alerts in force that it stands for. */
+  readonly alertKeys?: readonly string[] | undefined;
+  /** Oldest first; of more than a hundred the first and the last fifty. */
   readonly events: readonly EventEntry[];
 };

@@ -2,6 +2,7 @@ import { getOrCreate } from '../basics/get-or-create.ts';
 import { changedStep } from '../basics/step.ts';
 import type { Cause } from './cause.ts';
 import type { Alert, EventEntry, Finding } from './finding.ts';
+import type { Happening } from './happening.ts';
 import { shortNames } from './short-names.ts';
 import type { ClusterView } from './view.ts';
 
@@ -66,6 +67,16 @@ function shortened(view: ClusterView, renamed: Renamer): ClusterView {
     text: renamed(one.text),
     cause: maybe(one.cause),
   });
+  const happening = (one: Happening): Happening => ({
+    ...one,
+    text: renamed(one.text),
+    medium: maybe(one.medium),
+    short: renamed(one.short),
+    // Few are ever opened.
+    get events() {
+      return one.events.map(event);
+    },
+  });
   const { leader } = view;
   const { last } = leader;
   return {
@@ -83,5 +94,6 @@ function shortened(view: ClusterView, renamed: Renamer): ClusterView {
     unmeasured: view.unmeasured?.map(shortenedText),
     alerts: view.alerts.map(alert),
     events: view.events.map(event),
+    happenings: view.happenings?.map(happening),
   };
 }

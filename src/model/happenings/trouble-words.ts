@@ -1,0 +1,61 @@
+import type { CheckId } from '../basics/check-id.ts';
+import { compareSeverity } from '../basics/severity.ts';
+import { causeTitle } from '../causes/cause-words.ts';
+import { checks } from '../checks/checks.ts';
+import type { Cause, CauseId } from '../view/cause.ts';
+import type { Finding } from '../view/finding.ts';
+import type { Words } from './thread.ts';
+import { fewNames } from './words.ts';
+
+/** What is told of a trouble: of one sample while it goes on, of all its samples when it is over. */
+export type Trouble = {
+  readonly cause: Cause | undefined;
+  readonly names: readonly string[];
+  /** The worst one of each check. */
+  readonly findings: readonly Finding[];
+};
+
+/** A trouble by its causes and findings in one sample, together with what it was `before`. */
+export function troubleOf(causes: readonly Cause[], findings: readonly Finding[], before?: Trouble): Trouble {
+  const worst = new Map<CheckId, Finding>();
+  for (const finding of [...(before?.findings ?? []), ...findings]) {
+    const other = worst.get(finding.check);
+    if (!other || !isMilder(finding, other)) worst.set(finding.check, finding);
+  }
+  const named = causes.filter(({ subject }) => subject !== 'cluster');
+  const telling = findings.filter(({ check }) => causes[0]?.because.includes(check) ?? !before?.cause);
+  const about = named.length > 0 ? named : telling.filter(({ subjectType }) => subjectType === 'member');
+  const isLessSure = before?.cause !== undefined && causes[0]?.confidence === 'low';
+  return {
+    cause: isLessSure ? before.cause : (causes[0] ?? before?.cause),
+    names: [...new Set([...(before?.names ?? []), ...about.map(({ subjectName }) => subjectName)])],
+    findings: [...worst.values()],
+  };
+}
+
+function isMilder(one: Finding, other: Finding): boolean {
+  const beyond = ({ value = 0, threshold = value }: Finding) => Math.abs(value - threshold);
+  return (compareSeverity(one.severity, other.severity) || beyond(other) - beyond(one)) > 0;
+}
+
+/** Where plain words say more than the title and the findings. */
+const plainWords: Readonly<Partial<Record<CauseId, Words>>> = {
+  'quota-exhausted': { short: 'database full', text: 'database full: no writes (alarm NOSPACE)' },
+};
+
+/** "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense: it stays when the trouble is over. */
+export function troubleWords({ cause, names, findings }: Trouble): Words {
+  const who = names.length === 0 ? '' : `${fewNames(names, 'members').replace(' and ', ', ')}: `;
+  if (cause === undefined) {
+    const [first] = findings;
+    const where = first?.subjectType === 'endpoint' || first?.subjectType === 'file' ? `${first.subjectName}: ` : who;
+    return { short: `${who}${checkTitle(first?.check)}`, text: `${where}${first?.text}` };
+  }
+  const follows = ({ check }: Finding) => Number(!cause.because.includes(check));
+  const texts = findings.toSorted((a, b) => follows(a) - follows(b)).map(({ text }) => text);
+  const short = `${who}${causeTitle(cause)}`;
+  const text = texts.length > 0 ? `${short}, ${texts.slice(0, 2).join('; ')}` : cause.headline.replace(/\.$/, '');
+  return plainWords[cause.cause] ?? { short, text: text.replace('?,', '?') };
+}
+
+export const checkTitle = (check: CheckId | undefined): string => checks.find(({ id }) => id === check)?.title ?? '';

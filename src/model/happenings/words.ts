@@ -1,0 +1,32 @@
+import { formatDuration, joinNames } from '../basics/format.ts';
+import { isGiven, type Optional } from '../basics/step.ts';
+import type { Moment } from '../history/moment.ts';
+import { writesPause } from '../history/writes-pause.ts';
+import type { Words } from './thread.ts';
+
+/** "cp-2 restarted: away 50s, writes went on": what it was, then what is known of it. */
+export function wordsOf(short: string, details: readonly Optional<string>[], what = short): Words {
+  const known = details.filter(isGiven).join(', ');
+  return { short, text: known === '' ? what : `${what}: ${known}` };
+}
+
+/** "cp-1 and cp-2"; more than `most` are counted: "3 members". */
+export function fewNames(names: Iterable<string>, plural: string, most = 2): string {
+  const sorted = [...new Set(names)].sort();
+  return sorted.length > most ? `${sorted.length} ${plural}` : joinNames(sorted);
+}
+
+/** Samples come seconds apart: tenths would say more than is known. */
+export const wholeSeconds = (seconds: number): string => formatDuration(Math.max(1, Math.round(seconds)));
+
+/** For how many seconds writes have failed since a wall time; undefined when a part of that time was not seen. */
+export function pauseSince(at: number, moment: Moment): number | undefined {
+  const { failedSeconds, unknownSeconds } = writesPause(moment, at, moment.at);
+  return unknownSeconds > 0 ? undefined : failedSeconds;
+}
+
+/** What became of the writes, by the seconds of their pause; nothing where that is not known. */
+export function writesText(pauseSeconds: number | undefined): string | undefined {
+  if (pauseSeconds === undefined) return undefined;
+  return pauseSeconds === 0 ? 'writes went on' : `no writes for ${wholeSeconds(pauseSeconds)}`;
+}
