@@ -43,7 +43,7 @@ const rooms: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'actions',
     'files',
   ],
-  collector: ['discovery', 'wire', 'etcd-files', 'metrics', 'recording', 'peer-daemons', 'write-log', 'poll'],
+  collector: ['discovery', 'wire', 'etcd-files', 'metrics', 'recording', 'peer-daemons', 'write-log', 'nodes', 'poll'],
   daemon: ['state', 'log', 'outputs', 'http', 'peers'],
   cli: ['process', 'options', 'run', 'commands'],
 };

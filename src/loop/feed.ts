@@ -40,7 +40,7 @@ export const windowFeed = (connect: Connect, intervalSeconds: number, commandTim
     leastDeadlineMs: Math.min(longestAnswerMs, commandTimeoutMs / 2),
   });
 
-/** Polls the cluster for one look: Status alone, so that there are no rates. */
+/** Polls the cluster for one look: no metrics, so that there are no rates. */
 export const quickFeed = (connect: Connect): OpenFeed => pollerFeed(connect, { intervalSeconds: 1, statusOnly: true });
 
 /** In this time also a member on a busy machine answers. */

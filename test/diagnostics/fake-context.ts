@@ -98,6 +98,7 @@ function fakeClient(member: FakeMember, asked: bigint[]): EtcdClient {
     keys: () => answer({ count: 0, keys: [] }),
     get: () => answer(undefined),
     getLatest: () => answer({ seconds: 0.002, found: undefined }),
+    values: () => Promise.reject(new Error('no diagnostic reads nodes')),
     watch: () => answer(undefined),
     snapshot: () => answer(undefined),
     hashKv: (at) => {

@@ -12,6 +12,9 @@ export type NodeOptions = { readonly cordonedAt?: number; readonly address?: str
 /** `owner` is the kind of what controls it; a pod of `Node` is a mirror pod. `evicted`: it was told to leave. */
 export type PodOptions = { readonly owner?: 'ReplicaSet' | 'DaemonSet' | 'Node'; readonly evicted?: boolean };
 
+/** How often a pod of each name was deleted: the next one has another uid. */
+const deletions = new Map<string, number>();
+
 /** Writes nodes, leases and pods of a real Kubernetes into a cluster, through its leader and under any name. */
 export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
   const api = async () => (await currentLeader(cluster)).api;
@@ -36,16 +39,19 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
     },
     deleteNode: (name: string) => remove(`minions/${name}`),
     evictPod: (name: string, node: string) => putPod(name, node, { evicted: true }),
-    deletePod: (name: string) => remove(`pods/shop/${name}`),
+    deletePod: (name: string) => {
+      deletions.set(name, (deletions.get(name) ?? 0) + 1);
+      return remove(`pods/shop/${name}`);
+    },
   };
 }
 
 export function storedNode(name: string, state: NodeState, { cordonedAt, address }: NodeOptions = {}): Uint8Array {
-  const like = /^cp-[123]$/.test(name) ? name : 'cp-1';
   const edits: Edit[] = [[[1, 1], () => [name]]];
   if (cordonedAt !== undefined) edits.push([[1, 17], (others) => [...others, cordonEntry(cordonedAt)]]);
   if (address !== undefined) edits.push([[3, 5], () => [pair('InternalIP', address), pair('Hostname', name)]]);
-  return fixtureWith(`node-${like}-${state}`, edits);
+  // The files of cp-2 have the taints of a lost node in every state.
+  return fixtureWith(`node-cp-1-${state}`, edits);
 }
 
 export const storedLease = (name: string, at: number): Uint8Array =>
@@ -58,6 +64,7 @@ export const storedLease = (name: string, at: number): Uint8Array =>
 export function storedPod(name: string, node: string, { owner = 'ReplicaSet', evicted }: PodOptions = {}): Uint8Array {
   return fixtureWith('api-6b4b594df5-2tfzc-on-cp-1', [
     [[1, 1], () => [name]],
+    [[1, 5], () => [`${name}-${deletions.get(name) ?? 0}`]],
     [[1, 9], () => (evicted ? [time(Date.now() + 30_000)] : [])],
     [[1, 12], (others) => (owner === 'Node' ? [...others, pair('kubernetes.io/config.mirror', '5f1c')] : others)],
     [[1, 13, 1], () => [owner]],

@@ -44,7 +44,15 @@ export function commandReach(
 
 /** The flags that say which cluster it is, as they were given, with whole paths and without a password. */
 function envFlags(settings: GivenConnection, { endpoints, configFile }: PlannedReach): string {
-  const keys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand', 'hostRoot', ...readByEtcdctl] as const;
+  const keys = [
+    'endpoints',
+    'discoverySrv',
+    'discoverySrvName',
+    'noExpand',
+    'noNodes',
+    'hostRoot',
+    ...readByEtcdctl,
+  ] as const;
   const words = keys.flatMap((key) => {
     const { from, value = '' } = settings[key] ?? {};
     const { flag = '' }: SettingRow = rows[key];

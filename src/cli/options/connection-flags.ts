@@ -5,9 +5,10 @@ import { type ConnectionKey, connectionKeys } from './settings.ts';
 
 const group = 'Connection (each has its ETCDCTL_* and ETCDOC_* variable):';
 
-/** The connection flags as commander gives them; `expand` is its name for --no-expand. */
+/** The connection flags as commander gives them; `expand` and `nodes` are its names for --no-expand and --no-nodes. */
 export type ConnectionFlags = FlagValues<ConnectionKey> & {
   readonly expand?: boolean | undefined;
+  readonly nodes?: boolean | undefined;
   readonly config?: string | undefined;
   /** The recording to read instead of a cluster, where the command has this flag. */
   readonly replay?: string | undefined;

@@ -58,6 +58,7 @@ export function planConnection(
     daemons: daemonsOf(settings),
     daemonPortGiven: settings.daemonPort !== undefined,
     expand: !settingValue(settings, 'noExpand'),
+    withoutNodes: settingValue(settings, 'noNodes'),
   };
 }
 

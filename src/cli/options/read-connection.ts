@@ -31,7 +31,11 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
   const config = await readConfigFile(flags.config, process.env);
   const thresholds = readThresholds(process.env, config);
   if (flags.replay !== undefined) return { plan: planConnection({}), thresholds, config };
-  const values = { ...flags, noExpand: flags.expand === false ? true : undefined };
+  const values = {
+    ...flags,
+    noExpand: flags.expand === false ? true : undefined,
+    noNodes: flags.nodes === false ? true : undefined,
+  };
   const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
   const discovered = await discoverUnlessGiven(settings);
   return { plan: planConnection(settings, discovered, flags.config), thresholds, config };

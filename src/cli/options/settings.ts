@@ -93,6 +93,7 @@ const connectionSettings = {
     help: 'where its log is, when etcd has a --wal-dir; found by discovery',
   },
   noExpand: { flag: '--no-expand', help: 'ask only the endpoints given', read: onOrOff, default: 'false' },
+  noNodes: { flag: '--no-nodes', help: 'do not read the nodes of Kubernetes', read: onOrOff, default: 'false' },
 } as const satisfies Record<string, GivenRow>;
 
 /** ★ The daemon's own settings. */

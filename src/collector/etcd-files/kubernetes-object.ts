@@ -1,4 +1,3 @@
-import type { NodeSample } from '../../model/sample/writes-sample.ts';
 import { bytesOf, eachField, type FieldValue, firstField, numberOf, textIn, textOf } from './fields.ts';
 import { type ProtobufObject, protobufObjectIn } from './object-envelope.ts';
 
@@ -41,31 +40,6 @@ function ofProtobuf({ kind, raw }: ProtobufObject): Authorship {
     else if (number === 17) manager = later(manager, changeOf(value));
   });
   return { manager: manager?.by, owner, changedAt: manager?.at };
-}
-
-/** What a Node object says of new pods (spec=2, unschedulable=4), and since when; undefined when it cannot be read. */
-export function nodeStateOf(value: Uint8Array): Omit<NodeSample, 'name'> | undefined {
-  try {
-    const raw = protobufObjectIn(value)?.raw;
-    if (raw === undefined) return undefined;
-    const cordoned = numberOf(bytesOf(raw, 2) ?? new Uint8Array(), 4) === 1;
-    return cordoned ? { state: 'cordoned', cordonedAt: cordonedAt(firstField(raw)) } : { state: 'open' };
-  } catch {
-    return undefined;
-  }
-}
-
-const cordonField = '"f:unschedulable"';
-
-/** When the manager that set the field last changed something (wall ms): entries of managedFields (17) list their fields in fieldsV1=7. */
-function cordonedAt(metadata: Uint8Array | undefined): number | undefined {
-  let seconds: number | undefined;
-  eachField(metadata ?? new Uint8Array(), (number, entry) => {
-    if (number !== 17 || typeof entry === 'number') return;
-    const fields = bytesOf(entry, 7);
-    if (fields !== undefined && textOf(fields).includes(cordonField)) seconds = changeOf(entry).at;
-  });
-  return seconds === undefined ? undefined : seconds * 1000;
 }
 
 type Change = { readonly by: string; readonly at: number };

@@ -38,11 +38,12 @@ export function openMemberPage(now: () => number = () => performance.now()) {
   };
 }
 
-/** The sample with only the member on this host. */
+/** The sample with only the member on this host, and without its node: who may know that reads it from etcd. */
 function ownOf(sample: ClusterSample, localId: string | undefined): ClusterSample | undefined {
   const { at, mono, intervalSeconds, clusterId } = sample;
   const member = sample.members.find(({ id }) => id === localId);
-  return member && { at, mono, intervalSeconds, clusterId, members: [withOwnMetrics(member)], endpoints: [] };
+  const own = member && { ...withOwnMetrics(member), node: undefined, nodeProblem: undefined };
+  return own && { at, mono, intervalSeconds, clusterId, members: [own], endpoints: [] };
 }
 
 /** The member without metrics that come from another daemon: only what this daemon has read itself is passed on. */

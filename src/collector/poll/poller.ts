@@ -10,8 +10,8 @@ import { passwordRuleFor } from '../wire/grpc/password-rule.ts';
 import { createTokens } from '../wire/grpc/tokens.ts';
 import { openTlsStore } from '../wire/tls-store.ts';
 import type { ConnectionHere } from '../write-log/connection-here.ts';
-import { createLocalLog } from '../write-log/local-log.ts';
 import { watchCertificates } from './certificate-ends.ts';
+import { createClusterContent } from './cluster-content.ts';
 import { createGivenMetrics, metricsPageUrl } from './given-metrics.ts';
 import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
@@ -28,7 +28,7 @@ export type PollerOptions = {
   /** Seconds between linearizable reads (30); each goes to one member, in turn. */
   readonly linearizableEverySeconds?: number | undefined;
   /**
-   * Asks for nothing but the member list and Status. Until somebody answers there is time up to the command timeout; from then on the members
+   * Asks for nothing but the member list, Status and the nodes. Until somebody answers there is time up to the command timeout; from then on the members
    * that are silent get `leastDeadlineMs`.
    */
   readonly statusOnly?: boolean | undefined;
@@ -77,7 +77,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     commandTimeoutMs,
     closing.signal,
   );
-  const writeLog = statusOnly ? undefined : createLocalLog(connection);
+  const content = createClusterContent(connection, !statusOnly);
   const clients = new Map<string, EtcdClient>();
   const polls = new Map<string, MemberPoll>();
   /** The keys of the clients that were used for the present sample. */
@@ -179,7 +179,8 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
       // Members that are new in the list.
       await pollMembers(limits, samples);
     }
-    if (!statusOnly) linearizable.readIfDue(readers());
+    const answering = readers();
+    if (!statusOnly) linearizable.readIfDue(answering);
     closeUnused();
     const members = cluster.members().flatMap(({ id }): MemberSample[] => {
       const sample = samples.get(id);
@@ -193,10 +194,8 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     if (cluster.isGone(members)) cluster.reset();
     else cluster.decide();
     // Last, so that no answer of a member is timed while the log is read.
-    const writes = await writeLog?.read(intervalSeconds, sample.clusterId);
     return {
-      ...sample,
-      ...(writes && { writes }),
+      ...(await content.add(sample, answering)),
       ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
     };
   };
@@ -219,11 +218,14 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const timer = createIntervalTimer(takeSample, options.intervalSeconds);
   return {
     setInterval: timer.setInterval,
-    sampleNow: timer.runNow,
+    sampleNow: () => {
+      content.readNext();
+      timer.runNow();
+    },
     close: () => {
       closing.abort();
       timer.stop();
-      writeLog?.close();
+      content.close();
       dropConnections();
     },
     [Symbol.asyncIterator]: timer.results,

@@ -29,6 +29,8 @@ export type Connection = {
   readonly certificateFiles?: readonly { readonly what: string; readonly path: string }[] | undefined;
   /** Whether to ask every member of the member list; false asks only the endpoints given. */
   readonly expand: boolean;
+  /** Reads nothing of the nodes of Kubernetes, neither from etcd nor from its log. */
+  readonly withoutNodes?: boolean | undefined;
 };
 
 /** `etcdoc serve` on the hosts of the members: a CA means TLS, a token file means a bearer token. */

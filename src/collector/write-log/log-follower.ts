@@ -23,6 +23,7 @@ export function createLogFollower(directory: string) {
    * be another write than the one that holds.
    */
   let highest = 0;
+  let gaps = 0;
   let stuck = { at: -1, looks: 0 };
   let owner: LogOwner | undefined;
 
@@ -59,6 +60,7 @@ export function createLogFollower(directory: string) {
       if (record.type === 'metadata') owner = readLogOwner(record.data);
       if (record.type !== 'entry') continue;
       const entry = readEntry(record.data);
+      if (highest > 0 && entry.index !== highest + 1) gaps += 1;
       if (entry.index <= highest) continue;
       highest = entry.index;
       return entry;
@@ -98,6 +100,8 @@ export function createLogFollower(directory: string) {
     },
     /** The highest raft index seen. */
     index: () => highest,
+    /** How often entries were not given: a snapshot came in their place, or a new leader wrote them again. */
+    gaps: () => gaps,
     owner: () => owner,
     /** Overwrites the values of the cluster that are in memory. */
     forget: () => open?.log.forget(),

@@ -10,7 +10,7 @@ import {
 import { shorten } from '../../text/shorten.ts';
 import { textOf } from '../etcd-files/fields.ts';
 import { type KeyPlace, placeOf } from '../etcd-files/key-place.ts';
-import { nodeStateOf } from '../etcd-files/kubernetes-object.ts';
+import { nodeStateOf } from '../etcd-files/node-objects.ts';
 import type { Request } from '../etcd-files/requests.ts';
 import { whoWrote } from '../etcd-files/who-wrote.ts';
 import type { Write } from '../wire/write.ts';
@@ -28,8 +28,15 @@ type Row = Count & {
 type Placed = { readonly key: string; readonly place: KeyPlace };
 type Count = { puts: number; deletes: number; bytes: number };
 
+/** Who else wants to know what the log has. A value is valid only during the call. */
+export type LogListener = {
+  readonly onWrite: (key: string, place: KeyPlace, write: Write) => void;
+  /** There were writes of which it was not told. */
+  readonly onMissed: () => void;
+};
+
 /** Adds up writes between two samples. */
-export function createWriteCounter() {
+export function createWriteCounter(withoutNodes = false) {
   const rows = new Map<string, Row>();
   /** Where each key belongs: most are written again and again. Samples share the text of a key, so that it takes memory only once. */
   const places = new Map<string, Placed>();
@@ -54,10 +61,11 @@ export function createWriteCounter() {
     return row;
   };
 
-  const addOne = (write: Write, user: string | undefined) => {
+  const addOne = (write: Write, user: string | undefined, listener: LogListener | undefined) => {
     const { key, place } = placed(keyText(write.key));
     const { writer, owner } = whoWrote(write, place, user);
-    if (place.resource === 'nodes') addNode(key, write);
+    if (place.resource === 'nodes' && !withoutNodes) addNode(key, write);
+    listener?.onWrite(key, place, write);
     const row = rowOf(place, writer, owner);
     const count = row ?? others;
     count.bytes += write.bytes;
@@ -73,14 +81,14 @@ export function createWriteCounter() {
   };
 
   const addNode = (key: string, write: Write) => {
-    const found = write.kind === 'delete' ? ({ state: 'deleted' } as const) : nodeStateOf(write.value);
+    const found = write.kind === 'delete' ? ({ state: 'deleted' } as const) : cordonOf(write.value);
     const name = key.slice(key.lastIndexOf('/') + 1);
     if (found !== undefined && nodes.size < most.nodes) nodes.set(name, { name, ...found });
   };
 
   return {
-    add: ({ writes, user }: Request) => {
-      for (const write of writes) addOne(write, user);
+    add: ({ writes, user }: Request, listener?: LogListener) => {
+      for (const write of writes) addOne(write, user, listener);
     },
     /** What was added since the last call, and begins anew. */
     take: () => {
@@ -99,6 +107,11 @@ export function createWriteCounter() {
       return taken;
     },
   };
+}
+
+function cordonOf(value: Uint8Array): Omit<NodeSample, 'name'> | undefined {
+  const node = nodeStateOf(value);
+  return node && (node.cordoned ? { state: 'cordoned', cordonedAt: node.cordonedAt } : { state: 'open' });
 }
 
 const longestKey = 1900;

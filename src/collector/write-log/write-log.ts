@@ -5,7 +5,7 @@ import { shorten } from '../../text/shorten.ts';
 import { readRequest } from '../etcd-files/requests.ts';
 import { createLogFollower } from './log-follower.ts';
 import { type DataPlace, logDirectoryOf } from './log-owner.ts';
-import { createWriteCounter } from './write-counter.ts';
+import { createWriteCounter, type LogListener } from './write-counter.ts';
 
 /** The part of one core that may be spent on looking into entries. What comes beyond it is only counted. */
 const mostOfCore = 0.1;
@@ -19,10 +19,10 @@ export const withoutWrites: WritesSample = {
 };
 
 /** Who writes, from the log that a member keeps on the disk of this host. It is opened with the first call of `read`. */
-export function createWriteLog(place: DataPlace) {
+export function createWriteLog(place: DataPlace, withoutNodes = false) {
   const directory = logDirectoryOf(place);
   const follower = createLogFollower(directory);
-  const counter = createWriteCounter();
+  const counter = createWriteCounter(withoutNodes);
   let readAt: number | undefined;
   let sliceEnds = 0;
   let closed = false;
@@ -35,7 +35,7 @@ export function createWriteLog(place: DataPlace) {
     return performance.now() - from;
   };
 
-  const readNew = async (budgetMs: number): Promise<WritesSample['unread']> => {
+  const readNew = async (budgetMs: number, listener?: LogListener): Promise<WritesSample['unread']> => {
     let unread: WritesSample['unread'];
     let endsAt = performance.now() + budgetMs;
     sliceEnds = performance.now() + sliceMs;
@@ -45,15 +45,15 @@ export function createWriteLog(place: DataPlace) {
       if (entry === undefined) return unread;
       // Elections and changes of the members are no requests.
       if (entry.type !== 0 || entry.data.length === 0) continue;
-      if (hasBudget) addRequest(entry.data);
+      if (hasBudget) addRequest(entry.data, listener);
       else unread = { entries: (unread?.entries ?? 0) + 1, bytes: (unread?.bytes ?? 0) + entry.data.length };
       endsAt += await pause();
     }
   };
 
-  const addRequest = (data: Uint8Array) => {
+  const addRequest = (data: Uint8Array, listener?: LogListener) => {
     try {
-      counter.add(readRequest(data));
+      counter.add(readRequest(data), listener);
     } catch {
       // A request of the second API, with which 3.5 and older publish their members: no key is written.
     }
@@ -61,7 +61,11 @@ export function createWriteLog(place: DataPlace) {
 
   return {
     /** What was written since the last call; a problem is in the sample. The log of another cluster than this one is not read. */
-    read: async (intervalSeconds: number, clusterId: string | undefined): Promise<WritesSample> => {
+    read: async (
+      intervalSeconds: number,
+      clusterId: string | undefined,
+      listener?: LogListener,
+    ): Promise<WritesSample> => {
       try {
         // A last sample may still be taken while the program ends.
         if (closed) return withoutWrites;
@@ -72,7 +76,9 @@ export function createWriteLog(place: DataPlace) {
           follower.forget();
           return { ...withoutWrites, problem: `${directory} belongs to another cluster (${owner.clusterId})` };
         }
-        const unread = isNew ? undefined : await readNew(intervalSeconds * 1000 * mostOfCore);
+        const gaps = follower.gaps();
+        const unread = isNew ? undefined : await readNew(intervalSeconds * 1000 * mostOfCore, listener);
+        if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
         follower.forget();
         const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
         readAt = now;

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { authorshipOf, nodeStateOf } from '../../../src/collector/etcd-files/kubernetes-object.ts';
+import { authorshipOf } from '../../../src/collector/etcd-files/kubernetes-object.ts';
 import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
-import { encodeMessage } from '../../lab/protobuf.ts';
 
 const pod = {
   kind: 'Pod',
@@ -38,23 +37,3 @@ test.each([
   ['JSON of another shape', Buffer.from('{"metadata":[1,2]}')],
   ['nothing', new Uint8Array()],
 ])('%s has no author', (_, value) => expect(authorshipOf(value)).toEqual({}));
-
-test.each([
-  ['cordoned', [[4, true]]],
-  ['open', [[4, false]]],
-  ['open', []],
-] as const)('a node is %s', (state, spec) =>
-  expect(nodeStateOf(storedAsProtobuf({ kind: 'Node', name: 'w-01', spec: encodeMessage(spec) }))?.state).toBe(state),
-);
-
-test('a node was cordoned when the manager of that field wrote it', () => {
-  const managers = [
-    { name: 'kubectl-cordon', seconds: 1_766_000_020, fields: '{"f:spec":{"f:unschedulable":{}}}' },
-    { name: 'kubelet', seconds: 1_766_000_050 },
-  ];
-  const spec = encodeMessage([[4, true]]);
-  expect(nodeStateOf(storedAsProtobuf({ kind: 'Node', name: 'w-01', spec, managers }))).toEqual({
-    state: 'cordoned',
-    cordonedAt: 1_766_000_020_000,
-  });
-});

@@ -127,7 +127,7 @@ export const keyValue = {
   lease: signed64(6),
 };
 
-/** The answer to a Range for one key that a person wants to see. */
+/** The answer to a Range whose values are wanted. */
 export const keyResponse = {
   header: message(1, header),
   kvs: messages(2, keyValue),

@@ -6,7 +6,7 @@ import type { Write } from '../write.ts';
 import type { KeyValue, Member, StatusResponse, WatchResponse } from './answers.ts';
 import { type Call, codes, RpcFailure } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
-import { type KeyRange, rpcs } from './rpcs.ts';
+import { type KeyRange, type Range, rpcs } from './rpcs.ts';
 import { hexId, senderOf } from './sender.ts';
 
 /** A member as the member list has it; the id in lower-case hex. */
@@ -80,10 +80,16 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const { message } = await ask(rpcs.range(request), deadlineMs, signal);
       return { count: Number(message.count), keys: message.kvs.map((kv) => ({ key: kv.key, valueBytes: kv.value })) };
     },
-    /** One key with its value, from this member's own data; undefined when there is none. For what a person asks to see: nothing else reads values. */
+    /** One key with its value, from this member's own data; undefined when there is none. For what a person asks to see. */
     get: async (wanted: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<KeyWithValue | undefined> => {
       const request = { key: wanted, limit: 1n, serializable: true, want: 'sizes' } as const;
       return (await ask(rpcs.get(request), deadlineMs, signal)).message.kvs[0];
+    },
+    /** Keys with their values, from this member's own data. For the nodes of Kubernetes and their leases. */
+    values: async ({ limit, want = 'sizes', ...range }: WantedValues, deadlineMs: number) => {
+      const request = { ...range, want, limit: BigInt(limit), serializable: true };
+      const { header, count, kvs, more } = (await ask(rpcs.get(request), deadlineMs)).message;
+      return { from: senderOf(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
     },
     /** One key as the leader has it, with how many seconds it took. It goes through the leader, so it tells whether consistent reads work, too. */
     getLatest: async (wanted: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
@@ -133,6 +139,11 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     close,
   };
 }
+
+export type WantedValues = Pick<Range, 'key' | 'end' | 'minModRevision'> & {
+  readonly limit: number;
+  readonly want?: Range['want'];
+};
 
 type WantedKeys = KeyRange & { readonly limit: number; readonly want: 'count' | 'keys' | 'sizes' };
 

@@ -16,13 +16,14 @@ import type { Http2Connection } from './http2-link.ts';
 /** How the requests are written that have fields; a test compares them with etcd.proto. */
 export const requests = {
   hashKV: ({ revision }: { readonly revision: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).int64(revision),
-  range: ({ key, end, limit, serializable, want }: Range, to: BinaryWriter) => {
+  range: ({ key, end, limit, serializable, want, minModRevision }: Range, to: BinaryWriter) => {
     to.tag(1, WireType.LengthDelimited).bytes(key);
     if (end !== undefined) to.tag(2, WireType.LengthDelimited).bytes(end);
     if (limit > 0n) to.tag(3, WireType.Varint).int64(limit);
     if (serializable) to.tag(7, WireType.Varint).bool(true);
     if (want === 'keys') to.tag(8, WireType.Varint).bool(true);
     if (want === 'count') to.tag(9, WireType.Varint).bool(true);
+    if (minModRevision !== undefined) to.tag(10, WireType.Varint).int64(minModRevision);
   },
   watch: ({ key, end }: KeyRange, to: BinaryWriter) => {
     to.tag(1, WireType.LengthDelimited).fork();
@@ -149,7 +150,7 @@ export type KeyRange = { readonly key: Uint8Array; readonly end: Uint8Array };
 /** The key goes with its lease. */
 export type Put = { readonly key: Uint8Array; readonly value: Uint8Array; readonly lease: bigint };
 
-type Range = {
+export type Range = {
   readonly key: Uint8Array;
   /** Missing for one key alone. */
   readonly end?: Uint8Array | undefined;
@@ -158,6 +159,8 @@ type Range = {
   readonly serializable: boolean;
   /** With `sizes` the member sends the values too, of which only the length is read. */
   readonly want: 'count' | 'keys' | 'sizes';
+  /** Keys that were last changed before this revision are counted, and not sent. */
+  readonly minModRevision?: bigint | undefined;
 };
 
 function decode<Answer extends Fields>(answer: Answer, bytes: Uint8Array): Message<Answer> {

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { watchCluster } from '../../src/actions/watch-cluster.ts';
+import { connectionTo } from '../lab/connection-to.ts';
+import { kill9 } from '../lab/faults.ts';
+import { kubernetesIn } from '../lab/kubernetes-nodes.ts';
+import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { inStep, nodeIn, sampling } from './collector-nodes.ts';
+import { pollingOfFile } from './collector-polling.ts';
+
+const { clusterOf } = pollingOfFile();
+
+test('the first sample has the nodes, and the one in which a member is gone has its cordon', async () => {
+  const cluster = await clusterOf({ members: 3, names: ['cp-1', 'cp-2-1a2b3c4d', 'cp-3'] });
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes(['cp-1', 'cp-2', 'cp-3']);
+  await kubernetes.renewLease('cp-2', 1_790_000_000_123);
+  const leader = await currentLeader(cluster);
+  const { raftIndex } = await leader.api.status();
+  const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
+  expect(nodeIn(await sampling(connectionTo(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(expected);
+  const watch = watchCluster(connectionTo(cluster), new AbortController().signal);
+  expect((await watch.now().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(expected);
+  const { next, until } = sampling(connectionTo(cluster));
+  expect(nodeIn(await next(), 'cp-2')).toEqual(expected);
+  expect((await leader.api.status()).raftIndex).toBe(raftIndex);
+
+  const follower = await someFollower(cluster);
+  const name = follower.name.slice(0, 4);
+  await kubernetes.putNode(name, 'cordoned', { cordonedAt: 1_790_000_001_000 });
+  await inStep(cluster);
+  await kill9(follower);
+  const node = nodeIn(await next(), name);
+  expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000, podsLeft: undefined });
+
+  await kill9(leader);
+  const lost = await until(({ members }) => members.every(({ status }) => status?.leaderId === undefined));
+  expect(nodeIn(lost, name)).toBe(node);
+  expect(nodeIn(await sampling(connectionTo(cluster)).next(), name)).toEqual(node);
+});
+
+test('an unchanged node stays, and a deleted one is said to be gone', async () => {
+  const cluster = await clusterOf({ names: ['cp-1'] });
+  const kubernetes = kubernetesIn(cluster, '/kubernetes.io');
+  await kubernetes.addNodes(['cp-1', 'w-1']);
+  const { now, until } = sampling(connectionTo(cluster));
+  const node = nodeIn(await now(), 'cp-1');
+  expect(node?.ready).toBe(true);
+  expect(nodeIn(await now(), 'cp-1')).toBe(node);
+  await kubernetes.deleteNode('cp-1');
+  const { members } = await until((sample) => nodeIn(sample, 'cp-1') === undefined);
+  expect(members[0]?.nodeProblem).toBe(
+    'no node has the name of this member, and it has no address of its own to look for',
+  );
+});
+
+test('the log shows how far a drain is, unless nodes are turned off', async () => {
+  const cluster = await clusterOf({ names: ['cp-1'] });
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes();
+  const connection = connectionTo(cluster, { dataDir: cluster.members[0]?.dataDir });
+  const { now } = sampling(connection, { intervalSeconds: 30 });
+  const off = sampling({ ...connection, withoutNodes: true }, { intervalSeconds: 30 });
+  await Promise.all([now(), off.now()]);
+  await kubernetes.putPod('a', 'cp-1');
+  await kubernetes.putPod('proxy', 'cp-1', { owner: 'DaemonSet' });
+  await kubernetes.putNode('cp-1', 'cordoned');
+  await kubernetes.evictPod('b', 'cp-1');
+  const begun = await now();
+  expect(nodeIn(begun, 'cp-1')).toMatchObject({ cordoned: true, podsLeft: 2, evictedAt: begun.at });
+  await Promise.all(['a', 'b'].map(kubernetes.deletePod));
+  expect(nodeIn(await now(), 'cp-1')?.podsLeft).toBe(0);
+  const { members, writes } = await off.now();
+  expect(writes?.writers.map(({ resource }) => resource)).toContain('nodes');
+  expect([members[0]?.node, members[0]?.nodeProblem, writes?.nodes]).toEqual([undefined, undefined, undefined]);
+});

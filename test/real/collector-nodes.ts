@@ -1,0 +1,31 @@
+import { onTestFinished } from 'vitest';
+import { createPoller, type PollerOptions } from '../../src/collector/poll/poller.ts';
+import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
+import type { MemberNode } from '../../src/model/sample/member-node.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { eventually } from '../lab/wait.ts';
+
+/** A poller that takes a sample only when the test asks for one. */
+export function sampling(connection: ConnectionHere, options: Partial<PollerOptions> = {}) {
+  const poller = createPoller(connection, { intervalSeconds: 0.5, ...options });
+  onTestFinished(poller.close);
+  const samples = poller[Symbol.asyncIterator]();
+  const next = async (): Promise<ClusterSample> => (await samples.next()).value;
+  return {
+    next,
+    now: (): Promise<ClusterSample> => {
+      poller.sampleNow();
+      return next();
+    },
+    until: (holds: (sample: ClusterSample) => unknown): Promise<ClusterSample> =>
+      eventually(() => next().then((sample) => Boolean(holds(sample)) && sample)),
+  };
+}
+
+export const nodeIn = ({ members }: ClusterSample, name: string): MemberNode | undefined =>
+  members.find(({ node }) => node?.name === name)?.node;
+
+/** Resolves when every member has applied what was written. */
+export const inStep = ({ members }: LabCluster): Promise<unknown> =>
+  Promise.all(members.map(({ api }) => api.range('any')));
