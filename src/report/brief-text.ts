@@ -34,12 +34,13 @@ const linesOf = (parts: readonly Part[]): number =>
   1;
 
 function partsOf(view: ClusterView, diagnosis: Diagnosis): readonly Part[] {
-  const { badge, headline, effect, why, do: given, exports, dont, others, notes } = diagnosis;
+  const { badge, headline, effect, why, do: given, exports, dont, others, notes, goOn } = diagnosis;
   const { steps } = withExports(given, exports);
   const writes = mainWriterText(view.writes);
   const labelled = (word: string, text: Step) => stepParagraph(text, word.padEnd(6));
   return [
     { group: 1, rank: 0, text: paragraph(headline, `${badge.word}  `) },
+    { group: 1, rank: 0.5, text: goOn ? paragraph(goOn.text, `${goOn.word.padEnd(badge.word.length)}  `) : '' },
     { group: 1, rank: 1, text: effect === '' ? '' : paragraph(effect) },
     { group: 1, rank: 1.2, text: unjudgedText(view) },
     ...notes.map((note, at) => ({ group: 1, rank: 8 + at, text: paragraph(note) })),

@@ -44,7 +44,7 @@ export function checkReport(view: ClusterView, { failOn, from, off, distribution
 }
 
 function diagnosisReport(view: ClusterView): CheckV1['diagnosis'] {
-  const { badge, headline, effect, subject, why, do: steps, dont, others, notes } = diagnosisOf(view);
+  const { badge, headline, effect, subject, why, do: steps, dont, others, notes, goOn } = diagnosisOf(view);
   return {
     badge: badge.word,
     headline,
@@ -55,6 +55,7 @@ function diagnosisReport(view: ClusterView): CheckV1['diagnosis'] {
     dont: dont ?? null,
     others: others.map((other) => other.headline),
     notes,
+    ...(goOn && { goOn }),
     unjudged: unjudgedOf(view),
   };
 }
@@ -89,7 +90,17 @@ function memberOf(member: MemberView): CheckV1['members'][number] {
     health: member.health,
     error: member.trouble ?? null,
     version: member.version ?? null,
+    ...nodeOf(member),
     readings: Object.fromEntries(metricIds.map((id) => [id, readingOf(member, id)])),
+  };
+}
+
+function nodeOf({
+  sample: { node, nodeProblem },
+}: MemberView): Pick<CheckV1['members'][number], 'node' | 'nodeProblem'> {
+  if (node === undefined) return nodeProblem === undefined ? {} : { nodeProblem };
+  return {
+    node: { name: node.name, cordoned: node.cordoned, ready: node.ready ?? null, podsLeft: node.podsLeft ?? null },
   };
 }
 

@@ -62,8 +62,8 @@ function headline(
 
 /** What is wrong and what still works, in the words of the screen. */
 function sentences(view: ClusterView): string {
-  const { headline, effect } = diagnosisOf(view);
-  return paragraph(`${headline} ${effect}`);
+  const { headline, effect, goOn } = diagnosisOf(view);
+  return paragraph(`${headline} ${effect}`) + (goOn ? paragraph(goOn.text, `${goOn.word}: `) : '');
 }
 
 function section(title: string, text: string): string {

@@ -35,8 +35,9 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
   const diagnosis = diagnosisNow(view ?? blankView, facts);
   const needs: Needs = {
     members: view?.members.length ?? 0,
+    goOn: diagnosis.goOn !== undefined,
     ...adviceRows(diagnosis, look, columns),
-    may: view ? mayRows(view, diagnosis, sideColumns(columns)) : 0,
+    may: view ? mayRows(view, diagnosis, state, sideColumns(columns)) : 0,
     writers: writersNeed(view ?? blankView, diagnosis),
   };
   return {
@@ -58,7 +59,9 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
 /** That all was well says nothing of now when no samples come any more. */
 function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = diagnosisOf(view);
-  if (diagnosis.badge.level !== 'ok' || !isStale(view, facts)) return diagnosis;
+  if (!isStale(view, facts)) return diagnosis;
+  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'Nothing is known of now.' } as const);
+  if (diagnosis.badge.level !== 'ok') return { ...diagnosis, goOn };
   const headline = 'All was well in the last sample; how it is now is not known.';
   return {
     ...diagnosis,
@@ -66,6 +69,7 @@ function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
     headline,
     effect: 'No new samples come.',
     notes: [],
+    goOn,
   };
 }
 

@@ -18,6 +18,8 @@ export type PaneProps = {
   readonly now: number;
   /** What the places for charts show, the first place first. */
   readonly charts: readonly ChartId[];
+  /** Whether a chart has the names of its marks: the big one has, the others only their ticks. */
+  readonly namesMarks?: boolean | undefined;
   /** Whether actions on the cluster are allowed: then steps that etcdoc can do itself say by which key. */
   readonly acts?: boolean | undefined;
   /** Told by what scrolls which row it really begins with: the state may ask for more than there is. */
@@ -56,6 +58,7 @@ export type Tone =
   | 'badge-warning'
   | 'badge-critical'
   | 'badge-unknown'
+  | 'badge-planned'
   /** In charts: members that are well, and members that are only there to compare with. */
   | 'calm'
   | 'others'

@@ -1,6 +1,7 @@
 import type { ClusterView } from '../model/view/view.ts';
 import { fillLines, fit, sentencesOf, width, wordsOf, wrapText } from '../text/width.ts';
 import type { Frame } from './frame.ts';
+import { stateBadge } from './header/badges.ts';
 import { freshness, isStale, pastWord } from './header/freshness.ts';
 import { verdictLine } from './header/header.ts';
 import type { Line, Span } from './pane.ts';
@@ -11,7 +12,12 @@ export function statusLines(frame: Frame): Line[] {
   const { view, diagnosis, look, columns, rows } = frame;
   if (!view) return [row(columns, [span('connecting...')])];
   const lines = verdictLines(frame, view);
-  for (const text of [diagnosis.effect, ...diagnosis.others.map(({ headline }) => headline)]) {
+  const { goOn } = diagnosis;
+  for (const text of [
+    ...(goOn ? [`${goOn.word}. ${goOn.text}`] : []),
+    diagnosis.effect,
+    ...diagnosis.others.map(({ headline }) => headline),
+  ]) {
     const said = wholeSentences(foreign(text, look), columns, rows - lines.length);
     lines.push(...said.map((one) => row(columns, [span(one)])));
   }
@@ -31,7 +37,7 @@ function verdictLines(frame: Frame, view: ClusterView): Line[] {
   const lines: Span[][] = texts.map((text, at) =>
     at > 0
       ? [span(text, 'bold')]
-      : [span(badge, `badge-${diagnosis.badge.level}`), span(text.slice(badge.length), 'bold')],
+      : [span(badge, stateBadge(diagnosis, columns).tone), span(text.slice(badge.length), 'bold')],
   );
   const left = columns - width(texts.at(-1) ?? '');
   const shown = (past === undefined ? [time, clock] : [clock]).find((spans) => widthOf(spans) < left);

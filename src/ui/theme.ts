@@ -35,6 +35,7 @@ const withoutColour: Styles = {
   'badge-warning': few.inverse,
   'badge-critical': few.inverse,
   'badge-unknown': few.inverse,
+  'badge-planned': few.inverse,
 };
 
 /** The palette that the user chose. Yellow and cyan of the bright half cannot be read on white, blue not on black: the dark half is used. */
@@ -53,6 +54,7 @@ const sixteen: Styles = {
   'badge-warning': few.black.bgYellow,
   'badge-critical': few.bold.white.bgRed,
   'badge-unknown': few.inverse,
+  'badge-planned': few.black.bgCyan,
   calm: few.green,
   others: few.dim,
   filling: few.yellow,
@@ -79,6 +81,7 @@ const styles: Readonly<Record<Look['colors'], Styles>> = {
     'badge-warning': number(16, many.bold).bgAnsi256(215),
     'badge-critical': number(231, many.bold).bgAnsi256(160),
     'badge-unknown': number(16, many.bold).bgAnsi256(245),
+    'badge-planned': number(16, many.bold).bgAnsi256(75),
     calm: number(65),
     others: number(242),
     filling: number(185),

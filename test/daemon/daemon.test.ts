@@ -24,7 +24,7 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
         ...notices.map((notice) =>
           notice.kind === 'heartbeat'
             ? `heartbeat ${notice.status}`
-            : `${notice.occasion} ${notice.alert.check} ${notice.alert.subjectName}`,
+            : `${notice.kind === 'quiet' ? 'quiet' : notice.occasion} ${notice.alert.check} ${notice.alert.subjectName}`,
         ),
       );
     },

@@ -1,3 +1,4 @@
+import type { MemberNode } from '../../src/model/sample/member-node.ts';
 import { type MetricSet, type Shape, shapeOf } from '../../src/model/sample/metric-set.ts';
 import type {
   CertificateSample,
@@ -37,6 +38,8 @@ export type MemberPlan = {
   readonly clock?: ClockSample;
   readonly relay?: Relay;
   readonly servingCertNotAfter?: number;
+  /** Its node, which has its name and is ready unless more is said. */
+  readonly node?: Partial<MemberNode>;
 };
 
 /** What a test says about a sample: seconds since the beginning, and its members by name. */
@@ -118,6 +121,7 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
         }
       : { metricsError: { kind, text } }),
     ...(plan.servingCertNotAfter ? { servingCertNotAfter: plan.servingCertNotAfter } : {}),
+    ...(plan.node ? { node: { name, cordoned: false, ready: true, ...plan.node } } : {}),
     ...(plan.linearizable ? { linearizable: plan.linearizable } : {}),
   };
 }

@@ -7,7 +7,7 @@ import { runBy } from './run-by.ts';
 
 const exitCodes = `
 Exit codes:
-  0  healthy (warnings allowed unless --fail-on warning)
+  0  healthy (warnings and a planned reboot allowed unless --fail-on warning)
   1  a finding at or above --fail-on
   2  wrong usage or configuration, nothing was asked of etcd
   3  no member could be measured, or the result could not be written
@@ -17,6 +17,7 @@ With --can-drain:
   1  no, or not before what the answer names first
   2  there is no such member; the names there are are listed
   3  not known
+With --wait the code is that of the last answer. The leader gets its yes when it has handed over: etcdoc move-leader.
 A member whose disk hangs shows it only when something is written: without two writes within 15 seconds the answer is "not known".
 --write-test writes, a few times: it removes a key that does not exist.
 Members whose metrics cannot be read do not tell how long they have run: they are watched for a minute first.
@@ -39,7 +40,12 @@ export function checkCommand(): Command {
     )
     .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
     .option('--rules <set>', `whose rules judge: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
-    .option('--can-drain <member>', 'can this member (name, id or all) be taken down now? 0 yes, 1 no')
+    .option('--can-drain <member>', 'can this member (name, node, id or all) be taken down now? 0 yes, 1 no')
+    .option(
+      '--wait <time>',
+      'with --can-drain: wait so long for yes, as 10m; each other answer goes to stderr',
+      seconds(1)('--wait'),
+    )
     .option(
       '--write-test',
       'with --can-drain: pass entries that change nothing through the log, to see who stores them',

@@ -34,6 +34,7 @@ import { version } from '../process/version.ts';
 import { inColour } from './colour.ts';
 import { openCheckProgress } from './progress.ts';
 import { quickLook } from './quick-look.ts';
+import { createWaitToDrain } from './wait-to-drain.ts';
 import { createWriteTest } from './write-test.ts';
 
 export type CheckFlags = ConnectionFlags & {
@@ -42,6 +43,8 @@ export type CheckFlags = ConnectionFlags & {
   readonly quick?: boolean | undefined;
   readonly failOn: FailOn;
   readonly canDrain?: string | undefined;
+  /** Seconds. */
+  readonly wait?: number | undefined;
   readonly writeTest?: boolean | undefined;
   readonly rules: RulesOption;
   readonly verbose?: boolean | undefined;
@@ -71,11 +74,25 @@ const elections: Watch = {
   watched: 'a voter that sees no leader, for a few seconds',
 };
 
+function watchFor({ canDrain: name, wait }: Pick<CheckFlags, 'canDrain' | 'wait'>, plan: ConnectionPlan): Watch {
+  if (name === undefined) return elections;
+  if (wait === undefined) return untilAnswered();
+  const waits = createWaitToDrain(name, plan);
+  const endsAt = performance.now() + wait * 1000;
+  return {
+    needed: (view) => performance.now() < endsAt && waits(view),
+    ms: wait * 1000,
+    everySeconds: 2,
+    watched: name,
+  };
+}
+
 /** Samples, a report, an exit code. */
 export async function check(flags: CheckFlags): Promise<number> {
   const { failOn, output } = flags;
-  if (flags.writeTest === true && (flags.canDrain === undefined || flags.replay !== undefined))
-    throw new UsageError('--write-test', 'it belongs to --can-drain on a live cluster', 'leave it out');
+  const ofDrain = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
+  if (ofDrain && (flags.canDrain === undefined || flags.replay !== undefined))
+    throw new UsageError(ofDrain, 'it belongs to --can-drain on a live cluster', 'leave it out');
   const { plan, thresholds } = await readConnection(flags);
   const writeTest = flags.writeTest === true ? createWriteTest(plan) : undefined;
   const { open, progress, ...enough } = samplesFor(flags, plan);
@@ -118,7 +135,7 @@ export async function check(flags: CheckFlags): Promise<number> {
 /** Where the samples come from, how many it takes, and what says meanwhile how far it is. */
 function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: ConnectionPlan) {
   const { replay, at: until } = flags;
-  const more = flags.canDrain === undefined ? elections : untilAnswered();
+  const more = watchFor(flags, plan);
   if (replay !== undefined) {
     const open = replayFeed(replay, { speed: Number.POSITIVE_INFINITY });
     const progress = openCheckProgress(undefined, more.watched);
@@ -128,7 +145,7 @@ function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: Conne
   const samples = windowSeconds < judgedWithinSeconds ? 2 : 3;
   return {
     open: windowFeed(connectionOf(plan), windowSeconds / (samples - 1), plan.commandTimeoutMs),
-    progress: openCheckProgress(windowSeconds, more.watched, samples),
+    progress: flags.wait !== undefined ? undefined : openCheckProgress(windowSeconds, more.watched, samples),
     windowSeconds,
     samples,
     more,

@@ -34,7 +34,10 @@ export function createDaemonLog(
     entry: (entry) => write(entry),
     notices: (notices) => {
       for (const notice of notices)
-        write(entryOf(notice, node), notice.kind !== 'alert' || notice.occasion === 'repeated');
+        write(
+          entryOf(notice, node),
+          notice.kind === 'alert' ? notice.occasion === 'repeated' : notice.kind === 'heartbeat',
+        );
     },
     message: (level, msg, text, fields = {}) => write(messageOf(level, msg, text, fields)),
   };

@@ -73,6 +73,11 @@ const member = z.strictObject({
   health: z.string(),
   error: z.string().nullable(),
   version: z.string().nullable(),
+  node: z
+    .strictObject({ name: z.string(), cordoned: z.boolean(), ready: z.boolean().nullable(), podsLeft: number })
+    .optional()
+    .describe('its node of Kubernetes; null is not known'),
+  nodeProblem: z.string().optional().describe('why its node is not known'),
   readings: z.record(z.string(), reading).describe('by metric id'),
 });
 
@@ -116,6 +121,10 @@ const diagnosis = z.strictObject({
   dont: z.string().nullable().describe('the mistake that suggests itself'),
   others: texts.describe('what else is wrong, worst first'),
   notes: texts.describe('what happens and is no trouble'),
+  goOn: z
+    .strictObject({ word: name(['GO', 'WAIT', 'STOP']), text: z.string().min(1) })
+    .optional()
+    .describe('while nodes are in maintenance: whether to go on with it'),
   unjudged: z
     .array(
       z.strictObject({

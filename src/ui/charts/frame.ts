@@ -2,6 +2,7 @@ import type { Line, PaneProps, Span, Tone } from '../pane.ts';
 import { reach } from '../widgets/figure.ts';
 import { block, cell, row, span, widthOf } from '../widgets/row.ts';
 import type { Grid } from './grid.ts';
+import { withMarks } from './marks.ts';
 
 /** Cells left of a chart, for its scale. */
 const scaleColumns = 7;
@@ -23,7 +24,11 @@ export function chartLines(
   const { rows, columns } = props;
   const { wide, timed } = chartRoom(props);
   const axis = timed ? [timeAxis(wide, seconds, columns)] : [];
-  return block([titleLine(title, wide * seconds, columns), ...gridLines(grid, labels, props), ...axis], rows, columns);
+  return block(
+    [titleLine(title, wide * seconds, columns), ...gridLines(withMarks(grid, seconds, props), labels, props), ...axis],
+    rows,
+    columns,
+  );
 }
 
 /** In place of a chart: why there is nothing to draw. */

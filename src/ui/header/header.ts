@@ -1,22 +1,24 @@
-import { formatCount, formatInteger } from '../../model/basics/format.ts';
+import type { GoOn } from '../../model/maintenance/go-on.ts';
+import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { sentencesOf, width } from '../../text/width.ts';
 import type { Frame } from '../frame.ts';
 import type { Line, Span, Tone } from '../pane.ts';
-import { reach } from '../widgets/figure.ts';
 import { cell, foreign, row, span, widthOf } from '../widgets/row.ts';
 import { briefStep } from './advice.ts';
+import { goOnBadge, stateBadge } from './badges.ts';
 import { freshness, isStale, pastWord } from './freshness.ts';
 
 /** The first `rows` lines: the state and one sentence; then what still works, or what is worth knowing of a cluster that is well. */
 export function headerLines(frame: Frame, view: ClusterView, rows: number): Line[] {
-  return [verdictLine(frame, view), secondLine(frame, view)].slice(0, rows);
+  const { goOn } = frame.diagnosis;
+  return [verdictLine(frame, view), ...(goOn ? goOnLines(frame, goOn) : [secondLine(frame, view)])].slice(0, rows);
 }
 
 /** The badge, the sentence, and whether this is the present. The past is inverse from end to end. */
 export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: ClusterView): Line {
-  const badge = ` ${diagnosis.badge.word} `;
+  const badge = stateBadge(diagnosis, columns);
   const past = pastWord(view, facts);
   const right = freshness(view, facts, columns >= 160);
   const time = right.at(-1) ?? span('');
@@ -25,7 +27,7 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
     const room = columns - width(left) - width(time.text) - 1;
     return row(columns, [span(`${left}${sentence(diagnosis, look, room)}${time.text} `, 'past')]);
   }
-  const left = columns - width(badge) - 1;
+  const left = columns - width(badge.text) - 1;
   const needed = width(foreign(diagnosis.headline, look).replace(/\.$/, '')) + 2;
   // Where it is short the word before the clock goes: a clock that runs says the same. What is not the present says so, without the time.
   const isPresent = facts.mode === 'live' && !isStale(view, facts);
@@ -33,12 +35,7 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
   const fallback = choices[1] ?? [];
   const shown = choices.find((spans) => needed + widthOf(spans) <= left) ?? fallback;
   const room = left - widthOf(shown);
-  return row(columns, [
-    span(badge, `badge-${diagnosis.badge.level}`),
-    span(' '),
-    span(sentence(diagnosis, look, room), 'bold'),
-    ...shown,
-  ]);
+  return row(columns, [badge, span(' '), span(sentence(diagnosis, look, room), 'bold'), ...shown]);
 }
 
 /** The headline in exactly `room` cells; of two that are wrong both are named where they fit, and of one its first part where it does not. */
@@ -50,12 +47,29 @@ function sentence({ headline, others }: Diagnosis, look: Frame['look'], room: nu
   return `${cell(chosen, Math.max(0, room - 1)).text} `;
 }
 
+/** During a maintenance: whether to go on, and below that what works. */
+function goOnLines({ diagnosis, facts, look, columns }: Frame, goOn: GoOn): Line[] {
+  const badge = goOnBadge(goOn, columns, facts.paused && facts.mode === 'live');
+  const room = columns - width(badge.text) - 1;
+  const [note] = diagnosis.badge.level === 'ok' ? diagnosis.notes : [];
+  const below = fitSentences(foreign(`${diagnosis.effect} ${note ?? ''}`, look), room);
+  return [
+    row(columns, [badge, span(` ${fitParts(foreign(goOn.text, look), room)}`, 'bold')]),
+    row(columns, [span(`${' '.repeat(columns - room)}${below}`)]),
+  ];
+}
+
+/** A sentence without its reason or its command, where all of it does not fit. */
+const fitParts = (text: string, columns: number): string =>
+  width(text) <= columns ? text : text.replace(/(: | until ).*/, '.');
+
 function secondLine(frame: Frame, view: ClusterView): Line {
   const { diagnosis, look, columns, rows } = frame;
   if (diagnosis.badge.level === 'ok') {
     const [note] = diagnosis.notes;
     if (note !== undefined) return row(columns, [span(fitSentences(foreign(note, look), columns), 'accent')]);
-    return factsLine(calmFacts(view, look), columns);
+    const who = fitParts(fitSentences(foreign(whoMayGo(view), look), columns), columns);
+    return factsLine([{ text: who, tone: 'plain', rank: 11 }, ...calmFacts(view, look)], columns);
   }
   const step = rows < 16 ? briefStep(diagnosis, look, columns) : undefined;
   return step ?? row(columns, [span(fitSentences(foreign(diagnosis.effect, look), columns))]);
@@ -68,37 +82,24 @@ function fitSentences(text: string, columns: number): string {
   return sentences.join('').trimEnd();
 }
 
-/** One statement about a cluster that is well; `close` goes on with the one before it. */
-type Fact = { readonly text: string; readonly tone: Tone; readonly rank: number; readonly close?: boolean };
+/** One statement about a cluster that is well. */
+type Fact = { readonly text: string; readonly tone: Tone; readonly rank: number };
 
 /** Facts in order, three cells between neighbours. Where there is too little room those of a lower rank go first. */
 function factsLine(facts: readonly Fact[], columns: number): Line {
-  const gapOf = ({ close }: Fact) => (close ? 1 : 3);
   const left = new Set(facts);
   for (const fact of facts.toSorted((a, b) => a.rank - b.rank)) {
-    if ([...left].reduce((sum, one) => sum + gapOf(one) + width(one.text), -3) <= columns) break;
+    if (left.size === 1 || [...left].reduce((sum, one) => sum + 3 + width(one.text), -3) <= columns) break;
     left.delete(fact);
   }
-  const spans = [...left].flatMap((fact) => [span(' '.repeat(gapOf(fact))), span(fact.text, fact.tone)]);
+  const spans = [...left].flatMap((fact) => [span('   '), span(fact.text, fact.tone)]);
   return row(columns, spans.slice(1));
 }
 
-function calmFacts(view: ClusterView, look: Frame['look']): Fact[] {
-  const { leader, versions, revision, totals, clusterId, at } = view;
-  const led = leader.since === undefined ? 0 : (at - leader.since) / 1000;
-  const name = foreign(leader.name ?? leader.id ?? '?', look);
-  const count = (id: 'watchers' | 'keys', word: string, rank: number): Fact[] => {
-    const value = totals[id];
-    return value === undefined ? [] : [{ text: `${formatCount(value)} ${word}`, tone: 'dim', rank }];
-  };
+function calmFacts({ leader, versions }: ClusterView, look: Frame['look']): Fact[] {
+  const changes = `${leader.changes} leader ${leader.changes === 1 ? 'change' : 'changes'}`;
   return [
     { text: `etcd ${versions.map((version) => foreign(version, look)).join(', ') || '?'}`, tone: 'dim', rank: 9 },
-    { text: 'leader', tone: 'dim', rank: 10 },
-    { text: name, tone: 'accent', rank: 10, close: true },
-    ...(led < 60 ? [] : [{ text: `for ${reach(led)}`, tone: 'dim' as const, rank: 6, close: true }]),
-    ...(revision === undefined ? [] : [{ text: `revision ${formatInteger(revision)}`, tone: 'dim' as const, rank: 5 }]),
-    ...count('watchers', 'watches', 4),
-    ...count('keys', 'keys', 3),
-    { text: `cluster ${foreign(clusterId ?? '?', look).slice(0, 8)}`, tone: 'dim', rank: 7 },
+    { text: changes, tone: 'dim', rank: 10 },
   ];
 }

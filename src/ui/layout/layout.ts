@@ -25,7 +25,7 @@ const mostMembers = 7;
 /** What fits where: the verdict first, then the footer, the members, what to do, what happened, a chart, the rest. */
 export function layoutOf(columns: number, rows: number, needs: Needs, state: UiState): Layout {
   if (columns < 40 || rows < 6) return { mode: 'line' };
-  const header = state.header && rows >= 8 ? 2 : 1;
+  const header = (state.header && rows >= (needs.goOn ? 12 : 8) ? 2 : 1) + (needs.goOn ? 1 : 0);
   const gap = rows >= 12 ? 1 : 0;
   const screen = { mode: 'screen', header, gap, advice: 0, table: 0, under: 0, stacks: [] } as const;
   const body = rows - header - footer - gap;

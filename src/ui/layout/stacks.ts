@@ -3,6 +3,8 @@ import type { PaneId, UiState } from '../state.ts';
 /** How many lines the parts would take that are as long as there is to say. */
 export type Needs = {
   readonly members: number;
+  /** Whether the header has the line that says whether to go on with a maintenance. */
+  readonly goOn?: boolean | undefined;
   readonly advice: number;
   /** Those of the advice that go before a chart. */
   readonly firstAdvice: number;

@@ -4,6 +4,7 @@ import { isBeyondBound } from '../../model/basics/severity.ts';
 import { severitySign } from '../../model/basics/severity-words.ts';
 import { type MetricId, registry } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
+import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
 import { toneWithinBounds } from '../charts/area-charts.ts';
@@ -120,9 +121,21 @@ export function sparkSpans(props: PaneProps, member: MemberView, metric: MetricI
     const text = failed ? failedGlyph : glyphOf(values[column], warning, look);
     // A blank has no colour of its own: it never splits a run.
     const before = text === gapGlyph ? spans.at(-1)?.tone : undefined;
-    spans.push(span(text, before ?? (failed ? 'critical' : (inTrouble?.tone ?? 'calm'))));
+    spans.push(
+      span(text, before ?? (failed ? failedTone(view, member, from, secondsPerColumn) : (inTrouble?.tone ?? 'calm'))),
+    );
   }
   return spans;
+}
+
+/** Polls without an answer are no alarm while the member was down on purpose. */
+function failedTone(view: ClusterView, member: MemberView, from: number, seconds: number): Tone {
+  const now = isRebooting(view, member) ? view.at : 0;
+  const wasPlanned = view.nodeSteps?.some(
+    ({ memberId, unplanned, downAt = Number.POSITIVE_INFINITY, backAt = now }) =>
+      memberId === member.id && !unplanned && downAt < from + seconds * 1000 && backAt >= from,
+  );
+  return wasPlanned ? 'dim' : 'critical';
 }
 
 /** `fsync p99, last 4m`. */

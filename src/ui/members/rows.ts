@@ -1,20 +1,33 @@
 import { formatDuration } from '../../model/basics/format.ts';
+import { isBeyondBound } from '../../model/basics/severity.ts';
+import { type Maintenance, runningMaintenance } from '../../model/maintenance/progress.ts';
 import { refusesAll } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
+import { isRebooting, stepsOf } from '../../model/view/reboots.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
-import type { Line, Look, PaneProps, Span, Tone } from '../pane.ts';
-import { cell, foreign, row, signOfMember, span } from '../widgets/row.ts';
+import type { Line, Look, PaneProps, Span } from '../pane.ts';
+import { cell, foreign, row, signOfMember, signSpan, span, widthOf } from '../widgets/row.ts';
 import { memberCell, roleSpan, sparkHead, sparkSpans } from './cells.ts';
 import { type MemberColumn, sparkMetrics, type TableShape, tableShape } from './columns.ts';
 import { orderedMembers, sickFirst } from './order.ts';
+import { stepCells, stepHeads, stepsColumns } from './steps.ts';
 
-/** The member table: a line of heads, then a line per member with its history in it; every line exactly `columns` cells. */
+/** The member table: a line of heads, then a line per member with its history in it; during a maintenance the steps of its node instead. */
 export function memberLines(props: PaneProps): Line[] {
   const { view, state, look, columns, rows } = props;
   const shape = tableShape(view, columns, state.columns, look);
   const members = orderedMembers(view, state);
   const shown = listedMembers(members, Math.max(0, rows - 1), state.selected);
+  const maintenance = state.zoomed ? undefined : runningMaintenance(view);
+  const room = columns - shape.name - shape.role - 3;
+  if (maintenance && room >= stepsColumns) {
+    const title = members.length > shown.length ? `NODE +${members.length - shown.length}` : 'NODE';
+    return [
+      row(columns, [cell(`  ${title}`, columns - room, 'dim'), ...stepHeads(props, room)]),
+      ...shown.map((member) => stepsLine(props, member, shape, maintenance)),
+    ];
+  }
   return [
     headLine(props, shape, members.length - shown.length),
     ...shown.map((member) => memberLine(props, member, shape)),
@@ -74,16 +87,15 @@ function headOf({ key, header }: MemberColumn, { fsync, commit }: TableShape): s
 const alignOf = ({ header }: MemberColumn): 'left' | 'right' => (header === 'database' ? 'left' : 'right');
 
 function memberLine(props: PaneProps, member: MemberView, shape: TableShape): Line {
-  const { look, columns, state } = props;
+  const { look, columns, view } = props;
   const { name, role, fsync, commit, gap } = shape;
   const left = [
-    signOfMember(member, look),
-    cell(foreign(member.label, look), name, nameTone(member, state.selected === member.id)),
+    ...nameSpans(props, member, name),
     ...(role > 0 ? [span(' '), roleSpan(member, role)] : []),
     ...(fsync > 0 ? [span(' '), ...sparkSpans(props, member, sparkMetrics.fsync, fsync)] : []),
   ];
   const taken = left.reduce((sum, { text }) => sum + width(text), 0);
-  const note = noteLine(member, columns - taken, look);
+  const note = isRebooting(view, member) ? [span('   is rebooting')] : noteLine(member, columns - taken, look);
   if (note) return row(columns, [...left, ...note]);
   const cells = shape.columns.flatMap((column) => {
     const spark =
@@ -95,6 +107,29 @@ function memberLine(props: PaneProps, member: MemberView, shape: TableShape): Li
   return row(columns, [...left, ...cells]);
 }
 
+function stepsLine(props: PaneProps, member: MemberView, { name, role }: TableShape, maintenance: Maintenance): Line {
+  const { view, look, columns } = props;
+  const isDone = maintenance.done.includes(member) && member.role === 'follower' && member.level !== 'critical';
+  const left = [
+    ...nameSpans(props, member, name),
+    span(' '),
+    isDone ? cell('done', role, 'dim') : roleSpan(member, role),
+  ];
+  const room = columns - widthOf(left);
+  const note = stepsOf(view, member) ? undefined : noteLine(member, room, look);
+  return row(columns, [...left, ...(note ?? stepCells(props, member, maintenance, room))]);
+}
+
+/** The sign and the name. One that is down on purpose has no colour of alarm. */
+function nameSpans({ view, look, state }: PaneProps, member: MemberView, columns: number): Span[] {
+  const isPlanned = isRebooting(view, member);
+  const tone = isPlanned ? 'bold' : isBeyondBound(member.level) ? member.level : 'plain';
+  return [
+    isPlanned ? signSpan('planned', 'accent', look) : signOfMember(member, look),
+    cell(foreign(member.label, look), columns, state.selected === member.id ? 'selected' : tone),
+  ];
+}
+
 /** In place of numbers that nobody has: why, and for how long. */
 function noteLine(member: MemberView, room: number, look: Look): readonly Span[] | undefined {
   const note = noteOf(member);
@@ -103,11 +138,6 @@ function noteLine(member: MemberView, room: number, look: Look): readonly Span[]
   const space = Math.max(0, room - 3 - width(since) - 1);
   const tone = member.level === 'unknown' ? 'dim' : member.level === 'ok' ? 'plain' : member.level;
   return [span(`   ${fit(foreign(note, look), space)} `, tone), span(since, tone)];
-}
-
-function nameTone({ level }: MemberView, selected: boolean): Tone {
-  if (selected) return 'selected';
-  return level === 'critical' || level === 'warning' ? level : 'plain';
 }
 
 /** ★ Why a member gave no numbers, in a few words. */

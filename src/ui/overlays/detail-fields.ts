@@ -19,7 +19,8 @@ export function identityFields(member: MemberView, view: ClusterView, look: Look
   return [
     ['state', `${member.health}${member.trouble ? `: ${foreign(member.trouble, look)}` : ''}`],
     ['role', member.role],
-    ['id', foreign(member.id, look)],
+    ...nodeFields(member, view, look),
+    ['id', `${foreign(member.id, look)}${view.clusterId ? ` in cluster ${foreign(view.clusterId, look)}` : ''}`],
     [
       'version',
       `${foreign(member.version, look)}${sample.status?.storageVersion ? ` (storage ${foreign(sample.status.storageVersion, look)})` : ''}`,
@@ -29,6 +30,18 @@ export function identityFields(member: MemberView, view: ClusterView, look: Look
     ['alarms', alarms.join(', ') || (sample.status ? 'none' : 'not known')],
     ['Status errors', sample.status ? list(sample.status.errors, look) || 'none' : ''],
   ];
+}
+
+function nodeFields({ sample: { node, nodeProblem } }: MemberView, { at }: ClusterView, look: Look): Field[] {
+  if (node === undefined) return nodeProblem === undefined ? [] : [['node', foreign(nodeProblem, look)]];
+  const { name, cordoned, ready, kubeletAt } = node;
+  const said = [
+    foreign(name, look),
+    cordoned && 'cordoned',
+    ready !== undefined && (ready ? 'ready' : 'not ready'),
+    kubeletAt !== undefined && `kubelet last seen ${duration(Math.max(0, at - kubeletAt) / 1000)} ago`,
+  ];
+  return [['node', said.filter(Boolean).join(', ')]];
 }
 
 /** How it was reached, where its metrics came from, and what was tried in vain. */

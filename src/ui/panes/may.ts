@@ -1,22 +1,30 @@
 import { formatBytes, formatRatio, joinNames } from '../../model/basics/format.ts';
 import { hasNoQuota } from '../../model/basics/reading.ts';
-import { canDrain, type DrainAnswer } from '../../model/maintenance/can-drain.ts';
 import { planDefrag } from '../../model/maintenance/defrag-plan.ts';
+import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { wrapText } from '../../text/width.ts';
 import type { Line, PaneProps } from '../pane.ts';
+import type { UiState } from '../state.ts';
 import { foreign, row, type Sign, signSpan, span } from '../widgets/row.ts';
 
-type Item = { readonly sign: Sign; readonly what: string; readonly text: string };
+type Item = { readonly sign: Sign; readonly what: string; readonly text: string; readonly isDue?: boolean };
 
 const label = 10;
 /** From here on each item has one line and the list no title. */
 const wide = 60;
 
 /** What one may do now while all is well: take a member down, let the database grow, defragment. */
-export function mayLines({ view, columns, look, rows }: PaneProps): Line[] {
-  const items = itemsOf(view);
+export function mayLines({
+  view,
+  diagnosis,
+  state,
+  columns,
+  look,
+  rows,
+}: Pick<PaneProps, 'view' | 'diagnosis' | 'state' | 'columns' | 'look' | 'rows'>): Line[] {
+  const items = itemsOf(view, diagnosis, state.focus === 'may');
   const lines = items.flatMap(({ sign, what, text }) => {
     const said = wrapText(foreign(text, look), columns - 2 - label);
     const shown = columns >= wide ? [said.join(' ')] : said;
@@ -28,39 +36,22 @@ export function mayLines({ view, columns, look, rows }: PaneProps): Line[] {
       ]),
     );
   });
-  if (columns >= wide) return lines.slice(0, rows);
+  if (columns >= wide || lines.length === 0) return lines.slice(0, rows);
   return [row(columns, [span('you may', 'dim')]), ...lines].slice(0, rows);
 }
 
 /** How many lines that takes; none while something is wrong: then what not to do stands above. */
-export function mayRows(view: ClusterView, diagnosis: Diagnosis, columns: number): number {
+export function mayRows(view: ClusterView, diagnosis: Diagnosis, state: UiState, columns: number): number {
   if (diagnosis.badge.level !== 'ok' || view.members.length === 0) return 0;
-  const props = { view, columns, look: { glyphs: 'ascii', colors: 'none' }, rows: 12 } as unknown as PaneProps;
-  return mayLines(props).length;
+  return mayLines({ view, diagnosis, state, columns, look: { glyphs: 'ascii', colors: 'none' }, rows: 12 }).length;
 }
 
-function itemsOf(view: ClusterView): Item[] {
-  return [drainItem(view), spaceItem(view), defragItem(view)].filter((item) => item !== undefined);
-}
-
-function drainItem(view: ClusterView): Item {
-  const drains = canDrain(view);
-  const down = new Set(view.members.filter(({ access }) => access === 'down').map(({ id }) => id));
-  const named = (wanted: DrainAnswer, isDown = false) =>
-    drains
-      .filter(({ answer, memberId }) => answer === wanted && down.has(memberId) === isDown)
-      .map(({ label: name }) => name);
-  const [yes, after, already] = [named('yes'), named('after'), named('yes', true)];
-  const texts = [
-    ...(yes.length === 0 ? [] : [joinNames(yes, 'or')]),
-    ...(after.length === 0 ? [] : [`${joinNames(after, 'or')} after moving the leader`]),
-  ];
-  if (texts.length > 0) return { sign: 'well', what: 'take down', text: texts.join('; ') };
-  const none = { sign: 'unknown', what: 'take down' } as const;
-  if (named('wait').length > 0) return { ...none, text: 'none yet: members have run for less than a minute' };
-  if (already.length > 0)
-    return { ...none, text: `none: ${joinNames(already)} ${already.length === 1 ? 'is' : 'are'} down already` };
-  return { ...none, text: `none: ${drains[0]?.reasons[0] ?? 'not known'}` };
+/** Line 2 of the screen says who may go down, unless it has a note; the others speak when there is something to do. Asked for, all do. */
+function itemsOf(view: ClusterView, { notes, goOn }: Diagnosis, isAskedFor: boolean): Item[] {
+  const drain: Item = { sign: 'none', what: 'take down', text: whoMayGo(view), isDue: notes.length > 0 && !goOn };
+  return [drain, spaceItem(view), defragItem(view)].flatMap((item) =>
+    item && (item.isDue || isAskedFor) ? [item] : [],
+  );
 }
 
 function spaceItem({ members }: ClusterView): Item | undefined {
@@ -75,7 +66,7 @@ function spaceItem({ members }: ClusterView): Item | undefined {
   if (used === undefined) return undefined;
   const quota = quotaBytes.value;
   const of = quota === undefined ? 'the quota' : formatBytes(quota);
-  return { sign: 'well', what: 'grow', text: `${formatRatio(used)} of ${of} used${grows}` };
+  return { sign: 'well', what: 'grow', text: `${formatRatio(used)} of ${of} used${grows}`, isDue: used >= 0.5 };
 }
 
 function defragItem(view: ClusterView): Item | undefined {
@@ -83,7 +74,12 @@ function defragItem(view: ClusterView): Item | undefined {
   const names = steps.map(({ label: name }) => name);
   const returned = steps.reduce((sum, { returnsBytes }) => sum + returnsBytes, 0);
   if (steps.length > 0)
-    return { sign: 'well', what: 'defrag', text: `${joinNames(names)}: gives back ${formatBytes(returned)}` };
+    return {
+      sign: 'well',
+      what: 'defrag',
+      text: `${joinNames(names)}: gives back ${formatBytes(returned)}`,
+      isDue: true,
+    };
   const shares = view.members.flatMap(({ readings }) => readings.dbInUseRatio.value ?? []);
   const share = shares.length === 0 ? undefined : Math.min(...shares);
   if (share === undefined) return undefined;

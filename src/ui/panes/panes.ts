@@ -30,7 +30,7 @@ function chartPane(id: PaneId, digit: string, title: string, place: number): Pan
     title,
     lines: (props) => {
       const chart = props.charts[place];
-      return chart === undefined ? [] : charts[chart].draw(props);
+      return chart === undefined ? [] : charts[chart].draw({ ...props, namesMarks: place === 0 });
     },
   };
 }

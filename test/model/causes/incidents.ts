@@ -83,6 +83,17 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       return { a: well, b: well, c: { page: false, status: upTo(1000 + at) } };
     }),
   ],
+  'planned-reboot': [
+    incident(40, (at) => ({
+      b: { ...(at < 10 ? { page: pageAfter(at) } : { status: false }), node: { cordoned: at > 2 } },
+    })),
+  ],
+  'nodes-cordoned': [
+    incident(10, (at) => ({
+      b: { page: pageAfter(at), node: { cordoned: at > 2 } },
+      c: { page: pageAfter(at), node: { cordoned: at > 6 } },
+    })),
+  ],
   'slow-network': [
     incident(70, (at) => ({
       a: { page: rttPage(at, ['c'], 0.2048) },
