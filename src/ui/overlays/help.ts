@@ -65,6 +65,7 @@ function signLines({ look }: PaneProps, columns: number): Line[] {
     ['well', 'well'],
     ['attention', 'needs attention; ! and !! stand behind a number beyond its warning or critical bound'],
     ['down', 'down or stopped'],
+    ['planned', 'down on purpose: its node is cordoned and reboots'],
     ['unknown', 'answers, but tells too little to say how it is'],
   ];
   return [

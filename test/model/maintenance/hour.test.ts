@@ -1,0 +1,203 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { createReplay } from '../../../src/collector/recording/replay.ts';
+import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { judge } from '../../../src/model/summary/verdict.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { viewOf } from '../causes/views.ts';
+import { clock, watch } from '../watch-recording.ts';
+import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts';
+
+/** Both badges with their sentences, and the exit codes without and with --fail-on warning. */
+function said(view: ClusterView): string {
+  const { badge, headline, goOn } = diagnosisOf(view);
+  const codes = `${judge(view).exitCode}${judge(view, 'warning').exitCode}`;
+  return [`${badge.word} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
+}
+const saidAt = (...given: Parameters<typeof hourUntil>): string => said(viewOf(hourUntil(...given)));
+const calm = 'HEALTHY All 3 members answer, any one of them may fail. | 00';
+const rebooting: Course = { cordoned: 10, down: 20 };
+
+describe('three nodes in turn', () => {
+  test.each([
+    [18, calm],
+    [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
+    [36, 'MAINTENANCE b is being drained: no pod is left. | WAIT Do not reboot b yet. | 00'],
+    [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
+    [114, 'MAINTENANCE b is back after 50s. Uncordon it. | WAIT c may go in 46s. | 00'],
+    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT c may go in 2s. | 00'],
+    [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. | 00'],
+    [
+      270,
+      'MAINTENANCE c is rebooting, as planned, for 40s; b took 50s. | WAIT Leave a alone until c has been back for 1 minute. | 01',
+    ],
+    [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: '],
+    [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a: it is the last one. | 00'],
+    [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
+    [1602, calm],
+  ])('second %i: %s', (seconds, wanted) => expect(saidAt(seconds)).toContain(wanted));
+
+  test.each([false, true])('no alert fires, whether a host refuses or is silent (%s)', async (hangs) => {
+    const { lines } = await watch(hourUntil(760, { ...wholeHour, c: { ...wholeHour.c, hangs } }), 'daemon');
+    expect(lines).toEqual([]);
+  });
+
+  test('it does not say that writes never stopped after an election, or where it has not looked', () => {
+    expect(saidAt(700, wholeHour, { handsOver: 632 })).toMatch(
+      /; writes (only waited for a new leader|stopped for 2s)\./,
+    );
+    const withGap = hourUntil(700).filter(({ at }) => at < wallAt(400) || at > wallAt(500));
+    expect(said(viewOf(withGap))).toContain('not all of it was watched');
+  });
+
+  test('one node alone ends the maintenance when nobody goes on; a cordon that is taken back at once', () => {
+    expect(saidAt(1020, { b: wholeHour.b }, { handsOver: 2000 })).toBe(
+      'HEALTHY 1 node rebooted in 1m40s; writes never stopped. | 00',
+    );
+    expect(saidAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(calm);
+  });
+
+  test('the next one waits for the uncordon', () => {
+    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Leave c up: b is still cordoned.');
+  });
+});
+
+describe('an alarm', () => {
+  const late: Hour = { b: wholeHour.b, c: { cordoned: 200, down: 230 } };
+  test.each<[string, number, Hour, RegExp]>([
+    ['not yet late', 410, late, /^MAINTENANCE c is rebooting.*01$/],
+    ['late', 416, late, /^AT RISK c has been down for 3m06s; b took 50s\. \| STOP .*11$/],
+    ['late with nothing learned', 622, { b: rebooting }, /^AT RISK b has been down for 10m02s\..*11$/],
+    [
+      'two cordons',
+      14,
+      { b: { cordoned: 10 }, c: { cordoned: 14 } },
+      /^AT RISK b and c are cordoned at the same time\. \| STOP Uncordon c: without both, writes stop\. \| 11$/,
+    ],
+    [
+      'two of five',
+      14,
+      { b: { cordoned: 10 }, c: { cordoned: 14 }, d: {}, e: {} },
+      /^DEGRADED b and c .*STOP Uncordon c: one node at a time\. \| 01$/,
+    ],
+    [
+      'a cordon too early',
+      24,
+      { b: rebooting, c: { cordoned: 24 } },
+      /^AT RISK c is cordoned while b is down\. \| STOP Uncordon c: .*11$/,
+    ],
+    [
+      'a forgotten uncordon',
+      120,
+      { b: { ...rebooting, back: 40 }, c: { cordoned: 120 } },
+      /STOP Uncordon b: one node at a time/,
+    ],
+    [
+      'a second node not ready',
+      24,
+      { b: rebooting, c: { node: (at) => ({ ready: at < 24 }) } },
+      /^AT RISK b has been down.*STOP.*11$/,
+    ],
+    ['a second voter down', 24, { b: rebooting, c: { down: 24 }, d: {}, e: {} }, /^AT RISK .*STOP.*11$/],
+    ['down without a cordon', 60, { b: { down: 20 } }, /^AT RISK b is down\. \| 11$/],
+    ['cordoned after it failed', 60, { b: { down: 20, cordoned: 40 } }, /^AT RISK b is down\..*11$/],
+    ['uncordoned while it is down', 60, { b: { ...rebooting, uncordoned: 50 } }, /^AT RISK b is down\..*11$/],
+  ])('%s', (_, seconds, hour, wanted) => expect(saidAt(seconds, hour)).toMatch(wanted));
+
+  test.each([{ critical: 30 }, false] as const)('comes as the configuration says: %o', (bounds) => {
+    const view = viewOf(hourUntil(52, { b: rebooting }), { thresholds: { checks: { 'planned-reboot': bounds } } });
+    expect(said(view)).toMatch(/^AT RISK b has been down for 32s.*11$/);
+  });
+});
+
+describe('a first look, at second 50,000', () => {
+  const now = 50_000;
+  const alive: Course = { node: (at) => ({ kubeletAt: wallAt(at) }) };
+  const look = (hour: Hour) => saidAt(now + 4, { a: alive, ...hour }, { first: now, handsOver: 2 * now });
+  const down = (cordonedAgo: number, kubeletAgo: number): Course => ({
+    cordoned: 0,
+    down: 0,
+    node: () => ({ cordonedAt: wallAt(now - cordonedAgo), kubeletAt: wallAt(now - kubeletAgo) }),
+  });
+  test.each<[string, Hour, RegExp]>([
+    [
+      'the lease tells for how long',
+      { b: down(100, 46) },
+      /^MAINTENANCE b is rebooting, as planned, for at least 40s.*01$/,
+    ],
+    ['and that it is too long', { b: down(1000, 900) }, /^AT RISK b has been down for at least 14m54s.*11$/],
+    ['and that it failed first', { b: down(30, 200) }, /^AT RISK b is down.*11$/],
+    ['it tells nothing while no lease is renewed', { a: {}, b: down(100, 900) }, /as planned, for at least 4s/],
+    ['an old cordon excuses nothing', { b: down(7200, 0) }, /^AT RISK b is down.*11$/],
+    ['a node that is cordoned for good', { b: { cordoned: 0, node: () => ({ cordonedAt: wallAt(0) }) } }, /^HEALTHY/],
+    ['all are', { a: { cordoned: 0 }, b: { cordoned: 0 }, c: { cordoned: 0 } }, /^HEALTHY/],
+    [
+      'its process is younger than the cordon',
+      { b: { ...down(200, 0), back: now - 20 } },
+      /^MAINTENANCE b is back\. Uncordon it/,
+    ],
+  ])('%s', (_, hour, wanted) => expect(look(hour)).toMatch(wanted));
+});
+
+test('line 2 does not offer the member that is just back', () => {
+  const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } })));
+  expect(after(66)).toBe('a or c may go down in 14s: b is only just back. a leads: move that.');
+  expect(after(80)).toBe('Any one may go down now. a leads: move that.');
+});
+
+test('in any order of steps, GO and yes come only while the other voters are up and not cordoned', async () => {
+  const second = fc.integer({ min: 4, max: 150 });
+  const course = fc
+    .tuple(second, second, second, second)
+    .map(
+      ([cordoned, down, away, length]): Course => ({
+        cordoned,
+        down,
+        back: down + away,
+        uncordoned: cordoned + length,
+      }),
+    );
+  let goes = 0;
+  const holds = fc.asyncProperty(course, course, async (b, c) => {
+    for (const view of (await watch(hourUntil(300, { b, c }), 'screen')).views) {
+      const may = canDrain(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));
+      const busy = view.members.filter(({ access, sample }) => access === 'down' || sample.node?.cordoned);
+      for (const { label, access } of view.members)
+        if (may.includes(label) && access !== 'down') expect(busy.filter((other) => other.label !== label)).toEqual([]);
+      const { goOn } = diagnosisOf(view);
+      if (goOn?.word !== 'GO') continue;
+      goes += 1;
+      expect(may).toContain(/\b[abc]\b/.exec(goOn.text)?.[0]);
+    }
+  });
+  await fc.assert(holds, { seed: 27, numRuns: 20 });
+  expect(goes).toBeGreaterThan(100);
+});
+
+test('the recording of a real Kubernetes, at each moment of what was done', async () => {
+  const replay = () =>
+    createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', { speed: Number.POSITIVE_INFINITY });
+  const { views } = await watch(replay(), 'screen');
+  const moments = {
+    '19:05:20': calm,
+    '19:06:02': 'MAINTENANCE cp-2 is cordoned; pods left: not known. | GO Reboot cp-2 once it is drained. | 00',
+    '19:06:44': 'MAINTENANCE cp-2 is rebooting, as planned, for 40s. | WAIT Leave cp-3 alone',
+    '19:06:56': 'MAINTENANCE cp-2 is back after 50s. Uncordon it. | WAIT cp-3 may go in',
+    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT cp-3 may go in 12s. | 00',
+    '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. | 00',
+    '19:08:20': 'MAINTENANCE cp-1 is rebooting, as planned, for 22s; cp-2 took 50s. | WAIT',
+    '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',
+  };
+  for (const [time, wanted] of Object.entries(moments))
+    expect(
+      views
+        .filter(({ at }) => clock(at) <= time)
+        .slice(-1)
+        .map(said)[0],
+      time,
+    ).toContain(wanted);
+  expect(views.filter((view) => judge(view).exitCode !== 0).map(({ at }) => clock(at))).toEqual([]);
+  expect((await watch(replay(), 'daemon')).lines).toEqual([]);
+});
