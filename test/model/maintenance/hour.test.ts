@@ -149,16 +149,14 @@ test('line 2 does not offer the member that is just back', () => {
 
 test('in any order of steps, GO and yes come only while the other voters are up and not cordoned', async () => {
   const second = fc.integer({ min: 4, max: 150 });
-  const course = fc
-    .tuple(second, second, second, second)
-    .map(
-      ([cordoned, down, away, length]): Course => ({
-        cordoned,
-        down,
-        back: down + away,
-        uncordoned: cordoned + length,
-      }),
-    );
+  const course = fc.tuple(second, second, second, second).map(
+    ([cordoned, down, away, length]): Course => ({
+      cordoned,
+      down,
+      back: down + away,
+      uncordoned: cordoned + length,
+    }),
+  );
   let goes = 0;
   const holds = fc.asyncProperty(course, course, async (b, c) => {
     for (const view of (await watch(hourUntil(300, { b, c }), 'screen')).views) {
@@ -177,9 +175,10 @@ test('in any order of steps, GO and yes come only while the other voters are up 
 });
 
 test('the recording of a real Kubernetes, at each moment of what was done', async () => {
-  const replay = () =>
-    createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', { speed: Number.POSITIVE_INFINITY });
-  const { views } = await watch(replay(), 'screen');
+  const replay = createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', {
+    speed: Number.POSITIVE_INFINITY,
+  });
+  const { views, lines } = await watch(replay, 'screen');
   const moments = {
     '19:05:20': calm,
     '19:06:02': 'MAINTENANCE cp-2 is cordoned; pods left: not known. | GO Reboot cp-2 once it is drained. | 00',
@@ -199,5 +198,6 @@ test('the recording of a real Kubernetes, at each moment of what was done', asyn
       time,
     ).toContain(wanted);
   expect(views.filter((view) => judge(view).exitCode !== 0).map(({ at }) => clock(at))).toEqual([]);
-  expect((await watch(replay(), 'daemon')).lines).toEqual([]);
+  // Then two disks are slow.
+  expect(lines.filter(({ at }) => clock(at) < '19:08:50')).toEqual([]);
 });

@@ -2,17 +2,19 @@ import { describe, expect, test } from 'vitest';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { mayLines, mayRows } from '../../../src/ui/panes/may.ts';
+import { initialState } from '../../../src/ui/state.ts';
 import { clusterView, memberView, readingsOf } from '../../model/views.ts';
 import { slowDisk, stage, textOf, tonesOf } from './stage.ts';
 
+const askedFor = { ...initialState, focus: 'may' } as const;
 const long = { uptimeSeconds: 86_400 };
 const well = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
   memberView(name, { role: index === 1 ? 'leader' : 'follower', readings: readingsOf(long) }),
 );
 const down = (name: string) => memberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
 /** What stands behind `what`. */
-const seen = (what: string, members: readonly MemberView[], columns = 80) =>
-  textOf(mayLines(stage({ view: clusterView(members), columns, rows: 12 })))
+const seen = (what: string, members: readonly MemberView[], columns = 120) =>
+  textOf(mayLines(stage({ view: clusterView(members), columns, rows: 12, state: askedFor })))
     .find((line) => line.slice(2).startsWith(what))
     ?.slice(12)
     .trimEnd();
@@ -21,18 +23,18 @@ const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
 
 describe('a member may be taken down', () => {
   test.each([
-    ['any follower, and the leader after a move', well, 'cp-1 or cp-3; cp-2 after moving the leader'],
-    ['not the only one', well.slice(1, 2), 'none: the only voter: etcd stops with it'],
-    ['none beside one that is down', [...well.slice(0, 2), down('cp-3')], 'none: cp-3 is down already'],
+    ['any follower, and the leader after a move', well, 'Any one may go down now. cp-2 leads: move that.'],
+    ['not the only one', well.slice(1, 2), 'None may go down: the only voter: etcd stops with it.'],
+    ['none beside one that is down', [...well.slice(0, 2), down('cp-3')], 'None may go down: cp-3 does not answer.'],
     [
-      'those that five can spare, not the one that is down',
+      'one more of five',
       [...well, memberView('cp-4', { readings: readingsOf(long) }), down('cp-5')],
-      'cp-1, cp-3 or cp-4; cp-2 after moving the leader',
+      'Any one may go down now. cp-2 leads: move that.',
     ],
     [
       'none that have just started',
       withReadings({ uptimeSeconds: 20 }),
-      'none yet: members have run for less than a minute',
+      'Any one may go down in 40s: 3 voters have only just started. cp-2 leads: move that.',
     ],
   ])('%s', (_, members, expected) => {
     expect(seen('take down', members)).toBe(expected);
@@ -78,21 +80,29 @@ describe('a defragmentation', () => {
 });
 
 test('a narrow list has a title and breaks its lines, a wide one neither', () => {
-  const lines = (columns: number) => mayLines(stage({ view: clusterView(well), columns, rows: 12 }));
+  const lines = (columns: number) => mayLines(stage({ view: clusterView(well), columns, rows: 12, state: askedFor }));
   const narrow = textOf(lines(40));
   expect(narrow.slice(0, 3).map((line) => line.trimEnd())).toEqual([
     'you may',
-    'o take down cp-1 or cp-3; cp-2 after',
-    '            moving the leader',
+    '  take down Any one may go down now.',
+    '            cp-2 leads: move that.',
   ]);
   expect(lines(60)).toHaveLength(3);
-  expect(tonesOf(lines(60)[0])[0]).toBe('ok:o');
+  expect(tonesOf(lines(60)[1])[0]).toBe('ok:o');
 });
 
 test('nothing is offered while something is wrong, and room is asked for what there is to say', () => {
-  const rows = (view: ReturnType<typeof slowDisk>, columns: number) => mayRows(view, diagnosisOf(view), columns);
+  const rows = (view: ReturnType<typeof slowDisk>, columns: number) =>
+    mayRows(view, diagnosisOf(view), askedFor, columns);
   expect(rows(slowDisk(), 80)).toBe(0);
   expect(rows(clusterView([]), 80)).toBe(0);
   expect(rows(clusterView(well), 80)).toBe(3);
   expect(rows(clusterView(well), 40)).toBeGreaterThan(4);
+});
+
+test('unasked it speaks only of what is to be done', () => {
+  const said = (members: readonly MemberView[]) =>
+    textOf(mayLines(stage({ view: clusterView(members), columns: 80, rows: 12 })));
+  expect(said(well)).toEqual([]);
+  expect(said(withReadings({ quotaUsedRatio: 0.6 }))).toEqual([expect.stringContaining('60% of 8.0G used')]);
 });

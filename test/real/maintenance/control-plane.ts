@@ -1,0 +1,52 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { TestContext } from 'vitest';
+import { startCluster } from '../../lab/cluster.ts';
+import { kubernetesIn } from '../../lab/kubernetes-nodes.ts';
+import { moveLeader } from '../../lab/leadership.ts';
+import { startLoad } from '../../lab/load.ts';
+import type { LabMember } from '../../lab/member.ts';
+import type { ClusterOptions } from '../../lab/options.ts';
+import { openProgram } from '../../terminal/program.ts';
+import { wordsOn } from '../../terminal/screen-words.ts';
+import { roomyConfig } from '../check/cluster.ts';
+import { connectionFlags, runOn } from '../scenarios/program.ts';
+
+export const nodes = ['cp-1', 'cp-2', 'cp-3'] as const;
+export const rke2Names = ['cp-1-1a2b3c4d', 'cp-2-5e6f7a8b', 'cp-3-9c0d1e2f'];
+
+/** `remote`: etcdoc finds no etcd on its host, and so no log. */
+export type PlaneOptions = Pick<ClusterOptions, 'names' | 'version'> & { readonly remote?: boolean };
+
+/** Three members in use, of which the first leads, with their nodes in etcd. All is stopped after the test. */
+export async function startControlPlane({ remote, ...options }: PlaneOptions, { onTestFinished }: TestContext) {
+  const cluster = await startCluster({ members: 3, names: nodes, electionMs: 3000, ...options });
+  onTestFinished(() => cluster.stop());
+  const members = cluster.members as [LabMember, LabMember, LabMember];
+  await moveLeader(cluster, members[0]);
+  const load = startLoad(cluster, { putsPerSecond: 3, rangesPerSecond: 3, seconds: 600 });
+  onTestFinished(async () => void (await load.stop()));
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes(nodes);
+  const emptyHost = join(cluster.directory, 'host');
+  mkdirSync(emptyHost);
+  const config = roomyConfig(cluster.directory);
+  const own = ['--config', config, ...(remote ? ['--host-root', emptyHost] : [])];
+  const flags = [...connectionFlags(cluster), ...own];
+
+  /** `etcdoc top` at 80x24 and at 120x40; what it gives waits until both show all of these, with one blank between words. */
+  const openScreens = async (...more: string[]) => {
+    const sizes = [
+      { columns: 80, rows: 24 },
+      { columns: 120, rows: 40 },
+    ];
+    const screens = await Promise.all(sizes.map((size) => openProgram(['top', '-d', '1', ...flags, ...more], size)));
+    for (const screen of screens) onTestFinished(() => screen.close());
+    return async (...wanted: readonly (string | RegExp)[]): Promise<void> => {
+      const hasAll = (screen: string) => wanted.every((one) => new RegExp(one).test(wordsOn(screen)));
+      await Promise.all(screens.map((screen) => screen.until(hasAll, wanted.join(', '), 120_000)));
+    };
+  };
+  const check = (...more: string[]) => runOn(cluster, 'check', ['-w', '1', ...own, ...more]);
+  return { cluster, members, kubernetes, config, flags, openScreens, check };
+}

@@ -1,0 +1,51 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { expect, test } from 'vitest';
+import { kill9, restart } from '../../lab/faults.ts';
+import { currentLeader } from '../../lab/leadership.ts';
+import type { LabMember } from '../../lab/member.ts';
+import { programsInPath } from '../programs-in-path.ts';
+import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
+
+/** Stands for kubectl and ssh: it says how it was called, and waits until the test has done that. */
+const askTheTest = 'echo "called $(basename "$0") $*"; read done';
+
+test('the loop of the README reboots three nodes as it is written', { timeout: 600_000 }, async (context) => {
+  const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
+  const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('README.md', 'utf8')) ?? [];
+  const path = await programsInPath(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
+  const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
+  const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
+  context.onTestFinished(() => void shell.kill());
+  const closed = once(shell, 'close');
+  const [output, done]: [string[], string[]] = [[], []];
+  let down: LabMember | undefined;
+  let startedAt = 0;
+
+  for await (const line of createInterface(shell.stdout)) {
+    output.push(line);
+    if (down !== undefined && line.includes(`waiting for ${down.name}`)) {
+      startedAt = Date.now();
+      await restart(cluster, down);
+      down = undefined;
+    }
+    const [, what, node] = /^called (kubectl \w+|ssh) (\S+)/.exec(line) ?? [];
+    if (node === undefined) continue;
+    expect(down).toBeUndefined();
+    if (what === 'ssh') {
+      down = members.find(({ name }) => name.startsWith(node)) as LabMember;
+      expect((await currentLeader(cluster)).name).not.toBe(down.name);
+      expect(Date.now() - startedAt).toBeGreaterThan(58_000);
+      await kill9(down);
+    } else await kubernetes.putNode(node, what === 'kubectl drain' ? 'cordoned' : 'ready');
+    done.push(`${what} ${node}`);
+    shell.stdin.write('\n');
+  }
+
+  expect(done, output.join('\n')).toEqual(
+    nodes.flatMap((node) => [`kubectl drain ${node}`, `ssh ${node}`, `kubectl uncordon ${node}`]),
+  );
+  expect(await closed).toEqual([0, null]);
+});
