@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runawayWriting, startKubernetesLoad } from '../test/lab/kubernetes-load.ts';
+import { kubernetesIn } from '../test/lab/kubernetes-nodes.ts';
 import { someFollower } from '../test/lab/leadership.ts';
 import { slowDisk } from '../test/lab/slow-disk.ts';
 import { sleep } from '../test/lab/wait.ts';
@@ -12,17 +13,19 @@ import { buildIfOlder } from './fresh-build.ts';
 import { startCamera } from './picture/camera.ts';
 import { filmSvg } from './picture/film-svg.ts';
 import { startWaves } from './picture/load-in-waves.ts';
+import { playMaintenance } from './picture/maintenance.ts';
 import { closeTop, headlineOf, openTop, type Size } from './picture/top.ts';
 import { screenOf, screenSvg } from './picture-svg.ts';
 import { say, step } from './steps.ts';
 
-// Draws the README's pictures from one run on a real cluster, in three minutes: all is well, a disk becomes slow, etcdoc names it, the
+// Draws the README's pictures from one run on a real cluster, in six minutes: all is well, a disk becomes slow, etcdoc names it, the
 // disk is well again. docs/top.svg shows the run, docs/top-COLUMNSxROWS.svg the screen while the disk is slow. Needs strace.
 
 const look = { title: 'etcdoc top: the disk of a member becomes slow, and is well again', ground: 'dark' } as const;
 const filmSize: Size = { columns: 100, rows: 30 };
 const writersSize: Size = { columns: 100, rows: 30 };
 const writersLook = { title: 'etcdoc top: a client writes the same objects again and again', ground: 'dark' } as const;
+const maintenanceLook = { title: 'etcdoc top: a cordoned node reboots', ground: 'dark' } as const;
 const stillSizes: readonly Size[] = [
   { columns: 120, rows: 40 },
   { columns: 80, rows: 24 },
@@ -68,6 +71,11 @@ try {
   });
   write('top-writers.svg', screenSvg(screenOf(busy.terminal, writersSize.columns, writersSize.rows), writersLook));
   await runaway.stop();
+  await kubernetesIn(cluster).addNodes();
+  const { terminal, size } = open({ columns: 120, rows: 30 });
+  stills.push({ terminal, size });
+  await step('Two nodes are rebooted', () => playMaintenance(cluster, terminal));
+  write('top-maintenance.svg', screenSvg(screenOf(terminal, size.columns, size.rows), maintenanceLook));
 } finally {
   await Promise.all([film, busy, ...stills].map(({ terminal }) => closeTop(terminal)));
   for (const load of loads) void load.stop();

@@ -80,22 +80,15 @@ describe('line 2', () => {
     expect(textOf(header(scenario('slow-disk'))[1])).toContain('Reads and writes work.');
   });
 
-  test('tells of a healthy cluster its versions, its leader and which one it is', () => {
-    const text = textOf(header(healthy, 120)[1]);
-    expect(text).toContain('etcd 3.6.4');
-    expect(text).toContain('leader cp-2 for 6d');
-    expect(text).toContain('revision 8,412,771');
-    expect(text).toContain('cluster 9c1f2b71');
+  test('tells of a healthy cluster who may go down, its version and how often the leader changed', () => {
+    expect(textOf(header(healthy, 80)[1]).trim()).toBe(
+      'Any one may go down now. cp-2 leads: move that.   etcd 3.6.4   0 leader changes',
+    );
   });
 
   test('names every version of a cluster that is being upgraded', () => {
     const mixed = clusterView([memberView('a', { version: '3.5.9' }), memberView('b', { role: 'leader' })]);
     expect(textOf(header(mixed, 120)[1])).toContain('3.5.9, 3.6.4');
-  });
-
-  test('leaves out a number that nobody knows', () => {
-    const text = textOf(header({ ...healthy, revision: undefined, totals: {} }, 200)[1]);
-    expect(text).not.toMatch(/revision|watches|keys/);
   });
 });
 

@@ -40,6 +40,8 @@ const withoutMetrics: readonly CheckId[] = [
   'access-denied',
   'unlisted-endpoint',
   'stale',
+  'planned-reboot',
+  'nodes-cordoned',
 ];
 
 describe('the table of checks', () => {

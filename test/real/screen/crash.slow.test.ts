@@ -37,7 +37,7 @@ test('a killed leader is down, and the new one is in the table and in the log', 
   await top.shows(row(next.name, 'well', 'leader '), row(leader.name, 'down'), /^ AT RISK /);
   await top.logs(`leader changed: ${leader.name} -> ${next.name}`);
   await restart(cluster, leader);
-  await top.shows(wellWith(3), `leader ${next.name} `, row(leader.name, 'well'));
+  await top.shows(wellWith(3), row(next.name, 'well', 'leader'), row(leader.name, 'well'));
   await top.quits();
 });
 
