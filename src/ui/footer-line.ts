@@ -2,13 +2,14 @@ import { width } from '../text/width.ts';
 import type { Frame } from './frame.ts';
 import { speedText } from './header/freshness.ts';
 import type { Line, Span } from './pane.ts';
-import type { Overlay } from './state.ts';
+import { type Overlay, type Prompt, promptOf } from './state.ts';
 import { cell, foreign, row, span, widthOf } from './widgets/row.ts';
 
 /** The last line: what is being typed, else what there is to say, what failed around the screen, else the keys. */
 export function footerLine(frame: Frame): Line {
   const { state, look, columns } = frame;
-  if (state.overlay.kind === 'prompt') return promptLine(state.overlay, frame);
+  const prompt = promptOf(state);
+  if (prompt) return promptLine(prompt, frame);
   if (state.message) return row(columns, [span(foreign(state.message.text, look), state.message.tone)]);
   const { actionRun } = state;
   if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none') {
@@ -53,9 +54,10 @@ function mentioned({ state, host, diagnosis }: Frame): readonly Mention[] {
       : []),
     ['D', 'tests'],
     ['m', 'mark'],
+    ['l', 'all that happened'],
+    ['q', 'quit'],
     ['/', 'filter'],
     ['y', 'copy'],
-    ['q', 'quit'],
     ['TAB', 'pane'],
     ['c', 'chart'],
     ['f', 'columns'],
@@ -105,7 +107,7 @@ const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Me
   help: scrolling,
   detail: scrolling,
   advice: [...scrolling, ['y', 'copy']],
-  log: [...scrolling, ['/', 'filter']],
+  log: [...choosing('ENTER', 'open, close'), ['b', 'to that time'], ['/', 'filter'], ['y', 'copy']],
   writer: scrolling,
   columns: choosing('SPC', 'on, off, by width'),
   diagnostics: choosing('ENTER', 'run'),
@@ -128,8 +130,6 @@ function keySpans(mentions: readonly Mention[], columns: number): Span[] {
   }
   return spans;
 }
-
-type Prompt = Extract<Overlay, { kind: 'prompt' }>;
 
 const asks: Readonly<Record<Prompt['ask'], string>> = {
   mark: 'name of the mark (may be empty): ',

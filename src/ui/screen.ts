@@ -7,13 +7,14 @@ import type { Host } from './host.ts';
 import { typedBy } from './keys/key-names.ts';
 import { rowOf } from './keys/keymap.ts';
 import { pastedLine } from './keys/paste.ts';
+import { logKeys } from './keys/screen-keys.ts';
 import { layoutOf, visiblePanes } from './layout/layout.ts';
 import { sortableColumns } from './members/columns.ts';
 import { createRuns } from './on-demand.ts';
 import type { Look } from './pane.ts';
 import type { Action, Context } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
-import type { UiState } from './state.ts';
+import { promptOf, type UiState } from './state.ts';
 
 /** The screen without its drawing: state, keys and what they set off. Whoever draws subscribes and asks for the frame. */
 export type Screen = ReturnType<typeof createScreen>;
@@ -93,7 +94,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
     press,
     /** Takes pasted text: into a prompt, and never as keys. */
     paste(text: string) {
-      if (state.overlay.kind === 'prompt') dispatch({ kind: 'type', text: pastedLine(text) });
+      if (promptOf(state)) dispatch({ kind: 'type', text: pastedLine(text) });
       else tools.notify('pasted text is ignored: only a prompt takes it, such as that of /', 'warning');
     },
     dispatch,
@@ -122,9 +123,10 @@ export function createScreen(host: Host, options: ScreenOptions) {
 /** What a key means where it is pressed; a key that cannot act says why. */
 function actionOf(key: string, state: UiState, host: Host, context: () => Context): Action | undefined {
   const { overlay } = state;
-  if (overlay.kind === 'prompt') return promptAction(key);
+  if (promptOf(state)) return promptAction(key);
   if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return wordAction(key);
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
+  if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
   const row = rowOf(key);
   if (!row) return undefined;
   const reason = row.whenDisabled?.(state, host, context());
@@ -169,6 +171,7 @@ function contextOf(frame: Frame): Context {
     trouble: frame.diagnosis.badge.level !== 'ok',
     oldest: monitor.oldest,
     newest: monitor.newest,
+    oldestAt: monitor.sampleAt(monitor.oldest)?.at ?? 0,
     newestAt: facts.newestAt,
     numberAt: monitor.numberAt,
     visible: panesOf(frame),

@@ -89,14 +89,41 @@ type ActionRunState = {
   readonly running: boolean;
 };
 
+export type Prompt = {
+  readonly kind: 'prompt';
+  readonly ask: 'mark' | 'filter' | 'jump' | 'interval';
+  readonly text: string;
+};
+
+/** The page of all that happened. */
+export type LogOverlay = {
+  readonly kind: 'log';
+  /** The key of a row, and the ids of the happenings whose events are shown. */
+  readonly chosen?: string | undefined;
+  readonly opened?: readonly string[] | undefined;
+  /** The page stays while its filter is typed. */
+  readonly prompt?: Prompt | undefined;
+};
+
+/** The line that is being typed, if any. */
+export const promptOf = ({ overlay }: UiState): Prompt | undefined =>
+  overlay.kind === 'prompt' ? overlay : overlay.kind === 'log' ? overlay.prompt : undefined;
+
+/** The state with another such line, or with none. */
+export const withPrompt = (state: UiState, prompt: Prompt | undefined): UiState => ({
+  ...state,
+  overlay: state.overlay.kind === 'log' ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
+});
+
 export type Overlay =
   | { readonly kind: 'none' }
-  | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'log' | 'view' }
+  | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'view' }
+  | LogOverlay
   /** Lists in which one row is chosen. */
   | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
   /** The keys of one writer. */
   | { readonly kind: 'writer'; readonly resource: string; readonly writer: string | undefined }
-  | { readonly kind: 'prompt'; readonly ask: 'mark' | 'filter' | 'jump' | 'interval'; readonly text: string }
+  | Prompt
   | {
       readonly kind: 'diagnostic';
       readonly id: string;

@@ -5,6 +5,7 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
+import { withHappenings } from './happenings-of.ts';
 import { type MemberPlan, memberOf, type Page, sampleOf } from './samples.ts';
 
 /** The moment of every made-up view, wall ms. */
@@ -112,7 +113,7 @@ export function clusterView(some: readonly MemberView[], given: Partial<ClusterV
   const needed = Math.floor(voters.length / 2) + 1;
   const leader = members.find(({ role }) => role === 'leader');
   const reachable = members.filter(({ access }) => access !== 'down');
-  return {
+  return withHappenings({
     at,
     intervalSeconds: 2,
     windowSeconds: 60,
@@ -167,7 +168,7 @@ export function clusterView(some: readonly MemberView[], given: Partial<ClusterV
     alerts: [],
     events: [{ at: at - 3_600_000, kind: 'INFO', text: 'watching started, interval 2 s, window 60 s' }],
     ...given,
-  };
+  });
 }
 
 function following(member: MemberView, leaderId: string): MemberView {

@@ -61,7 +61,11 @@ export const eventKeys: readonly KeyRow[] = [
     help: 'hide what is over from the events, and show it again; the log keeps it',
     action: { kind: 'ongoingOnly' },
   },
-  { keys: ['l'], help: 'the whole event log', action: { kind: 'overlay', overlay: { kind: 'log' } } },
+  {
+    keys: ['l'],
+    help: 'all that happened; ENTER opens the single events, b goes to that time',
+    action: { kind: 'overlay', overlay: { kind: 'log' } },
+  },
 ];
 
 /** What leaves the screen. */

@@ -1,3 +1,4 @@
+import type { Action } from '../reduce/action.ts';
 import { type KeyRow, noSample, type WhenDisabled } from './key-row.ts';
 
 /** Leaving, help, and the terminal itself. */
@@ -90,6 +91,13 @@ export const timeKeys: readonly KeyRow[] = [
   },
   { keys: ['r'], help: 'sample now', action: { kind: 'sampleNow' }, whenDisabled: keepsPace },
 ];
+
+/** Keys that mean something of their own on the page of all that happened. */
+export const logKeys: ReadonlyMap<string, Action> = new Map([
+  ['enter', { kind: 'toggleHappening' }],
+  ['b', { kind: 'jumpToHappening' }],
+  ['/', { kind: 'filterHappenings' }],
+]);
 
 /** Where the keys go. */
 export const moveKeys: readonly KeyRow[] = [

@@ -28,6 +28,7 @@ export type Action =
   | { readonly kind: 'type'; readonly text: string }
   | { readonly kind: 'erase' | 'eraseAll' | 'submit' }
   | { readonly kind: 'acknowledge' | 'ongoingOnly' }
+  | { readonly kind: 'toggleHappening' | 'jumpToHappening' | 'filterHappenings' }
   | { readonly kind: 'match'; readonly by: 1 | -1 }
   | { readonly kind: 'message'; readonly message: NonNullable<UiState['message']> }
   | { readonly kind: 'diagnosticEvent'; readonly id: string; readonly event: DiagnosticEvent }
@@ -48,6 +49,8 @@ export type Context = {
   readonly trouble: boolean;
   readonly oldest: number;
   readonly newest: number;
+  /** Wall ms of the oldest sample. */
+  readonly oldestAt: number;
   /** Wall ms of the newest sample; what a time that is typed counts from. */
   readonly newestAt: number;
   /** The number of the last sample at or before a wall time. */

@@ -4,6 +4,7 @@ import { selectedIndex } from '../members/rows.ts';
 import { panes } from '../panes/panes.ts';
 import type { PaneId, UiState } from '../state.ts';
 import type { Context, Motion, Reducers } from './action.ts';
+import { chooseRow } from './log.ts';
 import { live } from './time.ts';
 
 /** Moving: within the focused pane or the open overlay, and between panes. */
@@ -18,15 +19,16 @@ export const navigationReducers: Reducers = {
     return { ...state, overlay: { kind: 'none' }, focus: isAlone ? 'members' : pane, zoomed: !isAlone };
   },
   zoom: (state) => ({ ...state, zoomed: !state.zoomed }),
-  match: (state, { by }) =>
+  match: (state, { by }, context) =>
     state.overlay.kind === 'log'
-      ? { ...state, overlayScroll: Math.max(0, (state.overlayScroll ?? 0) + by) }
+      ? move(state, by > 0 ? 'down' : 'up', context)
       : scrollPane(state, 'events', (state.scroll.events ?? 0) + by),
 };
 
 function move(state: UiState, by: Motion, context: Context): UiState {
   const { overlay } = state;
   const step = (at: number, count: number) => moved(at, by, count, context.page);
+  if (overlay.kind === 'log') return chooseRow(state, context, step);
   if ('cursor' in overlay) {
     const { [overlay.kind]: count } = {
       columns: optionalColumns.length,

@@ -1,6 +1,7 @@
 import { orderedMembers } from '../members/order.ts';
 import { selectedIndex } from '../members/rows.ts';
-import type { UiState } from '../state.ts';
+import { promptOf, type UiState, withPrompt } from '../state.ts';
+import { listedHappenings } from '../widgets/happening-list.ts';
 import { markedWriter, orderedWriters } from '../writers/order.ts';
 import type { Context, Reducers } from './action.ts';
 import { act } from './action-run.ts';
@@ -61,7 +62,10 @@ function open(state: UiState, context: Context): UiState {
     if (resource === undefined) return { ...state, zoomed: !state.zoomed };
     return { ...state, overlay: { kind: 'writer', resource, writer }, overlayScroll: 0 };
   }
-  if (state.focus === 'events') return { ...state, overlay: { kind: 'log' }, overlayScroll: state.scroll.events ?? 0 };
+  if (state.focus === 'events') {
+    const first = view && listedHappenings(view, state.filter, state.ongoingOnly)[state.scroll.events ?? 0];
+    return { ...state, overlay: { kind: 'log', chosen: first?.id } };
+  }
   if (state.focus === 'advice' || (state.focus === 'members' && trouble && state.selected === undefined))
     return { ...state, overlay: { kind: 'advice' }, overlayScroll: 0 };
   if (state.focus !== 'members') return { ...state, zoomed: !state.zoomed };
@@ -79,7 +83,7 @@ function back(state: UiState, context: Context): UiState {
   if (overlay.kind === 'diagnostic')
     return { ...state, overlay: { kind: 'diagnostics', cursor: Math.max(0, diagnostics.indexOf(overlay.id)) } };
   // A filter works while it is typed: to leave its prompt is to take it back.
-  if (overlay.kind === 'prompt' && overlay.ask === 'filter') return { ...state, overlay: none, filter: '' };
+  if (promptOf(state)?.ask === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
   if (overlay.kind !== 'none') return { ...state, overlay: none };
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };

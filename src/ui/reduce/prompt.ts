@@ -1,4 +1,4 @@
-import type { UiState } from '../state.ts';
+import { type Prompt, promptOf, type UiState, withPrompt } from '../state.ts';
 import type { Context, Reducers } from './action.ts';
 import { timeOf } from './time.ts';
 
@@ -8,26 +8,25 @@ export const promptReducers: Reducers = {
   erase: (state) => typed(state, (before) => [...before].slice(0, -1).join('')),
   eraseAll: (state) => typed(state, () => ''),
   submit(state, _, context) {
-    const { overlay } = state;
-    if (overlay.kind !== 'prompt') return state;
-    return submit({ ...state, overlay: { kind: 'none' } }, overlay.ask, overlay.text.trim(), context);
+    const prompt = promptOf(state);
+    return prompt ? submit(withPrompt(state, undefined), prompt.ask, prompt.text.trim(), context) : state;
   },
 };
 
 function typed(state: UiState, change: (before: string) => string): UiState {
-  const { overlay } = state;
-  if (overlay.kind !== 'prompt') return state;
-  const text = change(overlay.text);
+  const prompt = promptOf(state);
+  if (!prompt) return state;
+  const text = change(prompt.text);
   // A filter works while it is typed.
-  const filter = overlay.ask === 'filter' ? text.trim() : state.filter;
-  return { ...state, filter, overlay: { ...overlay, text } };
+  const filter = prompt.ask === 'filter' ? text.trim() : state.filter;
+  return withPrompt({ ...state, filter }, { ...prompt, text });
 }
 
 const longest = 200;
 const shortestInterval = 0.5;
 const longestInterval = 3600;
 
-function submit(state: UiState, ask: Ask, text: string, context: Context): UiState {
+function submit(state: UiState, ask: Prompt['ask'], text: string, context: Context): UiState {
   switch (ask) {
     case 'filter':
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
@@ -46,8 +45,6 @@ function submit(state: UiState, ask: Ask, text: string, context: Context): UiSta
       return state;
   }
 }
-
-type Ask = Extract<UiState['overlay'], { kind: 'prompt' }>['ask'];
 
 /** Seconds that a person may ask for; undefined for anything else. */
 export function intervalOf(text: string): number | undefined {

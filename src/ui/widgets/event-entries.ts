@@ -11,7 +11,7 @@ import { foreign, type Sign, signOfSeverity } from './row.ts';
 /** What there is to say of one event or alert, cleaned; how much of it a line holds is decided when it is drawn. */
 export type Entry = {
   readonly at: number;
-  readonly sign: Sign | 'mark';
+  readonly sign: Sign;
   readonly tone: Tone;
   readonly name: string;
   readonly text: string;
@@ -23,26 +23,25 @@ export type Entry = {
   readonly worst: string;
 };
 
-/** What happened, as the person asked for it: alerts in force, worst first, then the log, newest first. */
-export function eventEntries(props: PaneProps, subject?: string): readonly (() => Entry)[] {
+/** The single events of one member: alerts in force, worst first, then the log, newest first. */
+export function eventEntries(props: PaneProps, subject: string): readonly (() => Entry)[] {
   const { view, state, look } = props;
-  const matches = matcher(inShortNames(state.filter, view));
+  const matches = matcher(state.filter, view);
   // What is no trouble is told by the log: it happened.
   const active = new Map(
     ongoingAlerts(view)
       .filter(({ severity }) => severity !== 'info')
       .map((alert) => [alert.key, alert]),
   );
-  const about = (id: string | undefined) => subject === undefined || id === subject;
   const ongoing = [...active.values()]
     .filter(({ subject: id, subjectName, finding }) => {
-      return about(id) && matches(subjectName, finding.text, causeNote(finding, view.causes));
+      return id === subject && matches(subjectName, finding.text, causeNote(finding, view.causes));
     })
     .map((alert) => () => alertEntry(alert, props));
-  if (state.ongoingOnly && state.overlay.kind !== 'log') return ongoing;
+  if (state.ongoingOnly) return ongoing;
   const past = view.events
     .filter((event) => !standsForActive(event, active))
-    .filter((event) => about(event.subject) && matches(event.subjectName ?? '', event.text, event.cause ?? ''))
+    .filter((event) => event.subject === subject && matches(event.subjectName ?? '', event.text, event.cause ?? ''))
     .map((event) => (): Entry => {
       const { sign, tone } = kinds[event.kind];
       return {
@@ -50,7 +49,7 @@ export function eventEntries(props: PaneProps, subject?: string): readonly (() =
         sign,
         tone,
         name: foreign(event.subjectName, look),
-        text: foreign(event.kind === 'MARK' ? `"${event.text}"` : event.text, look),
+        text: foreign(event.text, look),
         cause: foreign(event.cause, look),
         lasts: '',
         worst: '',
@@ -77,8 +76,9 @@ function isConsequence({ check, subject }: Alert, { causes }: ClusterView): bool
 }
 
 /** A filter is a case-blind pattern; one that is no pattern is looked for as it stands. */
-function matcher(filter: string): (...texts: string[]) => boolean {
-  if (filter === '') return () => true;
+export function matcher(typed: string, view: ClusterView): (...texts: string[]) => boolean {
+  if (typed === '') return () => true;
+  const filter = inShortNames(typed, view);
   let pattern: RegExp | undefined;
   try {
     pattern = new RegExp(filter, 'i');
@@ -125,5 +125,5 @@ const kinds = {
   WARN: { sign: 'attention', tone: 'dim' },
   INFO: { sign: 'none', tone: 'dim' },
   OK: { sign: 'well', tone: 'ok' },
-  MARK: { sign: 'mark', tone: 'accent' },
-} as const satisfies Readonly<Record<EventEntry['kind'], { sign: Sign | 'mark'; tone: Tone }>>;
+  MARK: { sign: 'none', tone: 'accent' },
+} as const satisfies Readonly<Record<EventEntry['kind'], { sign: Sign; tone: Tone }>>;

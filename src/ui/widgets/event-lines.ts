@@ -14,13 +14,10 @@ const wide = 60;
 /** An entry in one line, or in two where the list is narrow: what happened, then how long and how bad. */
 export function entryLines(entry: Entry, columns: number, look: Look): Line[] {
   const { at, sign, tone, lasts, worst } = entry;
-  const lead: Span[] = [
-    span(`${clockTime(at)} `, 'faint'),
-    sign === 'mark' ? span('m ', 'accent') : signSpan(sign, tone, look),
-  ];
+  const lead: Span[] = [span(`${clockTime(at)} `, 'faint'), signSpan(sign, tone, look)];
   const room = columns - head;
   const texts = textsOf(entry);
-  const textTone = tone === 'dim' || sign === 'none' ? 'dim' : tone === 'accent' ? 'accent' : 'plain';
+  const textTone = tone === 'dim' || sign === 'none' ? 'dim' : 'plain';
   const tails = lasts === '' ? [''] : [[lasts, worst].filter(Boolean).join(', '), lasts];
   for (const tail of tails)
     for (const text of texts) {

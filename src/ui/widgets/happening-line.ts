@@ -1,0 +1,54 @@
+import { clockTime } from '../../model/basics/clock.ts';
+import type { Happening } from '../../model/view/happening.ts';
+import { width } from '../../text/width.ts';
+import type { Line, PaneProps, Span, Tone } from '../pane.ts';
+import { briefly } from './event-lines.ts';
+import { duration } from './figure.ts';
+import { cell, foreign, row, signOfSeverity, signSpan, span, widthOf } from './row.ts';
+
+/** One line that never wraps: when, a sign, as much as fits of what it was, and how long. `isExact` adds the seconds and "still". */
+export function happeningLine(happening: Happening, props: PaneProps, isExact: boolean): Line {
+  const { at, endedAt, kind } = happening;
+  const { columns, look, now } = props;
+  const tone = toneOf(happening, props);
+  const lead = [span(`${clockTime(at).slice(0, isExact ? 8 : 5)} `, 'dim'), signOf(happening, tone, props)];
+  const lasted = duration(Math.max(0, Math.round(((endedAt ?? now) - at) / 1000)));
+  const howLong = endedAt === at ? '' : ` ${lasted}${isExact && endedAt === undefined ? ', still' : ''}`;
+  const room = Math.max(0, columns - widthOf(lead));
+  const texts = textsOf(happening).map((text) => foreign(text, look));
+  const fitting = texts.find((text) => width(text) + width(howLong) <= room);
+  // What it was matters more than how long it took.
+  const tail = fitting === undefined ? '' : howLong;
+  const textTone = tone === 'dim' || kind === 'mark' ? tone : 'plain';
+  return row(columns, [...lead, cell(fitting ?? texts.at(-1) ?? '', room - width(tail), textTone), span(tail, tone)]);
+}
+
+function toneOf({ kind, endedAt, severity, alertKeys = [] }: Happening, { state }: PaneProps): Tone {
+  if (kind === 'mark') return 'accent';
+  if (endedAt !== undefined) return 'dim';
+  if (severity === 'info') return 'bold';
+  return alertKeys.length > 0 && alertKeys.every((key) => state.acknowledged.includes(key)) ? 'dim' : severity;
+}
+
+function signOf({ kind, endedAt, severity }: Happening, tone: Tone, { look }: PaneProps): Span {
+  if (kind === 'mark') return span('m ', tone);
+  const isCalm = severity === 'info';
+  if (isCalm && (kind === 'load' || kind === 'note')) return signSpan('none', tone, look);
+  // A maintenance that became an alarm does not look like one that went well.
+  if (endedAt !== undefined && (isCalm || kind !== 'maintenance')) return signSpan('well', 'ok', look);
+  return isCalm ? signSpan('planned', 'accent', look) : signSpan(signOfSeverity(severity), tone, look);
+}
+
+/** The same in fewer and fewer words: it loses whole clauses from its end, never a part of one. */
+function textsOf({ kind, text, medium = text, short }: Happening): readonly string[] {
+  if (kind === 'mark') return [`"${text}"`];
+  const brief = medium
+    .split(/(?<=[:;,?] )/)
+    .map(briefly)
+    .join('');
+  const shorter = [...brief.matchAll(/[:;,] | [(<>]/g)]
+    .filter(({ index }) => index > brief.indexOf(': '))
+    .map(({ index }) => brief.slice(0, index))
+    .filter((part) => part.length > short.length && !/\([^)]*$/.test(part));
+  return [text, medium, brief, ...shorter.reverse(), short];
+}

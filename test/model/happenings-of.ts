@@ -1,0 +1,22 @@
+import type { Happening } from '../../src/model/view/happening.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
+
+/** A view that is made by hand, with one happening for each of its events unless it has some. */
+export function withHappenings(view: ClusterView): ClusterView {
+  const happenings = view.events.map((event, index): Happening => {
+    const alert = view.alerts.find(({ key, clearedAt }) => key === event.alertKey && clearedAt === undefined);
+    const text = [event.subjectName, event.text].filter(Boolean).join(' ');
+    return {
+      id: String(index),
+      kind: event.kind === 'MARK' ? 'mark' : event.kind === 'INFO' ? 'note' : 'trouble',
+      at: event.at,
+      endedAt: alert ? undefined : event.at,
+      severity: alert?.severity ?? 'info',
+      text,
+      short: text.split(' ').slice(0, 3).join(' '),
+      alertKeys: alert && [alert.key],
+      events: [event],
+    };
+  });
+  return { happenings, ...view };
+}
