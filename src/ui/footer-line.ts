@@ -107,7 +107,7 @@ const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Me
   help: scrolling,
   detail: scrolling,
   advice: [...scrolling, ['y', 'copy']],
-  log: [...choosing('ENTER', 'open, close'), ['b', 'to that time'], ['/', 'filter'], ['y', 'copy']],
+  log: [...choosing('ENTER', 'open, close'), ['b', 'go there'], ['/', 'filter'], ['y', 'copy']],
   writer: scrolling,
   columns: choosing('SPC', 'on, off, by width'),
   diagnostics: choosing('ENTER', 'run'),

@@ -23,9 +23,8 @@ test('every key of the keymap is pressed here', () => {
 });
 
 test('n and N go through the matches of a filter', async () => {
-  const terminal = await openReplay(fixture('rolling-upgrade-3.4-3.5'), [], { columns: 80, rows: 24 });
-  /** The last lines above the footer tell what happened. */
-  const events = (screen: string) => screen.split('\n').slice(-3, -1).join('\n');
+  const terminal = await openReplay(fixture('learner'), [], { columns: 80, rows: 24 });
+  const events = (screen: string) => screen.match(/^\d\d:\d\d .*/gm)?.join('\n');
   terminal.send('/cp\r');
   const first = events(await terminal.until((screen) => screen.includes('Esc clear filter'), 'the filter'));
   expect(first).toMatch(/cp.*\n.*cp/);

@@ -39,7 +39,7 @@ describe('over the screen', () => {
     const { press } = screenOf();
     const { focus, selected } = press(...keys);
     expect(press('enter').overlay.kind).toBe(kind);
-    expect(press('j').overlayScroll).toBe(1);
+    expect(press('j')).toMatchObject(kind === 'log' ? { overlay: { chosen: '1' } } : { overlayScroll: 1 });
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, focus, ...(selected && { selected }) });
   });
 

@@ -21,6 +21,8 @@ type Absence = {
   readonly names: Set<string>;
   readonly restarts: Map<string, number>;
   readonly causes: Set<CauseId>;
+  /** Whether it had begun before the first sample. */
+  readonly wasFound: boolean;
   version?: string | undefined;
   /** Of the absences that it is made of. */
   count: number;
@@ -35,7 +37,7 @@ const inTurnMs = 180_000;
 export function createAbsences(threads: Threads): (thread: Thread, findings: readonly Finding[], now: Now) => void {
   const absences = new WeakMap<Thread, Absence>();
   return (thread, findings, now) => {
-    const absence = getOrCreate(absences, thread, noAbsence);
+    const absence = getOrCreate(absences, thread, () => noAbsence(thread.at === now.moment.earlier(0)?.at));
     const down = findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
     record(absence, thread, down, now);
     if (thread.endedAt === undefined) {
@@ -43,7 +45,7 @@ export function createAbsences(threads: Threads): (thread: Thread, findings: rea
       return;
     }
     absence.longestSeconds = (thread.endedAt - thread.at) / 1000;
-    absence.pauseSeconds = pauseOf(thread, now);
+    absence.pauseSeconds = absence.wasFound ? undefined : pauseOf(thread, now);
     const earlier = [...threads.all].findLast((one) => one.topic === absent && one !== thread);
     const before = earlier && isRecent(earlier, thread.at, inTurnMs) ? absences.get(earlier) : undefined;
     if (!earlier || !before || !isInTurn(before, absence)) {
@@ -58,7 +60,8 @@ export function createAbsences(threads: Threads): (thread: Thread, findings: rea
   };
 }
 
-const noAbsence = (): Absence => ({
+const noAbsence = (wasFound: boolean): Absence => ({
+  wasFound,
   names: new Set(),
   restarts: new Map(),
   causes: new Set(),
@@ -92,7 +95,7 @@ const isOutage = ({ causes }: Absence): boolean => causes.has('quorum-lost') || 
 function isInTurn(before: Absence, next: Absence): boolean {
   const [name, other] = next.names;
   if (name === undefined || other !== undefined || isOutage(before) || isOutage(next)) return false;
-  return before.names.size === (before.names.has(name) ? 1 : before.count);
+  return !before.wasFound && before.names.size === (before.names.has(name) ? 1 : before.count);
 }
 
 function add(whole: Absence, part: Absence): void {
@@ -123,7 +126,8 @@ function endedWords(absence: Absence, { view }: Now): Words | undefined {
   const isAll = names.size > 1 && view.members.every(({ label }) => names.has(label));
   const who = isAll ? `all ${names.size} members` : fewNames(names, 'members');
   const hasRestarted = names.size > 0 && restarts.size === names.size;
-  const writes = writesText(absence.pauseSeconds) ?? (causes.has('quorum-lost') && 'writes stopped');
+  const writes =
+    causes.has('quorum-lost') && !absence.pauseSeconds ? 'writes stopped' : writesText(absence.pauseSeconds);
   if (isOutage(absence) && !(isAll && hasRestarted)) {
     if (!causes.has('quorum-lost')) return wordsOf(hasRestarted ? `${who} restarted` : 'no member answered', []);
     return wordsOf('quorum was lost', [names.size > 0 && `${who} down`, writes]);
@@ -134,6 +138,8 @@ function endedWords(absence: Absence, { view }: Now): Words | undefined {
   const short = `${who} ${hasRestarted ? 'restarted' : gone}${times > 1 ? ` ${times} times` : ''}`;
   const how = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const away =
-    longestSeconds > 0 && times <= count && `away ${count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
+    longestSeconds > 0 &&
+    times <= count &&
+    `away ${absence.wasFound ? 'at least ' : count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
   return wordsOf(short, [version && `now ${version}`, away, writes], `${short}${how}`);
 }

@@ -60,7 +60,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     const isUpgrade = topic === 'upgrade-in-progress' || topic === 'downgrade-in-progress';
     if (topic !== undefined) return isUpgrade && absenceChecks.has(alert.check) ? absent : topic;
     if (alert.check === 'member-down') return absent;
-    const follows = absenceChecks.has(alert.check) && (open.get(absent) ?? maintenances.rebooting(now));
+    const follows = absenceChecks.has(alert.check) && (maintenances.rebooting(now) ?? open.get(absent));
     return follows && now.view.members.some(({ sample }) => !sample.status) ? follows : `check ${alert.check}`;
   }
 
@@ -84,7 +84,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     if (!thread || thread === before?.thread) return;
     const severity = cause?.severity ?? 'info';
     const isExplainedLate =
-      cause !== undefined &&
+      (cause !== undefined || thread.kind === 'maintenance') &&
       before?.thread.kind === 'trouble' &&
       at - before.thread.at <= lateCauseMs &&
       compareSeverity(severity, before.severity) <= 0;

@@ -16,12 +16,12 @@ test('a killed follower is down, with the reason, and well when it is back', asy
     row(follower.name, 'down', '.*connection (refused|reset)'),
     /^ DEGRADED /,
     'Reads and writes work.',
-    `■ ${follower.name} unreachable`,
+    `■ ${follower.name} down`,
   );
   await top.keysAnswer();
   await restart(cluster, follower);
   await top.shows(row(follower.name, 'well'), wellWith(5));
-  await top.logs(`${follower.name} restarted`, `${follower.name} reachable again after`);
+  await top.logs(`● ${follower.name} restarted: away `);
   await top.quits();
 });
 
@@ -35,7 +35,7 @@ test('a killed leader is down, and the new one is in the table and in the log', 
   await top.keysAnswer();
   const next = await currentLeader(cluster);
   await top.shows(row(next.name, 'well', 'leader '), row(leader.name, 'down'), /^ AT RISK /);
-  await top.logs(`leader changed: ${leader.name} -> ${next.name}`);
+  await top.logsEvent(`leader changed: ${leader.name} -> ${next.name}`);
   await restart(cluster, leader);
   await top.shows(wellWith(3), row(next.name, 'well', 'leader'), row(leader.name, 'well'));
   await top.quits();
@@ -72,6 +72,6 @@ test('a lost quorum means no writes and no leader, and is regained in words', as
   await top.keysAnswer();
   await Promise.all(dead.map((member) => restart(cluster, member, { wait: false })));
   await top.shows(wellWith(5));
-  await top.logs('quorum regained after', 'a leader is back after');
+  await top.logs(/● quorum was lost: .*no writes for/);
   await top.quits();
 });

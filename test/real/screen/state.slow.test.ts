@@ -24,11 +24,11 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
     new RegExp(`^fsync p99   ${name} \\d+ ms   the others .*\\n +128 ┈`, 'm'),
   );
   for (const other of othersOf(cluster, follower)) expect(screen).toMatch(row(other.name, 'well', '[^!\\n]*$'));
-  await top.logs(/fsync p99 \d+ ms > 128 ms/, /commit p99 \d+ ms > 128 ms/);
+  await top.logs(/slow disk.* p99 \d+ ms > 128 ms/);
   await top.keysAnswer();
   await heal();
   await top.shows(row(name, 'well'), wellWith(3));
-  await top.logs('WAL fsync p99 is well again');
+  await top.logsEvent('WAL fsync p99 is well again');
   await top.quits();
 });
 
@@ -46,7 +46,7 @@ test('NOSPACE stands in the first line and at the members, until it is disarmed'
   await top.keysAnswer();
   await recoverQuota(cluster);
   await top.shows(wellWith(3), row('m1', 'well'));
-  await top.logs('alarm NOSPACE is disarmed');
+  await top.logs('● database full');
   await top.quits();
 });
 
@@ -56,7 +56,7 @@ test('a learner has its own word until it is promoted', async () => {
   await top.shows(wellWith(3));
   const learner = await addLearner(cluster, 'late');
   await top.shows(row('late', 'well', 'learner '), wellWith(4));
-  await top.logs('learner that has caught up');
+  await top.logsEvent('learner that has caught up');
   await top.keysAnswer();
   await promote(cluster, learner);
   // A voter has no word behind its name.

@@ -12,8 +12,10 @@ import { roomForTheMachine } from '../scenarios/room.ts';
 export type Top = Terminal & {
   /** The screen with every one of these texts and patterns on it. */
   readonly shows: (...wanted: readonly (string | RegExp)[]) => Promise<string>;
-  /** The event log with every one of these in it, at its key. */
+  /** The page of all that happened with every one of these in it, at its key. */
   readonly logs: (...wanted: readonly (string | RegExp)[]) => Promise<void>;
+  /** That page with this text among the single events of one of its lines. */
+  readonly logsEvent: (text: string) => Promise<void>;
   /** Help, back, pause and live again: each key acts while the fault lasts. */
   readonly keysAnswer: () => Promise<void>;
   /** `q` ends with code 0 and gives the terminal back. */
@@ -47,6 +49,14 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
       await key('l', showsLog, 'the event log');
       await shows(...wanted);
       await key('\x1b', showsFrame, 'the event log gone');
+    },
+    logsEvent: async (text: string) => {
+      await key('l', showsLog, 'the event log');
+      terminal.send(`/${text}\r`);
+      await shows(/ [1-9] with /, 'open, close');
+      terminal.send('\r');
+      await shows(new RegExp(`^ +[\\d:]+ .*${text}`, 'm'));
+      await key('/\rl', showsFrame, 'the filter and the event log gone');
     },
     keysAnswer: async () => {
       await key('?', showsHelp, 'the help');

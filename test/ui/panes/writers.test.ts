@@ -98,7 +98,7 @@ test('ENTER opens the marked writer, also where those who hardly write are left 
   expect(view.writes?.writers.map(({ writer }) => writer)).toEqual(['often', 'rare']);
   const state: UiState = { ...initialState, focus: 'writers', writers: { sort: 'writes', inverted: true } };
   const context: Context = {
-    ...{ view, trouble: false, oldest: 0, newest: 30, newestAt: view.at, now: view.at, numberAt: () => 30 },
+    ...{ view, trouble: false, oldest: 0, newest: 30, newestAt: view.at, oldestAt: 0, numberAt: () => 30 },
     ...{ visible: ['members', 'writers'], sortable: [], page: 5, diagnostics: [], actions: [], advised: undefined },
   };
   const opened = reduce(state, { kind: 'open' }, context);

@@ -70,7 +70,7 @@ describe.each(clusters)('%j', (whole, short) => {
     // The table: a line for each, called by what no other has.
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
     expect(screen).toMatch(new RegExp(`^ AT RISK {2}(${short.join('|')}) does not ans`));
-    expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) unreachable`));
+    expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) down`));
     for (const name of whole) expect(screen).not.toContain(name.slice(0, 7));
   });
 

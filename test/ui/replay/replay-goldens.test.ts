@@ -17,7 +17,7 @@ const moments: readonly Moment[] = [
     recording: 'slow-disk',
     at: 34,
     moment: 'slow',
-    says: [/^ DEGRADED {2}cp-2 has a slow disk/, /^▲ cp-2 .*\d+!/m, /^do +on cp-2 +iostat/m, /cp-2 fsync p99 127/],
+    says: [/^ DEGRADED {2}cp-2 has a slow disk/, /^▲ cp-2 .*\d+!/m, /^do +on cp-2 +iostat/m, /▲ cp-2: slow disk/],
   },
   {
     recording: 'member-killed',
@@ -25,7 +25,7 @@ const moments: readonly Moment[] = [
     moment: 'down',
     says: [/^ AT RISK {2}cp-1 does not answer/, /^■ cp-1 .*connection refused/m, /^do +on cp-1/m, /^don't /m],
   },
-  { recording: 'member-killed', at: 29, moment: 'back', says: [/^ HEALTHY /, /cp-1 reachable again/] },
+  { recording: 'member-killed', at: 29, moment: 'back', says: [/^ HEALTHY /, /● cp-1 restarted/] },
   { recording: 'hung', at: 18, moment: 'hung', says: [/^ AT RISK {2}cp-1 hangs/, /^■ cp-1 .*no answer/m] },
   {
     recording: 'quorum-lost-and-regained',
@@ -33,7 +33,7 @@ const moments: readonly Moment[] = [
     moment: 'lost',
     says: [/^ NO WRITES {2}Quorum is lost: 2 of 3/, /^■ cp-1 /m, /^▲ cp-3 .*no leader/m],
   },
-  { recording: 'quorum-lost-and-regained', at: 32, moment: 'regained', says: [/^ HEALTHY /, /quorum regained/] },
+  { recording: 'quorum-lost-and-regained', at: 32, moment: 'regained', says: [/^ HEALTHY /, /● quorum was lost/] },
   {
     recording: 'nospace',
     at: 14,

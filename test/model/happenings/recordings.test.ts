@@ -1,0 +1,66 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import type { Monitor } from '../../../src/model/monitor.ts';
+import { lineOf, played, told } from './told.ts';
+
+describe('a maintenance of two nodes of a real Kubernetes', () => {
+  let monitor: Monitor;
+  beforeAll(async () => {
+    monitor = await played('kubernetes/node-maintenance');
+  });
+  const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
+
+  test('is six things', () => {
+    expect(monitor.latest?.happenings?.map(lineOf)).toEqual([
+      '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
+      '19:07:58 cp-1 rebooted as planned: away 44s; it led, cp-3 leads since',
+      '19:07:28 deployments rolled out in 4 namespaces: 106 writes/s, 46 times the usual; etcd took it',
+      '19:05:55 cp-2 rebooted as planned: away 50s, writes went on',
+      '19:05:03 w-01 and w-02 drained: 70 writes/s, 30 times the usual; etcd took it',
+      '19:03:45 etcdoc started: 3 members, interval 2s',
+    ]);
+    expect(told(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info', 'warning']);
+  });
+
+  test('has nothing at a past moment that came later', () => {
+    const [, reboot, later] = told(viewAt('19:06:44'));
+    expect(reboot).toMatchObject({ text: 'cp-2 rebooting as planned: cordoned, down', endedAt: undefined });
+    expect(reboot?.events.flatMap(({ step }) => step ?? [])).toEqual(['cordoned', 'down']);
+    expect(reboot?.id).toBe(told(monitor.latest)[1]?.id);
+    expect(later).toBeUndefined();
+  });
+
+  test('says since when a drain goes on', () => {
+    expect(viewAt('19:05:07')?.causes[0]?.headline).toContain('since 19:05');
+  });
+
+  test('has bursts of writes where no log is read', async () => {
+    const { latest } = await played('kubernetes/node-maintenance', (sample) => ({ ...sample, writes: undefined }));
+    const loads = told(latest).filter(({ kind }) => kind === 'load');
+    expect(loads.map(({ short }) => short)).toEqual(['a burst of writes', 'a burst of writes']);
+  });
+});
+
+test.each([
+  ['incidents/idle', []],
+  ['incidents/busy', []],
+  ['incidents/snapshot-taken', []],
+  ['incidents/crash', ['cp-1 restarted: away 19s, writes went on']],
+  ['incidents/hang', ['cp-1 did not answer: away 9s']],
+  ['incidents/rolling-restart', ['all 3 members restarted one by one']],
+  ['incidents/rolling-upgrade', ['all 3 members restarted one by one: now 3.5.16']],
+  ['incidents/lost-quorum', ['quorum was lost: cp-1 and cp-2 down, no writes for']],
+  ['incidents/nospace', ['database full: no writes']],
+  ['incidents/partition-healed', ['cp-2: partition']],
+  ['incidents/hung-disk', ['cp-2: entries not stored']],
+  ['incidents/expired-certificate', ['cp-1: certificate']],
+  ['incidents/flapping-leader', ['6 leader changes']],
+  ['incidents/leader-moved', ['leader changed: cp-2 -> cp-1']],
+  ['incidents/furious-client', ['a runaway writer: 886 writes/s']],
+  ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
+])('%s is told as %j, with each event in one of them', async (name, texts) => {
+  const { latest } = await played(name);
+  expect(told(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
+  const events = latest?.happenings?.flatMap((one) => one.events);
+  expect(new Set(events)).toEqual(new Set(latest?.events));
+  expect(events?.length).toBe(latest?.events.length);
+});

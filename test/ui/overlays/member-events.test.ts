@@ -1,0 +1,80 @@
+import { describe, expect, test } from 'vitest';
+import type { PaneProps } from '../../../src/ui/pane.ts';
+import { eventEntries } from '../../../src/ui/widgets/event-entries.ts';
+import { briefly, entryLines } from '../../../src/ui/widgets/event-lines.ts';
+import { causeOf } from '../../model/cause-of.ts';
+import { at } from '../../model/views.ts';
+import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from '../panes/stage.ts';
+
+function linesOf(given: Partial<PaneProps> = {}) {
+  const props = stage({ view: slowDisk(), rows: 8, columns: 100, ...given });
+  return eventEntries(props, 'd2034aa1').flatMap((entry) => entryLines(entry(), props.columns, props.look));
+}
+const seen = (given: Partial<PaneProps> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
+
+describe('an alert in the detail of a member', () => {
+  test('says how long and how bad', () => {
+    const [first, second] = seen();
+    expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, still, worst 71\.4 ms$/);
+    expect(second).toMatch(/^14:01:50 ! cp-3 backend commit p99 .* 21s, still, worst 118 ms$/);
+  });
+
+  test('names its cause', () => {
+    const findings = slowDisk().findings;
+    const because = findings.map(({ check }) => check);
+    const causes = [causeOf({ cause: 'slow-disk', because, explains: findings })];
+    expect(seen({ view: slowDisk({ causes }) })[0]).toContain('> 10 ms (slow disk) ');
+  });
+
+  test('has what only follows from the rest behind it', () => {
+    const { findings } = slowDisk();
+    const causes = [causeOf({ cause: 'slow-disk', because: ['backend-commit-p99'], explains: findings })];
+    const [first, second] = seen({ view: slowDisk({ causes }) });
+    expect(first).toMatch(/ commit p99/);
+    expect(second).toMatch(/ fsync p99/);
+  });
+
+  test('is told from what only waits for its end', () => {
+    const { findings } = slowDisk();
+    const [first, second] = linesOf({ view: slowDisk({ findings: findings.slice(1) }) });
+    expect(textOf([first ?? []])[0]).toMatch(/backend commit .* 21s, still/);
+    expect(textOf([second ?? []])[0]).toMatch(/WAL fsync .* just over/);
+    expect(tonesOf(second).join()).not.toContain('warning');
+  });
+
+  test('is dim once it is acknowledged', () => {
+    const [first, second] = linesOf({ state: { ...calmState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
+    expect(tonesOf(first).map((one) => one.split(':')[0])).toEqual(['faint', 'dim']);
+    expect(tonesOf(second)).toContain('warning:!');
+  });
+});
+
+describe('a line', () => {
+  test.each([
+    [40, 'cp-3 fsync p99 38.2 ms', '23s, still, worst 71.4 ms'],
+    [59, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, still'],
+    [60, 'cp-3 fsync p99 38.2 ms', '23s, still, worst 71.4 ms'],
+    [80, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, still, worst 71.4 ms'],
+  ])('of %i columns says what, how long and how bad', (columns, what, how) => {
+    const text = seen({ columns }).join(' ').replace(/\s+/g, ' ');
+    expect(text).toContain(`! ${what} ${how}`);
+  });
+
+  test.each([
+    ['word '.repeat(3), ['14:02:11 o word word word']],
+    ['x'.repeat(50), [`14:02:11 o ${'x'.repeat(28)}~`]],
+    ['word '.repeat(8), ['14:02:11 o word word word word word word', '           word word']],
+    ['word '.repeat(30), ['14:02:11 o word word word word word word', '           word word word word word~']],
+  ])('about "%s" has two lines at most where there is little room, and says when there is more', (text, expected) => {
+    const shown = view([member('a', 'cp-1')], {
+      events: [{ ...event('OK', at, undefined, text.trim()), subject: 'd2034aa1' }],
+    });
+    expect(seen({ view: shown, columns: 40 })).toEqual(expected);
+  });
+
+  test('begins with the metric in fewer letters where there is little room', () => {
+    expect(briefly('WAL fsync p99 23 ms > 10 ms')).toBe('fsync p99 23 ms > 10 ms');
+    expect(briefly('quota used 90% > 80%')).toBe('quota used 90% > 80%');
+    expect(briefly('a mark about WAL fsync p99 of late')).toBe('a mark about WAL fsync p99 of late');
+  });
+});
