@@ -1,0 +1,114 @@
+import { usualWindow } from '../../basics/screen-options.ts';
+import { lastRestart } from '../../history/member-state.ts';
+import type { Moment } from '../../history/moment.ts';
+import { isDown } from '../../history/node-steps.ts';
+import { readAt, restartedBetween } from '../../history/process-start.ts';
+import { evaluate } from '../../metrics/evaluate-recipe.ts';
+import { metricContextAt } from '../../metrics/evaluation.ts';
+import { partsOf } from '../../metrics/recipe.ts';
+import { type MetricId, registry } from '../../metrics/registry.ts';
+import { answered, isHidden, labelOf, unstarted } from '../../sample/access.ts';
+import type { MetricSet } from '../../sample/metric-set.ts';
+import type { MemberSample } from '../../sample/sample.ts';
+import { createSpans, type Spans } from './spans.ts';
+
+/** The metrics whose worst value a report names. */
+export const latencyMetrics: readonly MetricId[] = [
+  'walFsyncP99',
+  'backendCommitP99',
+  'peerRttP99',
+  'linearizableReadSeconds',
+  'grpcP99',
+];
+
+/** The metrics that a report draws. */
+export const chartMetrics: readonly MetricId[] = ['writesPerSecond', 'walFsyncP99', 'backendCommitP99', 'dbSizeBytes'];
+
+/** The metrics whose events a report counts, and what one event is called. */
+export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
+  ['proposalsFailedPerSecond', 'proposal'],
+  ['grpcFailedRatio', 'request'],
+]);
+
+/** The values of the series `state`. A column with several samples shows the highest. */
+export const memberStates = { answers: 0, leads: 1, away: 2 } as const;
+
+/** The name of a member's series in a column. */
+export const seriesKey = (memberId: string, what: MetricId | 'state'): string => `${what} ${memberId}`;
+
+/** One member over a period. A metric that it never gave has no entry. */
+export type MemberPeriod = {
+  readonly id: string;
+  readonly label: string;
+  /** Undefined when it could never be asked. */
+  readonly away: Spans | undefined;
+  readonly restarts: number;
+  readonly worst: ReadonlyMap<MetricId, { readonly value: number; readonly at: number }>;
+  readonly failures: ReadonlyMap<MetricId, number>;
+};
+
+/** `add` returns the values of the member's series at that moment. */
+export type MemberCounter = { add(moment: Moment): [key: string, value: number][]; result(): MemberPeriod };
+
+const readMetrics: ReadonlySet<MetricId> = new Set([...latencyMetrics, ...chartMetrics]);
+
+export function createMemberPeriod(id: string): MemberCounter {
+  const away = createSpans();
+  const worst = new Map<MetricId, { value: number; at: number }>();
+  const failures = new Map<MetricId, number>();
+  let label = '';
+  let wasAsked = false;
+  let restarts = 0;
+  let page: { readonly set: MetricSet; readonly at: number } | undefined;
+
+  /** From page to page, however far apart: a counter also tells what failed while nobody looked. */
+  function countFailures(moment: Moment, member: MemberSample): void {
+    if (!member.metrics) return;
+    const [before, to] = [page, member.metrics.set];
+    page = { set: to, at: readAt(moment.sample, member.metrics) };
+    if (!before) return;
+    const span = {
+      pairs: [{ from: before.set, to, restarted: restartedBetween(before.set, to, before.at) }],
+      seconds: 1,
+    };
+    for (const metric of failureMetrics.keys()) {
+      const { recipe } = registry[metric];
+      const { events } = evaluate(partsOf(recipe)[0] ?? recipe, { moment, member, pageSpan: () => span });
+      if (events !== undefined) failures.set(metric, (failures.get(metric) ?? 0) + events);
+    }
+  }
+
+  function read(moment: Moment, member: MemberSample): [string, number][] {
+    const context = metricContextAt(moment, member, usualWindow);
+    return [...readMetrics].flatMap((metric): [string, number][] => {
+      const { value } = evaluate(registry[metric].recipe, context);
+      if (value === undefined || !Number.isFinite(value)) return [];
+      if (value > (worst.get(metric)?.value ?? -1)) worst.set(metric, { value, at: moment.at });
+      return [[seriesKey(id, metric), value]];
+    });
+  }
+
+  return {
+    add(moment) {
+      const member = moment.member(id);
+      const state = member && stateOf(moment, member);
+      away.add(moment, state && state === 'away');
+      if (member) label = labelOf(member);
+      if (!member || !state) return [];
+      wasAsked = true;
+      if (lastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
+      countFailures(moment, member);
+      return [[seriesKey(id, 'state'), memberStates[state]], ...read(moment, member)];
+    },
+    result: () => ({ id, label, away: wasAsked ? away.result() : undefined, restarts, worst, failures }),
+  };
+}
+
+/** Undefined where the member could not be asked. */
+export function stateOf(moment: Moment, member: MemberSample): keyof typeof memberStates | undefined {
+  if (unstarted(member) || isHidden(member)) return undefined;
+  const steps = moment.changes('nodeSteps').at(-1)?.value ?? [];
+  if (!answered(member) || steps.some((one) => one.memberId === member.id && isDown(one))) return 'away';
+  const leader = moment.changes('leader').at(-1)?.value;
+  return leader?.state === 'leader' && leader.id === member.id ? 'leads' : 'answers';
+}
