@@ -1,0 +1,76 @@
+import { formatDuration, joinNames, namesOf } from '../../model/basics/format.ts';
+import { type Severity, worstFirst } from '../../model/basics/severity.ts';
+import type { MemberPeriod } from '../../model/summary/period/member-period.ts';
+import type { Period } from '../../model/summary/period/period.ts';
+import { counted, howOften, totalOf } from './words.ts';
+
+/** The whole period in one sentence. */
+export function answerOf(period: Period): string {
+  const { from, to, gaps } = period;
+  const missing = gaps.seconds > 0 ? `, of which ${formatDuration(gaps.seconds)} were not recorded` : '';
+  const parts = [
+    membersPart(period),
+    writesPart(period),
+    ...failedPart(period),
+    ...troublePart(period),
+    dataPart(period),
+  ];
+  return `In ${formatDuration((to - from) / 1000)}${missing}, ${parts.join('; ')}.`;
+}
+
+/** How bad the period was at its worst. What is not known is not well. */
+export function severityOf({ happenings, data, writes }: Period): Severity {
+  const worst = worstFirst(happenings)[0]?.severity ?? 'info';
+  if (data.kind === 'went-back' || worst === 'critical') return 'critical';
+  return data.kind === 'kept' && writes.wasKnown && writes.without.count === 0 ? worst : 'warning';
+}
+
+function membersPart(period: Period): string {
+  if (period.members.every(({ away }) => away === undefined)) return 'no member could be asked';
+  const groups = [...Map.groupBy(period.members, (member) => verbOf(period, member))];
+  const parts = groups.flatMap(([verb, members]) =>
+    verb === undefined ? [] : [`${namesOf(members)} ${members.length > 1 ? verb.replace('was', 'were') : verb}`],
+  );
+  return joinNames(parts) || 'no member was away';
+}
+
+function verbOf({ nodeSteps, from }: Period, { id, away, restarts }: MemberPeriod): string | undefined {
+  if (away === undefined) return 'could not be asked';
+  if (away.goesOn) return 'was still away at the end';
+  const times = Math.max(away.count, restarts);
+  if (times === 0) return undefined;
+  const planned = nodeSteps.filter(
+    ({ memberId, unplanned, backAt = 0 }) => memberId === id && !unplanned && backAt > from,
+  );
+  if (planned.length >= times) return 'rebooted as planned';
+  return away.count > 0 ? 'was away for a time' : 'restarted';
+}
+
+function writesPart({ writes: { without, unknown, wasKnown }, gaps, leaderChanges }: Period): string {
+  if (!wasKnown) return 'it is not known whether writes worked';
+  if (without.count === 0 && unknown.count + gaps.count > 0) return 'writes were not seen to stop';
+  if (without.count === 0) return leaderChanges > 0 ? 'writes only waited for a new leader' : 'writes never stopped';
+  const long =
+    without.count === 1 ? `for ${totalOf(without)}` : `${howOften(without.count)}, for ${totalOf(without)} in all`;
+  return `writes stopped ${long}${without.goesOn ? ' and still failed at the end' : ''}`;
+}
+
+function failedPart({ members }: Period): string[] {
+  const count = members.reduce((sum, { failures }) => sum + (failures.get('grpcFailedRatio') ?? 0), 0);
+  return count === 0 ? [] : [`etcd counted ${counted(count, 'failed request')}`];
+}
+
+function troublePart({ happenings, leftOut }: Period): string[] {
+  const problems = worstFirst(happenings.filter(({ severity }) => severity !== 'info'));
+  const [worst] = problems;
+  if (worst === undefined) return [];
+  const least = leftOut > 0 ? 'at least ' : '';
+  if (problems.length === 1) return [`there was ${least}1 problem (${worst.short})`];
+  const critical = problems.filter(({ severity }) => severity === 'critical').length;
+  return [`there were ${least}${counted(problems.length, 'problem')}, ${critical || 'none'} of them critical`];
+}
+
+function dataPart({ data }: Period): string {
+  if (data.kind === 'kept') return 'there is no sign of lost data';
+  return data.kind === 'went-back' ? 'data was lost' : 'it is not known whether data was lost';
+}

@@ -1,0 +1,143 @@
+import { describe, expect, test } from 'vitest';
+import { readSamples } from '../../src/collector/recording/replay.ts';
+import { createMonitor } from '../../src/model/monitor.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
+import { mostColumns } from '../../src/model/summary/period/columns.ts';
+import { createPeriod, type Period } from '../../src/model/summary/period/period.ts';
+import { periodReport } from '../../src/report/period/period-report.ts';
+import { beginning, type MemberPlan, pageAfter, sampleOf, threeAt } from '../model/samples.ts';
+
+async function periodOf(
+  samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
+  since?: number,
+): Promise<Period> {
+  const [monitor, counter] = [createMonitor({ windowSeconds: 60 }), createPeriod(since)];
+  for await (const sample of samples) {
+    counter.add(sample);
+    counter.note(monitor.push(sample));
+  }
+  return counter.result() ?? expect.fail('no sample');
+}
+
+const recorded = (name: string): Promise<Period> => periodOf(readSamples(`test/fixtures/${name}.ndjson.gz`));
+
+/** Markdown has each sentence in one line. */
+const said = async (samples: readonly ClusterSample[], since?: number): Promise<string> =>
+  periodReport(await periodOf(samples, since), 'md', 'a test');
+
+const alone = (plans: readonly MemberPlan[]): ClusterSample[] =>
+  plans.map((a, at) => sampleOf({ seconds: 2 * at, members: { a } }));
+
+const revisions = (...all: readonly bigint[]): ClusterSample[] =>
+  alone(all.map((revision) => ({ status: { revision } })));
+
+describe('of real clusters', () => {
+  test.each([
+    ['kubernetes', 'node-maintenance'],
+    ['recordings', 'quorum-lost-and-regained'],
+    ['recordings', 'nospace'],
+  ])('%s/%s', async (folder, name) => {
+    const text = periodReport(await recorded(`${folder}/${name}`), 'text', name);
+    expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
+    await expect(text).toMatchFileSnapshot(`../goldens/period/${name}.txt`);
+  });
+
+  test('the page has charts with the steps, and loads nothing', async () => {
+    const page = periodReport(await recorded('kubernetes/node-maintenance'), 'html', 'a test');
+    expect(page.match(/<figure>/g)).toHaveLength(5);
+    for (const step of ['cordoned', 'down', 'back', 'uncordoned'])
+      expect(page.split(`>${step}</text>`)).toHaveLength(3);
+    expect(page).not.toMatch(/<script|<link|src=|href=|@import|url\((?!#)|NaN|undefined/);
+  });
+});
+
+describe('time', () => {
+  test('away is from the first sample without an answer to the first with one', async () => {
+    const samples = [0, 2, 4, 6, 8].map((at) => threeAt(at, at === 2 || at === 4 ? { b: 'down' } : {}));
+    expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
+    expect(await said(samples, beginning + 4000)).toContain('| b | at least 2s |');
+    expect(await said(samples.slice(0, 3))).toContain('b was still away at the end');
+  });
+
+  test('in a gap counts for nothing, and no line crosses it', async () => {
+    const samples = [0, 2, 4, 104, 106].map((at) => threeAt(at, { b: 'down' }));
+    const text = await said(samples);
+    expect(text).toContain('of which 1m40s were not recorded');
+    expect(text).toContain('writes were not seen to stop');
+    expect(text).toContain('| b | at least 6s |');
+    const page = periodReport(await periodOf(samples), 'html', 'a test');
+    expect(page).toContain('<rect class="gap" x=');
+    expect(
+      page
+        .match(/line0" d="[^"]*/g)
+        ?.at(-1)
+        ?.match(/[ML]/g)
+        ?.join(''),
+    ).toBe('MLLML');
+  });
+
+  test('that was set back is said', async () => {
+    expect(await said([threeAt(0), threeAt(2), threeAt(4, {}, { wallOff: -64 })])).toContain(
+      'the clock was set back from 14:00:02 to 13:59:00',
+    );
+  });
+
+  test('has its day where the period has several', async () => {
+    expect(await said([threeAt(0), threeAt(86_400)])).toContain('1d00h from 11-21 14:00:00');
+  });
+
+  test('in which nobody answers tells nothing of leader, writes and data', async () => {
+    const text = await said(alone([{ status: false }, { status: false }]));
+    for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: not known`);
+    expect(text).toContain('it is not known whether data was lost');
+  });
+});
+
+describe('what was lost', () => {
+  test.each([
+    ['rose from 100 to 120 and never went back', revisions(100n, 110n, 120n)],
+    ['at 14:00:02 the revision went back from 100 to 50', revisions(100n, 50n, 51n, 200n)],
+    ['no sign of lost data', revisions(100n, 99n, 101n)],
+    ['Not known: the revision had reached 100', revisions(100n, 99n)],
+    ['Not known: that takes', revisions(100n)],
+    ['CORRUPT was on', alone([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
+    ['the id of the cluster changed', [threeAt(0), threeAt(2, {}, { clusterId: 'ab' })]],
+  ])('%s', async (words, samples) => expect(await said(samples)).toContain(words));
+
+  test('failed proposals are counted over a restart', async () => {
+    const plans = [10, 13, 2].map((failed) => ({ page: pageAfter(0, { etcd_server_proposals_failed_total: failed }) }));
+    expect(await said(alone(plans))).toContain('Failed proposals: 5 on a.');
+  });
+});
+
+test('a long period keeps little, and still its worst', async () => {
+  const samples = alone(Array.from({ length: 1200 }, (_, at) => ({ status: at > 0 && at < 20 ? false : {} })));
+  const marked = samples.map((sample, at) => ({ ...sample, marks: [{ at: sample.at, text: `${at}` }] }));
+  const { columns, members, happenings, leftOut } = await periodOf(marked);
+  expect(columns.length).toBeLessThanOrEqual(mostColumns);
+  expect(members[0]?.away?.seconds).toBe(38);
+  expect(happenings[0]?.severity).toBe('critical');
+  expect(leftOut).toBeGreaterThan(0);
+  expect(happenings.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
+}, 60_000);
+
+test('text from outside is never markup, and never moves a terminal', async () => {
+  const name = '"><img x>|[a](b)`*\n# \u001b[2J\u202e';
+  const marks = [{ at: beginning + 2000, text: `${name} https://root:secret@example.test/?token=secret` }];
+  const samples = [0, 2, 4].map((at) =>
+    threeAt(at, { b: { name } }, { clusterId: name, marks: at === 2 ? marks : [] }),
+  );
+  const node = { name, cordoned: true, cordonedAt: beginning };
+  const period = await periodOf(
+    samples.map((one) => ({ ...one, members: one.members.map((member) => ({ ...member, node })) })),
+  );
+  const [text, markdown, page] = (['text', 'md', 'html'] as const).map((format) => periodReport(period, format, name));
+  for (const one of [text, markdown, page]) {
+    expect(one).toContain('example.test');
+    expect(one).not.toMatch(/[^\n -~]|\n# |secret/);
+  }
+  expect(markdown).toContain('"\\>\\<img x\\>\\|\\[a\\](b)\\`\\*');
+  expect(markdown).not.toMatch(/(?<!\\)([<[`]|:\/\/)/);
+  expect(page).toContain('&#34;&#62;&#60;img x&#62;');
+  expect(page).not.toContain('<img');
+});
