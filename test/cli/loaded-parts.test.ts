@@ -34,6 +34,8 @@ test.each([
   ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!basics)|report\/(?!format-id)|collector|ui)/],
   ['a report', 'src/cli/run/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect.ts', heavy],
+  ['top', 'src/cli/run/top.ts', /\/period\//],
+  ['a report on a recording', 'src/cli/run/report.ts', /node_modules\/(undici|react|ink)\//],
   ['a poll', 'src/collector/poll/poller.ts', heavy],
 ])('%s loads only what it needs', (_, part, unwanted) => {
   const loaded = loadedWith(part);

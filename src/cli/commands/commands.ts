@@ -7,6 +7,7 @@ import { discoverCommand } from './discover.ts';
 import { envCommand } from './env.ts';
 import { inspectCommand } from './inspect.ts';
 import { recordCommand } from './record.ts';
+import { reportCommand } from './report.ts';
 import { serveCommand } from './serve.ts';
 import {
   compactCommand,
@@ -32,6 +33,7 @@ export const commands: Readonly<Record<string, () => Command>> = {
   'drain-ready': drainReadyCommand,
   snapshot: snapshotCommand,
   record: recordCommand,
+  report: reportCommand,
   inspect: inspectCommand,
   discover: discoverCommand,
   env: envCommand,

@@ -35,12 +35,14 @@ export function topCommand(): Command {
         'window',
         'rules',
         'record',
+        'report',
         'replay',
       ]),
     )
     .option('--rules <set>', `whose rules judge: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
     .option('-o, --output <format>', `batch format: ${formatIds.join(', ')}`, oneOf(formatIds)('--output'))
     .option('--record <file>', 'write the raw samples to a file as well; past 64 MiB in several, as `record` does')
+    .option('--report <file>', 'write a report (.html, .md or .txt) after each maintenance, and when top ends')
     .option('--replay <file>', 'play a recording instead of asking a cluster')
     .option('--at <time>', 'replay from this moment', moment('--at'))
     .option('--speed <factor>', 'replay this much faster', speed('--speed'), 1)

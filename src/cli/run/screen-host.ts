@@ -91,7 +91,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
     writeSample: async (number, screen) => writeSample(monitor, number, screen),
-    writeReport: () => Promise.reject(new Error('there is no report yet')),
+    writeReport: async () => (await import('./report-held.ts')).writeHeldReport(monitor),
     copy: async (text) => copy(text),
     toggleRecording: async () => (await recording.get()).toggle(),
     diagnostics: connect === undefined ? [] : diagnostics,

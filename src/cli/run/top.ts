@@ -19,6 +19,7 @@ import { printError } from '../process/standard-output.ts';
 import { runBatch } from './batch.ts';
 import { quickLook } from './quick-look.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
+import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
 import { createDisksJudged, soon } from './single-line.ts';
 
@@ -31,6 +32,7 @@ export type TopFlags = ConnectionFlags & {
   readonly output?: FormatId | undefined;
   readonly rules: RulesOption;
   readonly record?: string | undefined;
+  readonly report?: string | undefined;
   readonly speed: number;
   readonly color?: ColorChoice | undefined;
   readonly glyphs?: GlyphChoice | undefined;
@@ -40,6 +42,16 @@ export type TopFlags = ConnectionFlags & {
 
 /** The live monitor on a screen, or blocks of text where there is none. */
 export async function top(flags: TopFlags): Promise<number> {
+  if (flags.report === undefined) return watch(flags);
+  const report = (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
+  const exitCode = await watch(flags, report).catch((error: unknown) => {
+    report.close();
+    throw error;
+  });
+  return report.close() ? exitCode : 3;
+}
+
+async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
   const { replay } = flags;
   const { plan, thresholds, config } = await readConnection(flags);
   const view = withFlags(config?.view ?? {}, flags);
@@ -63,7 +75,7 @@ export async function top(flags: TopFlags): Promise<number> {
     reach: plan.reach,
   });
   let recording: RecordingSwitch | undefined;
-  // What happens to the recording's files is printed when the screen is closed.
+  // What happens to the files of a recording or a report is printed when the screen is closed.
   const messages: string[] = [];
   const onMessage = (message: string) => {
     if (onScreen) messages.push(message);
@@ -83,7 +95,7 @@ export async function top(flags: TopFlags): Promise<number> {
     format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
   const live = () => (quick ? quickLook(plan) : liveFeed(connectionOf(plan), isAwaited ? soon : interval));
   const session = createSession({
-    monitor,
+    monitor: report?.following(monitor, onMessage) ?? monitor,
     open: replay === undefined ? live() : replayFeed(replay, { at: flags.at, speed }),
     writer: () => recording,
   });

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { runProgram } from '../program.ts';
+
+test('the report on 91 minutes of a real Kubernetes tells what was done to it', async () => {
+  const { stdout } = await runProgram(['report', 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz', '-o', 'md']);
+  for (const line of [
+    /06:35:.*clients gone/,
+    /06:43:.*drained/,
+    /06:45:.*cp-2 rebooted as planned: away 52s/,
+    /06:48:.*runaway writer/,
+    /06:51:.*heavy reader/,
+    /07:13:.*critical.*quorum was lost/,
+    /07:15:.*critical.*quorum was lost/,
+    /07:25:.*all 3 members restarted/,
+    /without writes: 52s from 07:15:46/,
+    /never went back/,
+  ])
+    expect(stdout).toMatch(line);
+  expect(stdout).not.toMatch(/^\| (06:5[7-9]|07:[34]\d):.*\| (warning|critical) \|/m);
+}, 180_000);

@@ -1,0 +1,104 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { openReportFile } from '../../../src/cli/run/report-file.ts';
+import { writeHeldReport } from '../../../src/cli/run/report-held.ts';
+import { openRecorder } from '../../../src/collector/recording/recorder.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { threeAt } from '../../model/samples.ts';
+import { runProgram } from '../program.ts';
+
+const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-report-'));
+afterAll(() => rmSync(cwd, { recursive: true }));
+
+const nodes = resolve('test/fixtures/kubernetes/node-maintenance.ndjson.gz');
+const hour = resolve('test/fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
+
+/** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */
+const maintenance: readonly ClusterSample[] = Array.from({ length: 150 }, (_, index) => {
+  const [turn, second] = [['b', 'c', 'a'][Math.floor(index / 30) - 2], (2 * index) % 60];
+  const sample = threeAt(2 * index, turn && second >= 10 && second < 30 ? { [turn]: 'down' } : {});
+  const members = sample.members.map((one) => ({
+    ...one,
+    node: { name: one.name, cordoned: one.name === turn && second < 40 },
+  }));
+  return { ...sample, members };
+});
+
+describe('etcdoc report', () => {
+  test('tells the time that is asked for, in UTC', async () => {
+    const range = ['--from', '2026-12-22T20:07:20+01:00', '--to', '2026-12-22T19:09:00Z'];
+    const { code, stdout } = await runProgram(['report', nodes, '-o', 'md', ...range], { env: { TZ: 'Asia/Tokyo' } });
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/^# etcd from 2026-12-22 19:07:2\d to 19:08:5\d UTC\n\n.*s, cp-1 rebooted as planned;/);
+    expect(stdout).toContain('| cp-2 | never |');
+    expect(stdout).not.toContain('cp-2 rebooted');
+  });
+
+  test('reads all files of a recording', async () => {
+    const recorder = openRecorder(join(cwd, 'parts.ndjson'), { maxBytes: 50_000 });
+    maintenance.forEach(recorder.write);
+    recorder.close();
+    expect(recorder.files()).toBeGreaterThan(1);
+    expect((await runProgram(['report', recorder.path])).stdout).toContain('150 samples');
+  });
+});
+
+test.each([
+  ['cannot read the recording', ['report', 'missing']],
+  ['not a recording', ['report', 'taken.md']],
+  ['is no time', ['report', nodes, '--from', 'noon']],
+  ['the recording ends at', ['report', nodes, '--from', '2030-01-01']],
+  ['the recording begins at', ['report', nodes, '--to', '2020-01-01']],
+  ['later than --to', ['report', nodes, '--from', '2030-01-01', '--to', '2020-01-01']],
+  ['names no format', ['top', '--replay', nodes, '--report', 'a.pdf']],
+  ['exists already', ['top', '--replay', nodes, '--report', 'taken.md']],
+  ['cannot read the recording', ['top', '--replay', 'missing', '--report', 'never.md']],
+])('bad input is one line: %s', async (words, args) => {
+  writeFileSync(join(cwd, 'taken.md'), 'mine\n');
+  const ended = await runProgram(args, { cwd });
+  expect(ended).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(`^etcdoc: .*${words}.*\n$`) });
+  expect([read('taken.md'), existsSync(join(cwd, 'never.md'))]).toEqual(['mine\n', false]);
+});
+
+describe('top --report', () => {
+  test('writes when top ends, for its owner alone', async () => {
+    const { stderr } = await runProgram(['top', '-b', '--replay', nodes, '--report', 'end.html'], { cwd });
+    expect(stderr).toBe('etcdoc: wrote the report end.html\n');
+    expect(read('end.html')).toContain('cp-1 and cp-2 rebooted as planned');
+    expect(statSync(join(cwd, 'end.html')).mode & 0o777).toBe(0o600);
+  });
+
+  test.each(['SIGINT', 'SIGTERM'] as const)('writes when %s ends it', async (killSignal) => {
+    const stop = new AbortController();
+    const options = { cwd, killSignal, signal: stop.signal, onStdout: () => stop.abort() };
+    const { code } = await runProgram(['top', '-b', '--replay', hour, '--report', `${killSignal}.txt`], options);
+    expect(code).toBeNull();
+    expect(read(`${killSignal}.txt`)).toContain('What was lost');
+  });
+
+  test('writes once at the end of a maintenance', () => {
+    const told: string[] = [];
+    const file = openReportFile(join(cwd, 'each.md'), undefined);
+    onTestFinished(() => void file.close());
+    maintenance.forEach(file.following(createMonitor({ windowSeconds: 60 }), (text) => told.push(text)).push);
+    expect(told).toHaveLength(1);
+    expect(read('each.md')).toContain('In 4m40s, a, b and c rebooted as planned');
+  });
+});
+
+test.each([
+  ['all that is held', 50, '14:00:00 to 14:01:38'],
+  ['the maintenance', 150, '14:01:00 to 14:04:58'],
+])('the key writes %s, and lets the screen go on meanwhile', async (_, count, time) => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  maintenance.slice(0, count).forEach(monitor.push);
+  setImmediate(() => monitor.push(threeAt(2 * count)));
+  const path = (await writeHeldReport(monitor)).replace('wrote ', '');
+  onTestFinished(() => rmSync(path));
+  expect(monitor.newest).toBe(count);
+  expect(readFileSync(path, 'utf8')).toContain(time);
+});
