@@ -70,7 +70,7 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
 }
 
 /** What the end of a leader brings, and for how many seconds: an election, and requests that waited for it, which stay in the window. */
-const electionSeconds = 10;
+export const takeOverSeconds = 10;
 const ofElection: readonly CheckId[] = ['no-leader', 'quorum-margin', 'split-view', 'linearizable-read'];
 const ofRequests: readonly CheckId[] = [
   'slow-apply',
@@ -91,7 +91,7 @@ export function followsFromReboot(finding: Finding, all: readonly Finding[], fac
     if (isOn && subject === memberId && !check.startsWith('alarm-')) return true;
     if (isOn && check === 'quorum-margin' && severity === 'warning') return true;
     const seconds = downSeconds(facts, steps);
-    if (led && isOn && ofElection.includes(check)) return seconds <= electionSeconds;
-    return led === true && ofRequests.includes(check) && seconds <= electionSeconds + 60;
+    if (led && isOn && ofElection.includes(check)) return seconds <= takeOverSeconds;
+    return led === true && ofRequests.includes(check) && seconds <= takeOverSeconds + 60;
   });
 }

@@ -1,4 +1,5 @@
 import { takesWrites, tellsNothing } from '../sample/access.ts';
+import { reportedLeader } from '../sample/reported-leader.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import type { Change } from './value-changes.ts';
 
@@ -12,7 +13,11 @@ type WithChanges = { changes(what: 'writes'): readonly Change<WritesState>[] };
 
 export function writesStateIn(sample: ClusterSample, commitsNothing: boolean): WritesState {
   if (sample.members.every(tellsNothing)) return 'unknown';
-  return takesWrites(sample) && !commitsNothing ? 'work' : 'fail';
+  if (!takesWrites(sample) || commitsNothing) return 'fail';
+  // Followers name a leader that has ended until their time for an election comes.
+  const leader = reportedLeader(sample);
+  const isSilent = leader.state === 'leader' && sample.members.some((one) => one.id === leader.id && tellsNothing(one));
+  return isSilent ? 'unknown' : 'work';
 }
 
 export const writesState = (moment: WithChanges): WritesState => moment.changes('writes').at(-1)?.value ?? 'unknown';

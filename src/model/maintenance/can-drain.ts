@@ -164,7 +164,10 @@ function answerBeside(view: ClusterView, member: MemberView, commands: Commands)
     const first =
       unsound.length === 0 ? 'add a voter before this one goes' : 'wait until the other voters are sound, or mend them';
     const reason = why.length > 0 ? `${left}: ${why.join(', ')}` : left;
-    return { ...say('no', [reason, ...obstacleTexts], [first], passes), brief: why[0] ?? 'writes would stop' };
+    return {
+      ...say('no', [reason, ...obstacleTexts], [first], passes),
+      brief: why[0]?.replace(/ \(.*/, '') ?? 'writes would stop',
+    };
   }
   const group = largestGroup(sound, view);
   if (group.length < quorum.needed) {

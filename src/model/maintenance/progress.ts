@@ -1,4 +1,5 @@
 import { formatDuration } from '../basics/format.ts';
+import { takeOverSeconds } from '../checks/planned-reboot.ts';
 import { goesOn, type NodeSteps } from '../history/node-steps.ts';
 import { pauseIn } from '../history/writes-pause.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -63,7 +64,7 @@ export function endedText(view: ClusterView): string | undefined {
   const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} rebooted in ${took}`;
   const { failedSeconds, unknownSeconds } = pauseIn(view.writesStates ?? [], since, endedAt);
   if (failedSeconds > 0) return `${what}; writes stopped for ${formatDuration(failedSeconds)}.`;
-  if (unknownSeconds > 0) return `${what}; not all of it was watched.`;
   const led = [...steps.values()].some((one) => one.led);
+  if (unknownSeconds > (led ? takeOverSeconds : 0)) return `${what}; not all of it was watched.`;
   return `${what}; writes ${led ? 'only waited for a new leader' : 'never stopped'}.`;
 }

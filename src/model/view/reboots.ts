@@ -13,7 +13,7 @@ export const stepsOf = ({ nodeSteps }: WithSteps, { id }: MemberView): NodeSteps
 export const cordonedVoters = ({ members, nodeSteps = [] }: WithSteps): readonly MemberView[] =>
   nodeSteps
     .filter(({ uncordonedAt }) => uncordonedAt === undefined)
-    .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt))
+    .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt) || a.node.localeCompare(b.node))
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
 /** The steps of a member that went down while its node was cordoned, as long as both last. */

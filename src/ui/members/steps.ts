@@ -17,7 +17,10 @@ const stepColumns = 11;
 /** The cells that the steps of a maintenance take in a row of the member table. */
 export const stepsColumns = stepNames.length * stepColumns;
 
-const figures = optionalColumns.filter(({ key }) => key === 'walFsyncP99' || key === 'quotaUsedRatio');
+const figures = optionalColumns.flatMap((column) => {
+  if (column.key === 'walFsyncP99') return { ...column, header: 'fsync ms', width: 8 };
+  return column.key === 'quotaUsedRatio' ? column : [];
+});
 const figuresColumns = figures.reduce((sum, { width }) => sum + width + 2, 0);
 const answerColumns = 26;
 const sparkColumns = 24;
@@ -26,7 +29,9 @@ const sparkColumns = 24;
 function shapeOf(room: number) {
   const left = room - stepsColumns - answerColumns;
   const sparks = left >= figuresColumns + 3 * sparkColumns ? (['walFsyncP99', 'backendCommitP99'] as const) : [];
-  return { hasAnswer: left >= 0, shown: left >= figuresColumns ? figures : [], sparks };
+  const shown = left >= figuresColumns ? figures : [];
+  const taken = (shown.length > 0 ? figuresColumns : 0) + sparks.length * (sparkColumns + 2);
+  return { hasAnswer: left >= 0, shown, sparks, answerRoom: room - stepsColumns - taken - 3 };
 }
 
 /** The heads behind name and role. */
@@ -45,7 +50,7 @@ export function stepHeads({ view }: PaneProps, room: number): Span[] {
 /** The row of a member behind its name and role: the first empty cell is its next step. */
 export function stepCells(props: PaneProps, member: MemberView, maintenance: Maintenance, room: number): Span[] {
   const { view, look } = props;
-  const { hasAnswer, shown, sparks } = shapeOf(room);
+  const { hasAnswer, shown, sparks, answerRoom } = shapeOf(room);
   const steps = maintenance.steps.get(member.id);
   const [isDone, isNext] = [maintenance.done.includes(member), maintenance.next === member];
   const cells = steps
@@ -54,9 +59,7 @@ export function stepCells(props: PaneProps, member: MemberView, maintenance: Mai
         return cell(` ${text}`, stepColumns, isDone ? 'dim' : tone);
       })
     : [cell(` ${foreign(withoutSteps(member, isNext), look)}`, stepsColumns, 'dim')];
-  const answer = hasAnswer
-    ? answerText(view, member, steps, room - stepsColumns - (shown.length > 0 ? figuresColumns : 0) - 3)
-    : '';
+  const answer = hasAnswer ? answerText(view, member, steps, answerRoom) : '';
   return [
     ...cells,
     ...sparks.flatMap((metric) => [span('  '), ...sparkSpans(props, member, metric, sparkColumns)]),

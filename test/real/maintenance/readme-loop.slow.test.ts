@@ -26,7 +26,8 @@ test('the loop of the README reboots three nodes as it is written', { timeout: 6
 
   for await (const line of createInterface(shell.stdout)) {
     output.push(line);
-    if (down !== undefined && line.includes(`waiting for ${down.name}`)) {
+    // The command that waits has had its first look.
+    if (down !== undefined && line.startsWith('Plan:')) {
       startedAt = Date.now();
       await restart(cluster, down);
       down = undefined;
