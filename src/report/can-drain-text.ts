@@ -1,8 +1,9 @@
+import { formatDuration } from '../model/basics/format.ts';
 import type { Drain, DrainAnswer } from '../model/maintenance/can-drain.ts';
 import { refusalOf, refusedErrors } from '../model/sample/refusal.ts';
 import { causeText } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { cleanLines, type PrintableText } from '../text/clean.ts';
+import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
 
 const words: Readonly<Record<DrainAnswer, string>> = {
@@ -38,4 +39,13 @@ export function canDrainText(drains: readonly Drain[]): PrintableText {
     ...first.map((text) => stepParagraph(text, '  first: ')),
   ]);
   return cleanLines(answers.join(''));
+}
+
+/** One line for who waits for a yes, and a second one where there is something to do. */
+export function notYetText({ label, answer, brief, secondsLeft, passes, first }: Drain): PrintableText {
+  const left = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
+  const steps = first
+    .filter((step) => !passes || typeof step === 'object')
+    .map((step) => stepParagraph(step, '  first: '));
+  return cleanLines([clean(`${label}: ${words[answer]}, ${brief}${left}`), '\n', ...steps].join(''));
 }

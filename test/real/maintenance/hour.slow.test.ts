@@ -67,9 +67,12 @@ test.concurrent.for<[string, PlaneOptions]>([
     await kubernetes.putNode(node, 'ready');
     if (next === undefined) break;
     const waited = await check('--can-drain', next === 'cp-1' ? 'all' : next, '--wait', '3m');
-    expect(waited).toMatchObject({ code: 0, stderr: expect.stringContaining(`WAIT, ${member.name} started`) });
-    // Once, not with each second that it counts.
-    expect(waited.stderr.match(new RegExp(`^${time} .*WAIT`, 'gm'))).toHaveLength(1);
+    expect(waited).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining(`WAIT, ${member.name} is only just back`),
+    });
+    // With each change, not with each second that it counts.
+    expect(waited.stderr.match(new RegExp(`^${time} .*WAIT`, 'gm'))?.length).toBeLessThan(4);
     await shows(
       `MAINTENANCE ${done + 1} of 3 nodes`,
       `GO ${next} is next`,
