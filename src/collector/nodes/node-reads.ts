@@ -74,7 +74,7 @@ export function createNodeReads() {
     Number(leads(b)) - Number(leads(a));
 
   return {
-    /** Waits no longer than `waitMs`; after half of it a second member is asked. A later answer counts for the next sample. */
+    /** Waits no longer than `waitMs`; for a whole read a second member is asked after half of it. A later answer counts for the next sample. */
     read: async (sample: ClusterSample, readers: NodeReaders, whole: boolean, waitMs: number): Promise<void> => {
       const present = presentRevision(sample);
       if (whole && present !== undefined && present < leastRevision) leastRevision = present;
@@ -83,7 +83,7 @@ export function createNodeReads() {
       );
       let open: Promise<void>[] = [];
       const [first, second] = able.sort(bestFirst);
-      for (const member of [first, second]) {
+      for (const member of [first, whole ? second : undefined]) {
         if (last?.sample === sample || sample.mono < (failure?.againAt ?? 0)) return;
         const values = member && readers.get(member.id);
         if (values) open.push(readFrom(member, values, sample, whole));

@@ -7,8 +7,11 @@ import type { LastRead } from './node-reads.ts';
 /** The least time between two reads. While a node is cordoned, the cordon of a second one has to be seen at once. */
 const everyMs = { cordoned: 900, usual: 2900, withoutNodes: 7900 };
 
+/** The last writes of a leader that has ended are applied only after the election: for so long each sample reads. */
+const afterChangeMs = 2500;
+
 /** How long a sample waits for its read. The first one may be the only one. */
-const waitMs = { first: 1500, urgent: 400, usual: 150 };
+const waitMs = { first: 1500, urgent: 800, usual: 150 };
 
 /** See `NodeRequest` for `whole`. */
 type DueRead = { readonly whole: boolean; readonly waitMs: number };
@@ -48,7 +51,8 @@ export function createReadSchedule() {
       if (news.changed || (whole && hasNodes)) return read;
       const isUnchanged = isConfirmed(last) || (!whole && staysWithoutNodes(sample, last));
       if (isUnchanged && last.search?.next === undefined) return undefined;
-      return awaitsChange || (isWanted && hasNodes) || mono - last.sample.mono >= pauseAfter(last) ? read : undefined;
+      const isSoon = hasNodes && (isWanted || mono - changedAt < afterChangeMs);
+      return awaitsChange || isSoon || mono - last.sample.mono >= pauseAfter(last) ? read : undefined;
     },
     /** Whether the log has shown a change that no read has confirmed or refuted yet. */
     awaitsChange: (last: LastRead | undefined): boolean => awaitsChange && !isConfirmed(last),
