@@ -37,3 +37,13 @@ export function seriesValue(page: string, series: string): number | undefined {
   const line = page.split('\n').find((one) => one.startsWith(`${series} `));
   return line === undefined ? undefined : Number(line.slice(series.length + 1));
 }
+
+/** How many Range calls all members have answered or refused, and the bytes of all their answers to clients. */
+export async function readsOf(cluster: LabCluster): Promise<{ readonly ranges: number; readonly bytes: number }> {
+  const pages = (await Promise.all(cluster.members.map((member) => scrape(cluster, member)))).join('\n');
+  const sum = (series: RegExp) => [...pages.matchAll(series)].reduce((total, [, value]) => total + Number(value), 0);
+  return {
+    ranges: sum(/^grpc_server_handled_total\{.*grpc_method="Range".*\} (\S+)$/gm),
+    bytes: sum(/^etcd_network_client_grpc_sent_bytes_total (\S+)$/gm),
+  };
+}

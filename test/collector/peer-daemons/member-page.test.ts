@@ -162,3 +162,13 @@ describe('a page that is malformed or about another member is one error with a k
     });
   });
 });
+
+test('the node of the member is not passed on', () => {
+  const sample = daemonSample(0);
+  const members = sample.members.map((member) => ({
+    ...member,
+    node: { name: 'cp-1', cordoned: true },
+    nodeProblem: 'none',
+  }));
+  expect(JSON.parse(pageOf([{ ...sample, members }])).samples).toEqual(JSON.parse(pageOf([sample])).samples);
+});

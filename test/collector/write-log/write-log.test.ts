@@ -177,3 +177,21 @@ test('of a key that is as long as a request only the beginning is kept', async (
   expect(writer?.keys[0]?.key).toMatch(/^\/a\/a\/k+\.\.\. \(1000005 bytes\)$/);
   expect(writer?.keys[0]?.key.length).toBeLessThan(2000);
 });
+
+test.each([
+  ['the next entry', 3, false],
+  ['entries that a snapshot has replaced', 9, true],
+  ['an entry that is written again', 2, true],
+])('who listens is told whether writes were missed: %s', async (_, index, expected) => {
+  etcd.put(2, '/a/b/1');
+  await read();
+  etcd.put(index, '/a/b/2');
+  let missed = false;
+  await log.read(2, 'c1', {
+    onWrite: () => {},
+    onMissed: () => {
+      missed = true;
+    },
+  });
+  expect(missed).toBe(expected);
+});

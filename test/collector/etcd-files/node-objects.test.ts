@@ -1,0 +1,96 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { nodeAddressesOf, nodeStateOf, podStateOf, renewalOf } from '../../../src/collector/etcd-files/node-objects.ts';
+import { storedLease, storedNode, storedPod } from '../../lab/kubernetes-nodes.ts';
+import { storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
+
+const fixture = (name: string) =>
+  readFileSync(new URL(`../../fixtures/kubernetes/objects/${name}.pb`, import.meta.url));
+const json = (object: unknown) => Buffer.from(JSON.stringify(object));
+const nodes = new Set(['cp-1']);
+const seeded = { seed: 27, numRuns: 50 };
+
+test.each([
+  ['cp-1-ready', false, true],
+  ['cp-1-cordoned', true, true],
+  ['cp-3-lost', false, false],
+  ['cp-3-cordoned-lost', true, false],
+])('the node %s; the time of a taint is not that of the cordon', (name, cordoned, ready) =>
+  expect(nodeStateOf(fixture(`node-${name}`))).toEqual({ cordoned, ready }),
+);
+
+test('a taint counts more than the condition, and without both it is not known whether a node is ready', () => {
+  const spec = { taints: [{ key: 'node.kubernetes.io/not-ready' }] };
+  expect(
+    nodeStateOf(json({ kind: 'Node', spec, status: { conditions: [{ type: 'Ready', status: 'True' }] } }))?.ready,
+  ).toBe(false);
+  expect(nodeStateOf(storedAsProtobuf({ kind: 'Node', name: 'w-01' }))).toEqual({ cordoned: false });
+});
+
+test('what is encrypted, or of another kind, is no node', () => {
+  for (const value of [storedEncrypted(300), fixture('lease-cp-1'), json({ kind: 'Secret' })])
+    expect(nodeStateOf(value)).toBeUndefined();
+});
+
+test('nodes and leases are read alike from protobuf and from JSON', () => {
+  const times = fc.integer({ min: 1, max: 4e9 }).map((seconds) => seconds * 1000);
+  const alike = fc.property(fc.boolean(), times, fc.ipV4(), (ready, cordonedAt, address) => {
+    const time = new Date(cordonedAt).toISOString();
+    const managedFields = [
+      { time, fieldsV1: { 'f:spec': { 'f:unschedulable': {} } } },
+      { time: '2026-01-01T00:00:00Z' },
+    ];
+    const status = { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }], addresses: [{ address }] };
+    const asJson = json({ kind: 'Node', metadata: { managedFields }, spec: { unschedulable: true }, status });
+    for (const value of [asJson, storedNode('a', ready ? 'cordoned' : 'cordoned-lost', { cordonedAt, address })]) {
+      expect(nodeStateOf(value)).toEqual({ cordoned: true, cordonedAt, ready });
+      expect(nodeAddressesOf(value)).toContain(address);
+    }
+    const lease = json({ kind: 'Lease', spec: { renewTime: time.replace('000Z', '123456Z') } });
+    for (const value of [lease, storedLease('a', cordonedAt + 123)]) expect(renewalOf(value)).toBe(cordonedAt + 123);
+  });
+  fc.assert(alike, seeded);
+});
+
+test('a pod counts when a drain of one of the nodes takes it away', () => {
+  expect(podStateOf(fixture('api-6b4b594df5-2tfzc-on-cp-1'), nodes)).toMatchObject({ node: 'cp-1', leaves: false });
+  expect(podStateOf(fixture('api-6b4b594df5-5xx6l-on-cp-2'), nodes)).toBe('other');
+  for (const owner of ['DaemonSet', 'Node'] as const)
+    expect(podStateOf(storedPod('a', 'cp-1', { owner }), nodes)).toBe('other');
+  const asJson = json({
+    kind: 'Pod',
+    metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' },
+    spec: { nodeName: 'cp-1' },
+  });
+  expect(podStateOf(asJson, nodes)).toMatchObject({ leaves: true });
+});
+
+test('no damage throws, or gives a time that a recording cannot hold', () => {
+  const whole = fc.constantFrom(
+    storedNode('a', 'cordoned', { cordonedAt: 1e12 }),
+    storedLease('a', 1e12),
+    storedPod('a', 'cp-1'),
+  );
+  const damaged = fc
+    .tuple(whole, fc.array(fc.tuple(fc.nat(), fc.nat(255))), fc.nat(8000))
+    .map(([value, changes, length]) => {
+      const copy = Uint8Array.from(value);
+      for (const [at, byte] of changes) copy[at % copy.length] = byte;
+      return copy.subarray(0, length);
+    });
+  const part = fc.dictionary(
+    fc.constantFrom('managedFields', 'taints', 'conditions', 'addresses', 'renewTime', 'nodeName'),
+    fc.jsonValue(),
+  );
+  const misshapen = fc
+    .record({ kind: fc.constantFrom('Node', 'Lease', 'Pod'), metadata: part, spec: part, status: part })
+    .map(json);
+  const holds = fc.property(fc.oneof(damaged, misshapen, fc.constant(storedLease('a', 9e15))), (value) => {
+    podStateOf(value, nodes);
+    nodeAddressesOf(value);
+    for (const at of [nodeStateOf(value)?.cordonedAt, renewalOf(value)])
+      expect(new Date(at ?? 0).getTime()).not.toBeNaN();
+  });
+  fc.assert(holds, { ...seeded, numRuns: 400 });
+});

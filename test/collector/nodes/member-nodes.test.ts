@@ -1,0 +1,128 @@
+import { expect, test } from 'vitest';
+import { placeOf } from '../../../src/collector/etcd-files/key-place.ts';
+import { createMemberNodes } from '../../../src/collector/nodes/member-nodes.ts';
+import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
+import { withoutWrites } from '../../../src/collector/write-log/write-log.ts';
+import type { MemberSample } from '../../../src/model/sample/sample.ts';
+import { type NodeState, storedNode } from '../../lab/kubernetes-nodes.ts';
+
+/** A member that has applied `revision` entries; the node of member a was last written in `written`. */
+type Held = {
+  readonly revision: bigint;
+  readonly state: NodeState;
+  readonly written?: bigint;
+  readonly fault?: 'hangs' | 'fails';
+  readonly term?: bigint;
+};
+type Log = { readonly index: number; readonly wrote?: NodeState; readonly missed?: boolean };
+
+const key = '/registry/minions/a';
+const ready: Held = { revision: 5n, state: 'ready' };
+const cordoned: Held = { revision: 6n, state: 'cordoned' };
+
+function memberOf(id: string, held: Held | undefined): MemberSample {
+  const member = { id, name: id, endpoint: '', peerUrls: [], clientUrls: [], learner: false };
+  if (held === undefined) return member;
+  const { revision, term = 2n } = held;
+  const usual = { version: '3.5.16', leaderId: 'a', dbSizeBytes: 1, learner: false, errors: [], rttSeconds: 0 };
+  return { ...member, status: { ...usual, term, revision, raftIndex: revision, appliedIndex: revision } };
+}
+
+/** Each call is a sample four seconds later, of the leader a and the follower b; the log is that of b. */
+function watching() {
+  let [mono, calls] = [0, 0];
+  let log: Log | undefined;
+  const nodes = createMemberNodes(async (sample, { onWrite, onMissed }) => {
+    if (log?.wrote)
+      onWrite(key, placeOf(key), { kind: 'put', key: Buffer.from(key), value: storedNode('a', log.wrote), bytes: 1 });
+    if (log?.missed) onMissed();
+    return { ...sample, writes: log && { ...withoutWrites, memberId: 'b', index: log.index } };
+  });
+  const readerOf =
+    ({ revision, state, written = revision, fault }: Held): ReadValues =>
+    async ({ key: asked, minModRevision = 0n }) => {
+      calls += 1;
+      if (fault === 'hangs') return new Promise(() => {});
+      if (fault === 'fails') throw new Error('too many requests');
+      const found = {
+        key: asked,
+        value: storedNode('a', state),
+        modRevision: written,
+        createRevision: 1n,
+        version: 1n,
+        lease: 0n,
+      };
+      return {
+        from: { clusterId: 'c1', memberId: 'a' },
+        revision,
+        count: 1,
+        more: false,
+        kvs: written >= minModRevision ? [found] : [],
+      };
+    };
+  return async (held: Readonly<Record<string, Held>>, logged?: Log) => {
+    [mono, calls, log] = [mono + 4000, 0, logged];
+    const members = ['a', 'b'].map((id) => memberOf(id, held[id]));
+    const readers = new Map(Object.entries(held).map(([id, one]) => [id, readerOf(one)]));
+    const [first] = (
+      await nodes.add({ at: mono, mono, intervalSeconds: 4, clusterId: 'c1', members, endpoints: [] }, readers)
+    ).members;
+    return { cordoned: first?.node?.cordoned, problem: first?.nodeProblem, calls };
+  };
+}
+
+test('a member that is behind takes no cordon back, and neither does the end of all', async () => {
+  const look = watching();
+  expect((await look({ a: cordoned, b: ready })).cordoned).toBe(true);
+  expect((await look({ b: ready })).cordoned).toBe(true);
+  expect((await look({})).cordoned).toBe(true);
+});
+
+test.each([5n, 1_000_000n])('after a restore to revision %s the older node counts', async (revision) => {
+  const look = watching();
+  await look({ a: cordoned });
+  expect((await look({ a: { ...ready, revision, written: 5n, term: 1n } })).cordoned).toBe(false);
+});
+
+test('a member that freezes after its Status holds up no sample, and is not asked again', async () => {
+  const look = watching();
+  await look({ a: ready, b: ready });
+  const a: Held = { ...cordoned, fault: 'hangs' };
+  expect((await look({ a, b: cordoned })).cordoned).toBe(false);
+  expect((await look({ a, b: cordoned })).cordoned).toBe(true);
+  expect((await watching()({ a, b: cordoned })).cordoned).toBe(true);
+  expect(await look({ a })).toEqual({ cordoned: true, calls: 0 });
+  expect((await watching()({ a })).problem).toMatch(/not yet answered/);
+});
+
+test('reads that keep failing become seldom, and the old cordon no longer counts', async () => {
+  const look = watching();
+  await look({ a: cordoned });
+  const looks = [];
+  for (let turn = 0; turn < 30; turn += 1) looks.push(await look({ a: { ...cordoned, fault: 'fails' } }));
+  expect(looks[0]?.cordoned).toBe(true);
+  expect(looks.at(-1)).toEqual({ problem: 'nodes cannot be read: too many requests', calls: 0 });
+  expect(looks.filter(({ calls }) => calls > 0).length).toBeLessThan(9);
+});
+
+test.each([
+  ['holds', cordoned, true],
+  ['fails', { ...ready, revision: 6n }, false],
+] as const)('a cordon in the log that %s is read until it was applied', async (_, after, expected) => {
+  const look = watching();
+  await look({ a: ready, b: ready }, { index: 5 });
+  expect((await look({ a: ready, b: ready }, { index: 5, wrote: 'ready' })).calls).toBe(0);
+  expect((await look({ a: ready, b: ready }, { index: 6, wrote: 'cordoned' })).cordoned).toBe(false);
+  expect((await look({ a: after, b: after }, { index: 6 })).cordoned).toBe(expected);
+  expect(await look({ a: after, b: after }, { index: 6 })).toEqual({ cordoned: expected, calls: 0 });
+});
+
+test.each([
+  ['stands still', { index: 5 }],
+  ['has skipped entries', { index: 6, missed: true }],
+  ['cannot be read', undefined],
+])('etcd is asked when the log %s', async (_, log) => {
+  const look = watching();
+  await look({ a: ready, b: ready }, { index: 5 });
+  expect((await look({ a: cordoned, b: ready }, log)).cordoned).toBe(true);
+});

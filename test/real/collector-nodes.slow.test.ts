@@ -1,0 +1,152 @@
+import { expect, test } from 'vitest';
+import { readNodes, type StoredNodes } from '../../src/collector/nodes/read-nodes.ts';
+import { addUser } from '../lab/auth.ts';
+import { connectionTo } from '../lab/connection-to.ts';
+import { pause, resume } from '../lab/faults.ts';
+import { kubernetesIn, storedNode } from '../lab/kubernetes-nodes.ts';
+import { storedEncrypted } from '../lab/kubernetes-object.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { currentLeader, someFollower } from '../lab/leadership.ts';
+import { openReadValues } from '../lab/read-values.ts';
+import { readsOf } from '../lab/scrape.ts';
+import { inStep, nodeIn, sampling } from './collector-nodes.ts';
+import { pollingOfFile } from './collector-polling.ts';
+
+const { clusterOf } = pollingOfFile();
+const names = ['cp-1', 'cp-2', 'cp-3'];
+const seldom = { linearizableEverySeconds: 3600 };
+
+/** The Range calls of the samples of so many seconds. */
+async function rangesIn(seconds: number, cluster: LabCluster, { until }: ReturnType<typeof sampling>): Promise<number> {
+  // A slow read through the leader is made again, and is a Range too.
+  const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
+  const before = await readsOf(cluster);
+  await until(({ mono }) => mono > first.mono + seconds * 1000);
+  return (await readsOf(cluster)).ranges - before.ranges;
+}
+
+test('an idle etcd without Kubernetes is asked once, and nodes that come later are found', async () => {
+  const cluster = await clusterOf({ names });
+  const samples = sampling(connectionTo(cluster), seldom);
+  expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
+  expect(await rangesIn(9, cluster, samples)).toBe(0);
+  await kubernetesIn(cluster).addNodes();
+  await samples.until((sample) => nodeIn(sample, 'cp-1'));
+});
+
+test('beside a member nothing is asked, until that one is cut off', async () => {
+  const cluster = await clusterOf({ members: 3, names, version: '3.5', proxyPeers: true });
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes();
+  await inStep(cluster);
+  const local = await someFollower(cluster);
+  const samples = sampling(connectionTo(cluster, { dataDir: local.dataDir }), seldom);
+  await samples.next();
+  const renewedAt = Date.now();
+  await kubernetes.renewLease('cp-2', renewedAt);
+  await inStep(cluster);
+  expect(await rangesIn(7, cluster, samples)).toBe(0);
+  expect(nodeIn(await samples.next(), 'cp-2')?.kubeletAt).toBe(renewedAt);
+  await kubernetes.putNode('cp-2', 'cordoned');
+  await kubernetes.evictPod('a', 'cp-2');
+  await samples.until((sample) => nodeIn(sample, 'cp-2')?.podsLeft === 1);
+  cluster.links?.partition(
+    [local],
+    cluster.members.filter((member) => member !== local),
+  );
+  await kubernetes.putNode('cp-2', 'cordoned-lost');
+  await samples.until((sample) => nodeIn(sample, 'cp-2')?.ready === false);
+  expect(nodeIn(await samples.next(), 'cp-2')?.podsLeft).toBeUndefined();
+});
+
+test('the sample in which the leader is frozen has its cordon', async () => {
+  const cluster = await clusterOf({ members: 3, names });
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes();
+  const { next } = sampling(connectionTo(cluster));
+  await next();
+  const leader = await currentLeader(cluster);
+  await kubernetes.putNode(leader.name, 'cordoned');
+  await inStep(cluster);
+  pause(leader);
+  const { members } = await next().finally(() => resume(leader));
+  expect(members.find(({ id }) => id === leader.id)).toMatchObject({
+    statusError: { kind: 'timeout' },
+    node: { cordoned: true },
+  });
+});
+
+test.each(['3.4', '3.5'] as const)(
+  'a user of %s who may not read nodes is told so, and does not ask on',
+  async (version) => {
+    const cluster = await clusterOf({ names, version, auth: { password: 'root' } });
+    await kubernetesIn(cluster, '/kubernetes.io').addNodes();
+    await addUser(cluster, 'monitor', 'secret');
+    const connection = connectionTo(cluster, { user: { name: 'monitor', password: 'secret' } });
+    const samples = sampling(connection, seldom);
+    expect((await samples.next()).members[0]?.nodeProblem).toBe('etcd does not let this user read nodes');
+    expect(await rangesIn(9, cluster, samples)).toBe(0);
+    const { api } = await currentLeader(cluster);
+    await api.roleAdd('nodes');
+    await api.grantKeys('nodes', '/kubernetes.io/minions/');
+    await api.grantRole('monitor', 'nodes');
+    expect(nodeIn(await sampling(connection).next(), 'cp-1')).toEqual({ name: 'cp-1', cordoned: false, ready: true });
+  },
+);
+
+test('a node that is encrypted is said to be so', async () => {
+  const cluster = await clusterOf({ names });
+  await cluster.members[0]?.api.put('/registry/minions/cp-1', storedEncrypted(3000));
+  expect((await sampling(connectionTo(cluster)).next()).members[0]?.nodeProblem).toBe('its node is encrypted in etcd');
+});
+
+test('a node is found by an address that is one member’s and one node’s alone; what is unchanged is not sent again', async () => {
+  const cluster = await clusterOf();
+  const kubernetes = kubernetesIn(cluster);
+  const addNodes = (group: number) =>
+    cluster.members[0]?.api.putAll(
+      Array.from({ length: 120 }, (_, at) => [
+        `/registry/minions/w-${group}-${at}`,
+        storedNode('w', 'ready', { address: '192.0.2.200' }),
+      ]),
+    );
+  await Promise.all([1, 2].map(addNodes));
+  const addresses = {
+    z4: '192.0.2.1',
+    z6: '2001:DB8:0::1',
+    'z.example': '192.0.2.9',
+    lo: '127.0.0.1',
+    shared: '192.0.2.3',
+  };
+  for (const [name, address] of Object.entries(addresses)) await kubernetes.putNode(name, 'ready', { address });
+  const hosts = ['192.0.2.1', '[2001:db8::1]', 'z.example', '127.0.0.1', '192.0.2.200', '192.0.2.7'];
+  const members = hosts.map((id) => ({
+    id,
+    name: 'etcd',
+    peerUrls: [`https://${id}:2380`],
+    clientUrls: ['https://192.0.2.3:2379'],
+  }));
+  using values = openReadValues(cluster);
+  let stored: StoredNodes | undefined;
+  const found = async (now: number) => {
+    do stored = await readNodes({ read: values.read, members, whole: false, now }, stored);
+    while (stored.search?.next !== undefined);
+    return hosts.map((id) => stored?.nodes.get(id)).map((node) => node?.name ?? node?.problem?.split(', and ')[1]);
+  };
+  const expected = [
+    'z4',
+    'z6',
+    'z.example',
+    'it has no address of its own to look for',
+    '240 nodes have its address',
+    'none has its address',
+  ];
+  expect(await found(0)).toEqual(expected);
+  const before = await readsOf(cluster);
+  expect(await found(60_000)).toEqual(expected);
+  expect((await readsOf(cluster)).bytes - before.bytes).toBeLessThan(1000);
+  await kubernetes.putNode('late', 'ready', { address: '192.0.2.7' });
+  expect((await found(70_000)).at(-1)).toBe('late');
+  await Promise.all([3, 4, 5, 6, 7, 8, 9].map(addNodes));
+  expect((await found(140_000))[4]).toBe('more than 1000 nodes are not searched by address');
+});
