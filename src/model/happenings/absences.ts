@@ -23,6 +23,8 @@ type Absence = {
   readonly causes: Set<CauseId>;
   /** Whether it had begun before the first sample. */
   readonly wasFound: boolean;
+  /** Whether too few voters were healthy in a sample; the others may still name a leader then. */
+  lostQuorum?: boolean | undefined;
   version?: string | undefined;
   /** Of the absences that it is made of. */
   count: number;
@@ -45,7 +47,7 @@ export function createAbsences(threads: Threads): (thread: Thread, findings: rea
       return;
     }
     absence.longestSeconds = (thread.endedAt - thread.at) / 1000;
-    absence.pauseSeconds = absence.wasFound ? undefined : pauseOf(thread, now);
+    absence.pauseSeconds = absence.wasFound ? undefined : pauseOf(thread, absence, now);
     const earlier = [...threads.all].findLast((one) => one.topic === absent && one !== thread);
     const before = earlier && isRecent(earlier, thread.at, inTurnMs) ? absences.get(earlier) : undefined;
     if (!earlier || !before || !isInTurn(before, absence)) {
@@ -73,6 +75,7 @@ const noAbsence = (wasFound: boolean): Absence => ({
 const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'member-down' && subjectType === 'member';
 
 function record(absence: Absence, { events }: Thread, down: readonly string[], now: Now): void {
+  absence.lostQuorum ||= now.view.quorum.healthy < now.view.quorum.needed;
   for (const name of down) absence.names.add(name);
   for (const { cause } of now.view.causes) if (absenceCauses.has(cause)) absence.causes.add(cause);
   for (const { about, subject = '', subjectName = '' } of now.events.filter((event) => events.includes(event))) {
@@ -84,9 +87,11 @@ function record(absence: Absence, { events }: Thread, down: readonly string[], n
 }
 
 /** An election between two samples stops the writes unseen: then it is not known that they went on. */
-function pauseOf({ at, events }: Thread, { moment }: Now): number | undefined {
+function pauseOf({ at, events }: Thread, { lostQuorum }: Absence, { moment }: Now): number | undefined {
   const seconds = pauseSince(at, moment);
-  return seconds === 0 && (at === moment.at || events.some(({ about }) => about === 'leader')) ? undefined : seconds;
+  return seconds === 0 && (lostQuorum || at === moment.at || events.some(({ about }) => about === 'leader'))
+    ? undefined
+    : seconds;
 }
 
 const isOutage = ({ causes }: Absence): boolean => causes.has('quorum-lost') || causes.has('no-answer');

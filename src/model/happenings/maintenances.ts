@@ -17,6 +17,8 @@ type Maintenance = {
   readonly thread: Thread;
   readonly name: string;
   steps: NodeSteps;
+  /** Whether quorum was gone in a sample; the others may still name a leader then. */
+  lostQuorum?: boolean | undefined;
   /** Both as they were when the member came back. */
   pauseSeconds?: number | undefined;
   leader?: string | undefined;
@@ -72,6 +74,7 @@ function giveUp({ thread, name, steps }: Maintenance, { view, moment }: Now): vo
 function advance(one: Maintenance, steps: NodeSteps, { view, moment }: Now): void {
   const { thread } = one;
   one.steps = steps;
+  one.lostQuorum ||= isDown(steps) && view.quorum.healthy < view.quorum.needed;
   if (steps.backAt === view.at && steps.downAt !== undefined) {
     one.pauseSeconds = steps.foundDown ? undefined : pauseSince(steps.downAt, moment);
     one.leader = view.leader.name;
@@ -95,13 +98,13 @@ function maintenanceWords(one: Maintenance): Words {
   return wordsOf(`${name} rebooting as planned`, ['cordoned', drained, down, uncordoned]);
 }
 
-function rebootedWords({ name, steps, thread, pauseSeconds, leader }: Maintenance): Words {
+function rebootedWords({ name, steps, thread, pauseSeconds, leader, lostQuorum }: Maintenance): Words {
   const seconds = awaySeconds(steps);
   const hasHandedOver = steps.led && leader !== undefined && leader !== name;
   const { text, short } = wordsOf(`${name} rebooted${thread.severity === 'info' ? ' as planned' : ' with alarm'}`, [
     seconds !== undefined && `away ${wholeSeconds(seconds)}`,
     // An election between two samples stops the writes unseen.
-    !(steps.led && pauseSeconds === 0) && writesText(pauseSeconds),
+    !((steps.led || lostQuorum) && pauseSeconds === 0) && writesText(pauseSeconds),
   ]);
   const more = [hasHandedOver && `it led, ${leader} leads since`, goesOn(steps) && 'still cordoned'];
   return { short, text: [text, ...more].filter(Boolean).join('; ') };

@@ -16,7 +16,10 @@ export function happeningLine(happening: Happening, props: PaneProps, isExact: b
   const howLong = endedAt === at ? '' : ` ${lasted}${isExact && endedAt === undefined ? ', still' : ''}`;
   const room = Math.max(0, columns - widthOf(lead));
   const texts = textsOf(happening).map((text) => foreign(text, look));
-  const fitting = texts.find((text) => width(text) + width(howLong) <= room);
+  // Behind a single blank the time would read as a part of the last clause.
+  const fitting = texts.find(
+    (text) => width(text) + width(howLong) + Number(howLong !== '' && text !== texts.at(-1)) <= room,
+  );
   // What it was matters more than how long it took.
   const tail = fitting === undefined ? '' : howLong;
   const textTone = tone === 'dim' || kind === 'mark' ? tone : 'plain';

@@ -65,13 +65,13 @@ test('a lost quorum means no writes and no leader, and is regained in words', as
   await Promise.all(dead.map(kill9));
   await top.shows(
     /^ NO WRITES {2}Quorum is lost: 3 of 5 voters are down\./,
-    'quorum lost: 2 of 5 voters answer, 3 needed',
+    '■ quorum lost: 3 members down, no writes',
     ...dead.map(({ name }) => row(name, 'down')),
     ...othersOf(cluster, ...dead).map(({ name }) => row(name, 'attention', 'no leader ')),
   );
   await top.keysAnswer();
   await Promise.all(dead.map((member) => restart(cluster, member, { wait: false })));
   await top.shows(wellWith(5));
-  await top.logs(/● quorum was lost: .*no writes for/);
+  await top.logs('● quorum was lost: 3 members down');
   await top.quits();
 });

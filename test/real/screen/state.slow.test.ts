@@ -21,7 +21,7 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
     new RegExp(`^ DEGRADED  ${name} has a slow disk\\.`),
     row(name, 'attention', '.* \\d+! +\\d+! '),
     // The chart is drawn by the bound of the configuration too.
-    new RegExp(`^fsync p99   ${name} \\d+ ms   the others .*\\n +128 ┈`, 'm'),
+    new RegExp(`^fsync p99   ${name} \\d+ ms   the others (.*\\n){1,2} +128 ┈`, 'm'),
   );
   for (const other of othersOf(cluster, follower)) expect(screen).toMatch(row(other.name, 'well', '[^!\\n]*$'));
   await top.logs(/slow disk.* p99 \d+ ms > 128 ms/);
@@ -41,7 +41,7 @@ test('NOSPACE stands in the first line and at the members, until it is disarmed'
     /^ NO WRITES {2}The database is full/,
     'Reads and deletes still work',
     row('m\\d', 'attention'),
-    'alarm NOSPACE raised by',
+    '■ database full: no writes',
   );
   await top.keysAnswer();
   await recoverQuota(cluster);

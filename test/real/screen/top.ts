@@ -52,11 +52,16 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
     },
     logsEvent: async (text: string) => {
       await key('l', showsLog, 'the event log');
-      terminal.send(`/${text}\r`);
-      await shows(/ [1-9] with /, 'open, close');
+      await key('/', (screen) => screen.includes('filter: _'), 'the prompt');
+      // Letter by letter: an ENTER right behind pasted text is a part of it.
+      for (const [at, letter] of [...text].entries())
+        await key(letter, (screen) => screen.includes(`filter: ${text.slice(0, at + 1)}_`), 'a letter');
+      await shows(/ [1-9] with /);
+      await key('\r', (screen) => screen.includes('open, close'), 'the prompt gone');
       terminal.send('\r');
       await shows(new RegExp(`^ +[\\d:]+ .*${text}`, 'm'));
-      await key('/\rl', showsFrame, 'the filter and the event log gone');
+      await key('l', showsFrame, 'the event log gone');
+      await key('\x1b', (screen) => !screen.includes('clear filter'), 'the filter gone');
     },
     keysAnswer: async () => {
       await key('?', showsHelp, 'the help');
