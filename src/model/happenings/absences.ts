@@ -47,7 +47,8 @@ export function createAbsences(threads: Threads): (thread: Thread, findings: rea
       return;
     }
     absence.longestSeconds = (thread.endedAt - thread.at) / 1000;
-    absence.pauseSeconds = absence.wasFound ? undefined : pauseOf(thread, absence, now);
+    absence.pauseSeconds =
+      absence.wasFound || absence.causes.has('no-answer') ? undefined : pauseOf(thread, absence, now);
     const earlier = [...threads.all].findLast((one) => one.topic === absent && one !== thread);
     const before = earlier && isRecent(earlier, thread.at, inTurnMs) ? absences.get(earlier) : undefined;
     if (!earlier || !before || !isInTurn(before, absence)) {

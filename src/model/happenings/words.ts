@@ -22,7 +22,9 @@ export const wholeSeconds = (seconds: number): string => formatDuration(Math.max
 /** For how many seconds writes have failed since a wall time; undefined when a part of that time was not seen. */
 export function pauseSince(at: number, moment: Moment): number | undefined {
   const { failedSeconds, unknownSeconds } = writesPause(moment, at, moment.at);
-  return unknownSeconds > 0 ? undefined : failedSeconds;
+  // The sample before a pause is often unclear: followers still name the leader that has ended.
+  const unclearSeconds = failedSeconds > 0 ? 2 * moment.sample.intervalSeconds : 0;
+  return unknownSeconds > unclearSeconds ? undefined : failedSeconds;
 }
 
 /** What became of the writes, by the seconds of their pause; nothing where that is not known. */
