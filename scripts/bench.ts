@@ -4,6 +4,7 @@ import { type Figure, figureTable } from './bench/figure.ts';
 import { firstFrame } from './bench/first-frame.ts';
 import { hang } from './bench/hang.ts';
 import { memory } from './bench/memory.ts';
+import { nodes } from './bench/nodes.ts';
 import { parse } from './bench/parse.ts';
 import { quick } from './bench/quick.ts';
 import { refresh } from './bench/refresh.ts';
@@ -26,6 +27,7 @@ const sections: Readonly<Record<string, Section>> = {
   ring,
   memory,
   writes,
+  nodes,
   defrag,
 };
 const chosen = process.argv.slice(2);
