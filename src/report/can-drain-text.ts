@@ -1,5 +1,5 @@
 import { formatDuration } from '../model/basics/format.ts';
-import type { Drain, DrainAnswer } from '../model/maintenance/can-drain.ts';
+import type { Drain, DrainAnswer } from '../model/maintenance/drain.ts';
 import { refusalOf, refusedErrors } from '../model/sample/refusal.ts';
 import { causeText } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';

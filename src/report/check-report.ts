@@ -1,6 +1,7 @@
 import type { Unknown } from '../model/basics/reading.ts';
 import { shortStep, stepText } from '../model/basics/step.ts';
-import { canDrain, type Drain } from '../model/maintenance/can-drain.ts';
+import { canDrain } from '../model/maintenance/can-drain.ts';
+import type { Drain } from '../model/maintenance/drain.ts';
 import { type MetricId, metricIds, registry } from '../model/metrics/registry.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
 import { unjudgedOf } from '../model/summary/unjudged.ts';

@@ -66,9 +66,10 @@ function untilAnswered(): Watch {
   return { needed, ms: 65_000, everySeconds: 2, watched: 'the members, until they tell enough' };
 }
 
-/** A voter that still sees no leader when an election would be over is cut off. */
+/** A voter that still sees no leader when an election would be over is cut off. Whether a member is down on purpose, its node tells. */
 const elections: Watch = {
-  needed: isTooSoon,
+  needed: (view) =>
+    isTooSoon(view) || view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   ms: 6000,
   everySeconds: 1,
   watched: 'a voter that sees no leader, for a few seconds',

@@ -35,7 +35,7 @@ export function drainReady(name: string, flags: DrainReadyFlags): Promise<number
     const member = memberIn(view, name);
     if (member === undefined) return nobodyTells(view);
     if (flags.release === true) return planRelease(member);
-    return wait ? planBack(member, timeout, since) : planDrainReady(view, member, timeout);
+    return wait ? planBack(member, timeout, since ?? view.at) : planDrainReady(view, member, timeout);
   });
 }
 

@@ -62,7 +62,10 @@ function createNodesOfCluster(withWrites: WithWrites) {
   const withNode = (member: MemberSample, sample: ClusterSample): MemberSample => {
     const stored = reads.last()?.nodes.get(member.id) ?? { problem: reads.problem() };
     const node = nodeOf(stored, sample);
-    if (node === undefined) return stored.problem === undefined ? member : { ...member, nodeProblem: stored.problem };
+    if (node === undefined)
+      return stored.problem === undefined
+        ? member
+        : { ...member, nodeProblem: stored.problem, nodePending: reads.isPending() };
     const before = membersBefore.find(({ id }) => id === member.id)?.node;
     return { ...member, node: isDeepStrictEqual(node, before) ? before : node };
   };

@@ -26,7 +26,7 @@ export function createNodeReads() {
   let last: LastRead | undefined;
   /** Data before this revision are older than what is known. */
   let leastRevision = 0n;
-  let failure: { count: number; memberId: string; againAt: number; text: string } | undefined;
+  let failure: { count: number; memberId: string; againAt: number; text: string; mayPass: boolean } | undefined;
   const busy = new Set<string>();
 
   const readFrom = async (from: MemberSample, values: ReadValues, sample: ClusterSample, whole: boolean) => {
@@ -64,7 +64,13 @@ export function createNodeReads() {
     const isRefused = isDenied(error) && last?.prefix === undefined;
     const pauseMs = isRefused ? afterRefusalMs : Math.min((2 ** (count - 1) - 1) * 1000, longestPauseMs);
     const text = isRefused ? 'etcd does not let this user read nodes' : `nodes cannot be read: ${errorMessage(error)}`;
-    failure = { count, memberId, againAt: mono + pauseMs, text: shorten(text) };
+    failure = {
+      count,
+      memberId,
+      againAt: mono + pauseMs,
+      text: shorten(text),
+      mayPass: !isRefused && count < mostFailures / 2,
+    };
   };
 
   const bestFirst = (a: MemberSample, b: MemberSample): number =>
@@ -91,6 +97,8 @@ export function createNodeReads() {
       }
     },
     last: (): LastRead | undefined => last,
+    /** Whether the first answer, or the end of a search by address, is still to come. */
+    isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.mayPass ?? busy.size > 0)),
     /** Why nothing is known. */
     problem: (): string | undefined =>
       last

@@ -42,7 +42,7 @@ export function openMemberPage(now: () => number = () => performance.now()) {
 function ownOf(sample: ClusterSample, localId: string | undefined): ClusterSample | undefined {
   const { at, mono, intervalSeconds, clusterId } = sample;
   const member = sample.members.find(({ id }) => id === localId);
-  const own = member && { ...withOwnMetrics(member), node: undefined, nodeProblem: undefined };
+  const own = member && { ...withOwnMetrics(member), node: undefined, nodeProblem: undefined, nodePending: undefined };
   return own && { at, mono, intervalSeconds, clusterId, members: [own], endpoints: [] };
 }
 

@@ -92,6 +92,7 @@ const member = z.object({
   servingCertNotAfter: time.optional(),
   node: memberNode.optional(),
   nodeProblem: text.optional(),
+  nodePending: z.boolean().optional(),
 } satisfies FieldsOf<samples.MemberSample>);
 
 const otherCluster = z.object({

@@ -8,8 +8,9 @@ import { labelOf } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
 import { membersNamed } from '../view/member-order.ts';
-import { cordonedVoters, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import { besideNodes } from './beside-nodes.ts';
+import { type Drain, say, type Verdict, waitAndAsk } from './drain.ts';
 import {
   isRecentlyStarted,
   recentStartsBrief,
@@ -20,30 +21,6 @@ import {
 } from './recent-starts.ts';
 import { reservedText } from './reservation.ts';
 import { cutOffPairs, fittestSuccessor, isVoter, largestGroup, problemOf, whyUntried } from './voter-state.ts';
-
-/**
- * Whether a member may be taken down now. `after`: yes, after the steps in `first`. `wait`: not yet, because other
- * members have just started or are in maintenance.
- */
-export type DrainAnswer = 'yes' | 'after' | 'wait' | 'no' | 'unknown';
-
-/** The answer for one member, the reasons, and what to do first. */
-export type Drain = {
-  readonly memberId: string;
-  readonly label: string;
-  /** The name of its node, where that is known. */
-  readonly node?: string | undefined;
-  readonly leader: boolean;
-  readonly answer: DrainAnswer;
-  readonly reasons: readonly string[];
-  /** The main reason in a few words. */
-  readonly brief: string;
-  /** For how long other voters have still to run, where it waits for that. */
-  readonly secondsLeft?: number | undefined;
-  readonly first: readonly Step[];
-  /** Whether the answer can become yes without anybody's help, so that it makes sense to wait. */
-  readonly passes: boolean;
-};
 
 /** The answer for every member, in the order of the view. */
 export function canDrain(view: ClusterView, distribution?: DistributionId, reach?: ConnectionSettings): Drain[] {
@@ -77,15 +54,6 @@ export function drainsNamed(drains: readonly Drain[], name: string): Drain[] {
     : membersNamed(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
 }
 
-type Verdict = Pick<Drain, 'answer' | 'reasons' | 'brief' | 'secondsLeft' | 'first' | 'passes'>;
-
-const say = (
-  answer: DrainAnswer,
-  reasons: string | readonly string[],
-  first: readonly Step[] = [],
-  passes: boolean = false,
-): Verdict => ({ answer, reasons: [reasons].flat(), brief: [reasons].flat()[0] ?? '', first, passes });
-
 function answerFor(view: ClusterView, member: MemberView, commands: Commands): Verdict {
   const { quorum } = view;
   if (view.freshness.state === 'stale' || view.members.every(({ access }) => access === 'down'))
@@ -107,29 +75,6 @@ function answerFor(view: ClusterView, member: MemberView, commands: Commands): V
   const reserved = reservedText(view, member);
   if (reserved !== undefined) return say('no', reserved, [waitAndAsk], true);
   return besideNodes(view, member, answerBeside(view, member, commands));
-}
-
-/** One node at a time: a voter whose node is cordoned or not ready may go down at any moment, however well it is. */
-function besideNodes(view: ClusterView, member: MemberView, verdict: Verdict): Verdict {
-  const isRefusedForGood = verdict.answer === 'no' && !verdict.passes;
-  if (member.access === 'down' || isRefusedForGood) return verdict;
-  const others = view.members.filter((other) => other !== member && isVoter(other));
-  const away = others.find((other) => isRebooting(view, other));
-  if (away)
-    return {
-      ...say('wait', `${away.label} is rebooting, as planned`, [waitAndAsk], true),
-      brief: `${away.label} is away`,
-    };
-  if (verdict.answer === 'no') return verdict;
-  const cordoned = cordonedVoters(view).find((other) => other !== member);
-  if (cordoned) {
-    const first = `finish the maintenance of ${cordoned.label}, and uncordon its node`;
-    const isBack = stepsOf(view, cordoned)?.backAt !== undefined;
-    const reason = `${cordoned.label} is ${isBack ? 'still ' : ''}cordoned`;
-    return { ...say('wait', reason, [first], true), secondsLeft: isBack ? verdict.secondsLeft : undefined };
-  }
-  const notReady = others.find(({ access, sample }) => access !== 'down' && sample.node?.ready === false);
-  return notReady ? say('wait', `the node of ${notReady.label} is not ready`, [waitAndAsk], true) : verdict;
 }
 
 /** The answer for a voter while there is a quorum: it follows from the voters that would be left. */
@@ -205,8 +150,6 @@ export const needsWatching = (view: ClusterView): boolean =>
     (member) => isVoter(member) && member.access !== 'down' && !tellsUptime(member) && isRecentlyStarted(member),
   );
 
-const waitAndAsk = 'wait until this is over, then ask again';
-
 /** Waiting does not end an alarm. */
 const waitOrClearAlarm = ({ alarms }: ClusterView): string =>
   alarms.length > 0 ? 'clear the alarm as etcdoc check says, then ask again' : waitAndAsk;
@@ -243,7 +186,9 @@ function obstaclesOf(view: ClusterView, others: readonly MemberView[]): { text: 
 function notMeasuredTexts(others: readonly MemberView[]): string[] {
   const labels = (wanted: Access) => others.filter(({ access }) => access === wanted).map(({ label }) => label);
   const [withoutMetrics, withoutApi] = [labels('api-only'), labels('metrics-only')];
+  const withoutNode = others.filter(({ sample }) => sample.nodeProblem !== undefined).map(({ label }) => label);
   return [
+    ...(withoutNode.length === 0 ? [] : [`the nodes of ${withoutNode.join(', ')} are not known`]),
     ...(withoutMetrics.length === 0 ? [] : [`the disks of ${withoutMetrics.join(', ')} are not known (no metrics)`]),
     ...(withoutApi.length === 0 ? [] : [`only the metrics of ${withoutApi.join(', ')} answer, not the API`]),
   ];

@@ -4,7 +4,8 @@ import { secondCordon } from '../checks/nodes-cordoned.ts';
 import { awaySeconds, isDown, type NodeSteps, quietMs } from '../history/node-steps.ts';
 import { downForText, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { canDrainOne, type Drain } from './can-drain.ts';
+import { canDrainOne } from './can-drain.ts';
+import type { Drain } from './drain.ts';
 import { type Maintenance, runningMaintenance } from './progress.ts';
 
 /** The answer to "may I go on?". `WAIT` passes by itself or with the next step; `STOP` needs a person. */

@@ -1,6 +1,7 @@
 import { formatDuration, namesOf } from '../basics/format.ts';
 import type { ClusterView } from '../view/view.ts';
-import { canDrain, type Drain } from './can-drain.ts';
+import { canDrain } from './can-drain.ts';
+import type { Drain } from './drain.ts';
 import { isVoter } from './voter-state.ts';
 
 /** `canDrain` of all voters in two sentences: "cp-1 or cp-3 may go down in 13s: cp-2 is only just back. cp-1 leads: move that." */

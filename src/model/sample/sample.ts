@@ -98,6 +98,8 @@ export type MemberSample = {
   readonly node?: MemberNode | undefined;
   /** Why no node is known, where etcd has nodes or may have them. */
   readonly nodeProblem?: string | undefined;
+  /** The next samples may still bring its node. */
+  readonly nodePending?: boolean | undefined;
 };
 
 /** By how many seconds a clock is ahead of the one here, and how exact that is. */

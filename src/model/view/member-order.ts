@@ -1,3 +1,4 @@
+import { nodeNamesOf } from '../sample/member-node.ts';
 import type { MemberView } from './view.ts';
 
 const names = new Intl.Collator('en', { numeric: true });
@@ -30,7 +31,7 @@ export function membersNamed<Member>(
   const id = name.toLowerCase();
   const exact = members.filter((member) => of(member).label === name || of(member).id === id);
   if (exact.length > 0) return exact;
-  const onNode = members.filter((member) => of(member).node === name);
+  const onNode = members.filter((member) => (of(member).node ?? nodeNamesOf(of(member).label).at(-1)) === name);
   if (onNode.length > 0 || name.length < 4) return onNode;
   return members.filter((member) => of(member).id.startsWith(id));
 }

@@ -69,6 +69,7 @@ const sample: EveryField<ClusterSample> = {
         podsLeft: 14,
         evictedAt: 1_759_999_998_000,
       },
+      nodePending: true,
       nodeProblem: 'the nodes are encrypted in etcd',
     },
   ],

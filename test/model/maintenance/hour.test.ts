@@ -201,3 +201,19 @@ test('the recording of a real Kubernetes, at each moment of what was done', asyn
   // Then two disks are slow.
   expect(lines.filter(({ at }) => clock(at) < '19:08:50')).toEqual([]);
 });
+
+test('there is no yes before the nodes were read; where they cannot be, the yes says so', () => {
+  const answer = (nodePending: boolean) => {
+    const unread = { node: undefined, nodeProblem: 'no answer', nodePending };
+    const samples = hourUntil(10).map((sample) => ({
+      ...sample,
+      members: sample.members.map((one) => ({ ...one, ...unread })),
+    }));
+    return canDrain(viewOf(samples))[1];
+  };
+  expect(answer(true)).toMatchObject({ answer: 'unknown', passes: true });
+  expect(answer(false)).toMatchObject({
+    answer: 'yes',
+    reasons: expect.arrayContaining(['the nodes of a, c are not known']),
+  });
+});

@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { kill9, restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
+import { sleep } from '../../lab/wait.ts';
 import { programsInPath } from '../programs-in-path.ts';
 import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
@@ -28,6 +29,8 @@ test('the loop of the README reboots three nodes as it is written', { timeout: 6
     output.push(line);
     // The command that waits has had its first look.
     if (down !== undefined && line.startsWith('Plan:')) {
+      // The kernel tells the start of a process up to a second too early.
+      await sleep(2000);
       startedAt = Date.now();
       await restart(cluster, down);
       down = undefined;
