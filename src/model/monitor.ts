@@ -86,7 +86,17 @@ export function createMonitor(options: MonitorOptions): Monitor {
     const found = evaluateCauses({ moment, view: facts, findings, alerts: alertsBefore, commands });
     const causes = rules === undefined ? found : limitToFindingSeverity(found);
     const past = { events: eventsUpTo(number), happenings: happeningLists.at(number)?.value };
-    return { ...facts, rules, bounds, findings, causes, unmeasured, alerts: alertsThen, ...past };
+    return {
+      ...facts,
+      rules,
+      bounds,
+      flags: options.reach?.envFlags,
+      findings,
+      causes,
+      unmeasured,
+      alerts: alertsThen,
+      ...past,
+    };
   }
 
   function eventsUpTo(number: number): readonly EventEntry[] {

@@ -6,7 +6,16 @@ import type { Facts } from '../view/derive-view.ts';
 import type { Finding } from '../view/finding.ts';
 import { standsStill } from '../view/health.ts';
 import { isAway } from '../view/quorum.ts';
-import { cordonedVoters, downForText, downSeconds, pastReboots, rebootOf } from '../view/reboots.ts';
+import {
+  cordonedVoters,
+  downForText,
+  downSeconds,
+  isRebooting,
+  pastReboots,
+  rebootOf,
+  takeOverSeconds,
+  waitedForElection,
+} from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
 
@@ -69,29 +78,20 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
   return undefined;
 }
 
-/** What the end of a leader brings, and for how many seconds: an election, and requests that waited for it, which stay in the window. */
-export const takeOverSeconds = 10;
 const ofElection: readonly CheckId[] = ['no-leader', 'quorum-margin', 'split-view', 'linearizable-read'];
-const ofRequests: readonly CheckId[] = [
-  'slow-apply',
-  'slow-read-index',
-  'grpc-slow',
-  'grpc-failed',
-  'proposals-failed',
-];
 
-/** Whether a finding is only what a planned reboot brings with it. `all` are the findings of that moment. */
-export function followsFromReboot(finding: Finding, all: readonly Finding[], facts: Facts): boolean {
-  const { check, subject, severity } = finding;
-  if (check === 'planned-reboot') return false;
-  return (facts.nodeSteps ?? []).some((steps) => {
-    const { memberId, led, downAt, backAt, unplanned } = steps;
-    if (downAt === undefined || unplanned) return false;
-    const isOn = backAt === undefined && all.some((one) => one.check === 'planned-reboot' && one.subject === memberId);
-    if (isOn && subject === memberId && !check.startsWith('alarm-')) return true;
-    if (isOn && check === 'quorum-margin' && severity === 'warning') return true;
-    const seconds = downSeconds(facts, steps);
-    if (led && isOn && ofElection.includes(check)) return seconds <= takeOverSeconds;
-    return led === true && ofRequests.includes(check) && seconds <= takeOverSeconds + 60;
+/** Whether a finding is only what a planned reboot brings with it. `findings` are all of that moment. */
+export function followsFromReboot(
+  { check, subject, severity }: Finding,
+  findings: readonly Finding[],
+  facts: Facts,
+): boolean {
+  if (check === 'planned-reboot' || check.startsWith('alarm-')) return false;
+  if (waitedForElection(facts, check)) return true;
+  return facts.members.some((member) => {
+    const steps = isRebooting({ findings }, member) ? rebootOf(facts, member) : undefined;
+    if (steps === undefined) return false;
+    if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
+    return steps.led && ofElection.includes(check) && downSeconds(facts, steps) <= takeOverSeconds;
   });
 }

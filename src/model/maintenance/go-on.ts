@@ -47,7 +47,7 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
   const drain = canDrainOne(view, member);
   const reboot = (when: string) =>
     refusal(drain) ??
-    go(drain.leader ? `Move the leader, then reboot ${label}${moveText(drain)}` : `Reboot ${label} ${when}.`);
+    go(drain.leader ? `Move the leader, then reboot ${label}${moveText(drain, view)}` : `Reboot ${label} ${when}.`);
   if (steps.drainedAt !== undefined) {
     const detail = 'Let kubectl drain end: a pod that may not leave is not seen.';
     return { headline: `${label} is drained.`, detail, goOn: reboot('now') };
@@ -89,16 +89,17 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
   const headline = `${back}. Uncordon it.`;
   if (next === undefined) return { headline, goOn: go(`Uncordon ${label}: it is the last one.`) };
-  return { headline, goOn: answerForNext(canDrainOne(view, next)) };
+  return { headline, goOn: answerForNext(canDrainOne(view, next), view) };
 }
 
 function betweenNodes(view: ClusterView, { done, next }: Maintenance): Stage | undefined {
   const headline = `${done.length} of ${view.quorum.voters} nodes ${done.length === 1 ? 'is' : 'are'} done.`;
-  return next && { headline, goOn: answerForNext(canDrainOne(view, next)) };
+  return next && { headline, goOn: answerForNext(canDrainOne(view, next), view) };
 }
 
-const answerForNext = (drain: Drain): GoOn =>
-  refusal(drain) ?? go(`${drain.label} is next.${drain.leader ? ` Move the leader first${moveText(drain)}` : ''}`);
+const answerForNext = (drain: Drain, view: ClusterView): GoOn =>
+  refusal(drain) ??
+  go(`${drain.label} is next.${drain.leader ? ` Move the leader first${moveText(drain, view)}` : ''}`);
 
 /** Undefined where the member may go. */
 function refusal({ label, answer, passes, brief, secondsLeft }: Drain): GoOn | undefined {
@@ -107,7 +108,7 @@ function refusal({ label, answer, passes, brief, secondsLeft }: Drain): GoOn | u
   return { word: passes ? 'WAIT' : 'STOP', text: `Leave ${label} up: ${brief}.` };
 }
 
-function moveText({ first }: Drain): string {
+function moveText({ first }: Drain, { flags = '' }: ClusterView): string {
   const [step] = first.map(shortStep);
-  return typeof step === 'object' ? `: ${step.command}` : '.';
+  return typeof step === 'object' ? `: ${step.command} ${flags}`.trimEnd() : '.';
 }

@@ -1,7 +1,7 @@
 import { formatDuration } from '../basics/format.ts';
-import { takeOverSeconds } from '../checks/planned-reboot.ts';
 import { goesOn, type NodeSteps } from '../history/node-steps.ts';
 import { pauseIn } from '../history/writes-pause.ts';
+import { takeOverSeconds } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { isVoter } from './voter-state.ts';
 

@@ -1,5 +1,6 @@
 import { joinNames } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
+import { nobodyUsesIt } from '../causes/unusual-load.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
@@ -42,7 +43,7 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   );
   const calm = { why: [], do: [], chart: 'load', subject: 'cluster', others: [], notes } as const;
   if (row === undefined) {
-    const unused = view.causes.find(({ cause }) => cause === 'clients-gone')?.headline;
+    const unused = notes.find((note) => note === nobodyUsesIt);
     const headline = unused ?? endedText(view) ?? calmHeadline(view);
     return { ...calm, badge: healthy, headline, effect: '', notes: notes.filter((note) => note !== unused) };
   }

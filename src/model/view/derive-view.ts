@@ -19,6 +19,7 @@ import { leadershipOf } from './leadership.ts';
 import { sortMembers } from './member-order.ts';
 import { endedOutage } from './outage.ts';
 import { quorumOf } from './quorum.ts';
+import { waitedForElection } from './reboots.ts';
 import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
 import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
 import { writesOver, writesSeconds } from './writes.ts';
@@ -153,13 +154,15 @@ function memberViewOf(
   const { member, moment } = context;
   const own = alarms.filter(({ memberId }) => memberId === member.id);
   const readings = withoutOldWrites(readingsOf(context, levelsOf));
+  const nodeSteps = moment.changes('nodeSteps').at(-1)?.value;
   const health = healthOf({
     member,
     readings,
     alarms: own,
     secondsSinceRestart: secondsSinceRestart(moment, member.id),
     apiAnswers: moment.sample.clusterId !== undefined,
-    isPast: (check) => endedOutage(moment, check, member.id) !== undefined,
+    isPast: (check) =>
+      endedOutage(moment, check, member.id) !== undefined || waitedForElection({ at: moment.at, nodeSteps }, check),
   });
   return {
     id: member.id,

@@ -1,3 +1,4 @@
+import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration } from '../basics/format.ts';
 import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
 import { isLearner, labelById } from '../sample/access.ts';
@@ -43,3 +44,21 @@ export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId:
     const seconds = awaySeconds(steps);
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
+
+/** In this time another member leads when a leader has ended. */
+export const takeOverSeconds = 10;
+
+/** Checks that count the requests which waited meanwhile, and for how long they do. */
+const ofRequests: readonly CheckId[] = [
+  'slow-apply',
+  'slow-read-index',
+  'grpc-slow',
+  'grpc-failed',
+  'proposals-failed',
+];
+const windowSeconds = 60;
+
+/** Whether what a check finds may come from the planned reboot of a leader. */
+export const waitedForElection = ({ at, nodeSteps = [] }: Omit<WithSteps, 'members'>, check: CheckId): boolean =>
+  ofRequests.includes(check) &&
+  nodeSteps.some(({ led, downAt = 0 }) => led && Math.abs(at - downAt) <= (takeOverSeconds + windowSeconds) * 1000);

@@ -55,6 +55,8 @@ export type ClusterView = {
   readonly writes?: WritesView | undefined;
   /** Each maintenance of the node of a member that was seen, oldest first. */
   readonly nodeSteps?: readonly NodeSteps[] | undefined;
+  /** The flags with which another command of etcdoc finds this cluster; none where it needs none. */
+  readonly flags?: string | undefined;
   /** When writes worked and when they did not, oldest first. */
   readonly writesStates?: readonly Change<WritesState>[] | undefined;
   /** Problems of the collector itself. */

@@ -28,7 +28,9 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
     return row(columns, [span(`${left}${sentence(diagnosis, look, room)}${time.text} `, 'past')]);
   }
   const left = columns - width(badge.text) - 1;
-  const needed = width(foreign(diagnosis.headline, look).replace(/\.$/, '')) + 2;
+  // How long another reboot took matters less than the clock.
+  const least = diagnosis.headline.replace(diagnosis.goOn ? /;.* took .*|\.$/ : /\.$/, '');
+  const needed = width(foreign(least, look)) + 2;
   // Where it is short the word before the clock goes: a clock that runs says the same. What is not the present says so, without the time.
   const isPresent = facts.mode === 'live' && !isStale(view, facts);
   const choices: readonly (readonly Span[])[] = isPresent ? [right, [time], []] : [right, right.slice(0, -1)];
