@@ -285,6 +285,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: stale reading."
             description: Look at the members it names.
+        - alert: EtcdNodesCordoned
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: second node cordoned."
+            description: Look at the members it names.
     - name: etcdoc-itself
       rules:
         - alert: EtcdocAbsent

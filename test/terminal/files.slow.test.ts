@@ -38,6 +38,14 @@ test('o writes the sample and the screen, readable by the owner alone, and says 
   expect(readdirSync(cwd)).toHaveLength(4);
 });
 
+test('O writes the report of what is held, and says where', async () => {
+  const cwd = temporaryDirectory();
+  const terminal = await openReplay(fixture('slow-disk'), [], { ...wide, cwd });
+  await pressAll(terminal, [['O', /wrote .*\.html/]]);
+  const [page = ''] = readdirSync(cwd);
+  expect(readFileSync(join(cwd, page), 'utf8')).toMatch(/slow disk[\s\S]*<svg|<svg[\s\S]*slow disk/);
+});
+
 test.each([
   ['a terminal', {}, (sequence: string) => sequence],
   [

@@ -186,4 +186,4 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
 };
 
 /** Keys that are pressed elsewhere: they end or stop the program, write files, or paint again. */
-export const keysElsewhere = ['q', 'ctrl-c', 'ctrl-z', 'ctrl-l', 'o', 'y'];
+export const keysElsewhere = ['O', 'q', 'ctrl-c', 'ctrl-z', 'ctrl-l', 'o', 'y'];

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kill9, restart } from '../../lab/faults.ts';
 import { moveLeader } from '../../lab/leadership.ts';
+import { eventually } from '../../lab/wait.ts';
+import { openProgram } from '../../terminal/program.ts';
 import { daemonsOfFile, is } from '../serve/daemons.ts';
 import { nodes, type PlaneOptions, rke2Names, startControlPlane } from './control-plane.ts';
 
@@ -15,6 +17,9 @@ test.concurrent.for<[string, PlaneOptions]>([
 ])('three nodes in turn, %s', { timeout: 600_000 }, async ([, options], context) => {
   const { cluster, members, kubernetes, flags, openScreens, check } = await startControlPlane(options, context);
   const shows = await openScreens();
+  const page = join(cluster.directory, 'hour.md');
+  const reporting = await openProgram(['top', '-b', '-o', 'line', '--report', page, ...flags]);
+  context.onTestFinished(() => reporting.close());
   const daemon = await startDaemon([...flags, '--interval', '2', '--scope', 'cluster']);
   await shows('HEALTHY All 3 members answer', 'Any one may go down now. cp-1 leads: move that.');
 
@@ -83,6 +88,8 @@ test.concurrent.for<[string, PlaneOptions]>([
 
   // A sample can fall into the moment in which the leader is moved.
   await shows(/HEALTHY 3 nodes rebooted in \w+; writes (never stopped|stopped for [\d.]{1,3}s)/);
+  const tellsAll = async () => readFileSync(page, 'utf8').match(/rebooted as planned: away/g)?.length === 3;
+  await eventually(tellsAll, { what: 'three reboots in the report' });
   expect(daemon.lines.filter(({ msg }) => msg === 'ETCD_MAINTENANCE').map(({ level }) => level)).toEqual([
     'info',
     'info',

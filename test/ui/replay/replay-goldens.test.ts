@@ -12,7 +12,7 @@ type Moment = {
 };
 
 const moments: readonly Moment[] = [
-  { recording: 'healthy-3', at: 19, moment: 'well', says: [/^ HEALTHY {2}All 3 members answer/, /leader cp-\d/] },
+  { recording: 'healthy-3', at: 19, moment: 'well', says: [/^ HEALTHY {2}All 3 members answer/, /may go down/] },
   {
     recording: 'slow-disk',
     at: 34,
