@@ -1,6 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { median } from '../basics/median.ts';
 import { secondsWithoutLeader } from '../history/member-state.ts';
+import { isSetUpWrongly } from '../history/node-steps.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Finding } from '../view/finding.ts';
@@ -40,7 +41,8 @@ export const plannedRebootCheck: Check = {
   ...ofNodes,
   ofMember: (member, { moment, bounds }, facts) => {
     const steps = rebootOf(facts, member);
-    if (steps === undefined || secondsWithoutLeader(moment, member.id) !== undefined) return undefined;
+    if (steps === undefined || isSetUpWrongly(member.sample) || secondsWithoutLeader(moment, member.id) !== undefined)
+      return undefined;
     const [value, threshold] = [downSeconds(facts, steps), bounds.critical ?? bounds.warning ?? learnedSeconds(facts)];
     if (value > threshold || whyNotAlone(facts, member) !== undefined) return undefined;
     return {

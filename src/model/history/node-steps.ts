@@ -55,6 +55,7 @@ export function createNodeSteps(): (sample: ClusterSample, news: News) => readon
     const seen = new Map<string, Last>();
     for (const member of sample.members) {
       const [node, before] = [nodeOf(member, cordoned), last.get(member.id)];
+      if (node === undefined && member.nodeProblem !== undefined) continue;
       const now = lookAt(sample, member, node, before);
       const open = all.findLast((one) => one.memberId === member.id && goesOn(one));
       const steps = open ?? (node?.cordoned && !before?.cordoned ? begun(sample, member, node, before) : undefined);
@@ -64,7 +65,7 @@ export function createNodeSteps(): (sample: ClusterSample, news: News) => readon
       seen.set(member.id, now);
     }
     last = seen;
-    // A member that was removed, and a node that stays cordoned for good, are in no maintenance.
+    // No maintenance is told of a member that was removed, a node that is no longer known, and one that stays cordoned for good.
     const holds = (one: NodeSteps) =>
       !goesOn(one) || (seen.has(one.memberId) && sample.at - (one.cordonedAt ?? one.seenAt) < standingSeconds * 1000);
     if (!all.every(holds)) all = all.filter(holds);
@@ -72,13 +73,15 @@ export function createNodeSteps(): (sample: ClusterSample, news: News) => readon
   };
 }
 
-/** Errors of a member that is there, and is set up wrongly. */
-const noAbsence: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted', undefined]);
+/** Whether a member is there, and is set up wrongly: no reboot explains that. */
+export const isSetUpWrongly = ({ statusError }: MemberSample): boolean => wrongSetUps.has(statusError?.kind);
+
+const wrongSetUps: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted'] as const);
 
 function lookAt({ at }: ClusterSample, member: MemberSample, node?: MemberNode, before?: Last): Last {
   const { status, statusError, metrics } = member;
   const hadStatus = status !== undefined || before?.hadStatus === true;
-  const isSilent = !noAbsence.has(statusError?.kind) && !refusesStatus(member) && !isHidden(member);
+  const isSilent = statusError !== undefined && !isSetUpWrongly(member) && !refusesStatus(member) && !isHidden(member);
   // While etcd stops or starts, its metrics page answers and its API does not.
   const isAway = isSilent && (metrics === undefined || hadStatus);
   const awaySince = isAway ? (before?.awaySince ?? at) : undefined;

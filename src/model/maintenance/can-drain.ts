@@ -4,7 +4,6 @@ import { type Commands, commandsFor } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
 import type { Access } from '../sample/access.ts';
-import { labelOf } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
 import { membersNamed } from '../view/member-order.ts';
@@ -127,10 +126,7 @@ function answerBeside(view: ClusterView, member: MemberView, commands: Commands)
   const reasons = [left, ...notMeasuredTexts(others)];
   if (member.role !== 'leader') return say('yes', reasons, [], passes);
   const successor = fittestSuccessor(view, sound);
-  // A command needs the whole name, also in a view with short ones.
-  const move = successor
-    ? commands.moveLeader({ ...successor, label: labelOf(successor.sample) })
-    : 'move the leader to another voter';
+  const move = successor ? commands.moveLeader(successor) : 'move the leader to another voter';
   return say('after', ['it leads: moving the leader first spares an election', ...reasons], [move]);
 }
 

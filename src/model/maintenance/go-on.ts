@@ -1,7 +1,7 @@
 import { formatDuration } from '../basics/format.ts';
-import { shortStep } from '../basics/step.ts';
 import { secondCordon } from '../checks/nodes-cordoned.ts';
 import { awaySeconds, isDown, type NodeSteps, quietMs } from '../history/node-steps.ts';
+import { isAway } from '../view/quorum.ts';
 import { downForText, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { canDrainOne } from './can-drain.ts';
@@ -47,7 +47,7 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
   const drain = canDrainOne(view, member);
   const reboot = (when: string) =>
     refusal(drain) ??
-    go(drain.leader ? `Move the leader, then reboot ${label}${moveText(drain, view)}` : `Reboot ${label} ${when}.`);
+    go(drain.leader ? `Move the leader, then reboot ${label}: ${moveLeader(view)}` : `Reboot ${label} ${when}.`);
   if (steps.drainedAt !== undefined) {
     const detail = 'Let kubectl drain end: a pod that may not leave is not seen.';
     return { headline: `${label} is drained.`, detail, goOn: reboot('now') };
@@ -70,11 +70,7 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
 
 function whileDown({ view, member, steps, next }: AtNode): Stage {
   const { label } = member;
-  if (!isRebooting(view, member))
-    return {
-      headline: `${label} is down.`,
-      goOn: { word: 'STOP', text: `Take no other node down: bring ${label} back.` },
-    };
+  if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: bringBack(member) };
   return {
     headline: `${label} is rebooting, as planned, ${downForText(view, steps)}.`,
     goOn: wait(`Leave ${next?.label ?? 'the others'} alone until ${label} has been back for 1 minute.`),
@@ -89,17 +85,26 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
   const headline = `${back}. Uncordon it.`;
   if (next === undefined) return { headline, goOn: go(`Uncordon ${label}: it is the last one.`) };
-  return { headline, goOn: answerForNext(canDrainOne(view, next), view) };
+  return { headline, goOn: answerForNext(view, next) };
 }
 
 function betweenNodes(view: ClusterView, { done, next }: Maintenance): Stage | undefined {
   const headline = `${done.length} of ${view.quorum.voters} nodes ${done.length === 1 ? 'is' : 'are'} done.`;
-  return next && { headline, goOn: answerForNext(canDrainOne(view, next), view) };
+  return next && { headline, goOn: answerForNext(view, next) };
 }
 
-const answerForNext = (drain: Drain, view: ClusterView): GoOn =>
-  refusal(drain) ??
-  go(`${drain.label} is next.${drain.leader ? ` Move the leader first${moveText(drain, view)}` : ''}`);
+function answerForNext(view: ClusterView, next: MemberView): GoOn {
+  if (isAway(next)) return bringBack(next);
+  const drain = canDrainOne(view, next);
+  return (
+    refusal(drain) ?? go(`${next.label} is next.${drain.leader ? ` Move the leader first: ${moveLeader(view)}` : ''}`)
+  );
+}
+
+const bringBack = ({ label }: MemberView): GoOn => ({
+  word: 'STOP',
+  text: `Take no other node down: bring ${label} back.`,
+});
 
 /** Undefined where the member may go. */
 function refusal({ label, answer, passes, brief, secondsLeft }: Drain): GoOn | undefined {
@@ -108,7 +113,5 @@ function refusal({ label, answer, passes, brief, secondsLeft }: Drain): GoOn | u
   return { word: passes ? 'WAIT' : 'STOP', text: `Leave ${label} up: ${brief}.` };
 }
 
-function moveText({ first }: Drain, { flags = '' }: ClusterView): string {
-  const [step] = first.map(shortStep);
-  return typeof step === 'object' ? `: ${step.command} ${flags}`.trimEnd() : '.';
-}
+/** It names no successor: which is the fittest changes from sample to sample. */
+const moveLeader = ({ flags = '' }: ClusterView): string => `etcdoc move-leader ${flags}`.trimEnd();

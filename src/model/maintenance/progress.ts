@@ -59,6 +59,8 @@ export function endedText(view: ClusterView): string | undefined {
   const maintenance = maintenanceOf(view);
   if (maintenance?.endedAt === undefined) return undefined;
   const { since, endedAt, steps } = maintenance;
+  // It would read as if it were said of the time since, too.
+  if (pauseIn(view.writesStates ?? [], endedAt, view.at).failedSeconds > 0) return undefined;
   const seconds = Math.round((endedAt - since) / 1000);
   const took = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
   const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} rebooted in ${took}`;

@@ -130,7 +130,7 @@ export const followersOf = (member: MemberView, view: ClusterView): readonly Mem
   );
 
 /**
- * The voter that takes the leadership best: in step, with a connection to as many voters as there can be, with a disk that is not slow, and the
+ * The voter that takes the leadership best: in step, with a connection to as many voters as there can be, not cordoned, with a disk that is not slow, and the
  * least unused space in its database, so that it does not have to be defragmented soon itself.
  */
 export function fittestSuccessor(
@@ -146,10 +146,14 @@ export function fittestSuccessor(
       isInStep(member) &&
       followers(member) >= view.quorum.needed,
   );
+  const cordoned = ({ sample }: MemberView) => Number(sample.node?.cordoned === true);
   const unused = ({ readings }: MemberView) => (readings.dbSizeBytes.value ?? 0) - (readings.dbInUseBytes.value ?? 0);
   return able.toSorted(
     (a, b) =>
-      followers(b) - followers(a) || Number(a.health === 'SLOW') - Number(b.health === 'SLOW') || unused(a) - unused(b),
+      followers(b) - followers(a) ||
+      cordoned(a) - cordoned(b) ||
+      Number(a.health === 'SLOW') - Number(b.health === 'SLOW') ||
+      unused(a) - unused(b),
   )[0];
 }
 

@@ -53,9 +53,9 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   return { ...calm, badge, headline: stage?.headline ?? row.headline(view), effect, goOn: stage?.goOn };
 }
 
-/** The last step asks nothing of `canDrain`, and must not be green below a red badge. */
-const heldBack = (goOn: GoOn, { level }: Badge): GoOn =>
-  goOn.word === 'GO' && level === 'critical' ? { word: 'STOP', text: 'Mend this first.' } : goOn;
+/** The last step asks nothing of `canDrain`, and must not be green while quorum or writes are in doubt. */
+const heldBack = (goOn: GoOn, { word }: Badge): GoOn =>
+  goOn.word === 'GO' && word !== 'DEGRADED' ? { word: 'STOP', text: 'Mend this first.' } : goOn;
 
 function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
   const { word, level, why } = row;

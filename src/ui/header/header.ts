@@ -54,7 +54,9 @@ function goOnLines({ diagnosis, facts, look, columns }: Frame, goOn: GoOn): Line
   const badge = goOnBadge(goOn, columns, facts.paused && facts.mode === 'live');
   const room = columns - width(badge.text) - 1;
   const [note] = diagnosis.badge.level === 'ok' ? diagnosis.notes : [];
-  const below = fitSentences(foreign(`${diagnosis.effect} ${note ?? ''}`, look), room);
+  // A note says more than that reads and writes work, and less than what may stand beside that.
+  const said = sentencesOf(diagnosis.effect).length > 1 ? diagnosis.effect : (note ?? diagnosis.effect);
+  const below = fitSentences(foreign(said, look), room);
   return [
     row(columns, [badge, span(` ${fitParts(foreign(goOn.text, look), room)}`, 'bold')]),
     row(columns, [span(`${' '.repeat(columns - room)}${below}`)]),

@@ -2,7 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { fittestSuccessor } from '../../../src/model/maintenance/voter-state.ts';
 import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
+import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { judge } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
@@ -33,7 +35,7 @@ describe('three nodes in turn', () => {
       270,
       'MAINTENANCE c is rebooting, as planned, for 40s; b took 50s. | WAIT Leave a alone until c has been back for 1 minute. | 01',
     ],
-    [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: '],
+    [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
     [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a: it is the last one. | 00'],
     [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
     [1602, calm],
@@ -101,6 +103,7 @@ describe('an alarm', () => {
       /^AT RISK b has been down.*STOP.*11$/,
     ],
     ['a second voter down', 24, { b: rebooting, c: { down: 24 }, d: {}, e: {} }, /^AT RISK .*STOP.*11$/],
+    ['the next one fails', 220, { b: wholeHour.b, c: { down: 200 } }, /^AT RISK c is down\. \| STOP .*11$/],
     ['down without a cordon', 60, { b: { down: 20 } }, /^AT RISK b is down\. \| 11$/],
     ['cordoned after it failed', 60, { b: { down: 20, cordoned: 40 } }, /^AT RISK b is down\..*11$/],
     ['uncordoned while it is down', 60, { b: { ...rebooting, uncordoned: 50 } }, /^AT RISK b is down\..*11$/],
@@ -216,4 +219,26 @@ test('there is no yes before the nodes were read; where they cannot be, the yes 
     answer: 'yes',
     reasons: expect.arrayContaining(['the nodes of a, c are not known']),
   });
+});
+
+test.each<[string, Partial<MemberSample>]>([
+  ['its node can no longer be read', { node: undefined, nodeProblem: 'no answer' }],
+  ['it comes back with a wrong certificate', { statusError: { kind: 'tls', text: 'certificate has expired' } }],
+])('a reboot is no longer as planned, and not done, when %s', (_, change) => {
+  const changed = (at: number, one: MemberSample) =>
+    at >= wallAt(50) && one.name === 'b' ? { ...one, ...change } : one;
+  const view = viewOf(
+    hourUntil(60, { b: rebooting }).map((sample) => ({
+      ...sample,
+      members: sample.members.map((one) => changed(sample.at, one)),
+    })),
+  );
+  expect(said(view)).toMatch(/^AT RISK .*11$/);
+  expect(view.events.map(({ step }) => step)).not.toContain('uncordoned');
+  expect(view.happenings?.map(({ text }) => text).join()).not.toMatch(/reboot(ing|ed) as planned/);
+});
+
+test('the leader is not moved to a node that is cordoned', () => {
+  expect(fittestSuccessor(viewOf(hourUntil(18)))?.label).toBe('b');
+  expect(fittestSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
 });
