@@ -108,11 +108,11 @@ describe.each([
 });
 
 describe('the rules on what etcdoc exposes', () => {
-  test('are one for every check, and some about etcdoc itself', () => {
+  test('are one for every check but the planned reboot, and some about etcdoc itself', () => {
     const queried = ownRules.flatMap(
       ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
-    expect(queried).toEqual([...checkIds]);
+    expect(queried).toEqual(checkIds.filter((id) => id !== 'planned-reboot'));
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
   });
 
