@@ -1,14 +1,15 @@
 import { Command } from 'commander';
-import { moment, oneOf } from '../options/parsers.ts';
+import { momentOrClock, oneOf } from '../options/parsers.ts';
 import { runBy } from './run-by.ts';
 
 const more = `
 Examples:
   etcdoc report night.ndjson                        what was done, what was wrong, what was lost
   etcdoc report night.ndjson -o html > night.html   one file with charts; it loads nothing
-  etcdoc report night.ndjson -o md --from 2026-11-21T02:00:00Z --to 2026-11-21T03:00:00Z
+  etcdoc report night.ndjson -o md --from 02:00 --to 03:00
 
-The times in a report are UTC. A time of day that is given without Z or an offset is local time.
+The times in a report are UTC, and so is a time of day alone. With a date, as in
+2026-11-21T02:00:00Z, a time without Z or an offset is local time.
 
 Exit codes:
   0  the report was written, whatever it says
@@ -20,8 +21,8 @@ export function reportCommand(): Command {
     .description('a recording on one page: what was done, what was wrong, what was lost')
     .argument('<recording>', 'a file of `record` or `top --record`, as --replay takes it')
     .option('-o, --output <format>', 'text, md or html', oneOf(['text', 'md', 'html'])('--output'), 'text')
-    .option('--from <time>', 'begin at this moment', moment('--from'))
-    .option('--to <time>', 'end at this moment', moment('--to'))
+    .option('--from <time>', 'begin at this time of day (UTC) or moment', momentOrClock('--from'))
+    .option('--to <time>', 'end at this time of day (UTC) or moment', momentOrClock('--to'))
     .option('--config <file>', 'config file, for its thresholds')
     .addHelpText('after', more);
   return runBy(command, async () => (await import('../run/report.ts')).report);

@@ -1,4 +1,5 @@
 import type { ListenAddress } from '../../daemon/state/settings.ts';
+import { timeOfDay } from '../../model/basics/clock.ts';
 import { suggestion } from '../../model/basics/did-you-mean.ts';
 import { parseDuration } from '../../text/duration.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -73,6 +74,17 @@ export const moment: Parser<number> = (from) => (text) => {
   const at = /^\d{9,11}(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(from, `${text} is no time`, 'write it as 2026-11-21T14:02:11Z');
   return at;
+};
+
+/** Wall ms, or a time of day in UTC whose day is not known yet. */
+export type MomentOrClock = number | { readonly msOfDay: number };
+
+/** A parser of moments that also takes a time of day as etcdoc prints it, 14:02 or 14:02:11. */
+export const momentOrClock: Parser<MomentOrClock> = (from) => (text) => {
+  const msOfDay = timeOfDay(text.replace(/Z$/, ''));
+  if (msOfDay !== undefined) return { msOfDay };
+  if (/^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/.test(text)) return moment(from)(text);
+  throw new UsageError(from, `${text} is no time`, 'write it as 14:02 (UTC), or as 2026-11-21T14:02:11Z');
 };
 
 /** A parser of moments in the past to wall ms: RFC 3339, seconds since 1970, or an age with its unit, as 10m. */

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { readSamples } from '../../collector/recording/replay.ts';
-import { dayTime } from '../../model/basics/clock.ts';
+import { dayMs, dayTime, lastShown } from '../../model/basics/clock.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
@@ -8,20 +8,21 @@ import { createPeriod } from '../../model/summary/period/period.ts';
 import { type PeriodFormat, periodReport } from '../../report/period/period-report.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import { readConfigFile } from '../options/config-file.ts';
+import type { MomentOrClock } from '../options/parsers.ts';
 import { readThresholds } from '../options/thresholds.ts';
 import { print } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
 type ReportFlags = {
   readonly output: PeriodFormat;
-  readonly from?: number | undefined;
-  readonly to?: number | undefined;
+  readonly from?: MomentOrClock | undefined;
+  readonly to?: MomentOrClock | undefined;
   readonly config?: string | undefined;
 };
 
 /** Prints the report on a recording. */
 export async function report(path: string, flags: ReportFlags): Promise<number> {
-  const { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY } = flags;
+  const { from, to } = await rangeOf(path, flags);
   if (from > to) throw new UsageError('--from', 'it is later than --to', 'name an earlier moment');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
   const monitor = createMonitor({ windowSeconds: usualWindow, thresholds });
@@ -39,6 +40,25 @@ export async function report(path: string, flags: ReportFlags): Promise<number> 
   if (period === undefined) throw noSample(path, monitor.latest?.at, nextAt);
   await print(periodReport(period, flags.output, basename(path)));
   return 0;
+}
+
+/** Who names a round time may name one shortly before the first sample. */
+const beforeBeginMs = 3_600_000;
+
+/** In wall ms. A time of day is the first one in the recording, or after a `--from` that has a date. */
+async function rangeOf(
+  path: string,
+  { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY }: ReportFlags,
+): Promise<{ readonly from: number; readonly to: number }> {
+  if (typeof from === 'number' && typeof to === 'number') return { from, to };
+  const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await beginOf(path)) - beforeBeginMs;
+  const wallMs = (one: MomentOrClock) => (typeof one === 'number' ? one : lastShown(one.msOfDay, earliest + dayMs - 1));
+  return { from: wallMs(from), to: wallMs(to) };
+}
+
+async function beginOf(path: string): Promise<number> {
+  for await (const { at } of samplesOf(path)) return at;
+  throw noSample(path, undefined, undefined);
 }
 
 async function* samplesOf(path: string): AsyncGenerator<ClusterSample> {

@@ -1,3 +1,4 @@
+import { lastShown, timeOfDay } from '../../model/basics/clock.ts';
 import type { UiState } from '../state.ts';
 import type { Reducers } from './action.ts';
 
@@ -19,13 +20,6 @@ export function live({ paused: _, ...state }: UiState): UiState {
 export function timeOf(text: string, at: number): number | undefined {
   const back = /^-(\d+(?:\.\d+)?)\s*([smh]?)$/.exec(text.trim());
   if (back) return at - Number(back[1]) * 1000 * ({ s: 1, m: 60, h: 3600 }[back[2] ?? ''] ?? 1);
-  const clock = /^(\d{1,2}):(\d{2})(?::(\d{2}))?$/.exec(text.trim());
-  if (!clock) return undefined;
-  const [hours, minutes, seconds] = [Number(clock[1]), Number(clock[2]), Number(clock[3] ?? 0)];
-  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
-  const day = Math.floor(at / dayMs) * dayMs;
-  const wanted = day + ((hours * 60 + minutes) * 60 + seconds) * 1000;
-  return wanted > at ? wanted - dayMs : wanted;
+  const msOfDay = timeOfDay(text.trim());
+  return msOfDay === undefined ? undefined : lastShown(msOfDay, at);
 }
-
-const dayMs = 86_400_000;

@@ -38,6 +38,24 @@ describe('etcdoc report', () => {
     expect(stdout).not.toContain('cp-2 rebooted');
   });
 
+  test.each([
+    [['--from', '19:07', '--to', '19:08:30'], /from 2026-12-22 19:07:0\d to 19:08:28 UTC/],
+    [['--from', '19:00', '--to', '19:05Z'], /from 2026-12-22 19:03:45 to 19:0(4:5\d|5:00) UTC/],
+    [['--from', '2026-12-22T19:07:00Z', '--to', '19:08'], /from 2026-12-22 19:07:0\d to 19:0(7:5\d|8:00) UTC/],
+  ])('takes a time of day as it prints it, whatever the zone of the host: %j', async (range, wanted) => {
+    const { stdout } = await runProgram(['report', nodes, ...range], { env: { TZ: 'Asia/Tokyo' } });
+    expect(stdout).toMatch(wanted);
+  });
+
+  test('finds the time of day in a recording that goes past midnight', async () => {
+    const recorder = openRecorder(join(cwd, 'night.ndjson'));
+    const shiftMs = (9 * 60 + 58) * 60_000;
+    for (const sample of maintenance) recorder.write({ ...sample, at: sample.at + shiftMs });
+    recorder.close();
+    const { stdout } = await runProgram(['report', recorder.path, '--from', '23:59', '--to', '0:01']);
+    expect(stdout).toContain('61 samples');
+  });
+
   test('reads all files of a recording', async () => {
     const recorder = openRecorder(join(cwd, 'parts.ndjson'), { maxBytes: 50_000 });
     maintenance.forEach(recorder.write);
@@ -51,6 +69,9 @@ test.each([
   ['cannot read the recording', ['report', 'missing']],
   ['not a recording', ['report', 'taken.md']],
   ['is no time', ['report', nodes, '--from', 'noon']],
+  ['is no time', ['report', nodes, '--from', '5']],
+  ['is no time', ['report', nodes, '--to', '24:30']],
+  ['later than --to', ['report', nodes, '--from', '19:08', '--to', '19:05']],
   ['the recording ends at', ['report', nodes, '--from', '2030-01-01']],
   ['the recording begins at', ['report', nodes, '--to', '2020-01-01']],
   ['later than --to', ['report', nodes, '--from', '2030-01-01', '--to', '2020-01-01']],
