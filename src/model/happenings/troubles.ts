@@ -52,7 +52,8 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
   function wanted(alert: Alert, cause: Cause | undefined, now: Now, writing?: Thread): Thread | string {
     const topic = cause && topicOf(cause);
     const own = maintenances.rebooting(now, alert.subject);
-    const isOutage = cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer';
+    // The reboot of the only member is the outage.
+    const isOutage = now.view.members.length > 1 && (cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer');
     if (own && !isOutage && (absenceChecks.has(alert.check) || !places.has(alert.key))) return own;
     const reboot = cause && rebootOf(cause, now);
     if (reboot) return reboot;
@@ -64,7 +65,8 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     return follows && now.view.members.some(({ sample }) => !sample.status) ? follows : `check ${alert.check}`;
   }
 
-  const rebootOf = ({ subject }: Cause, now: Now) => maintenances.rebooting(now, subject);
+  const rebootOf = ({ subject }: Cause, now: Now) =>
+    maintenances.rebooting(now, now.view.members.length === 1 ? undefined : subject);
 
   function placeAlert(alert: Alert, now: Now, writing?: Thread): void {
     const { at, causes } = now.view;

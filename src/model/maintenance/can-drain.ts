@@ -70,7 +70,10 @@ function answerFor(view: ClusterView, member: MemberView, commands: Commands): V
     return say('unknown', reason, ['ask again in a few seconds'], true);
   }
   if (quorum.voters === 1)
-    return say('no', 'the only voter: etcd stops with it', ['add members, or take a snapshot and accept the outage']);
+    return {
+      ...say('no', 'the only voter: etcd stops with it', ['add members, or take a snapshot and accept the outage']),
+      brief: 'etcd stops with its only voter',
+    };
   const reserved = reservedText(view, member);
   if (reserved !== undefined) return say('no', reserved, [waitAndAsk], true);
   return besideNodes(view, member, answerBeside(view, member, commands));
@@ -184,7 +187,7 @@ function notMeasuredTexts(others: readonly MemberView[]): string[] {
   const [withoutMetrics, withoutApi] = [labels('api-only'), labels('metrics-only')];
   const withoutNode = others.filter(({ sample }) => sample.nodeProblem !== undefined).map(({ label }) => label);
   return [
-    ...(withoutNode.length === 0 ? [] : [`the nodes of ${withoutNode.join(', ')} are not known`]),
+    ...(withoutNode.length === 0 ? [] : [`no node is known of ${withoutNode.join(', ')}`]),
     ...(withoutMetrics.length === 0 ? [] : [`the disks of ${withoutMetrics.join(', ')} are not known (no metrics)`]),
     ...(withoutApi.length === 0 ? [] : [`only the metrics of ${withoutApi.join(', ')} answer, not the API`]),
   ];

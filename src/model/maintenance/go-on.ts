@@ -71,9 +71,11 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
 function whileDown({ view, member, steps, next }: AtNode): Stage {
   const { label } = member;
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: bringBack(member) };
+  // Where the others can spare one more, `canDrain` does not wait for the minute.
+  const until = view.quorum.healthy > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
   return {
     headline: `${label} is rebooting, as planned, ${downForText(view, steps)}.`,
-    goOn: wait(`Leave ${next?.label ?? 'the others'} alone until ${label} has been back for 1 minute.`),
+    goOn: wait(`Leave ${next?.label ?? 'the others'} alone until ${label} ${until}.`),
   };
 }
 
@@ -84,7 +86,8 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
   if (sample.node?.ready === false)
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
   const headline = `${back}. Uncordon it.`;
-  if (next === undefined) return { headline, goOn: go(`Uncordon ${label}: it is the last one.`) };
+  if (next === undefined)
+    return { headline, goOn: go(`Uncordon ${label}${view.quorum.voters > 1 ? ': it is the last one' : ''}.`) };
   return { headline, goOn: answerForNext(view, next) };
 }
 

@@ -1,5 +1,5 @@
 import { formatDuration } from '../basics/format.ts';
-import { goesOn, type NodeSteps } from '../history/node-steps.ts';
+import { awaySeconds, goesOn, type NodeSteps } from '../history/node-steps.ts';
 import { pauseIn } from '../history/writes-pause.ts';
 import { takeOverSeconds } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -64,6 +64,9 @@ export function endedText(view: ClusterView): string | undefined {
   const seconds = Math.round((endedAt - since) / 1000);
   const took = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
   const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} rebooted in ${took}`;
+  const [only] = view.quorum.voters === 1 ? steps.values() : [];
+  const away = only && awaySeconds(only);
+  if (away !== undefined) return `${what}; etcd was away for ${formatDuration(Math.round(away))}.`;
   const { failedSeconds, unknownSeconds } = pauseIn(view.writesStates ?? [], since, endedAt);
   if (failedSeconds > 0) return `${what}; writes stopped for ${formatDuration(failedSeconds)}.`;
   const led = [...steps.values()].some((one) => one.led);

@@ -9,6 +9,7 @@ import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { judge } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
+import { told } from '../happenings/told.ts';
 import { clock, watch } from '../watch-recording.ts';
 import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts';
 
@@ -64,6 +65,27 @@ describe('three nodes in turn', () => {
   test('the next one waits for the uncordon', () => {
     expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Leave c up: b is still cordoned.');
   });
+});
+
+test('of five, the next one may go at the uncordon, as was said during the reboot', () => {
+  const five: Hour = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
+  expect(saidAt(120, five)).toContain('WAIT Leave c alone until b is back and uncordoned.');
+  expect(saidAt(140, five)).toContain('GO c is next.');
+});
+
+test('the reboot of the only member gets no GO, and is one line', () => {
+  const alone = (last: number) =>
+    viewOf(
+      hourUntil(last, { a: { cordoned: 10, down: 20, back: 50, uncordoned: 60 } }).map((sample) => ({
+        ...sample,
+        members: sample.members.slice(0, 1),
+      })),
+    );
+  expect(said(alone(18))).toContain('STOP Leave a up: etcd stops with its only voter.');
+  expect(said(alone(30))).toMatch(/^NO ANSWER /);
+  expect(said(alone(54))).toContain('GO Uncordon a.');
+  expect(said(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was away for 30s.');
+  expect(told(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with alarm: away 30s']);
 });
 
 describe('an alarm', () => {
@@ -217,7 +239,7 @@ test('there is no yes before the nodes were read; where they cannot be, the yes 
   expect(answer(true)).toMatchObject({ answer: 'unknown', passes: true });
   expect(answer(false)).toMatchObject({
     answer: 'yes',
-    reasons: expect.arrayContaining(['the nodes of a, c are not known']),
+    reasons: expect.arrayContaining(['no node is known of a, c']),
   });
 });
 

@@ -24,7 +24,7 @@ const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
 describe('a member may be taken down', () => {
   test.each([
     ['any follower, and the leader after a move', well, 'Any one may go down now. cp-2 leads: move that.'],
-    ['not the only one', well.slice(1, 2), 'None may go down: the only voter: etcd stops with it.'],
+    ['not the only one', well.slice(1, 2), 'None may go down: etcd stops with its only voter.'],
     ['none beside one that is down', [...well.slice(0, 2), down('cp-3')], 'None may go down: cp-3 does not answer.'],
     [
       'one more of five',
