@@ -60,7 +60,7 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
 function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = diagnosisOf(view);
   if (!isStale(view, facts)) return diagnosis;
-  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'Nothing is known of now.' } as const);
+  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is too old to tell.' } as const);
   if (diagnosis.badge.level !== 'ok') return { ...diagnosis, goOn };
   const headline = 'All was well in the last sample; how it is now is not known.';
   return {

@@ -43,11 +43,14 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
 /** The headline in exactly `room` cells; of two that are wrong both are named where they fit, and of one its first part where it does not. */
 function sentence({ headline, others }: Diagnosis, look: Frame['look'], room: number): string {
   const both = others.reduce((text, other) => `${text.replace(/\.$/, '')}; ${other.headline}`, headline);
-  const parts = [...headline.matchAll(/[:,;] /g)].map(({ index }) => headline.slice(0, index)).reverse();
+  const parts = [...headline.matchAll(/[:,;] /g)].map(({ index }) => firstPart(headline, index)).reverse();
   const fitting = [both, headline, headline.replace(/\.$/, ''), ...parts].map((text) => foreign(text, look));
   const chosen = fitting.find((text) => width(text) < room) ?? fitting.at(-1) ?? '';
   return `${cell(chosen, Math.max(0, room - 1)).text} `;
 }
+
+/** What stands before a semicolon is a sentence of its own. */
+const firstPart = (text: string, end: number): string => `${text.slice(0, end)}${text[end] === ';' ? '.' : ''}`;
 
 /** During a maintenance: whether to go on, and below that what works. */
 function goOnLines({ diagnosis, facts, look, columns }: Frame, goOn: GoOn): Line[] {

@@ -68,8 +68,11 @@ export function stepCells(props: PaneProps, member: MemberView, maintenance: Mai
   ];
 }
 
+/** Why a node is not known is too long for the row: the detail of the member has it. */
 const withoutSteps = ({ sample: { node, nodeProblem } }: MemberView, isNext: boolean): string =>
-  [isNext && 'next', node?.ready === false && 'its node is not ready', nodeProblem].filter(Boolean).join('; ');
+  [isNext && 'next', node?.ready === false && 'its node is not ready', nodeProblem && 'its node is not known']
+    .filter(Boolean)
+    .join('; ');
 
 function stepCell(name: NodeStep, steps: NodeSteps, member: MemberView, view: ClusterView): Span {
   if (name === 'down' && isDown(steps)) {
