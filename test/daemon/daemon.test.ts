@@ -55,6 +55,31 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
 
 const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
 
+describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
+  /** a ends at second 60; b reads at that second, fails, and leads then. Its result stays for two more samples. */
+  function saidUntil(last: number, failedReadAt: number): string[] {
+    const { take } = daemonBesideC({ scope: 'cluster' });
+    return Array.from({ length: last / 15 + 1 }, (_, index) => 15 * index).flatMap((seconds) => {
+      const status = seconds > 60 ? { leaderId: idOf('b'), term: 3n } : {};
+      const well = { status, page: pageAfter(seconds), node: {} };
+      const node = { cordoned: seconds >= 45 };
+      const error = { kind: 'other', text: 'etcdserver: leader changed' } as const;
+      const hasFailed = seconds > failedReadAt && seconds <= failedReadAt + 30;
+      const read = hasFailed ? { at: beginning + failedReadAt * 1000, error } : { at: beginning, seconds: 0.002 };
+      const a: MemberPlan = seconds >= 60 ? { status: false, node } : { ...well, node };
+      return take(sampleOf({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }));
+    });
+  }
+
+  test('wakes nobody with a read that failed in the election', () => {
+    expect(saidUntil(180, 60)).toEqual(['heartbeat healthy', 'quiet planned-reboot a']);
+  });
+
+  test('does not hide a read that fails later', () => {
+    expect(saidUntil(180, 90)).toContain('raised linearizable-read b');
+  });
+});
+
 describe('a daemon', () => {
   test('reports with its first sample, and knows its local member', () => {
     const { take, state } = daemonBesideC();

@@ -13,6 +13,7 @@ import {
   downSeconds,
   isRebooting,
   pastReboots,
+  readDuringElection,
   rebootOf,
   takeOverSeconds,
   waitedForElection,
@@ -91,6 +92,7 @@ export function followsFromReboot(
   if (check === 'planned-reboot' || check.startsWith('alarm-')) return false;
   if (waitedForElection(facts, check)) return true;
   return facts.members.some((member) => {
+    if (check === 'linearizable-read' && subject === member.id && readDuringElection(facts, member)) return true;
     const steps = isRebooting({ findings }, member) ? rebootOf(facts, member) : undefined;
     if (steps === undefined) return false;
     if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;

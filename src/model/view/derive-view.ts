@@ -155,14 +155,14 @@ function memberViewOf(
   const own = alarms.filter(({ memberId }) => memberId === member.id);
   const readings = withoutOldWrites(readingsOf(context, levelsOf));
   const nodeSteps = moment.changes('nodeSteps').at(-1)?.value;
+  const elections = { at: moment.at, intervalSeconds: moment.sample.intervalSeconds, nodeSteps };
   const health = healthOf({
     member,
     readings,
     alarms: own,
     secondsSinceRestart: secondsSinceRestart(moment, member.id),
     apiAnswers: moment.sample.clusterId !== undefined,
-    isPast: (check) =>
-      endedOutage(moment, check, member.id) !== undefined || waitedForElection({ at: moment.at, nodeSteps }, check),
+    isPast: (check) => endedOutage(moment, check, member.id) !== undefined || waitedForElection(elections, check),
   });
   return {
     id: member.id,

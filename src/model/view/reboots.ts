@@ -45,6 +45,8 @@ export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId:
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
 
+type Elections = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
+
 /** In this time another member leads when a leader has ended. */
 export const takeOverSeconds = 10;
 
@@ -59,6 +61,19 @@ const ofRequests: readonly CheckId[] = [
 const windowSeconds = 60;
 
 /** Whether what a check finds may come from the planned reboot of a leader. */
-export const waitedForElection = ({ at, nodeSteps = [] }: Omit<WithSteps, 'members'>, check: CheckId): boolean =>
-  ofRequests.includes(check) &&
-  nodeSteps.some(({ led, downAt = 0 }) => led && Math.abs(at - downAt) <= (takeOverSeconds + windowSeconds) * 1000);
+export function waitedForElection({ at, intervalSeconds, nodeSteps = [] }: Elections, check: CheckId): boolean {
+  // The requests are counted with the sample after the election.
+  const mostMs = (takeOverSeconds + intervalSeconds + windowSeconds) * 1000;
+  return ofRequests.includes(check) && nodeSteps.some(({ led, downAt = 0 }) => led && Math.abs(at - downAt) <= mostMs);
+}
+
+/** Whether the last linearizable read of a member began during such an election. Its result stays until the member reads again. */
+export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Elections, { sample }: MemberView): boolean {
+  const readAt = sample.linearizable?.at;
+  if (readAt === undefined) return false;
+  // A leader that falls silent is missed only by the next sample.
+  return nodeSteps.some(
+    ({ led, downAt = 0 }) =>
+      led && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + takeOverSeconds * 1000,
+  );
+}
