@@ -1,4 +1,4 @@
-import { hostname } from 'node:os';
+import { hostname, uptime } from 'node:os';
 import { openMemberPage } from '../collector/peer-daemons/member-page.ts';
 import { errorMessage } from '../text/errors.ts';
 import { type Configuration, daemonSettings } from './configuration.ts';
@@ -48,6 +48,7 @@ export function assemble(
       outputs.take(notices.filter((notice) => notice.kind === 'alert'));
     },
     clock: () => ({ at: Date.now(), mono: performance.now() }),
+    hostUptimeSeconds: uptime,
     lines: log,
     outputs: outputs.delivered,
   });

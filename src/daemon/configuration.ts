@@ -53,6 +53,7 @@ const parts: readonly Part[] = [
   setting('window', 'windowSeconds'),
   setting('repeat', 'repeatSeconds'),
   setting('heartbeat', 'heartbeatSeconds'),
+  setting('boot_wait', 'bootWaitSeconds'),
   setting('report_every', 'reportSeconds'),
   setting('peers', 'peers'),
   setting('log format and level', 'logFormat', 'logLevel'),

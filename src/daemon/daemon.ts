@@ -4,6 +4,7 @@ import { createNotices, type NewNotices } from '../model/alerts/notices.ts';
 import { createQuietNotices } from '../model/alerts/quiet-notices.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
+import { bootWaitText, createBootWait } from './boot-wait.ts';
 import { createCounters } from './counters.ts';
 import { staleLoop, warningOfLocalMetrics } from './daemon-alerts.ts';
 import type { LineQueue } from './log/line-queue.ts';
@@ -14,7 +15,7 @@ import type { ServeSettings } from './state/settings.ts';
 
 export type DaemonSettings = Pick<
   ServeSettings,
-  'scope' | 'intervalSeconds' | 'windowSeconds' | 'repeatSeconds' | 'heartbeatSeconds' | 'rules'
+  'scope' | 'intervalSeconds' | 'windowSeconds' | 'repeatSeconds' | 'heartbeatSeconds' | 'bootWaitSeconds' | 'rules'
 > &
   Pick<MonitorOptions, 'thresholds' | 'distribution' | 'reach'>;
 
@@ -26,6 +27,7 @@ export type DaemonOptions = {
   readonly report: (notices: readonly Notice[]) => void;
   /** Wall and monotonic ms. */
   readonly clock: () => { readonly at: number; readonly mono: number };
+  readonly hostUptimeSeconds: () => number;
   readonly lines: Pick<LineQueue, 'dropped' | 'stuckSeconds'>;
   readonly outputs: () => DaemonState['totals']['outputs'];
 };
@@ -40,6 +42,8 @@ export function createDaemon(options: DaemonOptions) {
   const notices = createNotices(settings.repeatSeconds);
   const quietNotices = createQuietNotices();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
+  const bootWait = createBootWait(options.hostUptimeSeconds);
+  let waitsForEtcd = false;
   let monitor = monitorOf(settings);
   let lastMono = clock().mono;
 
@@ -55,6 +59,9 @@ export function createDaemon(options: DaemonOptions) {
     },
     get scope() {
       return settings.scope;
+    },
+    get waitsForEtcd() {
+      return waitsForEtcd;
     },
     get view() {
       return state.sample && monitor.latest;
@@ -85,8 +92,11 @@ export function createDaemon(options: DaemonOptions) {
       if (settings.scope === 'local' && localId !== undefined) peers?.ask(view, localId);
       const daemonAnswers = peers?.answers ?? (() => undefined);
       const isOurs = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
-      const news = notices.update(warningOfLocalMetrics(view, localId), taken.mono, isOurs);
-      const beat = heartbeat.due(view, taken.mono, { status: statusOf(state), firing: state.firing.length });
+      waitsForEtcd = bootWait(taken, settings);
+      const judged = waitsForEtcd ? { ...view, alerts: [] } : warningOfLocalMetrics(view, localId);
+      const news = notices.update(judged, taken.mono, isOurs);
+      const now = { status: statusOf(state), firing: state.firing.length };
+      const beat = heartbeat.due(view, taken.mono, waitsForEtcd ? { ...now, summary: bootWaitText(settings) } : now);
       report(news, [...quietNotices(view, isOurs), ...(beat ? [beat] : [])]);
       return view;
     },

@@ -7,11 +7,12 @@ import { beginning, idOf, type MemberPlan, pageAfter, sampleOf, threeAt } from '
 
 const settings: DaemonSettings = {
   ...{ scope: 'local', intervalSeconds: 15, windowSeconds: 60, repeatSeconds: 300, heartbeatSeconds: 3600 },
+  bootWaitSeconds: 180,
   rules: 'etcdoc',
 };
 
 /** A daemon beside member c whose clock is that of the samples, and what it said. */
-function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptions['peers']) {
+function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptions['peers'], uptimeAtStart = 86_400) {
   let mono = 1_000_000;
   let said: string[] = [];
   const daemon = createDaemon({
@@ -29,6 +30,7 @@ function daemonBesideC(change: Partial<DaemonSettings> = {}, peers?: DaemonOptio
       );
     },
     clock: () => ({ at: beginning, mono }),
+    hostUptimeSeconds: () => uptimeAtStart + mono / 1000 - 1000,
     lines: { dropped: () => 0, stuckSeconds: () => 0 },
     outputs: () => new Map(),
   });
@@ -77,6 +79,43 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
 
   test('does not hide a read that fails later', () => {
     expect(saidUntil(180, 90)).toContain('raised linearizable-read b');
+  });
+});
+
+describe('a daemon that starts 20 seconds after its host, before etcd', () => {
+  const refused = {
+    endpoint: 'https://127.0.0.1:2379',
+    error: { kind: 'refused', text: 'connection refused' },
+  } as const;
+  const nobodyAt = (seconds: number): ClusterSample => ({
+    ...sampleOf({ seconds, interval: 15, members: {}, endpoints: [refused] }),
+    clusterId: undefined,
+  });
+  const alarm = expect.stringMatching(/^raised endpoint-down/);
+
+  test('waits for it, and is not healthy meanwhile', () => {
+    const { take, state } = daemonBesideC({}, undefined, 20);
+    expect([0, 15, 30, 45, 60].flatMap((seconds) => take(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
+    expect(statusOf(state)).toBe('initializing');
+    expect(take(threeAt(75))).toEqual([]);
+    expect(statusOf(state)).toBe('healthy');
+  });
+
+  test('raises the alert when the host has run for three minutes', () => {
+    const { take } = daemonBesideC({}, undefined, 20);
+    expect(take(nobodyAt(0))).not.toContainEqual(alarm);
+    expect(take(nobodyAt(150))).not.toContainEqual(alarm);
+    expect(take(nobodyAt(165))).toContainEqual(alarm);
+  });
+
+  test('waits no more once etcd has answered', () => {
+    const { take } = daemonBesideC({}, undefined, 20);
+    take(threeAt(0));
+    expect(take(threeAt(30, { c: 'down' }))).toContain('raised member-down c');
+  });
+
+  test.each([{ scope: 'cluster' }, { bootWaitSeconds: 0 }] as const)('does not wait with %o', (change) => {
+    expect(daemonBesideC(change, undefined, 20).take(nobodyAt(0))).toContainEqual(alarm);
   });
 });
 

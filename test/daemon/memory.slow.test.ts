@@ -50,6 +50,7 @@ test('after a day of samples the daemon uses no more memory than after its first
       windowSeconds: 60,
       repeatSeconds: 300,
       heartbeatSeconds: 3600,
+      bootWaitSeconds: 180,
       rules: 'etcdoc',
     },
     ...{ node: 'cp-1', localIdOf: ({ members }) => members[0]?.id, peers: undefined, lines },
@@ -57,6 +58,7 @@ test('after a day of samples the daemon uses no more memory than after its first
       said += notices.length;
       for (const notice of notices) lines.write(logLine(entryOf(notice, 'cp-1'), 'json'));
     },
+    hostUptimeSeconds: () => 86_400,
     clock: () => ({ at: mono, mono }),
     outputs: () => new Map(),
   });

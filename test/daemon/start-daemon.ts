@@ -52,6 +52,8 @@ export async function startDaemon(
     env: {
       PATH: process.env.PATH,
       ...{ HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent', ETCDOC_HOST_ROOT: emptyHost },
+      // The machine of the tests may have just booted.
+      ETCDOC_BOOT_WAIT: '0',
       ...env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],

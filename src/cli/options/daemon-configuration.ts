@@ -49,6 +49,7 @@ export function readServeSettings(
     logLevel: settingValue(given, 'logLevel'),
     repeatSeconds: settingValue(given, 'repeat'),
     heartbeatSeconds: settingValue(given, 'heartbeat'),
+    bootWaitSeconds: settingValue(given, 'bootWait'),
     rules: settingValue(given, 'rules'),
     reportSeconds: settingValue(given, 'reportEvery'),
     metrics: settingValue(given, 'metrics'),

@@ -142,6 +142,12 @@ const daemonSettings = {
     read: seconds(1),
     default: '1h',
   },
+  bootWait: {
+    flag: '--boot-wait <time>',
+    help: 'after a boot of this host, wait so long for its etcd before an alert (DEFAULT)',
+    read: seconds(0),
+    default: '3m',
+  },
   rules: {
     flag: '--rules <set>',
     help: 'whose rules judge, as for check (DEFAULT)',

@@ -15,6 +15,8 @@ export type DaemonState = {
   readonly view: ClusterView | undefined;
   /** Id of the member on this host; undefined while it is not known. */
   readonly localId: string | undefined;
+  /** Whether its host has just booted, and etcd has not answered yet. */
+  readonly waitsForEtcd?: boolean | undefined;
   /** Seconds since the newest sample, or since the start before the first one, by the monotonic clock. */
   readonly silentSeconds: () => number;
   /** The alerts that fire, worst first, with those of the daemon about itself. */
@@ -57,8 +59,9 @@ export function sumOfDeliveries(all: readonly DeliveryCounts[]): DeliveryCounts 
 /** The cluster in one word, for /health and the heartbeat. */
 export function statusOf(daemonState: DaemonState): Heartbeat['status'] {
   // First, because alerts and causes of an old sample say nothing about now.
-  if (silentTooLong(daemonState) || daemonState.view?.freshness.state === 'stale') return 'stale';
-  if (daemonState.view === undefined) return 'initializing';
+  if (silentTooLong(daemonState)) return 'stale';
+  if (daemonState.view === undefined || daemonState.waitsForEtcd) return 'initializing';
+  if (daemonState.view.freshness.state === 'stale') return 'stale';
   // Programs react to this word, and a warning needs a person: as in `check`, only critical alerts count.
   const fires = daemonState.firing.some(({ severity }) => severity === 'critical');
   // A cause can be critical although each of its alerts is a warning. Without `since` it has no alert, and so has not lasted.

@@ -25,6 +25,8 @@ export type ServeSettings = {
   readonly logLevel: LogLevel;
   readonly repeatSeconds: number;
   readonly heartbeatSeconds: number;
+  /** Until its host has run for so long, a daemon that etcd has not answered yet raises no alert. */
+  readonly bootWaitSeconds: number;
   readonly rules: RulesOption;
   /** Seconds between full reports on stdout; undefined for none. */
   readonly reportSeconds: number | undefined;

@@ -25,6 +25,7 @@ describe('the daemon', () => {
       logFormat: 'json',
       repeatSeconds: 300,
       heartbeatSeconds: 3600,
+      bootWaitSeconds: 180,
       rules: 'etcdoc',
       metrics: true,
       logLevel: 'debug',
