@@ -197,7 +197,7 @@ describe('stdout', () => {
   test('that is full does not stop the daemon; the lines come when there is room', async () => {
     const port = await freePort();
     const { fd, take } = fullPipe();
-    const args = ['serve', ...nowhere, '--repeat', '1', '--listen', `127.0.0.1:${port}`];
+    const args = ['serve', ...nowhere, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];
     const [file, ...words] = await programCommand(...args);
     const child = spawn(file, words, {
       env: { PATH: process.env.PATH, HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' },

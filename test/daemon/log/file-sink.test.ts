@@ -15,7 +15,7 @@ test('lines to a file on a full disk are written, complete, when there is room a
   const file = join(directory, 'lines');
   const listen = `127.0.0.1:${await freePort()}`;
   const daemon = await programCommand('serve', '--listen', listen);
-  const flags = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5', '--repeat', '1'];
+  const flags = ['--endpoints', 'http://127.0.0.1:1', '--interval', '0.5', '--repeat', '1', '--boot-wait', '0'];
   const script = `ulimit -S -f 1; exec "$@" > ${file}`;
   const child = spawn('bash', ['-c', script, 'bash', ...daemon, ...flags], {
     env: { PATH: process.env.PATH, HOME: '/nonexistent', ETCDOC_HOST_ROOT: directory },
