@@ -22,6 +22,7 @@ export type Loads = {
 const uncordonMs = 120_000;
 /** What a burst is may show only this much after its begin. */
 const unclearMs = 45_000;
+const togetherMs = 10_000;
 
 export function createLoads(threads: Threads): Loads {
   let writes: Load | undefined;
@@ -74,8 +75,7 @@ export function createLoads(threads: Threads): Loads {
     if (reads && !burst) end(reads);
     if (!burst) return;
     if (!reads || !isRecent(reads.thread, burst.since)) {
-      // Kubernetes reads what it moves.
-      if (writes && writes.names.size > 0 && isRecent(writes.thread, burst.lastAt, 10_000)) return;
+      if (writes && explainsReads(writes, burst)) return;
       reads = begin('reads', burst.since, reads);
     }
     measure(reads, burst);
@@ -132,6 +132,10 @@ const causeIn = ({ view }: Now, id: CauseId) => view.causes.find(({ cause }) => 
 
 const isOfNodes = ({ about, step, text }: EventEntry, what: 'cordoned' | 'uncordoned'): boolean =>
   about === 'node' && step === undefined && text.endsWith(` ${what}`);
+
+/** Kubernetes reads what it moves. Where the log does not tell what is written, both have to begin together. */
+const explainsReads = ({ names, thread }: Load, { since, lastAt }: Burst): boolean =>
+  (names.size > 0 || Math.abs(since - thread.at) <= togetherMs) && isRecent(thread, lastAt, togetherMs);
 
 /** Whether a burst that goes on has been of this kind from its begin. */
 function turnsOutAs({ kind: soFar, thread }: Load, kind: Load['kind'], at: number): boolean {

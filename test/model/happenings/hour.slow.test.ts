@@ -33,3 +33,11 @@ test('without watchers and writes it asks for the API server', () => {
   const view = monitor.viewAt(monitor.numberAt(Date.parse('2026-12-17T06:36:22Z')));
   expect(view?.causes[0]?.headline).toBe('etcd is well, but nobody uses it: is the API server down?');
 });
+
+test('without the log a drain is one burst of writes, and its reads are no second line', async () => {
+  const { latest } = await played('kubernetes/maintenance-hour', (sample) => ({ ...sample, writes: undefined }));
+  const lines = (from: string, to: string) =>
+    told(latest).flatMap(({ at, short }) => (clock(at) >= from && clock(at) < to ? [short] : []));
+  expect(lines('07:27:30', '07:28')).toEqual(['a burst of writes']);
+  expect(lines('06:51', '06:52')).toEqual(['a heavy reader']);
+});
