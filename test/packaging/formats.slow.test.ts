@@ -24,7 +24,10 @@ async function packAll(architecture: 'x64' | 'arm64', into: string): Promise<rea
     notices: 'notices',
   };
   const about = { description: 'for this test', licence: 'Apache-2.0' };
-  return Promise.all(formats.map((format) => pack(format, { ...input, ...about }, target)));
+  const made: string[] = [];
+  // One after the other, as for a release: each links the executable, and tar takes a new link for a change of the file.
+  for (const format of formats) made.push(await pack(format, { ...input, ...about }, target));
+  return made;
 }
 
 /** Rights, owner and path of each file, links and directories left out. */
