@@ -76,6 +76,9 @@ export const moment: Parser<number> = (from) => (text) => {
   return at;
 };
 
+/** A date, or seconds since 1970. `Date.parse` alone takes `5` for a day too. */
+const looksLikeMoment = /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/;
+
 /** Wall ms, or a time of day in UTC whose day is not known yet. */
 export type MomentOrClock = number | { readonly msOfDay: number };
 
@@ -83,14 +86,14 @@ export type MomentOrClock = number | { readonly msOfDay: number };
 export const momentOrClock: Parser<MomentOrClock> = (from) => (text) => {
   const msOfDay = timeOfDay(text.replace(/Z$/, ''));
   if (msOfDay !== undefined) return { msOfDay };
-  if (/^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/.test(text)) return moment(from)(text);
+  if (looksLikeMoment.test(text)) return moment(from)(text);
   throw new UsageError(from, `${text} is no time`, 'write it as 14:02 (UTC), or as 2026-11-21T14:02:11Z');
 };
 
 /** A parser of moments in the past to wall ms: RFC 3339, seconds since 1970, or an age with its unit, as 10m. */
 export const momentOrAge: Parser<number> = (from) => (text) => {
   const age = parseDuration(text);
-  const at = age === undefined && /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/.test(text) ? moment(from)(text) : undefined;
+  const at = age === undefined && looksLikeMoment.test(text) ? moment(from)(text) : undefined;
   if (at === undefined && age === undefined)
     throw new UsageError(from, `${text} is no time`, 'write it as 10m, or as 2026-11-21T14:02:11Z');
   return at ?? Date.now() - (age ?? 0);

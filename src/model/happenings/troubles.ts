@@ -52,8 +52,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
   function wanted(alert: Alert, cause: Cause | undefined, now: Now, writing?: Thread): Thread | string {
     const topic = cause && topicOf(cause);
     const own = maintenances.rebooting(now, alert.subject);
-    // The reboot of the only member is the outage.
-    const isOutage = now.view.members.length > 1 && (cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer');
+    const isOutage = !isOnlyMember(now) && (cause?.cause === 'quorum-lost' || cause?.cause === 'no-answer');
     if (own && !isOutage && (absenceChecks.has(alert.check) || !places.has(alert.key))) return own;
     const reboot = cause && rebootOf(cause, now);
     if (reboot) return reboot;
@@ -66,7 +65,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
   }
 
   const rebootOf = ({ subject }: Cause, now: Now) =>
-    maintenances.rebooting(now, now.view.members.length === 1 ? undefined : subject);
+    maintenances.rebooting(now, isOnlyMember(now) ? undefined : subject);
 
   function placeAlert(alert: Alert, now: Now, writing?: Thread): void {
     const { at, causes } = now.view;
@@ -155,5 +154,8 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     alertsOf: (thread) => inForce.get(thread) ?? [],
   };
 }
+
+/** Its reboot and the outage of the cluster are then one thing. */
+const isOnlyMember = ({ view }: Now): boolean => view.members.length === 1;
 
 const topicOf = ({ cause }: Cause): string => (absenceCauses.has(cause) ? absent : cause);
