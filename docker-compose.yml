@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.5.0
+    image: etcdoc:0.6.0
     build: .
     command: ["serve"]
     restart: unless-stopped
