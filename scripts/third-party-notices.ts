@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Metafile } from 'esbuild';
+import { definitionsFile, modules, newest, oldestMinor, versionOf } from './kubernetes-definitions/modules.ts';
 import { type RuntimePart, runtimeParts } from './runtime-parts.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -27,8 +28,7 @@ const unsaid: Readonly<Record<string, (directory: string) => readonly string[]>>
 
 /** The licences of everything that the bundle holds. Throws when a package says nothing: then a row is missing above. */
 export function thirdPartyNotices(metafile: Metafile): string {
-  const sections = bundledPackages(metafile).map(sectionOf);
-  return `etcdoc.js holds code of these packages, under these licences.\n\n${sections.join('\n')}`;
+  return `etcdoc.js holds code of these packages, under these licences.\n\n${sectionsOf(metafile)}`;
 }
 
 /** The same for the executable, which also holds Bun; `versions` are those of its parts. */
@@ -50,7 +50,7 @@ Bun links JavaScriptCore and TinyCC statically, which are under the LGPL. You ma
 
 ${parts.join('\n')}
 ${texts.map((id) => `${line}\n${id}\n\n${licenceText(id)}\n`).join('\n')}
-${bundledPackages(metafile).map(sectionOf).join('\n')}`;
+${sectionsOf(metafile)}`;
 }
 
 /** The packages of npm that the bundle holds code of, by name. */
@@ -61,7 +61,23 @@ export function bundledPackages({ outputs }: Metafile): readonly BundledPackage[
   return [...packages].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
 }
 
+/** The Go modules of Kubernetes from which the bundle holds the names and types of fields. */
+export const bundledModules = ({ inputs }: Metafile): readonly Omit<BundledPackage, 'directory'>[] =>
+  definitionsFile in inputs
+    ? modules.map(({ name }) => ({ name, version: versionOf(newest.minor), licence: 'Apache-2.0' }))
+    : [];
+
 const line = '-'.repeat(80);
+
+const sectionsOf = (metafile: Metafile): string =>
+  [...bundledPackages(metafile).map(sectionOf), ...sectionOfModules(metafile)].join('\n');
+
+function sectionOfModules(metafile: Metafile): readonly string[] {
+  const titles = bundledModules(metafile).map(({ name, version, licence }) => `${name} ${version}, ${licence}\n`);
+  const what = `The names, numbers and types of fields are taken from these modules, and from their releases since ${versionOf(oldestMinor)}, and are written in a shorter form.`;
+  const text = `${what}\n\nCopyright The Kubernetes Authors.\n\n${licenceText('Apache-2.0')}`;
+  return titles.length === 0 ? [] : [`${line}\n${titles.join('')}\n${text}\n`];
+}
 
 function describe(path: string): BundledPackage {
   const directory = join(root, path);

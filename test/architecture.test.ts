@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import {
@@ -42,7 +42,7 @@ describe('this project', () => {
       importsOf(text)
         .filter((specifier) => specifier.startsWith('.'))
         .map((specifier) => new URL(specifier, `file:///${path}`).pathname.slice(1))
-        .filter((target) => target.startsWith('src/') && !(target in sources))
+        .filter((target) => target.startsWith('src/') && !existsSync(`${root}/${target}`))
         .map((target) => `${path}: ${target}`),
     );
     expect(missing).toEqual([]);

@@ -3,7 +3,7 @@ import { join, relative } from 'node:path';
 import { Enums, Models, Serialize, Spec, Validation } from '@cyclonedx/cyclonedx-library';
 import type { Metafile } from 'esbuild';
 import { type RuntimePart, runtimeParts } from '../runtime-parts.ts';
-import { type BundledPackage, bundledPackages } from '../third-party-notices.ts';
+import { type BundledPackage, bundledModules, bundledPackages } from '../third-party-notices.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -25,10 +25,13 @@ export async function softwareBill(
   const packages = bundledPackages(metafile).map((one) =>
     packageComponent(one, locked[relative(root, one.directory)]?.integrity),
   );
+  const modules = bundledModules(metafile).map((one) =>
+    library(one.name, one.version, one.licence, `pkg:golang/${one.name}@${one.version}`),
+  );
   const [bun, ...parts] = runtimeParts.map((part) => partComponent(part, runtime));
   if (bun === undefined) throw new Error('no row for Bun');
-  for (const component of [bun, ...parts, ...packages]) bill.components.add(component);
-  for (const { bomRef } of [bun, ...packages]) program.dependencies.add(bomRef);
+  for (const component of [bun, ...parts, ...packages, ...modules]) bill.components.add(component);
+  for (const { bomRef } of [bun, ...packages, ...modules]) program.dependencies.add(bomRef);
   for (const { bomRef } of parts) bun.dependencies.add(bomRef);
 
   const serializer = new Serialize.JsonSerializer(new Serialize.JSON.Normalize.Factory(Spec.Spec1dot6));

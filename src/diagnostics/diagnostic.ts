@@ -166,6 +166,6 @@ export type DiagnosticWithArgument = DiagnosticEntry & {
 export type ArgumentOptions = {
   /** Whether to show the content of an object, too. */
   readonly showValue: boolean;
-  /** The database or snapshot to read it from, instead of etcd. */
+  /** The database or snapshot to read it from, instead of etcd; for `-`, what is read instead of standard input. */
   readonly file?: string | undefined;
 };

@@ -27,13 +27,14 @@ function loadedWith(part: string): string[] {
   return inputs.flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : []));
 }
 
-const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|prom-client)\//;
+const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|prom-client|cborg)\/|definitions\.json/;
 
 test.each([
   ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|collector|daemon|ui)\//],
   ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!basics)|report\/(?!format-id)|collector|ui)/],
   ['a report', 'src/cli/run/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect.ts', heavy],
+  ['a diagnostic', 'src/cli/run/diagnose.ts', /cborg|definitions\.json/],
   ['top', 'src/cli/run/top.ts', /\/period\//],
   ['a report on a recording', 'src/cli/run/report.ts', /node_modules\/(undici|react|ink)\//],
   ['a poll', 'src/collector/poll/poller.ts', heavy],
@@ -41,4 +42,12 @@ test.each([
   const loaded = loadedWith(part);
   expect(loaded).toContain(part);
   expect(loaded.filter((path) => unwanted.test(path))).toEqual([]);
+});
+
+test('the definitions of Kubernetes are loaded only to show or to encode an object', () => {
+  const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
+  expect(parts.filter((part) => loadedWith(part).some((path) => path.endsWith('definitions.json'))).sort()).toEqual([
+    'src/cli/run/encode-object.ts',
+    'src/diagnostics/object/conclusion.ts',
+  ]);
 });

@@ -7,7 +7,7 @@ import { configExample } from '../../scripts/package/config-example.ts';
 import { softwareBill } from '../../scripts/package/sbom.ts';
 import { bundleOptions } from '../../scripts/program-options.ts';
 import { runtimeParts, runtimeVersions } from '../../scripts/runtime-parts.ts';
-import { bundledPackages, executableNotices } from '../../scripts/third-party-notices.ts';
+import { bundledModules, bundledPackages, executableNotices } from '../../scripts/third-party-notices.ts';
 import { readConfigFile } from '../../src/cli/options/config-file.ts';
 import { parseConfig } from '../../src/cli/options/config-text.ts';
 import { type SettingRow, settings } from '../../src/cli/options/settings.ts';
@@ -44,6 +44,7 @@ test('the notices of the executable have Bun, the texts of its licences and ever
   const notices = executableNotices(metafile, versions);
   for (const { name } of runtimeParts) expect(notices).toContain(`\n${name}`);
   for (const { name, version } of bundledPackages(metafile)) expect(notices).toContain(`\n${name} ${version}, `);
+  expect(notices).toMatch(/\nk8s\.io\/api v0\.\d+\.\d+, Apache-2\.0\n.*Copyright The Kubernetes Authors/s);
   expect(notices).toContain('GNU LIBRARY GENERAL PUBLIC LICENSE');
   expect(notices).toContain('GNU LESSER GENERAL PUBLIC LICENSE');
   expect(notices).toContain(`https://github.com/oven-sh/WebKit/tree/${versions.webkit}`);
@@ -55,6 +56,6 @@ test('the list of what is in the executable is CycloneDX 1.6 and has all of it',
   expect(bill).toMatchObject({ bomFormat: 'CycloneDX', specVersion: '1.6' });
   expect(bill.metadata).toMatchObject({ timestamp: '1970-01-01T00:00:00.000Z', component: { version: '1.2.3' } });
   const names = bill.components.map(({ name }: { name: string }) => name);
-  expect(names).toHaveLength(runtimeParts.length + bundledPackages(metafile).length);
-  expect(names).toEqual(expect.arrayContaining(['Bun', 'BoringSSL', 'react', 'undici']));
+  expect(names).toHaveLength(runtimeParts.length + bundledPackages(metafile).length + bundledModules(metafile).length);
+  expect(names).toEqual(expect.arrayContaining(['Bun', 'BoringSSL', 'react', 'undici', 'cborg', 'k8s.io/api']));
 });

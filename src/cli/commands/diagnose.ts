@@ -5,6 +5,8 @@ import {
   diagnosticArguments,
   diagnosticIds,
   loadSizes,
+  type ObjectEncoding,
+  objectEncodings,
   usageOf,
 } from '../../model/basics/diagnostic.ts';
 import { suggestion } from '../../model/basics/did-you-mean.ts';
@@ -21,7 +23,13 @@ export function diagnoseCommand(): Command {
     .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
     .option('-w, --window <seconds>', 'time to watch before, for rates', seconds(0.5)('--window'), 1)
     .option('--file <file>', 'object is read from this snapshot or database, and not from etcd')
-    .option('--show-value', 'object shows the content, too; that of a Secret never')
+    .option('--show-value', 'object shows all of it, as kubectl does; a Secret never')
+    .option('--encode', 'object takes a file of YAML or JSON, or -, and writes its stored form to standard output')
+    .option(
+      '--encoding <name>',
+      `what --encode writes: ${objectEncodings.join(', ')}`,
+      oneOf(objectEncodings)('--encoding'),
+    )
     .option('--load <size>', `what perf writes: ${loadSizes.join(', ')}`, oneOf(loadSizes)('--load'), 's')
     .option('--duration <time>', 'how long perf writes, as 30s (60s)', seconds(1)('--duration'))
     .option('--yes', 'agree to what a diagnostic asks before it runs')
@@ -29,19 +37,37 @@ export function diagnoseCommand(): Command {
     .option('--since <time>', 'how far back the log is read, as 2h (a day; a named file: all)', seconds(1)('--since'))
     .option('--compare <file>', 'an earlier keyspace -o json, or a recording: what has changed since')
     .option('--backups <dir>', 'where the snapshots are; otherwise they are looked for on this host');
-  return addConnectionFlags(command).action(async (words: readonly string[], flags: DiagnoseFlags) => {
+  return addConnectionFlags(command).action(async (words: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
     const wanted = wantedIn(words);
     refuseUnused(command, wanted);
+    if (flags.encode || flags.encoding) {
+      const file = fileToEncode(wanted, flags);
+      process.exitCode = await (await import('../run/encode-object.ts')).encodeObject(file, flags.encoding);
+      return;
+    }
     const { diagnose, listDiagnostics } = await import('../run/diagnose.ts');
     if (wanted.length === 0) await listDiagnostics(flags);
     else process.exitCode = await diagnose(wanted, flags);
   });
 }
 
+type EncodeFlags = { readonly encode?: boolean | undefined; readonly encoding?: ObjectEncoding | undefined };
+
+/** Bytes go to standard output, so that nothing else may be asked for. */
+function fileToEncode(wanted: readonly WantedDiagnostic[], flags: DiagnoseFlags & EncodeFlags): string {
+  if (!flags.encode) throw new UsageError('--encoding', 'it is for --encode', 'leave it out, or add --encode');
+  const file = wanted[0]?.argument;
+  if (file === undefined || wanted.length > 1 || flags.file !== undefined || flags.showValue || flags.output !== 'text')
+    throw new UsageError('--encode', 'it takes one file and prints no report', 'write diagnose object FILE --encode');
+  return file;
+}
+
 /** ★ The diagnostics that an option is for; the others are for all. */
 const usedBy: Readonly<Record<string, readonly DiagnosticId[]>> = {
   file: ['object'],
   showValue: ['object'],
+  encode: ['object'],
+  encoding: ['object'],
   load: ['perf'],
   duration: ['perf'],
   logFile: ['logs', 'clients'],

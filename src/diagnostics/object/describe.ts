@@ -1,10 +1,12 @@
-import { fieldTreeOf, readableText } from '../../collector/etcd-files/field-tree.ts';
 import { bytesOf } from '../../collector/etcd-files/fields.ts';
 import { holdsSecret, placeOf } from '../../collector/etcd-files/key-place.ts';
-import { type Envelope, envelopeOf, isRecord } from '../../collector/etcd-files/object-envelope.ts';
+import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
 import { metadataOf, metadataOfJson, type ObjectMetadata } from '../../collector/etcd-files/object-metadata.ts';
+import { withBase64 } from './json.ts';
+import { readableText } from './readable-text.ts';
 import { annotationsToShow, isSecretKind, withoutSecrets } from './secrets.ts';
-import type { StoredKey } from './source.ts';
+import { type KubernetesObject, objectIn, readValue, type StoredForm, type StoredValue } from './stored-form.ts';
+import type { StoredKey } from './stored-key.ts';
 
 /** All that is shown of a stored object, in the order in which it is shown. */
 export type ObjectDescription = {
@@ -17,10 +19,14 @@ export type ObjectDescription = {
   /** In hex, as etcdctl has it. */
   readonly lease: string | undefined;
   readonly bytes: number;
-  readonly encoding: Envelope['encoding'];
+  readonly encoding: StoredValue['encoding'];
   readonly encryptedBy?: { readonly provider: string; readonly key: string } | undefined;
   readonly metadata?: ObjectMetadata | undefined;
+  /** Of an object what is not its kind or metadata; of another value its text. */
   readonly body?: unknown;
+  /** The whole object, as kubectl shows it. */
+  readonly object?: KubernetesObject | undefined;
+  readonly storedAs?: StoredForm | undefined;
   /** Why there is no body. */
   readonly bodyNotShown?: string | undefined;
 };
@@ -28,7 +34,7 @@ export type ObjectDescription = {
 /** Describes a stored object. Its body is there only with `showValue`, and that of a Secret never. */
 export function describeObject(stored: StoredKey, showValue: boolean): ObjectDescription {
   const { key, value, createRevision, modRevision, version, lease } = stored;
-  const envelope = envelopeOf(value);
+  const envelope = readValue(value);
   const { encoding } = envelope;
   const common = {
     key,
@@ -56,26 +62,34 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
     ...(metadata && { metadata: { ...metadata, resourceVersion, annotations } }),
     ...(isSecret
       ? { bodyNotShown: 'it is a Secret' }
-      : mayHoldSecrets(envelope, place?.kubernetes ?? true)
-        ? { bodyNotShown: 'it cannot be read as an object, so that it could be a Secret' }
+      : mayHoldSecrets(envelope, value, place?.kubernetes ?? true)
+        ? unreadable
         : showValue
-          ? { body: bodyOf(envelope, value) }
+          ? contentOf(envelope, value)
           : { bodyNotShown: '--show-value shows it' }),
   };
 }
 
-/** A Secret that is cut short, or in another format, is not known to be one. Nor are the parts of a list in protobuf. */
-const mayHoldSecrets = (envelope: Envelope, isOfKubernetes: boolean): boolean =>
-  envelope.encoding === 'other' ? isOfKubernetes : envelope.encoding === 'protobuf' && envelope.kind === 'List';
+const unreadable = { bodyNotShown: 'it cannot be read as an object, so that it could be a Secret' } as const;
 
-function typeOf(envelope: Envelope): { readonly apiVersion?: string; readonly kind?: string } {
+/** What every Secret in JSON or YAML has near its beginning. */
+const partOfObject = /\b(apiVersion|kind|data|stringData)["'\\]*\s*:/;
+
+/** A Secret that is cut short, or in another format, is not known to be one. Nor are the parts of a list in protobuf. */
+function mayHoldSecrets(envelope: StoredValue, value: Uint8Array, mayBeOfKubernetes: boolean): boolean {
+  if (envelope.encoding !== 'other') return envelope.encoding === 'protobuf' && envelope.kind === 'List';
+  const text = readableText(value);
+  return mayBeOfKubernetes && (text === undefined || partOfObject.test(text));
+}
+
+function typeOf(envelope: StoredValue): { readonly apiVersion?: string; readonly kind?: string } {
   if (envelope.encoding === 'protobuf') return { apiVersion: envelope.apiVersion, kind: envelope.kind };
-  if (envelope.encoding !== 'json') return {};
+  if (!('object' in envelope)) return {};
   return { apiVersion: String(envelope.object.apiVersion ?? ''), kind: String(envelope.object.kind) };
 }
 
-function metadataIn(envelope: Envelope): ObjectMetadata | undefined {
-  if (envelope.encoding === 'json')
+function metadataIn(envelope: StoredValue): ObjectMetadata | undefined {
+  if ('object' in envelope)
     return isRecord(envelope.object.metadata) ? metadataOfJson(envelope.object.metadata) : undefined;
   if (envelope.encoding !== 'protobuf') return undefined;
   try {
@@ -85,12 +99,13 @@ function metadataIn(envelope: Envelope): ObjectMetadata | undefined {
   }
 }
 
-function bodyOf(envelope: Envelope, value: Uint8Array): unknown {
-  if (envelope.encoding === 'json') {
-    const { apiVersion: _, kind: __, metadata: ___, ...body } = envelope.object;
-    return withoutSecrets(body);
-  }
-  if (envelope.encoding === 'protobuf')
-    return withoutSecrets(fieldTreeOf(envelope.raw, 1)) ?? `(${envelope.raw.length} bytes)`;
-  return withoutSecrets(readableText(value)) ?? `(${value.length} bytes)`;
+function contentOf(envelope: StoredValue, value: Uint8Array): Partial<ObjectDescription> {
+  if (envelope.encoding === 'other')
+    return { body: withBase64(withoutSecrets(readableText(value) ?? { base64: value })) };
+  const found = objectIn(envelope);
+  if (found === undefined) return unreadable;
+  const { object: whole, ...storedAs } = found;
+  const object: KubernetesObject = Object(withBase64(withoutSecrets(whole)));
+  const { apiVersion: _, kind: __, metadata: ___, ...body } = object;
+  return { body, object, storedAs };
 }

@@ -1,5 +1,5 @@
 import { diagnosticArguments } from '../../model/basics/diagnostic.ts';
-import { formatBytes } from '../../model/basics/format.ts';
+import { runInSlices } from '../../system/slices.ts';
 import { anyMember } from '../any-member.ts';
 import {
   type Conclusion,
@@ -9,8 +9,8 @@ import {
   notKnown,
   progress,
 } from '../diagnostic.ts';
-import { describeObject, type ObjectDescription } from './describe.ts';
-import { fromFile, fromInput, type ObjectSource, type StoredKey } from './source.ts';
+import { fromFile, fromInput, type ObjectSource } from './source.ts';
+import type { StoredKey } from './stored-key.ts';
 
 const entry = {
   id: 'object',
@@ -18,14 +18,14 @@ const entry = {
   effect: 'read',
   needs: 'members',
   argument: diagnosticArguments.object,
-  help: 'Reads one key from one member and shows who owns the object, who changed it and when, as YAML; - reads a value from standard input, --file a snapshot. Its content only with --show-value, and that of a Secret never.',
+  help: 'Reads one key from one member and shows who owns the object, who changed it and when, as YAML; - reads what etcdctl get prints, --file a snapshot. The whole object only with --show-value, and a Secret never; --encode turns it back into its stored form.',
 } as const;
 
 /** One object: what stands around it, and its metadata. */
 export const object: DiagnosticWithArgument = {
   ...entry,
   of: (key, { showValue, file }) => {
-    if (key === '-') return objectFrom(fromInput, key, showValue);
+    if (key === '-') return objectFrom(fromInput(file), key, showValue);
     return file === undefined ? objectInEtcd(key, showValue) : objectFrom(fromFile(file, key), key, showValue);
   },
 };
@@ -36,7 +36,7 @@ export const objectFrom = (source: ObjectSource, key: string, showValue: boolean
   needs: 'nothing',
   async run({ signal }) {
     const stored = await source(signal);
-    return signal.aborted ? undefined : shown(key, stored, showValue);
+    return signal.aborted ? undefined : shown(key, stored, showValue, signal);
   },
 });
 
@@ -48,32 +48,29 @@ const objectInEtcd = (key: string, showValue: boolean): Diagnostic => ({
       yield progress(0, 1, `asking ${label}`);
       return await client(id).get(Buffer.from(key), deadlineMs, signal);
     });
-    return signal.aborted ? undefined : shown(key, stored && { ...stored, key }, showValue);
+    return signal.aborted ? undefined : shown(key, stored ? [{ ...stored, key }] : [], showValue, signal);
   },
 });
 
-async function shown(key: string, stored: StoredKey | undefined, showValue: boolean): Promise<Conclusion> {
-  if (stored === undefined) {
+async function shown(
+  key: string,
+  stored: readonly StoredKey[],
+  showValue: boolean,
+  signal: AbortSignal,
+): Promise<Conclusion> {
+  if (stored.length === 0) {
     const hint = key.startsWith('/') ? '' : '; keys of Kubernetes begin with /registry/';
-    return notKnown(`there is no key ${key}${hint}`);
+    return notKnown(key === '-' ? 'etcdctl has found no key' : `there is no key ${key}${hint}`);
   }
-  const description = describeObject(stored, showValue);
-  // A large library that only this needs.
-  const { dump } = await import('js-yaml');
-  const { bodyNotShown, ...data } = description;
-  return {
-    verdict: 'ok',
-    summary: summaryOf(description),
-    notes: [bodyNotShown && `The content is not shown: ${bodyNotShown}.`],
-    document: dump(data, { lineWidth: -1, noRefs: true, skipInvalid: true }),
-    data: description,
-  };
-}
-
-function summaryOf({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescription): string {
-  const size = formatBytes(bytes);
-  if (encryptedBy !== undefined) return `encrypted by the provider ${encryptedBy.provider} of the API server, ${size}`;
-  if (kind === undefined) return `no object of Kubernetes, ${size}`;
-  const name = [metadata?.namespace, metadata?.name].filter((part) => part !== undefined).join('/');
-  return `${kind} ${name}, ${size} as ${encoding === 'json' ? 'JSON' : encoding}`;
+  // The definitions of Kubernetes and two libraries, which only this needs.
+  const { conclusionOf, tell } = await import('./conclusion.ts');
+  function* steps() {
+    const told = [];
+    for (const one of stored) {
+      told.push(tell(one, showValue));
+      yield;
+    }
+    return told;
+  }
+  return conclusionOf(await runInSlices(steps(), () => signal.throwIfAborted()));
 }

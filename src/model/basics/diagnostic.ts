@@ -26,6 +26,10 @@ export const diagnosticArguments: Readonly<Partial<Record<DiagnosticId, string>>
 export const loadSizes = ['s', 'm', 'l', 'xl'] as const;
 export type LoadSize = (typeof loadSizes)[number];
 
+/** What the API server stores an object as. */
+export const objectEncodings = ['protobuf', 'json', 'cbor'] as const;
+export type ObjectEncoding = (typeof objectEncodings)[number];
+
 /** A diagnostic as it is listed and explained; src/diagnostics runs it. */
 export type DiagnosticEntry = {
   readonly id: string;

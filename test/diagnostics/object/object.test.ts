@@ -1,7 +1,10 @@
 import { dump, load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
+import { writeCbor } from '../../../src/diagnostics/object/cbor.ts';
 import { describeObject } from '../../../src/diagnostics/object/describe.ts';
+import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
 import { objectFrom } from '../../../src/diagnostics/object/object.ts';
+import { storedBytes } from '../../../src/diagnostics/object/stored-form.ts';
 import { diagnosticJson, diagnosticText } from '../../../src/report/diagnostic-report.ts';
 import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
 import { encodeMessage, type Field } from '../../lab/protobuf.ts';
@@ -14,11 +17,13 @@ const base64 = Buffer.from(planted).toString('base64');
 
 /** All that is printed of an object, in every way. */
 async function printed(value: Uint8Array | string, showValue: boolean, key = '-') {
-  const source = async () => ({ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n });
+  const source = async () => [{ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n }];
   const { result } = await runAll(objectFrom(source, key, showValue), fakeContext(healthyView()));
   if (result === undefined) throw new Error('no result');
   return { result, text: diagnosticText(result), all: diagnosticText(result) + diagnosticJson([result], 0, 0) };
 }
+
+const protobufOf = (object: object) => storedBytes({ apiVersion: 'v1', ...object }, { encoding: 'protobuf' });
 
 const pair = (key: string, value: string) =>
   encodeMessage([
@@ -131,12 +136,15 @@ test('all metadata are there, without the lists of managed fields, and all that 
   expect(text).not.toContain('replicas');
 });
 
-test('with --show-value the fields of a protobuf body stand by number, and the applied configuration is there', async () => {
+test('with --show-value the fields have their names, one that does not fit stands by number, and the applied configuration is there', async () => {
   const { text, result } = await printed(fullObject('ConfigMap'), true);
   expect(result.data).toMatchObject({
-    body: { 'field 2': { 'field 1': 'password', 'field 2': planted }, 'field 3': 'Opaque' },
+    body: { data: { password: planted }, 'field 3': 'Opaque' },
   });
+  expect(load(text)).toMatchObject({ apiVersion: 'v1', kind: 'ConfigMap', data: { password: planted } });
   expect(text).toContain('replicas');
+  expect(text).toContain('f:x');
+  expect(result.notes.join()).toContain('stand by their numbers');
 });
 
 describe('a planted secret is in no output', () => {
@@ -187,13 +195,24 @@ describe('a planted secret is in no output', () => {
     inText('manifests in YAML', `apiVersion: v1\n---\n${dump(secretJson)}`),
     inText('JSON in JSON', JSON.stringify({ manifest: JSON.stringify([secretJson]) })),
     inText('a whole object within another', Buffer.from(fullObject('Secret')).toString('latin1')),
+    ['CBOR', writeCbor(secretJson), '-'],
+    ['CBOR that is cut short', writeCbor(secretJson).subarray(0, -3), '-'],
+    ['CBOR that holds one', writeCbor({ kind: 'Bundle', spec: [secretJson] }), '-'],
+    ['bytes of a ConfigMap', protobufOf({ kind: 'ConfigMap', binaryData: { a: Buffer.from(dump(secretJson)) } }), '-'],
+    ['a stored one in bytes', protobufOf({ kind: 'ConfigMap', binaryData: { a: fullObject('Secret') } }), '-'],
+    ['an extension', protobufOf({ apiVersion: 'apps/v1', kind: 'ControllerRevision', data: secretJson }), '-'],
+    ['a stored one under the key of another program', Buffer.concat([Buffer.of(0), fullObject('Secret')]), '/backup/1'],
     ['a text of another program', JSON.stringify([secretJson]), '/service/size'],
   );
   test.each(forms)('%s', async (_, value, key) => {
     for (const showValue of [false, true]) {
-      const { all } = await printed(value, showValue, key);
+      const { all, text } = await printed(value, showValue, key);
       expect(all).not.toContain(planted);
       expect(all).not.toContain(base64);
+      const decoded = (all.match(/[A-Za-z0-9+/]{24,}/g) ?? []).map((word) => Buffer.from(word, 'base64'));
+      expect(decoded.filter((bytes) => bytes.includes(planted))).toEqual([]);
+      // What is printed has a hole, and no object may be made of it.
+      expect(() => encodeDocument(Buffer.from(text))).toThrow(/not shown|not the whole object/);
     }
   });
 
@@ -217,6 +236,22 @@ test('a value of another program is shown when it is asked for', async () => {
     encoding: 'other',
     body: 'three',
   });
+});
+
+test.each([
+  ['a text without its key', Buffer.from('three'), '-', 'three'],
+  ['a text among the keys of Kubernetes', Buffer.from('{"health":"true"}'), '/registry/health', '{"health":"true"}'],
+  ['bytes', Buffer.of(0, 255, 7), '/service/blob', { base64: 'AP8H' }],
+])('so is %s', async (_, value, key, body) => {
+  expect(load((await printed(value, false, key)).text)).not.toHaveProperty('body');
+  expect(load((await printed(value, true, key)).text)).toMatchObject({ body });
+});
+
+test('a Secret that is only named is no reason to hide anything', async () => {
+  const refs = [{ group: '', kind: 'Secret', name: 'tls' }];
+  const annotations = { [applied]: `${JSON.stringify({ refs })}\n` };
+  const object = { apiVersion: 'example.com/v1', kind: 'Gateway', metadata: { annotations }, spec: { refs } };
+  expect(load((await printed(JSON.stringify(object), true)).text)).toEqual(object);
 });
 
 test('a custom resource shows its body as YAML', () => {

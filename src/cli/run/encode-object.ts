@@ -1,0 +1,34 @@
+import { encodeDocument } from '../../diagnostics/object/encode-document.ts';
+import { readInput } from '../../diagnostics/object/source.ts';
+import type { ObjectEncoding } from '../../model/basics/diagnostic.ts';
+import { errorMessage, UsageError } from '../../text/errors.ts';
+import { checkReadable } from '../options/readable-files.ts';
+import { untilSignal } from '../process/signals.ts';
+import { printError, writeData } from '../process/standard-output.ts';
+
+/** Writes the stored form of the object in a file, or in standard input for `-`, to standard output. It asks no etcd. Gives the exit code. */
+export async function encodeObject(file: string, encoding: ObjectEncoding | undefined): Promise<number> {
+  if (process.stdout.isTTY)
+    throw new UsageError('--encode', 'standard output is a terminal', 'send it to a file: add > value.bin');
+  const path = file === '-' ? undefined : file;
+  if (path !== undefined) checkReadable({ value: path, from: '--encode' }, true);
+  return untilSignal(async (cancelled) => {
+    const input = await readInput(path, cancelled).catch((error: unknown) => {
+      cancelled.throwIfAborted();
+      throw new UsageError('--encode', errorMessage(error));
+    });
+    cancelled.throwIfAborted();
+    const failure = await writeData(bytesOf(input, path ?? 'standard input', encoding));
+    if (failure === undefined) return 0;
+    printError(`cannot write to standard output: ${failure}`);
+    return 3;
+  });
+}
+
+function bytesOf(input: Uint8Array, name: string, encoding: ObjectEncoding | undefined): Uint8Array {
+  try {
+    return encodeDocument(input, encoding);
+  } catch (error) {
+    throw new UsageError(name, errorMessage(error));
+  }
+}

@@ -1,0 +1,56 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { keysIn } from '../../../src/diagnostics/object/etcdctl-output.ts';
+import { storedEncrypted } from '../../lab/kubernetes-object.ts';
+
+const objects = ['deployment.pb', 'lease.pb', 'widget.json', 'widget.cbor'].map((name) =>
+  readFileSync(new URL(`../../fixtures/kubernetes/from-go/${name}`, import.meta.url)),
+);
+const lines = (...parts: readonly (string | Uint8Array)[]) =>
+  Buffer.concat(parts.flatMap((part) => [Buffer.from(part), Buffer.from('\n')]));
+const runs = { seed: 28, numRuns: 200 };
+
+test('keys and values are told apart, whatever follows what', () => {
+  const others = [storedEncrypted(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) => Buffer.from(one));
+  const key = fc.stringMatching(/^[a-z/.-]{1,20}$/).map((rest) => `/registry/${rest}`);
+  const keys = fc.array(fc.record({ key, value: fc.constantFrom(...objects, ...others) }), { minLength: 1 });
+  fc.assert(
+    fc.property(keys, (given) => {
+      expect(keysIn(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+    }),
+    runs,
+  );
+});
+
+test.each(objects)('so are the keys of other programs before and behind an object: %#', (value) => {
+  const given = [
+    { key: '/other/size', value: Buffer.from('3') },
+    { key: '/registry/a', value },
+    { key: 'compact_rev_key', value: Buffer.from('7') },
+  ];
+  expect(keysIn(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
+});
+
+test('so are objects without their keys', () =>
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom(...objects), { minLength: 1 }), (values) => {
+      expect(keysIn(lines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
+    }),
+    runs,
+  ));
+
+test('of any bytes nothing is lost but line breaks', () =>
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom('\n', '/a/', 'k8s\0', 'k8s:enc:', '{"a":1}', 'b', '\x12\x01')), (parts) => {
+      const read = keysIn(Buffer.from(parts.join(''))).map(({ key = '', value }) => key + Buffer.from(value));
+      expect(read.join('').replaceAll('\n', '')).toBe(parts.join('').replaceAll('\n', ''));
+    }),
+    runs,
+  ));
+
+test('the first line of a text is not taken for a key, which would be printed', () =>
+  expect(keysIn(lines('hunter2', 'more'))).toEqual([{ key: undefined, value: Buffer.from('hunter2\nmore') }]));
+
+test('JSON of etcdctl that is cut short is no value', () =>
+  expect(() => keysIn(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow('cut short'));
