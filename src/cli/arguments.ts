@@ -20,9 +20,7 @@ export function chooseCommand(given: readonly string[], onTerminal: boolean): st
   const names = [...Object.keys(commands), 'help'];
   if (words.some((word) => onceFlag.test(word))) {
     const others = withoutInterval(words.filter((word) => !onceFlag.test(word)));
-    return others[0] !== undefined && ['check', 'top'].includes(others[0])
-      ? ['check', ...others.slice(1)]
-      : ['check', ...others];
+    return ['check', '--once', ...others.slice(['check', 'top'].includes(others[0] ?? '') ? 1 : 0)];
   }
   if (first === undefined) return onTerminal ? ['top'] : ['help'];
   if (ownFlags.has(first) || names.includes(first)) return words;

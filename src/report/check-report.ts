@@ -13,6 +13,7 @@ import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { WritesView } from '../model/view/writes-view.ts';
 import { underAllNames } from './cause-names.ts';
 import { checkResults } from './check-results.ts';
+import { exitCodeFor } from './exit-code.ts';
 import type { ReportOptions } from './format.ts';
 import type { CheckV1 } from './schema/check-v1.ts';
 
@@ -20,7 +21,8 @@ import type { CheckV1 } from './schema/check-v1.ts';
 const checkSchema = 'etcdoc.check/v1' as const;
 
 /** A view as scripts read it: ids as hex text, revision and term as decimal text, unknown as null. */
-export function checkReport(view: ClusterView, { failOn, from, off, distribution, reach }: ReportOptions): CheckV1 {
+export function checkReport(view: ClusterView, options: ReportOptions): CheckV1 {
+  const { failOn, from, off, distribution, reach } = options;
   const { verdict, exitCode } = judge(view, failOn);
   return {
     schema: checkSchema,
@@ -28,7 +30,7 @@ export function checkReport(view: ClusterView, { failOn, from, off, distribution
     at: new Date(view.at).toISOString(),
     windowSeconds: view.windowSeconds,
     verdict,
-    exitCode,
+    exitCode: exitCodeFor(exitCode, options),
     diagnosis: diagnosisReport(view),
     cluster: clusterOf(view),
     members: view.members.map(memberOf),

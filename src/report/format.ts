@@ -9,6 +9,8 @@ import type { ReportOrigin } from './report-origin.ts';
 export type ReportOptions = {
   /** The severity that makes the exit code 1, for formats that contain it. */
   readonly failOn: FailOn;
+  /** Whether the exit code is 1 where nothing could be measured, too. */
+  readonly once?: boolean | undefined;
   /** For reports that are sent to others. */
   readonly from?: ReportOrigin | undefined;
   /** Whose commands remedies name; undefined is a plain host. */

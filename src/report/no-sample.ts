@@ -11,11 +11,12 @@ type NoSample = {
   readonly at: number;
   readonly windowSeconds: number;
   readonly from: ReportOrigin;
+  readonly once?: boolean | undefined;
 };
 
 /** The check schema of it. */
-export function noSampleJson({ at, windowSeconds, from }: NoSample): PrintableText {
-  const report = checkReport({ ...blankView, at, windowSeconds }, { failOn: 'critical', from });
+export function noSampleJson({ at, windowSeconds, from, once }: NoSample): PrintableText {
+  const report = checkReport({ ...blankView, at, windowSeconds }, { failOn: 'critical', from, once });
   const diagnosis = { ...report.diagnosis, badge: 'UNKNOWN', headline: `${reasonOf(from)}.`, effect: null };
   // Of checks that had nothing to look at none is worth a word.
   return withoutSecrets(jsonText({ ...report, diagnosis, unmeasured: [] }, 2));

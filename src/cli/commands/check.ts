@@ -11,6 +11,7 @@ Exit codes:
   1  a finding at or above --fail-on
   2  wrong usage or configuration, nothing was asked of etcd
   3  no member could be measured, or the result could not be written
+With --once it is 1, too, when no member could be measured.
 
 With --can-drain:
   0  yes, it can be taken down now; with "all": each can, the leader after it hands over
@@ -39,6 +40,7 @@ export function checkCommand(): Command {
       ]),
     )
     .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
+    .option('--once', 'for scripts that know two exit codes: 0 healthy, 1 all else, also an etcd that is gone')
     .option('--rules <set>', `whose rules judge: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
     .option('--can-drain <member>', 'can this member (name, node, id or all) be taken down now? 0 yes, 1 no')
     .option(

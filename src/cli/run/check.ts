@@ -13,12 +13,13 @@ import {
 import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import { checksOff } from '../../model/rules/rule-sets.ts';
-import { type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
+import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { briefText } from '../../report/brief-text.ts';
 import { canDrainText, noMemberText } from '../../report/can-drain-text.ts';
 import { checkReport, drainOf } from '../../report/check-report.ts';
 import { checkText, quickText } from '../../report/check-text.ts';
+import { exitCodeFor } from '../../report/exit-code.ts';
 import type { ReportOptions } from '../../report/format.ts';
 import { json } from '../../report/json.ts';
 import { noSampleJson, noSampleText } from '../../report/no-sample.ts';
@@ -29,7 +30,7 @@ import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
-import { print } from '../process/standard-output.ts';
+import { print, printError } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
 import { inColour } from './colour.ts';
 import { openCheckProgress } from './progress.ts';
@@ -42,6 +43,7 @@ export type CheckFlags = ConnectionFlags & {
   readonly window: number;
   readonly quick?: boolean | undefined;
   readonly failOn: FailOn;
+  readonly once?: boolean | undefined;
   readonly canDrain?: string | undefined;
   /** Seconds. */
   readonly wait?: number | undefined;
@@ -90,7 +92,17 @@ function watchFor({ canDrain: name, wait }: Pick<CheckFlags, 'canDrain' | 'wait'
 
 /** Samples, a report, an exit code. */
 export async function check(flags: CheckFlags): Promise<number> {
-  const { failOn, output } = flags;
+  try {
+    return exitCodeFor(await measureAndReport(flags), flags);
+  } catch (error) {
+    if (flags.once !== true || error instanceof UsageError) throw error;
+    printError(error);
+    return 1;
+  }
+}
+
+async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
+  const { failOn, once, output } = flags;
   const ofDrain = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (ofDrain && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(ofDrain, 'it belongs to --can-drain on a live cluster', 'leave it out');
@@ -115,7 +127,7 @@ export async function check(flags: CheckFlags): Promise<number> {
   }).finally(progress?.end);
   const from = originOf(plan, flags, samples);
   if (measured === undefined) {
-    const nothing = { at: Date.now(), windowSeconds, from };
+    const nothing = { at: Date.now(), windowSeconds, from, once };
     await print(output === 'json' ? noSampleJson(nothing) : noSampleText(nothing));
     return judge(undefined, failOn).exitCode;
   }
@@ -124,7 +136,7 @@ export async function check(flags: CheckFlags): Promise<number> {
   // Programs get everything, people who want it too.
   const brief = output === 'text' && flags.verbose !== true;
   const view = off.has('version-advisory') ? measured : withUpgradeAdvice(measured, { distribution, brief });
-  const options = { failOn, from, distribution, reach, off, verbose: flags.verbose };
+  const options = { failOn, once, from, distribution, reach, off, verbose: flags.verbose };
   if (flags.canDrain !== undefined)
     return answerDrain(view, flags.canDrain, output, { ...options, problem: await writeTest?.problem() });
   const text = flags.quick === true ? quickText : isBrief(flags) ? briefText : checkText;
@@ -180,7 +192,7 @@ async function answerDrain(
   name: string,
   output: CheckFlags['output'],
   { problem, ...options }: ReportOptions & { readonly problem: string | undefined },
-): Promise<number> {
+): Promise<ExitCode> {
   const all = canDrain(view, options.distribution, options.reach).map((drain) =>
     problem === undefined || drain.answer !== 'unknown' ? drain : { ...drain, reasons: [...drain.reasons, problem] },
   );
@@ -191,7 +203,7 @@ async function answerDrain(
   }
   if (drains.length === 0)
     throw new UsageError('--can-drain', `no member ${name}; there are ${all.map(({ label }) => label).join(', ')}`);
-  const exitCode = drainExitCode(drains, name === 'all');
+  const exitCode = exitCodeFor(drainExitCode(drains, name === 'all'), options);
   const report = { ...checkReport(view, options), exitCode, maintenance: drains.map(drainOf) };
   await print(withoutSecrets(output === 'json' ? jsonText(report, 2) : canDrainText(drains)));
   return exitCode;
