@@ -86,6 +86,8 @@ function memberOf(member: MemberView): CheckV1['members'][number] {
     id: member.id,
     name: member.label,
     endpoint: member.sample.endpoint,
+    peerUrls: member.sample.peerUrls,
+    clientUrls: member.sample.clientUrls,
     role: member.role,
     source: member.access,
     metricsFrom: member.sample.metrics?.from ?? null,

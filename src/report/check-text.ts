@@ -10,7 +10,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, withoutSecrets } from '../text/clean.ts';
 import { checkList, checkResults } from './check-results.ts';
 import type { Format } from './format.ts';
-import { memberTable, statusColumns } from './member-table.ts';
+import { addressLines, memberTable, statusColumns } from './member-table.ts';
 import { notMeasured } from './not-measured.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
 import { originText } from './report-origin.ts';
@@ -21,6 +21,7 @@ import { writersText } from './writers-text.ts';
 export const checkText: Format = (view, { failOn, from, off, verbose }) => {
   const results = checkResults(view, off);
   const unseen = notMeasured(view, results, from?.samples, verbose);
+  const advice = view.findings.filter(isAdvice);
   const parts = [
     paragraph(headline(view, failOn)),
     sentences(view),
@@ -28,18 +29,23 @@ export const checkText: Format = (view, { failOn, from, off, verbose }) => {
     section('CAUSES', view.causes.map(causeLines).join('')),
     view.causes.length === 0 ? '' : '\n',
     clusterLines(view),
-    section('FINDINGS', findingsText(view)),
+    section('FINDINGS', findingsText({ ...view, findings: view.findings.filter((one) => !isAdvice(one)) })),
     section('MEMBERS', view.members.length === 0 ? '' : memberTable(view)),
+    section('ADDRESSES', addressLines(view)),
     section('WHO WRITES', writersText(view.writes)),
     section(
       'NOT MEASURED',
       endpointLines(withoutFoundEndpoints(view), '  ') + unseen.map((text) => paragraph(text, '  ')).join(''),
     ),
+    section('THIS RELEASE OF ETCD', findingsText({ ...view, findings: advice })),
     section('CHECKS', verbose ? checkList(view, results) : ''),
     section('', from ? originText(from, view) : ''),
   ];
   return withoutSecrets(cleanLines(parts.join('')));
 };
+
+/** What is known of a release and raises no alarm is the same in each report: it stands behind what was measured. */
+const isAdvice = ({ check, severity }: Finding): boolean => check === 'version-advisory' && severity === 'info';
 
 /** The verdict and what it counts; `seen` says how much was looked at, when that is not everything. */
 function headline(

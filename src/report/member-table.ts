@@ -6,6 +6,7 @@ import { withShortNames } from '../model/view/short-view.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean } from '../text/clean.ts';
 import { fit } from '../text/width.ts';
+import { paragraph } from './paragraph.ts';
 
 type Column = {
   readonly header: string;
@@ -60,6 +61,16 @@ export function memberTable(view: ClusterView, columns = usualColumns): string {
   const { members } = withShortNames(view);
   const rows = members.map((member) => columns.map(({ text, width, align }) => fit(text(member), width, align)));
   return [header, ...rows].map((row) => `${row.join(' ').trimEnd()}\n`).join('');
+}
+
+/** Where each member is reached, as the member list has it; '' without that list. */
+export function addressLines(view: ClusterView): string {
+  return withShortNames(view)
+    .members.map(({ label, sample: { peerUrls, clientUrls } }) => {
+      const facts = [...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
+      return peerUrls.length === 0 ? '' : paragraph(facts.join(', '), `${fit(clean(label), name.width, 'left')} `);
+    })
+    .join('');
 }
 
 function readingText(id: MetricId, { value, level, unknown }: Reading): string {

@@ -63,6 +63,8 @@ const member = z.strictObject({
   id,
   name: z.string().describe('or the first digits of the id, before it has one'),
   endpoint: z.string(),
+  peerUrls: texts.optional().describe('where the other members reach it; none where nobody gave the member list'),
+  clientUrls: texts.optional().describe('where it tells clients to reach it'),
   role: z.enum(['leader', 'follower', 'learner', 'unstarted', 'unknown']),
   source: z.enum(['full', 'api-only', 'metrics-only', 'down']).describe('what of it answered'),
   metricsFrom: z
