@@ -2,7 +2,7 @@ import { type Severity, worstFirst } from '../basics/severity.ts';
 import { compareVersions, minorOf } from '../sample/versions.ts';
 import { type Conditions, mayHold } from './conditions.ts';
 import { affects, type Fault } from './fault.ts';
-import { harms } from './known-faults.ts';
+import { harms, oldestSupported } from './known-faults.ts';
 
 /** A known fault of some releases, or of upgrades from them, that raises an alarm: data or the cluster is at risk. */
 export type Advisory = Fault & {
@@ -27,6 +27,8 @@ export function isNewerThanAdvisories(version: string): boolean {
   const same = newestPatch(minorOf(version));
   return compareVersions(version, same ?? advisoriesReviewed.releases.at(-1) ?? '') > 0;
 }
+
+const fromBefore34 = `Take a snapshot, then upgrade minor release by minor release, each time to its latest patch release, to ${minorOf(oldestSupported)} at least.`;
 
 /** ★ The advisories, newest first. A release is not listed only because it is old. */
 export const advisories: readonly Advisory[] = [
@@ -76,6 +78,14 @@ export const advisories: readonly Advisory[] = [
     source: 'etcd CHANGELOG: production recommendation',
   },
   {
+    date: '2022-11-02',
+    releases: [['3.0.0', '3.4.0']],
+    severity: 'warning',
+    text: 'releases before 3.4 are not recommended for production',
+    remedy: fromBefore34,
+    source: 'etcd CHANGELOG: production recommendation',
+  },
+  {
     date: '2022-09-15',
     releases: [
       ['3.4.0', '3.4.21'],
@@ -94,6 +104,29 @@ export const advisories: readonly Advisory[] = [
     text: 'a crash under load can leave 3.5.0 to 3.5.2 with data that differs from the other members',
     remedy: 'Upgrade to the latest 3.5 at once, then compare the data of all members (etcdoc diagnose hashkv).',
     source: 'etcd postmortem v3.5-data-inconsistency',
+  },
+  {
+    date: '2020-03-18',
+    releases: [
+      ['3.0.0', '3.2.29'],
+      ['3.3.0', '3.3.19'],
+    ],
+    defragmenting: 'always',
+    severity: 'warning',
+    text: 'a defragmentation can damage the data of this release',
+    remedy: fromBefore34,
+    source: 'etcd CHANGELOG-3.2 (3.2.29), CHANGELOG-3.3 (3.3.19), pull request 11613',
+  },
+  {
+    date: '2017-11-21',
+    releases: [
+      ['3.0.0', '3.1.11'],
+      ['3.2.0', '3.2.10'],
+    ],
+    severity: 'critical',
+    text: 'this release can damage its database file, and so lose data',
+    remedy: fromBefore34,
+    source: 'etcd pull requests 8813, 8902',
   },
 ];
 

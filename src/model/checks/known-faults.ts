@@ -11,12 +11,20 @@ export type Harm = { readonly words: string; readonly faults: readonly Fault[] }
 /** What is older gets no patch releases any more. */
 export const oldestSupported = '3.5.0';
 
-const withoutSupport: Fault = {
-  date: '2026-06-01',
-  releases: [['3.0.0', oldestSupported]],
-  text: 'no fault that was found since 2026-06-01 is mended',
-  source: 'etcd.io/blog/2026/june-patch-release',
-};
+const withoutSupport: readonly Fault[] = [
+  {
+    date: '2026-06-01',
+    releases: [['3.4.0', oldestSupported]],
+    text: 'no fault that was found since 2026-06-01 is mended',
+    source: 'etcd.io/blog/2026/june-patch-release',
+  },
+  {
+    date: '2021-10-15',
+    releases: [['3.0.0', '3.4.0']],
+    text: 'no release before 3.4 was mended after 2021, and most of their faults are not listed here',
+    source: 'etcd CHANGELOG-3.3 (3.3.27)',
+  },
+];
 
 /**
  * ★ The known faults by the harm they can do, the worst first. They show only in rare cases, with clients that do what
@@ -29,7 +37,7 @@ export const harms: readonly Harm[] = [
   { words: 'it can give wrong answers', faults: wrongAnswers },
   { words: 'it can let in who has no right', faults: rightsFaults },
   { words: 'it can refuse what should work', faults: refusals },
-  { words: 'it has no support', faults: [withoutSupport] },
+  { words: 'it has no support', faults: withoutSupport },
 ];
 
 /** The known faults of a release, by the harm they can do. */

@@ -55,10 +55,11 @@ function sentence(words: string, faults: readonly Fault[]): string {
   return `${rarely}: ${[...texts].join('; ')}`;
 }
 
-/** The patch release that ends what its minor release ends, else the next minor release that ends something. */
+/** The patch release that ends what its minor release ends, else the next minor release with support that ends something. */
 function fixOf(version: string, faults: readonly Fault[]): Pick<Known, 'fixed' | 'isPatch'> {
+  if (compareVersions(version, oldestSupported) < 0) return { fixed: oldestSupported, isPatch: false };
   const ends = faults.flatMap((one) => releasesWith(one, version)?.[1] ?? []).toSorted(compareVersions);
   const patch = ends.findLast((end) => minorOf(end) === minorOf(version));
-  if (patch !== undefined && compareVersions(version, oldestSupported) >= 0) return { fixed: patch, isPatch: true };
+  if (patch !== undefined) return { fixed: patch, isPatch: true };
   return { fixed: ends.find((end) => minorOf(end) !== minorOf(version)) ?? '', isPatch: false };
 }
