@@ -30,19 +30,34 @@ function look(host: HostFiles, product: Product): Place[] {
   // A file that we may not read could name another data directory.
   if (outcome.state === 'absent' && denied !== undefined)
     return [{ path: denied, outcome: unread(denied, { state: 'denied' }) }];
+  if (showsCertificatesAlone(host, data)) return [byCertificates(host, data)];
   return [{ path, outcome }];
+}
+
+const certificatesIn = (data: string): string => `${data}/server/tls/etcd`;
+const pairsIn = (data: string) => ['client', 'server-client'].map((name) => pairAt(`${certificatesIn(data)}/${name}`));
+
+/** As in a container into which that directory alone is mounted: a server itself has much more beside it. */
+const showsCertificatesAlone = (host: HostFiles, data: string): boolean =>
+  host.list(`${data}/server`).join() === 'tls' && isThere(host, certificatesIn(data));
+
+/** Both products let etcd listen at these addresses, whatever others it has. */
+function byCertificates(host: HostFiles, data: string): Place {
+  const path = certificatesIn(data);
+  const settings = { 'listen-metrics-urls': 'http://127.0.0.1:2381' };
+  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: pairsIn(data) };
+  return { path, outcome: evaluateSettings(host, settings, options) };
 }
 
 function embedded(host: HostFiles, path: string, data: string, name: string): Outcome {
   const read = readEtcdConfigFile(host, path);
-  if (read.state === 'settings') {
-    const tls = `${data}/server/tls/etcd`;
-    return evaluateSettings(host, read.settings, { pairs: [pairAt(`${tls}/client`), pairAt(`${tls}/server-client`)] });
-  }
+  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: pairsIn(data) });
   if (read.outcome.state !== 'absent') return read.outcome;
   if (isThere(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite here: there is no etcd`);
   if (isThere(host, `${data}/server`))
-    return notEtcd(`this server of ${name} runs no etcd: run etcdoc on one that does`);
+    return notEtcd(
+      `this server of ${name} has no ${path}: run etcdoc on one that runs etcd, or in a container mount that file, too`,
+    );
   if (isThere(host, `${data}/agent`)) return notEtcd(`this is an agent of ${name}: run etcdoc on one of its servers`);
   return read.outcome;
 }
