@@ -7,6 +7,7 @@ import { type Conclusion, type Diagnostic, type DiagnosticContext, type Progress
 import { changesOf, changeText, type GroupChange, signed } from './changes.ts';
 import type { EarlierKeys, Written } from './earlier.ts';
 import { type AskKeys, findGroups, type KeyGroup, registry } from './find-groups.ts';
+import { judgeLargest } from './largest.ts';
 import { type GroupSize, measureGroup, type NamespaceCount } from './measure-groups.ts';
 import { below } from './ranges.ts';
 
@@ -119,16 +120,18 @@ function concludeKeyspace(
     first === undefined || share === undefined
       ? 'the database holds no keys'
       : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; most of it ${first.resource}: ${formatInteger(first.count)} with ${formatRatio(share)} of the bytes`;
+  const summary = earlier
+    ? `${changeText(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
+    : content;
+  const largest = judgeLargest(groups.flatMap(({ size }) => size?.largest ?? []));
   return {
-    verdict: 'ok',
-    summary: earlier
-      ? `${changeText(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
-      : content,
+    verdict: largest.warning === undefined ? 'ok' : 'warning',
+    summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
     table: tableOf(byBytes, changes, earlier),
     notes: [
       isOther && 'Not compared: what was given is of another cluster.',
       earlier?.kind === 'recorded' && recordedText(earlier),
-      largestText(byBytes),
+      ...largest.notes,
       inUse !== undefined &&
         inUse > 2 * bytes &&
         `${formatBytes(inUse)} of the database are in use: what is not in these objects are older revisions of them, until they are compacted.`,
@@ -142,6 +145,7 @@ function concludeKeyspace(
       keys: count,
       databaseBytes: databaseBytes ?? null,
       resources: groups.map(({ resource, count, size, namespaces }) => ({ resource, count, size, namespaces })),
+      nearRequestLimit: largest.near,
       since: earlier === undefined ? null : { at: new Date(earlier.at).toISOString(), changes },
     },
   };
@@ -191,9 +195,3 @@ const recordedText = ({ seconds, written }: Extract<EarlierKeys, { kind: 'record
   written.size === 0
     ? 'The recording does not tell what was written: no log of a member could be read then.'
     : `PUTS and DELETES are those of the ${formatDuration(seconds)} that the recording tells of.`;
-
-function largestText(groups: readonly Measured[]): string | undefined {
-  const largest = groups.flatMap(({ size }) => size?.largest ?? []).toSorted((a, b) => b.bytes - a.bytes);
-  const told = largest.slice(0, 3).map(({ key, bytes }) => `${key} ${formatBytes(bytes)}`);
-  return told.length === 0 ? undefined : `The largest objects among those read: ${told.join(', ')}`;
-}

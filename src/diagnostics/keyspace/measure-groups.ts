@@ -51,7 +51,7 @@ function placesOf({ prefix, ranges }: KeyGroup, namespaces: readonly NamespaceCo
   return chosen.slice(0, mostPlaces).map(({ namespace }) => below(`${prefix}${namespace}/`));
 }
 
-type LargeObject = { readonly key: string; readonly bytes: number };
+export type LargeObject = { readonly key: string; readonly bytes: number };
 
 /** What names are made of: a jump goes behind one of these. */
 const digits = '0123456789';
