@@ -1,9 +1,11 @@
+import type { MemberStates } from '../model/actions/member-state.ts';
 import { type ActionResult, type StepOutcome, wholeSummary } from '../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
 import { planStepText } from '../model/actions/steps.ts';
 import type { ActionId } from '../model/basics/action-id.ts';
 import { type Step, stepText } from '../model/basics/step.ts';
-import { cleanLines, jsonText, type PrintableText } from '../text/clean.ts';
+import { clean, cleanLines, jsonText, type PrintableText } from '../text/clean.ts';
+import { memberStatesJson } from './member-states.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
 import { stamp } from './table.ts';
 
@@ -21,18 +23,21 @@ export function planText({ title, steps, skipped = [], cautions }: ActionPlan): 
 }
 
 const words: Readonly<Record<StepOutcome['how'], string>> = {
-  done: 'done    ',
-  skipped: 'skipped ',
-  failed: 'FAILED  ',
-  stopped: 'STOPPED ',
+  done: 'done',
+  skipped: 'skipped',
+  failed: 'FAILED',
+  stopped: 'STOPPED',
 };
 
-/** One step that has ended; with the time where nobody watches it. */
-export const outcomeText = ({ how, text }: StepOutcome, at?: number): PrintableText =>
-  cleanLines(`${at === undefined ? '' : `${stamp(at)} `}${words[how]}${text}\n`);
+/** One line of a run; with the time where nobody watches it. */
+export const runLine = (word: string, text: string, at?: number): PrintableText =>
+  cleanLines(`${at === undefined ? '' : `${stamp(at)} `}${word.padEnd(8)}${clean(text)}\n`);
+
+/** One step that has ended. */
+export const outcomeText = ({ how, text }: StepOutcome, at?: number): PrintableText => runLine(words[how], text, at);
 
 /** For a log, in which nobody sees what is shown for the moment. */
-export const waitingText = (who: string, at: number): PrintableText => cleanLines(`${stamp(at)} waiting ${who}\n`);
+export const waitingText = (who: string, at: number): PrintableText => runLine('waiting', who, at);
 
 const resultWords: Readonly<Record<ActionResult['how'], string>> = {
   done: 'OK',
@@ -70,10 +75,12 @@ type Ended = {
   readonly exitCode: number;
   readonly planned: ActionPlan | NoPlan;
   readonly result?: ActionResult | undefined;
+  readonly members?: MemberStates | undefined;
+  readonly note?: string | undefined;
 };
 
 /** A plan and what came of it, for scripts. */
-export function actionJson({ action, at, how, exitCode, planned, result }: Ended): PrintableText {
+export function actionJson({ action, at, how, exitCode, planned, result, members, note }: Ended): PrintableText {
   const plan = isPlan(planned) ? planned : undefined;
   return jsonText(
     {
@@ -96,6 +103,8 @@ export function actionJson({ action, at, how, exitCode, planned, result }: Ended
         bytesAfter: bytes?.after ?? null,
       })),
       notDone: (result?.left ?? []).map(stepJson),
+      ...(note !== undefined && { note }),
+      ...(members && { members: memberStatesJson(members) }),
     },
     2,
   );

@@ -8,6 +8,7 @@ const more = `
 Takes the flags of etcdctl defrag and of etcd-defrag, and the variables of the latter (ETCD_DEFRAG_*).
 One member after the other, the leader last; each is in step again before the next one. Nothing is begun while a voter is missing.
 On a terminal it shows its plan and asks; elsewhere the command is enough, so that a CronJob can run it.
+Before and after the run it prints health, id, leader, revision, term, index and size of each member.
 
 Exit codes:
   0  done, or nothing was to do

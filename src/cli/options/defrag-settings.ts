@@ -39,7 +39,7 @@ const rows = {
   },
   continueOnError: {
     flag: '--continue-on-error [yes]',
-    help: 'go on with the next member when one fails, if the cluster is well (true)',
+    help: 'go on with the next member after one was left as it is, as for want of room on its disk. A voter that is missing, or that etcd fails to defragment, ends the run all the same (true)',
     ...on,
   },
   waitBetweenDefrags: {

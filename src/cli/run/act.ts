@@ -1,6 +1,8 @@
 import type { ActionOptions } from '../../actions/action-context.ts';
+import { memberStates } from '../../actions/member-states.ts';
 import { type MakePlan, prepareAction } from '../../actions/prepare-action.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
+import type { MemberStates } from '../../model/actions/member-state.ts';
 import type { ActionResult } from '../../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../model/actions/plan.ts';
 import type { ActionId } from '../../model/basics/action-id.ts';
@@ -12,8 +14,10 @@ import {
   outcomeText,
   planText,
   resultText,
+  runLine,
   waitingText,
 } from '../../report/action-report.ts';
+import { memberStateText } from '../../report/member-states.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import type { ActionFlags } from '../options/connection-flags.ts';
 import { onOrOff } from '../options/parsers.ts';
@@ -31,6 +35,10 @@ type Wanted = {
   readonly withoutTerminal: 'runs' | 'wants --yes';
   /** Whether standard output is for data: then all text goes to stderr. */
   readonly outputIsData?: boolean | undefined;
+  /** Whether the state of each member is told before the run and after it. */
+  readonly tellsMembers?: boolean | undefined;
+  /** What else has to be said of how the run ended. */
+  readonly noteOn?: ((result: ActionResult) => string | undefined) | undefined;
 };
 
 const exitCodes: Readonly<Record<ActionEnd, number>> = {
@@ -48,7 +56,7 @@ const exitCodes: Readonly<Record<ActionEnd, number>> = {
 /** ★ The way of every command that changes a cluster: plan, show, ask, run. Gives the exit code. */
 export function act(
   flags: ActionFlags,
-  { action, connection, makePlan, options, withoutTerminal, outputIsData = false }: Wanted,
+  { action, connection, makePlan, options, withoutTerminal, outputIsData = false, tellsMembers, noteOn }: Wanted,
 ): Promise<number> {
   const isText = flags.output === 'text';
   const say = async (text: PrintableText): Promise<void> => {
@@ -57,10 +65,20 @@ export function act(
   };
   const isOnTerminal = (outputIsData ? process.stderr : process.stdout).isTTY;
   const progress = openProgress();
+  const now = () => (isOnTerminal ? undefined : Date.now());
   const run = async (cancelled: AbortSignal, codeOfSignal: () => number | undefined) => {
+    let members: MemberStates | undefined = tellsMembers ? {} : undefined;
+    const tellMembers = async (when: keyof MemberStates) => {
+      if (members === undefined) return;
+      progress.show('looking at the members');
+      const states = await memberStates(connection, cancelled).finally(progress.clear);
+      members = { ...members, [when]: states };
+      if (isText) for (const state of states ?? []) await say(runLine(when, memberStateText(state), now()));
+    };
     const end = async (how: ActionEnd, planned: ActionPlan | NoPlan, result?: ActionResult) => {
       const exitCode = how === 'cancelled' ? (codeOfSignal() ?? exitCodes[how]) : exitCodes[how];
-      if (!isText) await say(actionJson({ action, at: Date.now(), how, exitCode, planned, result }));
+      const note = result && noteOn?.(result);
+      if (!isText) await say(actionJson({ action, at: Date.now(), how, exitCode, planned, result, members, note }));
       return exitCode;
     };
     /** Whoever ends it before the run is told that nothing has happened. */
@@ -84,6 +102,7 @@ export function act(
     else if (!isDryRun(flags) && flags.yes !== true && plan.confirm !== undefined && canAsk())
       process.stderr.write(planText(plan));
     if (isDryRun(flags)) {
+      await tellMembers('before');
       if (isText) await say(cleanLines('Nothing was changed (--dry-run).\n'));
       return end('planned', plan);
     }
@@ -94,6 +113,7 @@ export function act(
       if (isText) await say(cleanLines('Nothing was changed.\n'));
       return end('declined', plan);
     }
+    await tellMembers('before');
     let result: ActionResult | undefined;
     let waited: string | undefined;
     try {
@@ -104,14 +124,16 @@ export function act(
         if (waitsFor !== undefined && waitsFor !== waited && isText && !isOnTerminal)
           await say(waitingText(waitsFor, Date.now()));
         waited = waitsFor ?? waited;
-        if (event.kind === 'step' && isText)
-          await say(outcomeText(event.outcome, isOnTerminal ? undefined : Date.now()));
+        if (event.kind === 'step' && isText) await say(outcomeText(event.outcome, now()));
         if (event.kind === 'result') result = event.result;
       }
     } finally {
       progress.clear();
     }
     if (result === undefined) throw new Error('the run gave no result');
+    await tellMembers('after');
+    const note = noteOn?.(result);
+    if (isText && note !== undefined) await say(runLine('note', note, now()));
     if (isText) await say(resultText(result));
     return end(result.how, plan, result);
   };

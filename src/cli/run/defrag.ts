@@ -1,5 +1,6 @@
 import { membersAt } from '../../actions/members-at.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
+import { whyNotContinued } from '../../model/actions/continue-on-error.ts';
 import { planDefragmentation } from '../../model/actions/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../model/actions/defrag-rule.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -43,6 +44,8 @@ export async function defrag(given: DefragCommandFlags): Promise<number> {
       keepAlive: { everyMs: settings.keepaliveTime, timeoutMs: settings.keepaliveTimeout },
     },
     withoutTerminal: 'runs',
+    tellsMembers: true,
+    noteOn: (result) => whyNotContinued(result, settings.continueOnError),
   });
 }
 
