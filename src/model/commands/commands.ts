@@ -3,7 +3,7 @@ import { type CommandStep, type OwnAction, onHost, remarked, type Step } from '.
 import { leaderLast } from '../view/member-order.ts';
 import type { MemberView } from '../view/view.ts';
 import { shellWord } from './command-line.ts';
-import { hostStep } from './distribution.ts';
+import { hostStep, logStep } from './distribution.ts';
 import { anyHost, type DistributionId, distributionOf } from './distributions.ts';
 import {
   type Addressed,
@@ -29,7 +29,7 @@ import {
 
 /** The steps that call a program, as a distribution has it. */
 export type Commands = {
-  /** Shows the log of etcd on the host of a member. */
+  /** Shows the log of etcd on the host of a member: with a remark on what to look for its lines, else what etcdoc finds there. */
   readonly logs: (place: CommandPlace, remark?: string) => CommandStep;
   /** Shows whether etcd runs on the host of a member. */
   readonly state: (place: CommandPlace, remark?: string) => CommandStep;
@@ -153,7 +153,7 @@ export function commandsFor(
   });
 
   return {
-    logs: (place, remark = row.logRemark) => ({ ...hostStep(row, 'log', place), remark }),
+    logs: (place, remark) => logStep(row, place, remark),
     state: (place, remark) => ({ ...hostStep(row, 'state', place), remark }),
     etcdoc,
     etcdctl: etcdctlOn,

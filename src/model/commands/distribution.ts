@@ -59,6 +59,13 @@ export function hostStep(row: Distribution, what: 'log' | 'state', place: Comman
   return row.onNode?.(place, command) ?? onHost(place, command);
 }
 
+/** The lines of the log where a remark says what to look for, and where the host has no shell; else what etcdoc finds there. */
+export function logStep(row: Distribution, place: CommandPlace, remark: string | undefined): CommandStep {
+  const lines = { ...hostStep(row, 'log', place), remark: remark ?? row.logRemark };
+  if (remark !== undefined || row.onNode !== undefined) return lines;
+  return { ...onHost(place, 'etcdoc diagnose logs', 'its errors, how it last ended'), byHand: [lines] };
+}
+
 function logCommand(place: LogPlace | undefined): string {
   if (place === undefined) return '';
   if ('files' in place) return `tail -n 200 ${place.files.replace(/\*$/, '')}`;
