@@ -1,9 +1,19 @@
 import { formatBytes, formatInteger, formatSeconds } from '../model/basics/format.ts';
+import { compareVersions } from '../model/sample/versions.ts';
+import type { ClusterView } from '../model/view/view.ts';
 import { type Conclusion, type Diagnostic, type HostContext, progress } from './diagnostic.ts';
 import { type ClientConnection, clientConnections } from './host/connections.ts';
 import { hostWithProcesses } from './host/processes.ts';
 import { nowLine } from './now-line.ts';
-import { isRecent, type LogRead, readingNotes, readServerLog, recentWords } from './server-log/read.ts';
+import {
+  type ApiServerRead,
+  apiServerData,
+  apiServerNotes,
+  createApiServerLog,
+  nameOf,
+} from './server-log/api-server.ts';
+import type { LogLine } from './server-log/line.ts';
+import { endOf, isRecent, type LogRead, readingNotes, readServerLog, recentWords } from './server-log/read.ts';
 import { createTally, requestIn, type SlowRequests } from './server-log/request.ts';
 
 /** Who is connected to the etcd of this host, and whose requests are slow or heavy by etcd's own log. */
@@ -12,7 +22,7 @@ export const clients: Diagnostic = {
   title: 'Who is connected, and who sends slow requests',
   effect: 'read',
   needs: 'host',
-  help: 'Reads the connections to the client port from the kernel of this host, and slow requests from the log of etcd; asks etcd nothing.',
+  help: 'Reads the connections to the client port from the kernel of this host, and slow requests from the logs of etcd and of the API server; asks etcd nothing.',
   async *run(context) {
     const { place, signal } = context;
     yield progress(0, 1, 'looking who is connected');
@@ -22,7 +32,8 @@ export const clients: Diagnostic = {
     const byClient = createTally();
     // A line for each request to a member, and one for each that the member was slow to apply: they are not added up.
     const [served, applied] = [createTally(), createTally()];
-    const read = yield* readServerLog(context, (line) => {
+    const apiServerLog = createApiServerLog(context);
+    const take = (line: LogLine) => {
       const request = requestIn(line);
       if (request === undefined) return;
       const { from, method, resource = 'no key' } = request;
@@ -33,10 +44,12 @@ export const clients: Diagnostic = {
         request,
         client === undefined ? method : `${method} by ${client}`,
       );
-    });
-    if (read === undefined) return undefined;
+    };
+    const read = yield* readServerLog(context, take, apiServerLog.take);
+    const apiServer = yield* apiServerLog.finish();
+    if (read === undefined || signal.aborted) return undefined;
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
-    return conclude({ connections, byClient: byClient.groups(), byResource, read }, context);
+    return conclude({ connections, byClient: byClient.groups(), byResource, apiServer, read }, context);
   },
 };
 
@@ -47,25 +60,32 @@ type Evidence = {
   readonly connections: readonly ClientConnection[] | undefined;
   readonly byClient: ReadonlyMap<string, SlowRequests>;
   readonly byResource: ReadonlyMap<string, SlowRequests>;
+  readonly apiServer: ApiServerRead;
   readonly read: LogRead;
 };
 
 const mostRows = 30;
 const mostResources = 8;
 
-function conclude({ connections, byClient, byResource, read }: Evidence, { view, place }: HostContext): Conclusion {
+function conclude(
+  { connections, byClient, byResource, apiServer, read }: Evidence,
+  { view, place, log }: HostContext,
+): Conclusion {
   const known = Map.groupBy(connections ?? [], ({ from, process }) => clientName(from.address, process?.name));
   const countOf = (name: string) => known.get(name)?.length ?? 0;
   const rows = [...new Set([...byClient.keys(), ...[...known.keys()].toSorted((a, b) => countOf(b) - countOf(a))])].map(
     (name) => ({ name, connections: countOf(name), slow: byClient.get(name) }),
   );
-  const isSlowNow = [...byResource.values()].some(({ last }) => isRecent(last, read));
+  const lasts = [...byResource.values(), ...apiServer.slow].map(({ last }) => last);
+  const end = endOf(read, log, lasts);
+  const isSlowNow = lasts.some((last) => isRecent(last, end));
   const ports = place.clientPorts.join(', ');
   return {
     verdict: isSlowNow ? 'warning' : connections === undefined && read.lines === 0 ? 'unknown' : 'ok',
     summary: [
       connectedText(connections, known.size, ports),
       read.lines === 0 ? 'its log was not found' : slowText(byClient, byResource),
+      ...apiServer.slow.slice(0, 1).map((most) => `slow in the API server is mostly ${nameOf(most)}`),
     ].join('; '),
     table: {
       columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'ANSWERS', 'MOSTLY'],
@@ -83,9 +103,8 @@ function conclude({ connections, byClient, byResource, read }: Evidence, { view,
     notes: [
       rows.length > mostRows && `${rows.length - mostRows} more clients are not shown.`,
       ...[...byResource].slice(0, mostResources).map(resourceText),
-      byClient.size === 0 &&
-        byResource.size > 0 &&
-        'Whose they are is not in this log: etcd writes the address of the client since 3.5.',
+      byClient.size === 0 && byResource.size > 0 && `Whose they are is not in this log: ${whyNoClient(view)}.`,
+      ...apiServerNotes(apiServer),
       isSlowNow &&
         `Slow requests stand in ${recentWords}. Large lists are made smaller by a limit, or by a watch in their place.`,
       ...readingNotes(read),
@@ -95,8 +114,17 @@ function conclude({ connections, byClient, byResource, read }: Evidence, { view,
       connections: connections?.length ?? null,
       clients: rows.map(({ name, connections: count, slow }) => ({ name, connections: count, slow: slow ?? null })),
       resources: [...byResource].map(([name, slow]) => ({ name, ...slow })),
+      apiServer: apiServerData(apiServer),
     },
   };
+}
+
+function whyNoClient(view: ClusterView | undefined): string {
+  const versions = view?.versions ?? [];
+  const older = versions.filter((version) => compareVersions(version, '3.5.0') < 0);
+  if (older.length > 0 && older.length === versions.length) return 'etcd writes the address of the client since 3.5';
+  const when = 'etcd names the client only where it has itself served a request for more than 300 ms';
+  return older.length === 0 && versions.length > 0 ? when : `${when}, and only since 3.5`;
 }
 
 function connectedText(connections: readonly ClientConnection[] | undefined, clients: number, ports: string): string {

@@ -1,84 +1,75 @@
 import { dayTime } from '../model/basics/clock.ts';
 import { formatSeconds } from '../model/basics/format.ts';
 import { compareSeverity, type Level, type Severity } from '../model/basics/severity.ts';
-import type { ClusterView } from '../model/view/view.ts';
-import { withoutSecrets } from '../text/clean.ts';
-import type { Conclusion, Diagnostic } from './diagnostic.ts';
+import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
 import { nowLine, seenThen } from './now-line.ts';
-import type { LogLine } from './server-log/line.ts';
-import { patternOf, secondsIn } from './server-log/pattern-of.ts';
-import type { LogPattern } from './server-log/patterns.ts';
-import { isRecent, type LogRead, readingNotes, readServerLog, recentWords } from './server-log/read.ts';
+import { apiServerData, apiServerNotes, isoTime } from './server-log/api-server.ts';
+import { type Counted, exampleText } from './server-log/counted.ts';
+import { type Ending, endingText } from './server-log/ending.ts';
+import { type LogEvidence, readEvidence, slowInApiServer } from './server-log/evidence.ts';
+import { otherError } from './server-log/pattern-of.ts';
+import type { LogKind } from './server-log/patterns.ts';
+import { endOf, isRecent, type LogRead, readingNotes, recentWords } from './server-log/read.ts';
 
-/** What etcd has written to its own log on this host, counted by kinds of messages. */
+/** What etcd has written to its own log on this host, counted by kinds of messages; how it has ended; what was slow for the API server. */
 export const logs: Diagnostic = {
   id: 'logs',
   title: "What etcd's own log says",
   effect: 'read',
   needs: 'host',
-  help: 'Reads the newest part of the log of the etcd of this host, by default of the last day, and asks etcd nothing.',
+  help: 'Reads the newest part of the log of the etcd of this host, by default of the last day; how its process has ended; and slow requests in the log of the API server. It asks etcd nothing.',
   async *run(context) {
-    const kinds = new Map<LogPattern, Kind>();
-    const read = yield* readServerLog(context, (line) => {
-      const pattern = patternOf(line);
-      if (pattern) kinds.set(pattern, counted(kinds.get(pattern), line, secondsIn(pattern, line)));
-    });
-    return read && conclude(kinds, read, context.view);
+    const evidence = yield* readEvidence(context);
+    return evidence && conclude(evidence, context);
   },
 };
 
-/** The lines of one pattern. */
-type Kind = {
-  readonly count: number;
-  readonly first?: number | undefined;
-  readonly last?: number | undefined;
-  /** The longest duration that one of them tells. */
-  readonly seconds?: number | undefined;
-  /** The line with that duration, or the newest. */
-  readonly example: LogLine;
-};
-
-function counted(kind: Kind | undefined, line: LogLine, seconds: number | undefined): Kind {
-  if (kind === undefined) return { count: 1, first: line.at, last: line.at, seconds, example: line };
-  const isLonger = (seconds ?? 0) > (kind.seconds ?? 0);
-  const isNewer = kind.seconds === undefined && (line.at ?? 0) >= (kind.last ?? 0);
-  return {
-    count: kind.count + 1,
-    first: least(kind.first, line.at),
-    last: most(kind.last, line.at),
-    seconds: isLonger ? seconds : kind.seconds,
-    example: isLonger || isNewer ? line : kind.example,
-  };
-}
-
-const least = (a: number | undefined, b: number | undefined) =>
-  a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
-const most = (a: number | undefined, b: number | undefined) =>
-  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
-
-type Row = Kind & { readonly pattern: LogPattern; readonly severity: Severity; readonly isRecent: boolean };
+type Row = Counted & { readonly pattern: LogKind; readonly severity: Severity; readonly isRecent: boolean };
 
 /** What is harmless once is a warning when it comes again and again. */
-function severityOf({ severity, often }: LogPattern, { count, first, last }: Kind): Severity {
+function severityOf({ severity, often }: LogKind, { count, first, last }: Counted): Severity {
   const minutes = ((last ?? 0) - (first ?? 0)) / 60_000;
   return often !== undefined && count >= often.times && minutes <= often.minutes * (count - 1) ? 'warning' : severity;
 }
 
-function conclude(kinds: ReadonlyMap<LogPattern, Kind>, read: LogRead, view: ClusterView | undefined): Conclusion {
+const mostErrors = 5;
+const mostEndings = 20;
+
+function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { view, log }: HostContext): Conclusion {
+  const end = endOf(
+    read,
+    log,
+    [...kinds.values()].map(({ last }) => last),
+  );
   const rows = [...kinds]
     .map(
       ([pattern, kind]): Row => ({
         ...kind,
         pattern,
         severity: severityOf(pattern, kind),
-        isRecent: isRecent(kind.last, read),
+        isRecent: isRecent(kind.last, end),
       }),
     )
     .toSorted(
       (a, b) => Number(b.isRecent) - Number(a.isRecent) || compareSeverity(a.severity, b.severity) || b.count - a.count,
     );
+  const { verdict, summary } = verdictOn(rows, read);
+  const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
+  const rowNotes = ({ pattern, example, last }: Row): readonly string[] => {
+    const told = `${pattern.title}: ${pattern.means}`;
+    if (pattern === slowInApiServer) return [told];
+    if (pattern !== otherError) return [`${told} Example: ${exampleText(example, view)}${seenThen(view, last)}`];
+    const each = errors
+      .slice(0, mostErrors)
+      .map((one) => `error, ${timesText(one.count)}: ${exampleText(one.example, view)}`);
+    return [
+      errors.length > mostErrors ? `${told} The ${mostErrors} most frequent follow, more in -o json.` : told,
+      ...each,
+    ];
+  };
   return {
-    ...verdictOn(rows, read),
+    verdict,
+    summary: summary + lastEndText(endings.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: rows.map(({ pattern, count, first, last, seconds }) => [
@@ -90,33 +81,53 @@ function conclude(kinds: ReadonlyMap<LogPattern, Kind>, read: LogRead, view: Clu
       ]),
     },
     notes: [
-      ...rows.map(
-        (row) =>
-          `${row.pattern.title}: ${row.pattern.means} Example: ${exampleText(row.example, view)}${seenThen(view, row.last)}`,
-      ),
+      ...rows.flatMap(rowNotes),
+      ...apiServerNotes(apiServer),
+      isOneDown &&
+        endings.length === 0 &&
+        log.file === undefined &&
+        'No end of the etcd of this host was found in what systemd, the container runtime and the kernel tell; most hosts let only root read that.',
       ...readingNotes(read),
       nowLine(view),
     ],
     data: {
       lines: read.lines,
-      from: iso(read.from),
-      to: iso(read.to),
+      from: isoTime(read.from),
+      to: isoTime(read.to),
       kinds: rows.map(({ pattern, severity, count, first, last, seconds, example }) => ({
         id: pattern.id,
         severity,
         count,
-        first: iso(first),
-        last: iso(last),
+        first: isoTime(first),
+        last: isoTime(last),
         longestSeconds: seconds ?? null,
         example: exampleText(example, view),
       })),
+      otherErrors: errors.map(({ count, first, last, example }) => ({
+        count,
+        first: isoTime(first),
+        last: isoTime(last),
+        example: exampleText(example, view),
+      })),
+      endings: endings.slice(-mostEndings).map((ending) => ({
+        at: isoTime(ending.at),
+        id: ending.kind.id,
+        exitCode: ending.exitCode ?? null,
+        told: endingText(ending),
+      })),
+      apiServer: apiServerData(apiServer),
     },
   };
 }
 
+function lastEndText(ending: Ending | undefined): string {
+  if (ending?.exitCode === undefined) return '';
+  return `; the process last ended with code ${ending.exitCode}${ending.at === undefined ? '' : ` at ${dayTime(ending.at)}`}`;
+}
+
 function verdictOn(rows: readonly Row[], { lines, cut }: LogRead): Pick<Conclusion, 'verdict' | 'summary'> {
-  if (lines + cut === 0) return { verdict: 'unknown', summary: "no line of etcd's log was found" };
   const verdict = verdictOf(rows);
+  if (lines + cut === 0 && verdict === 'ok') return { verdict: 'unknown', summary: "no line of etcd's log was found" };
   // The trouble may stand in what could not be read.
   if (verdict === 'ok' && cut > lines / 10)
     return { verdict: 'unknown', summary: `${cut} of ${cut + lines} lines are cut off; no trouble in the others` };
@@ -139,39 +150,8 @@ function summaryOf(rows: readonly Row[]): string {
   if (first === undefined) return `no trouble in ${recentWords}${before}`;
   const also = others.length === 0 ? '' : `; also: ${others.map(({ pattern }) => pattern.title).join(', ')}`;
   const longest = first.seconds === undefined ? '' : `, the longest ${formatSeconds(first.seconds)}`;
-  const times = first.count === 1 ? 'once' : `${first.count} times`;
-  return `${first.pattern.title} ${times}${longest}${also}${before}`;
+  return `${first.pattern.title} ${timesText(first.count)}${longest}${also}${before}`;
 }
 
+const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 const time = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));
-const iso = (at: number | undefined) => (at === undefined ? null : new Date(at).toISOString());
-
-/** ★ What an example tells beside the message: a word for it, and the fields that may hold it. */
-const told: readonly (readonly [word: string, fields: readonly string[]])[] = [
-  ['took', ['took', 'exceeded-duration', 'time spent', 'clock-drift']],
-  [
-    'peer',
-    [
-      ...['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id', 'to'],
-      ...['follower-peer-id', 'peer-ids'],
-    ],
-  ],
-  ['client', ['remote-addr', 'remote']],
-  ['alarm', ['alarm']],
-  ['error', ['error']],
-];
-
-const longest = 240;
-
-/** A line for people: its message and the figures beside it, with the names of the members where the view knows them. */
-function exampleText({ message, fields }: LogLine, view: ClusterView | undefined): string {
-  const figures = told.flatMap(([word, names]) => {
-    const value = names.map((name) => fields[name]).find((text) => text !== undefined && text !== '');
-    return value === undefined ? [] : [`${word} ${value}`];
-  });
-  const text = withoutSecrets([message, ...figures].join(', ')).replace(
-    /\b[0-9a-f]{12,16}\b/g,
-    (id) => view?.members.find((member) => member.id === id)?.label ?? id,
-  );
-  return text.length > longest ? `${text.slice(0, longest)}...` : text;
-}

@@ -13,6 +13,29 @@ const ending: LogPattern = {
     'etcd ended itself with this message. It says why; a member that is started again ends again until that is changed.',
 };
 
+/** Any other message at the level of errors. */
+export const otherError: LogPattern = {
+  id: 'other-error',
+  title: 'other error',
+  says: /^/,
+  severity: 'warning',
+  means: 'etcd calls these lines errors, and etcdoc has no name for them.',
+};
+
+/** What newer releases call an error each time they are stopped. */
+const closing: LogPattern = {
+  id: 'closing',
+  title: 'port closed at a stop',
+  says: /^setting up serving from embedded etcd failed.*(?:server closed|use of closed network connection)/i,
+  severity: 'info',
+  means: 'etcd calls it an error, and writes it each time it is stopped.',
+};
+
+const byLevel: Readonly<Partial<Record<LogLine['level'], readonly LogPattern[]>>> = {
+  fatal: [ending],
+  error: [closing, otherError],
+};
+
 /** The fields that say what a message is about. */
 const telling = ['alarm', 'reason', 'error'] as const;
 
@@ -22,7 +45,8 @@ export function patternOf(line: LogLine): LogPattern | undefined {
   // What etcd itself holds for harmless, and each request, however quick.
   if (level === 'debug' && requestIn(line) === undefined) return undefined;
   const text = [message, ...telling.flatMap((name) => fields[name] ?? [])].join(' ');
-  return patterns.find(({ says }) => says.test(text)) ?? (level === 'fatal' ? ending : undefined);
+  const fits = ({ says }: LogPattern) => says.test(text);
+  return patterns.find(fits) ?? byLevel[level]?.find(fits);
 }
 
 /** The duration that a line of this pattern tells, in seconds. */

@@ -15,8 +15,28 @@ export type LogPattern = {
   readonly means: string;
 };
 
+/** What a row of the result stands for, whether a message or something else shows it. */
+export type LogKind = Omit<LogPattern, 'says'>;
+
 /** One expression for several. */
 const anyOf = (...parts: readonly RegExp[]): RegExp => new RegExp(parts.map(({ source }) => source).join('|'), 'i');
+
+export const outOfMemory: LogPattern = {
+  id: 'out-of-memory',
+  title: 'killed for memory',
+  says: /Failed with result 'oom-kill'/,
+  severity: 'critical',
+  means:
+    'The kernel ended etcd as memory ran out: on the host, or up to the limit of its service or container. Give it more, or ask it for less at once: etcdoc diagnose clients.',
+};
+
+export const serviceFailed: LogPattern = {
+  id: 'service-failed',
+  title: 'service failed',
+  says: /Failed with result /,
+  severity: 'warning',
+  means: 'The service ended otherwise than by a stop in order. Why, its last lines before say.',
+};
 
 /** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
 export const patterns: readonly LogPattern[] = [
@@ -87,21 +107,8 @@ export const patterns: readonly LogPattern[] = [
     means:
       'This release has no such flag, and etcd does not start with it. 3.6 removed those of the second API and of the proxy, 3.7 every --experimental-... flag. Take it out of the arguments.',
   },
-  {
-    id: 'out-of-memory',
-    title: 'killed for memory',
-    says: /Failed with result 'oom-kill'/,
-    severity: 'critical',
-    means:
-      'The kernel ended etcd as memory ran out: on the host, or up to the limit of its service. Give it more, or ask it for less at once: etcdoc diagnose clients.',
-  },
-  {
-    id: 'service-failed',
-    title: 'service failed',
-    says: /Failed with result /,
-    severity: 'warning',
-    means: 'The service ended otherwise than by a stop in order. Why, its last lines before say.',
-  },
+  outOfMemory,
+  serviceFailed,
   {
     id: 'slow-fsync',
     title: 'slow fdatasync',
@@ -172,8 +179,8 @@ export const patterns: readonly LogPattern[] = [
   {
     id: 'tls-refused',
     title: 'TLS refused',
-    // A connection that is closed before it says anything is the check of a load balancer.
-    says: /rejected connection(?!.*(?<!unexpected )\bEOF\b)|TLS handshake error/i,
+    // Who hangs up was not refused: the check of a load balancer, or a client that has its answer from another member.
+    says: /(?:rejected connection|TLS handshake error)(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
     severity: 'warning',
     means:
       'Somebody connected without a certificate that etcd accepts, or without TLS: a client with an old certificate, or a port scan.',

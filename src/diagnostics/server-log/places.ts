@@ -25,15 +25,17 @@ const mostLines = 200_000;
 const limitMs = 20_000;
 
 /**
- * The log of a systemd unit since a time (wall ms), newest line first, by the journalctl of the host whose `/` is mounted at `root`. The stream
+ * The log of a systemd unit, or without one that of the kernel, since a time (wall ms), newest line first, by the journalctl of the host whose `/` is mounted at `root`. The stream
  * fails at its end when not all could be read. journalctl ends with the stream.
  */
-export function readJournal(unit: string, root: string, since: number): Readable {
+export function readJournal(unit: string | undefined, root: string, since: number): Readable {
   const inRoot = root === '/' ? [] : ['chroot', root];
   const from = `@${Math.floor(since / 1000)}`;
   // Lines of 3.3 and older have no time of their own here.
   const form = ['-q', '-r', '-n', String(mostLines), '-o', 'short-unix'];
-  const [program = '', ...words] = [...inRoot, 'journalctl', '-u', unit, '--since', from, ...form];
+  // -k would leave out what was before the last start of the host.
+  const whose = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
+  const [program = '', ...words] = [...inRoot, 'journalctl', ...whose, '--since', from, ...form];
   const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'] });
   const lines = new PassThrough();
   let said = '';
@@ -47,7 +49,7 @@ export function readJournal(unit: string, root: string, since: number): Readable
   child.once('error', () =>
     lines.destroy(
       new Error(
-        `${program} cannot be started here; where it can: journalctl -u ${unit} --since -1d | etcdoc diagnose logs --log-file -`,
+        `${program} cannot be started here; where it can: journalctl ${whose.join(' ')} --since -1d | etcdoc diagnose logs --log-file -`,
       ),
     ),
   );

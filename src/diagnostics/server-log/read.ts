@@ -4,7 +4,14 @@ import { formatBytes } from '../../model/basics/format.ts';
 import type { LogPlace } from '../../model/commands/distribution.ts';
 import { distributionOf } from '../../model/commands/distributions.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { type Conclusion, type HostContext, type HostPlace, type Progress, progress } from '../diagnostic.ts';
+import {
+  type Conclusion,
+  type HostContext,
+  type HostPlace,
+  type LogChoice,
+  type Progress,
+  progress,
+} from '../diagnostic.ts';
 import { type LogLine, readLine } from './line.ts';
 import { isCutOff, linesOf, openLog } from './lines.ts';
 import { filesLike, readJournal } from './places.ts';
@@ -39,8 +46,18 @@ const recentMs = 900_000;
 
 export const recentWords = `the last ${recentMs / 60_000} minutes of the log`;
 
+/** Where the log ends. Without a line of etcd that is now, and for a file the last of these times, of what else it tells. */
+export const endOf = (
+  { to }: LogRead,
+  { file }: LogChoice,
+  times: readonly (number | undefined)[],
+): Pick<LogRead, 'to'> => ({
+  to: to ?? (file === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0))),
+});
+
 /** Whether something of this time (wall ms) may still go on where the log ends. */
-export const isRecent = (at: number | undefined, { to = 0 }: LogRead): boolean => (at ?? to) >= to - recentMs;
+export const isRecent = (at: number | undefined, { to = 0 }: Pick<LogRead, 'to'>): boolean =>
+  (at ?? to) >= to - recentMs;
 
 /** A part of the log that is read as a stream. */
 type Part = { readonly name: string; readonly open: () => Readable; readonly isJournal?: boolean };
@@ -51,56 +68,92 @@ type Found = { readonly parts: readonly Part[]; readonly notes: readonly string[
 const mostBytes = 64 * 1024 * 1024;
 const usualSinceSeconds = 86_400;
 
+export type Reading = Pick<HostContext, 'place' | 'log' | 'signal'>;
+
+/** From when on lines count, wall ms. Of a file that was named all counts: it may be of another day. */
+export function sinceOf({ sinceSeconds, file }: LogChoice): number {
+  const seconds = sinceSeconds ?? (file === undefined ? usualSinceSeconds : undefined);
+  return seconds === undefined ? Number.NEGATIVE_INFINITY : Date.now() - seconds * 1000;
+}
+
 /**
  * Reads etcd's own log: the file that a person names, or the newest part of the one that is found, by default of one day. Gives each line of
- * etcd to `take`. Returns undefined when it is cancelled.
+ * etcd to `take`, and those of other programs to `takeOther`. Returns undefined when it is cancelled.
  */
 export async function* readServerLog(
-  { place, log, signal }: Pick<HostContext, 'place' | 'log' | 'signal'>,
+  { place, log, signal }: Reading,
   take: (line: LogLine) => void,
+  takeOther: (text: string) => void,
 ): AsyncGenerator<Progress, LogRead | undefined> {
-  // Of a file that was named all counts: it may be of another day.
-  const sinceSeconds = log.sinceSeconds ?? (log.file === undefined ? usualSinceSeconds : undefined);
-  const since = sinceSeconds === undefined ? Number.NEGATIVE_INFINITY : Date.now() - sinceSeconds * 1000;
-  const { parts, notes: found } = log.file === undefined ? findLog(place, since) : namedLog(log.file, signal);
-  const notes = [...found];
-  const total = parts.length;
+  const since = sinceOf(log);
+  const found = log.file === undefined ? findLog(logPlacesOf(place), place, since) : namedLog(log.file, signal);
   let [lines, older, cut, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  for (const [done, part] of parts.entries()) {
-    yield progress(done, total, `reading ${part.name}`);
-    try {
-      for await (const texts of linesOf(addAbortSignal(signal, part.open()))) {
-        if (signal.aborted) return undefined;
-        for (const text of texts) {
-          const line = readLine(text);
-          if (line === undefined && isCutOff(text)) cut += 1;
-          if (line === undefined) continue;
-          if ((line.at ?? Number.POSITIVE_INFINITY) < since) {
-            older += 1;
-            continue;
-          }
-          lines += 1;
-          from = Math.min(from, line.at ?? from);
-          to = Math.max(to, line.at ?? to);
-          take(line);
-        }
-      }
-    } catch (error) {
-      if (signal.aborted) return undefined;
-      notes.push(`${part.name}: ${errorMessage(error)}`);
+  const problems = yield* readParts(found.parts, signal, (text) => {
+    const line = readLine(text);
+    if (line === undefined) {
+      if (isCutOff(text)) cut += 1;
+      else takeOther(text);
+    } else if ((line.at ?? Number.POSITIVE_INFINITY) < since) older += 1;
+    else {
+      lines += 1;
+      from = Math.min(from, line.at ?? from);
+      to = Math.max(to, line.at ?? to);
+      take(line);
     }
-  }
+  });
   if (signal.aborted) return undefined;
-  if (lines === 0 && parts.some(({ isJournal }) => isJournal) && process.geteuid?.() !== 0)
+  const notes = [...found.notes, ...problems];
+  if (lines === 0 && found.parts.some(({ isJournal }) => isJournal) && process.geteuid?.() !== 0)
     notes.push('Only root and members of the group systemd-journal see what services write into the journal.');
   if (lines === 0 && older > 0) notes.push(`All ${older} lines of etcd in it are from before that time: see --since.`);
   const known = (at: number) => (Number.isFinite(at) ? at : undefined);
-  return { names: parts.map(({ name }) => name), lines, cut, from: known(from), to: known(to), notes };
+  return { names: found.parts.map(({ name }) => name), lines, cut, from: known(from), to: known(to), notes };
 }
 
-/** The first place of the distribution that has a log. */
-function findLog(place: HostPlace, since: number): Found {
-  const places = place.logs ?? distributionOf(place.distribution).logs;
+/** Where the etcd of this host writes its log. */
+export const logPlacesOf = (place: HostPlace): readonly LogPlace[] =>
+  place.logs ?? distributionOf(place.distribution).logs;
+
+/** What was read of the log of another program: nothing where it has none on this host. */
+export type OtherLogRead = Pick<LogRead, 'names' | 'notes'>;
+
+/** Reads the newest part of the first of these files that are there. */
+export async function* readOtherLog(
+  patterns: readonly string[],
+  { place, log, signal }: Reading,
+  take: (text: string) => void,
+): AsyncGenerator<Progress, OtherLogRead> {
+  const places = patterns.map((files) => ({ files }));
+  const { parts, notes } = findLog(places, place, sinceOf(log));
+  const problems = yield* readParts(parts, signal, take);
+  const limits = parts.length === 0 ? [] : notes.map((note) => `${parts.at(-1)?.name}: ${note}`);
+  return { names: parts.map(({ name }) => name), notes: [...limits, ...problems] };
+}
+
+/** Gives each line to `take`, until it is cancelled. Returns what could not be read, in sentences. */
+export async function* readParts(
+  parts: readonly Part[],
+  signal: AbortSignal,
+  take: (text: string) => void,
+): AsyncGenerator<Progress, readonly string[]> {
+  const problems: string[] = [];
+  for (const [done, part] of parts.entries()) {
+    if (signal.aborted) break;
+    yield progress(done, parts.length, `reading ${part.name}`);
+    try {
+      for await (const texts of linesOf(addAbortSignal(signal, part.open()))) {
+        if (signal.aborted) break;
+        for (const text of texts) take(text);
+      }
+    } catch (error) {
+      problems.push(`${part.name}: ${errorMessage(error)}`);
+    }
+  }
+  return problems;
+}
+
+/** The first of these places that has a log. */
+function findLog(places: readonly LogPlace[], place: HostPlace, since: number): Found {
   for (const one of places) {
     const found = 'unit' in one ? journal(one.unit, place, since) : logFiles(one.files, place, since);
     if (found.parts.length > 0) return found;

@@ -70,7 +70,10 @@ const methods: readonly (readonly [sign: RegExp, method: string])[] = [
 
 function keyIn(request: string): Pick<LoggedRequest, 'key' | 'resource'> {
   const key = /\bkey:\s*\\*"((?:[^"\\]|\\[^"])*)/.exec(request)?.[1];
-  return key === undefined ? {} : { key: shorten(key), resource: placeOf(key).resource };
+  if (key === undefined) return {};
+  // A range from the lowest key there is: a zero byte, which releases write in two ways.
+  if (/^\\+(?:000|x00)$/.test(key)) return { resource: 'all keys' };
+  return { key: shorten(key), resource: placeOf(key).resource || 'no key' };
 }
 
 const secondsOf = (text: string | undefined) => (parseDuration(text ?? '') ?? 0) / 1000;

@@ -1,0 +1,162 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { clients } from '../../src/diagnostics/clients.ts';
+import { logs } from '../../src/diagnostics/logs.ts';
+import { endingsOf, witnessIn } from '../../src/diagnostics/server-log/ending.ts';
+import { write } from '../collector/discovery/lay-out.ts';
+import { healthyView } from '../model/views.ts';
+import { fakeContext, runAll } from './fake-context.ts';
+
+let root = '';
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'etcdoc-beside-'));
+});
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+const now = Math.floor(Date.now() / 1000) * 1000;
+const ago = (seconds: number) => new Date(now - seconds * 1000).toISOString();
+const ofEtcd = (rest: string, level = 'info') => `{"level":"${level}","ts":"${ago(90)}",${rest}}`;
+const quiet = ofEtcd('"msg":"quiet"');
+
+/** On the files of a host of kubeadm, or on a file with these lines. */
+async function run(lines?: readonly string[], diagnostic = logs) {
+  write(join(root, '/var/log/pods/kube-system_etcd-cp-1_0a/etcd/0.log'), `${quiet}\n`);
+  const file = lines && join(root, 'named.log');
+  if (file !== undefined) write(file, `${lines?.join('\n')}\n`);
+  const place = { root, distribution: 'kubeadm', clientPorts: [] } as const;
+  return (await runAll(diagnostic, { ...fakeContext(healthyView()), place, log: { file } })).result;
+}
+
+const killedByKernel = (seconds: number, name = 'etcd') =>
+  `${ago(seconds)} cp-1 kernel: Memory cgroup out of memory: Killed process 911 (${name}) total-vm:11731748kB, anon-rss:2097152kB, file-rss:0kB`;
+const systemd = (seconds: number, text: string) => `${ago(seconds)} cp-1 systemd[1]: ${text}`;
+
+describe('how etcd has ended', () => {
+  const id = 'a1'.repeat(32);
+  const link = (container: string) =>
+    write(join(root, `/var/log/containers/etcd-cp-1_kube-system_${container}-${id}.log`), '');
+  const containerd = `/var/lib/containerd/io.containerd.grpc.v1.cri/containers/${id}/status`;
+  const status = (ExitCode: number, Reason: string, at = now - 60_000) =>
+    JSON.stringify({ Version: 'v1', FinishedAt: at * 1e6, ExitCode, Reason });
+
+  test.each([
+    [containerd, status(137, 'OOMKilled')],
+    [containerd.replace('/lib/', '/lib/rancher/rke2/agent/'), status(137, 'OOMKilled')],
+    [
+      `/var/lib/containers/storage/overlay-containers/${id}/userdata/state.json`,
+      JSON.stringify({ finished: ago(60), exitCode: 137, oomKilled: true }),
+    ],
+    [
+      `/var/lib/docker/containers/${id}/config.v2.json`,
+      JSON.stringify({ State: { FinishedAt: ago(60), ExitCode: 137, OOMKilled: true } }),
+    ],
+  ])('is read from %s', async (file, text) => {
+    link('etcd');
+    write(join(root, file), text);
+    expect(await run()).toMatchObject({
+      verdict: 'critical',
+      summary: expect.stringMatching(/^killed for memory once; the process last ended with code 137 at /),
+    });
+  });
+
+  test.each([
+    ['that runs', 'etcd', status(0, '', 0), []],
+    ['beside etcd', 'etcd-metrics', status(137, 'OOMKilled'), []],
+    ['that ended two days ago', 'etcd', status(137, 'OOMKilled', now - 48 * 3_600_000), []],
+    ['whose file is damaged', 'etcd', '{"FinishedAt":1e400,"ExitCode":1}', []],
+    ['that was stopped', 'etcd', status(0, 'Completed'), [{ id: 'stopped' }]],
+    ['whose host was restarted', 'etcd', status(255, 'Unknown'), [{ id: 'stopped' }]],
+  ])('a container %s is no trouble', async (_, container, text, endings) => {
+    link(container);
+    write(join(root, containerd), text);
+    expect(await run()).toMatchObject({ verdict: 'ok', data: { endings } });
+  });
+
+  test('137 alone is not called memory; the kernel tells that', async () => {
+    link('etcd');
+    write(join(root, containerd), status(137, 'Error'));
+    expect((await run())?.summary).toMatch(/^killed once; /);
+    write(join(root, '/var/log/kern.log'), `${killedByKernel(61)}\n${killedByKernel(30, 'java')}\n`);
+    const result = await run();
+    expect(result?.summary).toMatch(/^killed for memory once; /);
+    expect(result?.notes[0]).toContain('the kernel: out of memory, killed process 911 (etcd), which held 2.0G;');
+  });
+
+  test('counts once however many tell of it, and each end for itself', async () => {
+    const failed = (seconds: number) => [
+      systemd(seconds, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
+      systemd(seconds, "etcd.service: Failed with result 'exit-code'."),
+    ];
+    const result = await run([
+      killedByKernel(60),
+      systemd(60, 'etcd.service: Main process exited, code=killed, status=9/KILL'),
+      systemd(60, "etcd.service: Failed with result 'oom-kill'."),
+      ...[59, 58].flatMap(failed),
+      systemd(40, 'etcd-backup.service: Main process exited, code=exited, status=2/INVALIDARGUMENT'),
+    ]);
+    const once = { id: 'service-failed', exitCode: 1 };
+    expect(result?.data).toMatchObject({ endings: [{ id: 'out-of-memory', exitCode: 137, at: ago(60) }, once, once] });
+  });
+
+  test('has a whole number as its code, whatever stands in the line', () => {
+    const whole = fc.constantFrom(killedByKernel(1), 'etcd.service: Main process exited, code=killed, status=9/KILL');
+    const damaged = fc
+      .tuple(whole, fc.nat(150), fc.string())
+      .map(([line, at, put]) => line.slice(0, at) + put + line.slice(at + 1));
+    const isSound = (lines: readonly string[]) =>
+      endingsOf(lines.flatMap((line) => witnessIn(line) ?? [])).every(({ exitCode }) => Number.isInteger(exitCode));
+    fc.assert(fc.property(fc.array(damaged), isSound), { seed: 28 });
+  });
+});
+
+test('errors without a name are counted, and each is shown', async () => {
+  const broken = (peer: string) =>
+    `${ago(90).replace('T', ' ').slice(0, -1)} E | rafthttp: failed to read ${peer} on stream Message (unexpected EOF)`;
+  const disk = ofEtcd('"msg":"failed to purge","error":"input/output error"', 'error');
+  const result = await run([broken('12f01534567f2fe5'), broken('ca784cf8e4e20c0b'), disk]);
+  expect(result?.table?.rows).toEqual([['other error', '3', expect.any(String), expect.any(String), '-']]);
+  expect(result?.notes.slice(1, 3)).toEqual([
+    'error, 2 times: rafthttp: failed to read ca784cf8e4e20c0b on stream Message (unexpected EOF)',
+    'error, once: failed to purge, error input/output error',
+  ]);
+  expect(await run([disk])).toMatchObject({ verdict: 'warning', summary: 'other error once' });
+});
+
+test('a client that hangs up was not refused', async () => {
+  const error = 'read tcp 127.0.0.1:2379->127.0.0.1:45176: read: connection reset by peer';
+  const line = ofEtcd(`"msg":"rejected connection on client endpoint","error":"${error}"`, 'warn');
+  expect(await run([line])).toMatchObject({ verdict: 'ok' });
+});
+
+test('a read of all keys is called so, and why its client is not known is true of the release', async () => {
+  const request = String.raw`"prefix":"read-only range ","request":"key:\"\\000\" range_end:\"\\000\" "`;
+  const result = await run([ofEtcd(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')], clients);
+  expect(result?.summary).toMatch(/1 slow request in the log, most for all keys$/);
+  expect(result?.notes.join()).toMatch(/for more than 300 ms\./);
+});
+
+describe('slow requests of the API server', () => {
+  const trace = (seconds: number, name: string, ms: number) =>
+    `${ago(seconds)} stderr F I1222 07:19:19.631000 1 trace.go:236] Trace[7]: ${name} (22-Dec-2026 07:19:17.131) (total time: ${ms}ms):`;
+  const list = '"List" url:/api/v1/pods,user-agent:shop-operator/v0.0.0 (linux/amd64) kubernetes/$Format,verb:LIST';
+  const lines = [trace(80, list, 900), trace(70, '"List etcd3" key:/pods,limit:0', 2000), trace(70, list, 2500)];
+  const apiServer = [{ verb: 'List', resource: 'pods', client: 'shop-operator', count: 2, longestSeconds: 2.5 }];
+
+  test('are read from a file that has no line of etcd', async () => {
+    expect(await run(lines)).toMatchObject({
+      verdict: 'warning',
+      summary: 'slow in the API server 2 times, the longest 2.5 s',
+      data: { apiServer },
+    });
+  });
+
+  test('are found on the host, of the last day, and name the client', async () => {
+    const log = join(root, '/var/log/pods/kube-system_kube-apiserver-cp-1_0b/kube-apiserver/0.log');
+    write(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
+    expect(await run()).toMatchObject({ verdict: 'warning', data: { apiServer } });
+    expect((await run(undefined, clients))?.summary).toMatch(/mostly List pods by shop-operator$/);
+  });
+});
