@@ -150,6 +150,21 @@ describe('check', () => {
     expect(once.stdout).toMatch(/^HEALTHY/);
   });
 
+  test('--once says 1 of an etcd that is gone, also in its JSON', async () => {
+    const gone = await listen(createServer());
+    await gone.close();
+    const { code, stdout } = await runProgram(['--once', '-w', '0.5', '-o', 'json', '--endpoints', gone.url]);
+    expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 1, exitCode: 1, verdict: 'unknown' });
+  });
+
+  test('names the addresses of the members, and what is known of the release behind them', async () => {
+    const { stdout } = await runProgram(['check', '--replay', recording]);
+    expect(stdout).toMatch(/\nMEMBERS\n.*\nADDRESSES\n\S+ +peer http.*\nTHIS RELEASE OF ETCD\n/s);
+    expect(stdout).not.toContain('FINDINGS');
+    const { members } = JSON.parse((await runProgram(['check', '--replay', recording, '-o', 'json'])).stdout);
+    expect(stdout).toContain(`peer ${members[0].peerUrls[0]}, client ${members[0].clientUrls[0]}`);
+  });
+
   test('that reaches nobody is exit code 3 and says why', async () => {
     const { code, stdout } = await runProgram(['check', '--window', '0.5', ...nowhere]);
     expect(code).toBe(3);

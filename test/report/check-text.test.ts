@@ -23,7 +23,7 @@ describe('the report', () => {
   test('begins with the verdict and has what is worst first', () => {
     const report = text(troubledView(), { from });
     expect(report).toMatch(/^UNHEALTHY: 1 critical, 2 warning, 0 info\n/);
-    expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'MEMBERS', 'NOT MEASURED']);
+    expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'MEMBERS', 'ADDRESSES', 'NOT MEASURED']);
     expect(report.indexOf('CRIT c hangs')).toBeLessThan(report.indexOf('WARN b'));
   });
 

@@ -23,6 +23,20 @@ const lay = (tree: string, change: Partial<HostRow> = {}) => {
 };
 const outcomeOf = (distribution: string) => look().candidates.find((one) => one.distribution === distribution)?.outcome;
 
+test('RKE2 is found by its certificates where nothing else is mounted, and not on a server that runs no etcd', async () => {
+  await lay('rke2');
+  const server = join(root, 'var/lib/rancher/rke2/server');
+  rmSync(join(server, 'db'), { recursive: true });
+  expect(look().chosen?.found).toMatchObject({
+    endpoints: ['https://127.0.0.1:2379'],
+    tls: { ca: join(server, 'tls/etcd/server-ca.crt') },
+  });
+  write(join(server, 'token'), '');
+  expect(whatToDo(look().candidates)).toMatch(
+    /^this server of RKE2 has no \S+config: run etcdoc on one that runs etcd/,
+  );
+});
+
 describe('a candidate that exists but cannot be used', () => {
   const config = 'var/lib/rancher/rke2/server/db/etcd/config';
   test.each([

@@ -3,6 +3,7 @@ import { advisories, advisoriesFor, advisoriesReviewed, faultsOfDefrag } from '.
 import { type Condition, conditionNames } from '../../../src/model/checks/conditions.ts';
 import type { Fault } from '../../../src/model/checks/fault.ts';
 import { harms, knownFaults } from '../../../src/model/checks/known-faults.ts';
+import { knownOf } from '../../../src/model/maintenance/known-faults-text.ts';
 import { compareVersions, minorOf } from '../../../src/model/sample/versions.ts';
 import { everyRelease } from '../releases.ts';
 
@@ -31,10 +32,26 @@ test.each(lists)('%s: no release is in two ranges of one fault, and the ranges g
 });
 
 test('each release that ends a fault was published', () => {
-  const newest = new Map<string, string>(advisoriesReviewed.releases.map((release) => [minorOf(release), release]));
+  const last = ['3.1.20', '3.2.32', '3.3.27', ...advisoriesReviewed.releases];
+  const newest = new Map<string, string>(last.map((release) => [minorOf(release), release]));
   for (const [, faults] of lists)
     for (const [, below] of faults.flatMap(({ releases }) => releases))
       expect(compareVersions(below, newest.get(minorOf(below)) ?? ''), below).toBeLessThanOrEqual(0);
+});
+
+test.each([
+  ['3.1.10', 'critical', 'lose data'],
+  ['3.2.9', 'critical', 'lose data'],
+  ['3.2.10', 'warning', 'a defragmentation can damage'],
+  ['3.3.9', 'warning', 'a defragmentation can damage'],
+  ['3.3.27', 'warning', 'not recommended for production'],
+])('%s raises an alarm, and is not said to have had support until 2026', (version, severity, words) => {
+  const found = advisoriesFor(version, [version]);
+  expect(found[0]?.severity).toBe(severity);
+  expect(found.map(({ text }) => text).join()).toContain(words);
+  const known = knownOf(version, {});
+  expect(known).toMatchObject({ text: expect.stringContaining('after 2021'), fixed: '3.5.0' });
+  expect(known?.text).not.toContain('2026');
 });
 
 test('every condition is one that something needs', () => {

@@ -97,6 +97,8 @@ test('when a member dies half way the others are left alone', async () => {
   expect(code).toBe(1);
   expect(defragmentedIn(stdout)).toEqual([first.name]);
   expect(stdout).toContain(`FAILED  ${second.name} could not be defragmented: `);
+  expect(stdout).toContain(`after   ${second.name} is NOT healthy (`);
+  expect(stdout).toContain('note    --continue-on-error does not go on after etcd has failed');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/not done: (the defragmentation of m\d(, )?){3} $/);
   await restart(cluster, second);
 });

@@ -35,6 +35,11 @@ test('without a terminal the command is enough: it compacts, makes every file sm
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatch(/ done +compacted to revision/);
     expect(defragmentedIn(stdout)).toHaveLength(3);
+    const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
+    expect(stdout).toMatch(
+      new RegExp(`Z before +${state} ${leader.name}, revision \\d+, term \\d+, index \\d+, size \\d+M`),
+    );
+    expect(stdout).toMatch(new RegExp(`Z after +${state} (?!${leader.name})`));
     expect(defragmentedIn(stdout).at(-1)).toBe(leader.name);
     expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: \d+M before, \d+\S* now\n$/);
     for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
@@ -80,6 +85,13 @@ test('its variables work, too, and the result can be had as JSON', async () => {
     steps: [{ kind: 'defragment', member: cluster.members[1]?.name, result: 'done', bytesAfter: expect.any(Number) }],
     notDone: [],
   });
+  const { before, after } = JSON.parse(stdout).members;
+  const { id: leader } = await currentLeader(cluster);
+  expect(before).toHaveLength(3);
+  for (const { id, name, clientUrl } of cluster.members) {
+    const revision = String((await program.told()).get(clientUrl)?.header.revision);
+    expect(after).toContainEqual(expect.objectContaining({ id, name, health: 'healthy', leader, revision }));
+  }
 });
 
 test('a learner is left out, and refused when it is the only one', async () => {
