@@ -66,11 +66,11 @@ const otherFlags = new Set([
     '--listen-metrics-urls',
   ],
   ...['--peer-cert-file', '--quota-backend-bytes', '--metrics', '--experimental-'],
-  ...['--client-crl-file', '--listen-client-http-urls'],
+  ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   // what etcd had in earlier releases: --enable-v2 is read up to its digit
   ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger'],
   // kube-apiserver
-  ...['--etcd-compaction-interval', '--etcd-servers'],
+  ...['--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl
   ...['--learner', '--peer-urls'],
   // k3s, rke2

@@ -57,7 +57,7 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
   const rowNotes = ({ pattern, example, last }: Row): readonly string[] => {
     const told = `${pattern.title}: ${pattern.means}`;
-    if (pattern === slowInApiServer) return [told];
+    if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
     if (pattern !== otherError) return [`${told} Example: ${exampleText(example, view)}${seenThen(view, last)}`];
     const each = errors
       .slice(0, mostErrors)
@@ -82,7 +82,7 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
     },
     notes: [
       ...rows.flatMap(rowNotes),
-      ...apiServerNotes(apiServer),
+      ...(kinds.has(slowInApiServer) ? [] : apiServerNotes(apiServer)),
       isOneDown &&
         endings.length === 0 &&
         log.file === undefined &&

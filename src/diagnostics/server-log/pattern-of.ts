@@ -19,7 +19,7 @@ export const otherError: LogPattern = {
   title: 'other error',
   says: /^/,
   severity: 'warning',
-  means: 'etcd calls these lines errors, and etcdoc has no name for them.',
+  means: 'etcd calls these lines errors; they fit no other row.',
 };
 
 /** What newer releases call an error each time they are stopped. */
