@@ -1,13 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
-import { formatRatio, formatSeconds, formatValue } from '../model/basics/format.ts';
-import { withLevel } from '../model/metrics/read-metric.ts';
-import { boundsOf } from '../model/metrics/thresholds.ts';
-import type { ClusterView } from '../model/view/view.ts';
-import { type Conclusion, type Diagnostic, type HostPlace, notKnown, progress } from './diagnostic.ts';
-import { type BlockDevice, deviceOf, layersOf, type Mount, mountAt, mountsOf } from './host/block-device.ts';
-import { apartNote, noDataDirectory, whyNotSeen } from './host/data-directory.ts';
+import { type BlockDevice, deviceOf, layersOf, type Mount, mountAt, mountsOf } from '../collector/host/block-device.ts';
 import {
   activityOf,
   type DiskActivity,
@@ -15,7 +9,13 @@ import {
   readPressure,
   type Waited,
   waitedBetween,
-} from './host/disk-statistics.ts';
+} from '../collector/host/disk-statistics.ts';
+import { formatRatio, formatSeconds, formatValue } from '../model/basics/format.ts';
+import { withLevel } from '../model/metrics/read-metric.ts';
+import { boundsOf } from '../model/metrics/thresholds.ts';
+import type { ClusterView } from '../model/view/view.ts';
+import { type Conclusion, type Diagnostic, type HostPlace, notKnown, progress } from './diagnostic.ts';
+import { apartNote, noDataDirectory, whyNotSeen } from './host/data-directory.ts';
 import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';
 import { hostWithProcesses } from './host/processes.ts';
 import { nowLine } from './now-line.ts';

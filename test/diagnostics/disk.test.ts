@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
+import { activityOf, readDisks } from '../../src/collector/host/disk-statistics.ts';
 import { concludeDisk, type DiskEvidence, disk } from '../../src/diagnostics/disk.ts';
-import { activityOf, readDisks } from '../../src/diagnostics/host/disk-statistics.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
 

@@ -1,4 +1,4 @@
-import type { HostFiles } from '../../collector/discovery/host-files.ts';
+import type { HostFiles } from '../discovery/host-files.ts';
 
 /** What the kernel has counted of a block device since the start; times in seconds. */
 type Counters = {

@@ -10,7 +10,7 @@ import {
   type Mount,
   mountAt,
   mountsOf,
-} from '../../../src/diagnostics/host/block-device.ts';
+} from '../../../src/collector/host/block-device.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdoc-block-'));
 const host = openHost(root);

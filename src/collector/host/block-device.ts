@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import type { HostFiles } from '../../collector/discovery/host-files.ts';
+import type { HostFiles } from '../discovery/host-files.ts';
 
 /** A block device, and those that it lies on: a partition on its disk, a volume on its partitions, a loop device on that of its file. */
 export type BlockDevice = {
