@@ -1,6 +1,7 @@
 import { databaseMetrics } from '../../src/model/metrics/registry/database.ts';
 import { diskMetrics } from '../../src/model/metrics/registry/disk.ts';
 import type { MetricEntry } from '../../src/model/metrics/registry/entry.ts';
+import { hostMetrics } from '../../src/model/metrics/registry/host.ts';
 import { networkMetrics } from '../../src/model/metrics/registry/network.ts';
 import { probeMetrics } from '../../src/model/metrics/registry/probe.ts';
 import { processMetrics } from '../../src/model/metrics/registry/process.ts';
@@ -44,6 +45,7 @@ export const rows = (): readonly Row[] => [
   folded(metricsRow('Requests', requestMetrics)),
   folded(metricsRow('The etcd process', processMetrics)),
   folded(metricsRow('Measured from etcdoc', probeMetrics)),
+  folded(metricsRow('The host', hostMetrics)),
   folded({ title: 'etcdoc itself', panels: itself, size: () => third }),
 ];
 

@@ -1,3 +1,4 @@
+import type { HostNumbers, HostSample } from '../../src/model/sample/host-sample.ts';
 import type { MemberNode } from '../../src/model/sample/member-node.ts';
 import { type MetricSet, type Shape, shapeOf } from '../../src/model/sample/metric-set.ts';
 import type {
@@ -38,6 +39,7 @@ export type MemberPlan = {
   readonly clock?: ClockSample;
   readonly relay?: Relay;
   readonly servingCertNotAfter?: number;
+  readonly host?: HostSample;
   /** Its node, which has its name and is ready unless more is said. */
   readonly node?: Partial<MemberNode>;
 };
@@ -121,6 +123,7 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
         }
       : { metricsError: { kind, text } }),
     ...(plan.servingCertNotAfter ? { servingCertNotAfter: plan.servingCertNotAfter } : {}),
+    ...(plan.host ? { host: plan.host } : {}),
     ...(plan.node ? { node: { name, cordoned: false, ready: true, ...plan.node } } : {}),
     ...(plan.linearizable ? { linearizable: plan.linearizable } : {}),
   };
@@ -220,3 +223,13 @@ export function threeAt(
 
 /** Round trips to one peer that its two probers have written down after `seconds`: at 2, 18, 34 and so on. */
 export const roundTripsAfter = (seconds: number): number => 2 * Math.floor((seconds + 14) / 16);
+
+/** A calm host of two processors after `seconds`; `perSecond` says which counters grow by something else, `now` what else is so. */
+export function hostAfter(seconds: number, perSecond: HostNumbers = {}, now: Partial<HostSample> = {}): HostSample {
+  const calm: HostNumbers = { cpuSeconds: 2, busySeconds: 0.2, stolenSeconds: 0, ioWaitSeconds: 0.02, swappedPages: 0 };
+  const etcd: HostNumbers = { etcdWaitSeconds: 0.005, etcdTurns: 100, etcdThrottles: 0, etcdMajorFaults: 0 };
+  const grown = Object.entries({ ...calm, ...etcd, ...perSecond }).flatMap(([name, rate]) =>
+    rate === undefined ? [] : [[name, rate * (1000 + seconds)]],
+  );
+  return { upSeconds: 5000 + seconds, etcdStartSeconds: 40, etcdSwappedBytes: 0, ...Object.fromEntries(grown), ...now };
+}

@@ -2,6 +2,8 @@ import type { HostFiles } from '../discovery/host-files.ts';
 
 /** What the kernel has counted of a block device since the start; times in seconds. */
 type Counters = {
+  readonly reads: number;
+  readonly readSeconds: number;
   readonly writes: number;
   readonly bytes: number;
   readonly writeSeconds: number;
@@ -39,6 +41,8 @@ export function readDisks(host: HostFiles): ReadonlyMap<string, Counters> {
       return [
         name,
         {
+          reads: at(0),
+          readSeconds: at(3) / 1000,
           writes: at(4),
           bytes: at(6) * sectorBytes,
           writeSeconds: at(7) / 1000,

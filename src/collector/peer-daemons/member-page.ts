@@ -46,11 +46,12 @@ function ownOf(sample: ClusterSample, localId: string | undefined): ClusterSampl
   return own && { at, mono, intervalSeconds, clusterId, members: [own], endpoints: [] };
 }
 
-/** The member without metrics that come from another daemon: only what this daemon has read itself is passed on. */
+/** The member without metrics and a host that come from another daemon: only what this daemon has read itself is passed on. */
 function withOwnMetrics(member: MemberSample): MemberSample {
-  if (member.metrics?.relay === undefined) return member;
+  const own = member.host?.from === undefined ? member : { ...member, host: undefined };
+  if (member.metrics?.relay === undefined) return own;
   const metricsError = { kind: 'other', text: 'it has them from another daemon itself' } as const;
-  return { ...member, metrics: undefined, metricsError };
+  return { ...own, metrics: undefined, metricsError };
 }
 
 /** Whether rates can be computed from these two samples, so that a new reader has rates at once. */

@@ -1,4 +1,5 @@
 import { formatDuration } from '../../model/basics/format.ts';
+import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { Shape } from '../../model/sample/metric-set.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
 import { EtcdError } from '../wire/etcd-error.ts';
@@ -31,6 +32,7 @@ export function createPeerMetrics(pages: PageReader) {
   let last: LastAnswer | undefined;
   let shape: Shape | undefined;
   let clocks = { wall: Date.now(), mono: performance.now() };
+  const hosts = new WeakMap<MetricsSample, HostSample>();
 
   const ask = async (url: string, { memberId, clusterId }: MemberIds, deadlineMs: number): Promise<MetricsSample> => {
     const { host } = new URL(url);
@@ -46,10 +48,15 @@ export function createPeerMetrics(pages: PageReader) {
       last = { ...same, ...times };
       return same.returned;
     }
-    const second = onOurClock(newest, url, offset, page);
+    const take = (one: DaemonSample): MetricsSample => {
+      const sample = onOurClock(one, url, offset, page);
+      if (one.host !== undefined) hosts.set(sample, { ...one.host, from: url });
+      return sample;
+    };
+    const second = take(newest);
     shape = second.set.shape;
     // A new reader gets both samples, one after the other, so that its second one already gives rates.
-    const first = same === undefined && before !== undefined ? onOurClock(before, url, offset, page) : undefined;
+    const first = same === undefined && before !== undefined ? take(before) : undefined;
     const returned = first ?? second;
     const next = first && second;
     last = { url, instance: content.instance, ...times, newestAt: newest.metrics.mono, returned, next };
@@ -70,6 +77,8 @@ export function createPeerMetrics(pages: PageReader) {
       }
       return now.mono < last.dueAt ? last.returned : ask(url, ids, deadlineMs);
     },
+    /** The host of the member, as the daemon saw it with a sample that `read` has returned. */
+    hostWith: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
   };
 }
 
@@ -82,7 +91,11 @@ const longestWaitMs = 15_000;
 /** How much faster one clock may run than another. */
 const drift = 500e-6;
 
-type DaemonSample = { readonly metrics: MetricsSample; readonly everySeconds: number };
+type DaemonSample = {
+  readonly metrics: MetricsSample;
+  readonly everySeconds: number;
+  readonly host: HostSample | undefined;
+};
 
 function samplesOf(
   { mono, samples }: MemberPageContent,
@@ -102,8 +115,9 @@ function samplesOf(
   const [first] = samples;
   const before = first !== last && first?.member.metrics;
   return {
-    newest: { metrics, everySeconds },
-    before: before && before.mono < metrics.mono ? { metrics: before, everySeconds } : undefined,
+    newest: { metrics, everySeconds, host: last.member.host },
+    before:
+      before && before.mono < metrics.mono ? { metrics: before, everySeconds, host: first?.member.host } : undefined,
   };
 }
 

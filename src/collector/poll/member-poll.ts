@@ -35,7 +35,8 @@ type MemberPollContext = {
 /** Polls one member again and again, and remembers where it answered. */
 export function createMemberPoll(context: MemberPollContext) {
   const { client, scraper, givenMetrics, peerDaemons, learnAnswer } = context;
-  const source = scraper && createMetricsSource(scraper, peerDaemons && createPeerMetrics(peerDaemons.pages));
+  const daemon = peerDaemons && createPeerMetrics(peerDaemons.pages);
+  const source = scraper && createMetricsSource(scraper, daemon);
   /** The endpoint that worked last; kept for some failures. */
   let preferred: string | undefined;
   let failures = 0;
@@ -134,7 +135,16 @@ export function createMemberPoll(context: MemberPollContext) {
       // Where another cluster answers the API, the metrics page is that of its member.
       const isOther = read !== undefined && 'statusError' in answer && answer.statusError.kind === 'cluster-mismatch';
       const metrics = isOther ? { metricsError: answer.statusError } : read;
-      return { ...row, endpoint, learner, ...answer, ...metrics, servingCertNotAfter: certificate };
+      const host = !isOther && read?.metrics && daemon?.hostWith(read.metrics);
+      return {
+        ...row,
+        endpoint,
+        learner,
+        ...answer,
+        ...metrics,
+        ...(host && { host }),
+        servingCertNotAfter: certificate,
+      };
     },
   };
 }

@@ -30,7 +30,10 @@ export type MetricsSource = { readonly read: (request: MetricsRequest) => Promis
 type FailedUrl = { readonly url: string; readonly error: SampleError };
 
 /** When no URL works, all of them are tried again every 30 seconds. */
-export function createMetricsSource(scraper: Pick<Scraper, 'scrape'>, daemon?: PeerMetrics): MetricsSource {
+export function createMetricsSource(
+  scraper: Pick<Scraper, 'scrape'>,
+  daemon?: Pick<PeerMetrics, 'read'>,
+): MetricsSource {
   /** The URL that worked last. */
   let current: string | undefined;
   let shape: Shape | undefined;

@@ -16,6 +16,7 @@ import { createGivenMetrics, metricsPageUrl } from './given-metrics.ts';
 import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { createLinearizableReads, type Reader } from './linearizable-reads.ts';
+import { createMemberHosts } from './member-hosts.ts';
 import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
 import { createMetricsOnly } from './metrics-source.ts';
@@ -78,6 +79,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     closing.signal,
   );
   const content = createClusterContent(connection, !statusOnly);
+  const withHosts = createMemberHosts(connection, peerDaemons);
   const clients = new Map<string, EtcdClient>();
   const polls = new Map<string, MemberPoll>();
   /** The keys of the clients that were used for the present sample. */
@@ -195,7 +197,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     else cluster.decide();
     // Last, so that no answer of a member is timed while the log is read.
     return {
-      ...(await content.add(sample, answering)),
+      ...(await content.add(await withHosts(sample), answering)),
       ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
     };
   };
@@ -207,7 +209,8 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     const members = await Promise.all(known.map((one) => readMetricsOnly(one, failures[0]?.error, deadlineAt)));
     // Without endpoints only the metrics pages can fail.
     const failed = endpoints.length > 0 ? failures : givenMetrics.failed();
-    return { at, mono, intervalSeconds, certificates: certificates.ends(), members, endpoints: failed, ...notices() };
+    const read = { certificates: certificates.ends(), members, endpoints: failed };
+    return withHosts({ at, mono, intervalSeconds, ...read, ...notices() });
   };
 
   const notices = (more: readonly string[] = []): Pick<ClusterSample, 'notices'> => {

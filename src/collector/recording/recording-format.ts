@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MemberNode } from '../../model/sample/member-node.ts';
 import { largestValue, type MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
@@ -77,6 +78,16 @@ const memberNode = z.object({
   evictedAt: time.optional(),
 } satisfies FieldsOf<MemberNode>);
 
+const hostNumber = value.min(0).optional();
+const hostNames = [...hostCounters, ...hostGauges];
+const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
+const host = z.object({
+  ...(hostNumbers as Record<(typeof hostNames)[number], typeof hostNumber>),
+  upSeconds: seconds,
+  etcdStartSeconds: seconds.optional(),
+  from: text.optional(),
+} satisfies FieldsOf<HostSample>);
+
 const member = z.object({
   id: text,
   name: text,
@@ -90,6 +101,7 @@ const member = z.object({
   metricsError: error.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: time.optional(),
+  host: host.optional(),
   node: memberNode.optional(),
   nodeProblem: text.optional(),
   nodePending: z.boolean().optional(),

@@ -1,12 +1,8 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import { type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import type { HostFiles } from '../../collector/discovery/host-files.ts';
 import { processIds } from '../../collector/discovery/processes.ts';
 
-/** The files of the host whose `/proc` has its processes: a host root can be mounted without it. */
-export function hostWithProcesses(root: string): HostFiles {
-  const host = openHost(root);
-  return host.list('/proc').includes('self') ? host : openHost();
-}
+export { hostWithProcesses } from '../../collector/host/kernel-files.ts';
 
 /** The name of a process as the kernel has it, of 15 characters at most; undefined when it has ended. */
 export const processName = (host: HostFiles, pid: number): string | undefined => host.text(`/proc/${pid}/comm`)?.trim();

@@ -1,3 +1,4 @@
+import { busyHost } from './busy-host.ts';
 import type { CauseRow } from './cause-row.ts';
 import { certificate } from './certificate.ts';
 import { clockDrift } from './clock-drift.ts';
@@ -37,6 +38,7 @@ export const causes: readonly CauseRow[] = [
   memberDown,
   dataDiffers,
   quotaExhausted,
+  busyHost,
   slowDisk,
   slowNetwork,
   learnerStalled,

@@ -5,8 +5,9 @@ import { answeredSecondsBefore, isJoining, type Restart, restartsOf, trueForSeco
 import { answered } from '../sample/access.ts';
 import type { ErrorKind } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
+import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
+import { measuredShortage } from './host-shortage.ts';
 import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 
@@ -69,6 +70,7 @@ export const memberHung: CauseRow = {
       const recent = joining || isStarting(context, member) || isRecent(context, member, hangGraceSeconds);
       const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, member.id);
       const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
+      const shortage = measuredShortage(context, member);
       return asFailedReboot(context, member, {
         about: member,
         confidence: recent ? 'low' : connected ? 'high' : 'medium',
@@ -80,6 +82,8 @@ export const memberHung: CauseRow = {
         support: findingsOf(context, ['member-down'], member.id),
         consequences: missingMember,
         evidence: [
+          shortage && `etcd has no time to run: ${shortage.what}`,
+          ...(shortage?.evidence ?? []).map(detail),
           member.sample.statusError?.text ?? 'no answer',
           lastAnswerText(member),
           connected && `${joinNames(connectedPeers)}: connected to it`,
@@ -87,6 +91,7 @@ export const memberHung: CauseRow = {
         ],
         against: 'not a dead process: nothing refuses the connection',
         steps: [
+          ...(shortage?.steps ?? []),
           { where: 'from here', command: `ping -c 3 ${peerHostOf(member)}`, remark: 'does the host answer at all?' },
           onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T: stopped, D: waiting for its disk'),
           onHost(member, 'iostat -x 1 3; dmesg | tail'),

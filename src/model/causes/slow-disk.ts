@@ -7,10 +7,10 @@ import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, type PossibleCause, slowLeader, slowRequests } from './cause-row.ts';
 import { findingsOf, highestReading, highestWithinBounds, isOutOfBounds, readingTexts } from './evidence.ts';
 
-const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
+export const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
 
 /** What a slow disk does to its own member. */
-const memberConsequences = [
+export const memberConsequences = [
   ...slowRequests,
   ...(['apply-backlog', 'follower-lag', 'revision-lag', 'heartbeat-failures', 'linearizable-read'] as const),
 ];

@@ -4,6 +4,7 @@ import { revisionGrowth } from '../history/rate-over-time.ts';
 import { furthestStatus } from '../sample/furthest-status.ts';
 import type { MetricsSample, StatusSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
+import { evaluateHostGauge, evaluateHostRate } from './evaluate-host.ts';
 import { evaluateRoundTrip } from './evaluate-round-trip.ts';
 import {
   collecting,
@@ -37,6 +38,10 @@ export function evaluate(recipe: Recipe, context: MetricContext): Evaluation {
       return evaluateRoundTrip(recipe.to, context);
     case 'status':
       return evaluateStatus(recipe.field, context);
+    case 'hostGauge':
+      return evaluateHostGauge(recipe.field, context);
+    case 'hostRate':
+      return evaluateHostRate(recipe.field, context);
     case 'behind':
       return evaluateBehind(recipe.field, context);
     case 'standstill':

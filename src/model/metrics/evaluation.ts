@@ -40,6 +40,8 @@ export const withoutPage = (member: MemberSample): Evaluation => {
 export type MetricContext = {
   readonly moment: Moment;
   readonly member: MemberSample;
+  /** For the numbers of the host, which are on no page: the window that the user has set. Without it, the time since the look before. */
+  readonly windowSeconds?: number | undefined;
   pageSpan(window: Window | undefined): PageSpan | undefined;
 };
 
@@ -49,6 +51,7 @@ export function metricContextAt(moment: Moment, member: MemberSample, screenSeco
   return {
     moment,
     member,
+    windowSeconds: screenSeconds,
     pageSpan(window) {
       const seconds = secondsOf(window, screenSeconds);
       return getOrCreate(spans, seconds, () => pageSpanOf(moment, member.id, seconds));

@@ -1,3 +1,4 @@
+import type { HostCounter, HostGauge } from '../sample/host-sample.ts';
 import type { Where } from '../sample/metric-set.ts';
 import type { StatusSample } from '../sample/sample.ts';
 
@@ -15,6 +16,9 @@ export type Recipe =
   | { readonly kind: 'roundTrip'; readonly to?: string | undefined }
   /** A number of Maintenance.Status. */
   | { readonly kind: 'status'; readonly field: StatusNumber }
+  /** A number of the host of the member, and by how much one grows per second over the window. */
+  | { readonly kind: 'hostGauge'; readonly field: HostGauge }
+  | { readonly kind: 'hostRate'; readonly field: HostCounter }
   /** `over` divided by `under`; unknown when `under` is 0. */
   | { readonly kind: 'ratio'; readonly over: Recipe; readonly under: Recipe }
   /** `left` minus `right`, never below 0. */
@@ -70,6 +74,8 @@ export const quantile = (q: number, family: string, window?: Window, where?: Whe
   window,
 });
 export const status = (field: StatusNumber): Recipe => ({ kind: 'status', field });
+export const hostGauge = (field: HostGauge): Recipe => ({ kind: 'hostGauge', field });
+export const hostRate = (field: HostCounter): Recipe => ({ kind: 'hostRate', field });
 export const ratio = (over: Recipe, under: Recipe): Recipe => ({ kind: 'ratio', over, under });
 export const difference = (left: Recipe, right: Recipe): Recipe => ({ kind: 'difference', left, right });
 export const first = (...of: readonly Recipe[]): Recipe => ({ kind: 'first', of });

@@ -2,6 +2,7 @@ import { familiesOf } from './recipe.ts';
 import { databaseMetrics } from './registry/database.ts';
 import { diskMetrics } from './registry/disk.ts';
 import type { MetricEntry } from './registry/entry.ts';
+import { hostMetrics } from './registry/host.ts';
 import { networkMetrics } from './registry/network.ts';
 import { probeMetrics } from './registry/probe.ts';
 import { processMetrics } from './registry/process.ts';
@@ -18,6 +19,7 @@ const entries = {
   ...requestMetrics,
   ...processMetrics,
   ...probeMetrics,
+  ...hostMetrics,
 } as const satisfies Record<string, MetricEntry>;
 
 export type MetricId = keyof typeof entries;

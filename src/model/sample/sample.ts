@@ -1,3 +1,4 @@
+import type { HostSample } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { WritesSample } from './writes-sample.ts';
@@ -94,6 +95,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** When the certificate that the member shows to clients ends, ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
+  /** Its host, where that is this one, or a daemon there tells of it. */
+  readonly host?: HostSample | undefined;
   /** Its node, as it was last read; also while the member is down. */
   readonly node?: MemberNode | undefined;
   /** Why no node is known, where etcd has nodes or may have them. */

@@ -33,6 +33,7 @@ export const causeIds = [
   'data-differs',
   'planned-reboot',
   'nodes-cordoned',
+  'busy-host',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];

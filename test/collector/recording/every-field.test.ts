@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { type HostNumbers, hostCounters, hostGauges } from '../../../src/model/sample/host-sample.ts';
 import { type MetricSet, shapeOf } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 
@@ -60,6 +61,14 @@ const sample: EveryField<ClusterSample> = {
       metricsError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       servingCertNotAfter: 1_790_000_000_000,
+      host: {
+        ...(Object.fromEntries(
+          [...hostCounters, ...hostGauges].map((name, at) => [name, at + 0.5]),
+        ) as EveryField<HostNumbers>),
+        upSeconds: 86_400.25,
+        etcdStartSeconds: 31.07,
+        from: 'http://10.0.0.11:8080/member',
+      },
       node: {
         name: 'cp-1',
         cordoned: true,

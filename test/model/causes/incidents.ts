@@ -1,6 +1,16 @@
+import type { HostNumbers } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
 import type { CauseId } from '../../../src/model/view/cause.ts';
-import { beginning, idOf, type MemberPlan, pageAfter, type SamplePlan, sampleOf, writesOf } from '../samples.ts';
+import {
+  beginning,
+  hostAfter,
+  idOf,
+  type MemberPlan,
+  pageAfter,
+  type SamplePlan,
+  sampleOf,
+  writesOf,
+} from '../samples.ts';
 import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } from './views.ts';
 
 type Incident = readonly ClusterSample[];
@@ -69,6 +79,12 @@ const besideOneOf = (revision: bigint) => (): Partial<SamplePlan> => {
   };
 };
 
+/** The leader applies slowly, on a host like this. */
+const lateOn = (perSecond: HostNumbers, now: HostNumbers = {}): Incident =>
+  incident(80, (at) => ({
+    a: { page: pageAfter(at, { etcd_server_slow_apply_total: at }), host: hostAfter(at, perSecond, now) },
+  }));
+
 /** ★ How each cause comes about in three members, in as many ways as it has steps to print. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'slow-disk': [
@@ -82,6 +98,12 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       const well = { page: pageAfter(at), status: upTo(9000 + at) };
       return { a: well, b: well, c: { page: false, status: upTo(1000 + at) } };
     }),
+  ],
+  'busy-host': [
+    lateOn({ busySeconds: 2, etcdWaitSeconds: 4 }),
+    lateOn({ etcdWaitSeconds: 4, etcdThrottles: 9 }),
+    lateOn({ swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 }),
+    lateOn({ stolenSeconds: 1 }),
   ],
   'planned-reboot': [
     incident(40, (at) => ({

@@ -1,0 +1,77 @@
+import { isDue } from '../../model/basics/due.ts';
+import { startedAt } from '../../model/history/process-start.ts';
+import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import { type ConnectionHere, placeIn } from '../write-log/connection-here.ts';
+import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
+import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
+import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
+import { etcdProcesses, type RunsHere, runsHere } from './member-process.ts';
+import { type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
+
+/** What is known of one run of a member, which its start tells from the others. */
+type Run = {
+  readonly startedAt: number;
+  here: RunsHere | undefined;
+  disk?: MemberDisk | undefined;
+  /** When its files were last measured, monotonic ms, and what came of it. */
+  measured?: { readonly mono: number; readonly space: HostNumbers };
+};
+
+const measureEverySeconds = 10;
+
+/** Adds this host to the members that run on it. Whether one does is looked up once for each start of it. */
+export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | 'dataDir' | 'walDir'>) {
+  const host = openKernelFiles(connection.hostRoot);
+  const runs = new Map<string, Run>();
+  let devices: readonly string[] | undefined;
+
+  const lookUpNew = async ({ members }: ClusterSample) => {
+    for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
+    let processes: readonly ProcessStat[] | undefined;
+    const looks = members.map(async (member) => {
+      const page = member.metrics?.relay === undefined ? member.metrics : undefined;
+      const at = page && startedAt(page.set);
+      if (page === undefined || at === undefined || runs.get(member.id)?.startedAt === at) return;
+      processes ??= etcdProcesses(host);
+      runs.set(member.id, { startedAt: at, here: await runsHere(host, processes, member, page) });
+    });
+    await Promise.all(looks);
+  };
+
+  const diskNumbers = (run: Run, id: string, { mono, intervalSeconds }: ClusterSample): HostNumbers => {
+    if (isDue(mono, run.measured?.mono, measureEverySeconds, intervalSeconds)) {
+      const pid = run.here?.process?.pid;
+      run.disk ??= (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? diskOfPlace(placeIn(connection), id);
+      run.measured = { mono, space: run.disk ? spaceNumbers(run.disk) : {} };
+    }
+    return { ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
+  };
+
+  const hostOf = ({ id }: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
+    const run = runs.get(id);
+    if (run?.here === undefined) return undefined;
+    const known = run.here.process;
+    if (known === undefined) return { ...machine, ...diskNumbers(run, id, sample) };
+    const now = processStat(host, known.pid);
+    if (now?.startTicks !== known.startTicks) {
+      run.here = undefined;
+      return undefined;
+    }
+    const etcdStartSeconds = now.startTicks / ticksPerSecond;
+    return { ...machine, etcdStartSeconds, ...processNumbers(host, now), ...diskNumbers(run, id, sample) };
+  };
+
+  return async (sample: ClusterSample): Promise<ClusterSample> => {
+    await lookUpNew(sample);
+    if (![...runs.values()].some(({ here }) => here)) return sample;
+    devices ??= networkDevicesOf(host);
+    const machine = machineNumbers(host, devices);
+    if (machine === undefined) return sample;
+    const members = sample.members.map((member) => {
+      const found = hostOf(member, sample, machine);
+      return found === undefined ? member : { ...member, host: found };
+    });
+    return { ...sample, members };
+  };
+}

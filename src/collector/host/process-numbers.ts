@@ -1,0 +1,49 @@
+import type { HostNumbers } from '../../model/sample/host-sample.ts';
+import type { HostFiles } from '../discovery/host-files.ts';
+import { countOf, divided, namedCount, sumOf } from './kernel-files.ts';
+
+/** What `/proc/PID/stat` says of a process. */
+export type ProcessStat = {
+  readonly pid: number;
+  readonly name: string;
+  /** When it started, in ticks since the host did. With it the id tells one process from all others. */
+  readonly startTicks: number;
+  readonly majorFaults: number | undefined;
+};
+
+/** Undefined when the process has ended or is hidden. */
+export function processStat(host: HostFiles, pid: number): ProcessStat | undefined {
+  // The name may hold spaces and brackets.
+  const [, name, rest = ''] = /^\d+ \((.*)\) (.*)/s.exec(host.text(`/proc/${pid}/stat`) ?? '') ?? [];
+  const words = rest.split(' ');
+  const startTicks = countOf(words[19]);
+  if (name === undefined || startTicks === undefined || words[0] === 'Z') return undefined;
+  return { pid, name, startTicks, majorFaults: countOf(words[9]) };
+}
+
+/** What keeps a process from running: other processes, its CPU limit, and memory that has to be read from a disk. */
+export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessStat): HostNumbers {
+  const threads = host
+    .list(`/proc/${pid}/task`)
+    .flatMap((id) => host.text(`/proc/${pid}/task/${id}/schedstat`) ?? [])
+    .map((line) => line.trim().split(' ').map(countOf));
+  // A kernel that does not count this writes zeros.
+  const etcdTurns = sumOf(threads.map(([, , turns]) => turns)) || undefined;
+  const waitedNs = etcdTurns && sumOf(threads.map(([, waited]) => waited));
+  return {
+    etcdWaitSeconds: divided(waitedNs, 1e9),
+    etcdTurns,
+    etcdThrottles: throttlesOf(host, pid),
+    etcdMajorFaults: majorFaults,
+    etcdSwappedBytes: namedCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
+  };
+}
+
+function throttlesOf(host: HostFiles, pid: number): number | undefined {
+  const groups = host.text(`/proc/${pid}/cgroup`) ?? '';
+  const first = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
+  const group = first === undefined ? /^0::(.*)$/m.exec(groups)?.[1] : `/cpu${first}`;
+  // So the kernel names a group outside of those that we can see.
+  if (group === undefined || group.includes('/..')) return undefined;
+  return namedCount(host.text(`/sys/fs/cgroup${group}/cpu.stat`), 'nr_throttled');
+}
