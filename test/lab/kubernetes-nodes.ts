@@ -6,8 +6,12 @@ import { decodeMessage, encodeMessage, type Field } from './protobuf.ts';
 /** `lost`: its kubelet no longer answers. */
 export type NodeState = 'ready' | 'cordoned' | 'lost' | 'cordoned-lost';
 
-/** `cordonedAt`, in wall ms, adds the managed field that `kubectl cordon` leaves. */
-export type NodeOptions = { readonly cordonedAt?: number; readonly address?: string };
+/** `cordonedAt`, in wall ms, adds the managed field that `kubectl cordon` leaves. Its roles are control-plane and master unless given. */
+export type NodeOptions = {
+  readonly cordonedAt?: number;
+  readonly address?: string;
+  readonly roles?: readonly string[];
+};
 
 /** `owner` is the kind of what controls it; a pod of `Node` is a mirror pod. `evicted`: it was told to leave. */
 export type PodOptions = { readonly owner?: 'ReplicaSet' | 'DaemonSet' | 'Node'; readonly evicted?: boolean };
@@ -33,6 +37,8 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
     putNode,
     renewLease,
     putPod,
+    /** A lease in kube-system, as a program of the control plane holds it. */
+    holdLease: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, held)),
     /** Ready nodes with their leases; by default one of the name of each member. */
     addNodes: async (names: readonly string[] = cluster.members.map(({ name }) => name)): Promise<void> => {
       await Promise.all(names.flatMap((name) => [putNode(name, 'ready'), renewLease(name)]));
@@ -46,10 +52,16 @@ export function kubernetesIn(cluster: LabCluster, prefix = '/registry') {
   };
 }
 
-export function storedNode(name: string, state: NodeState, { cordonedAt, address }: NodeOptions = {}): Uint8Array {
+export function storedNode(
+  name: string,
+  state: NodeState,
+  { cordonedAt, address, roles }: NodeOptions = {},
+): Uint8Array {
   const edits: Edit[] = [[[1, 1], () => [name]]];
   if (cordonedAt !== undefined) edits.push([[1, 17], (others) => [...others, cordonEntry(cordonedAt)]]);
   if (address !== undefined) edits.push([[3, 5], () => [pair('InternalIP', address), pair('Hostname', name)]]);
+  if (roles !== undefined)
+    edits.push([[1, 11], () => roles.map((role) => pair(`node-role.kubernetes.io/${role}`, 'true'))]);
   // The files of cp-2 have the taints of a lost node in every state.
   return fixtureWith(`node-cp-1-${state}`, edits);
 }
@@ -59,6 +71,28 @@ export const storedLease = (name: string, at: number): Uint8Array =>
     [[1, 1], () => [name]],
     [[2, 1], () => [name]],
     [[2, 4], () => [time(at)]],
+  ]);
+
+/** Times are wall ms. */
+export type HeldLease = {
+  readonly holder: string;
+  readonly since?: number;
+  readonly renewedAt: number;
+  readonly seconds: number;
+  readonly labels?: Readonly<Record<string, string>>;
+};
+
+export const storedHeldLease = (
+  name: string,
+  { holder, since, renewedAt, seconds, labels = {} }: HeldLease,
+): Uint8Array =>
+  fixtureWith('lease-cp-1', [
+    [[1, 1], () => [name]],
+    [[1, 11], () => Object.entries(labels).map(([label, value]) => pair(label, value))],
+    [[2, 1], () => [holder]],
+    [[2, 2], () => [seconds]],
+    [[2, 3], () => (since === undefined ? [] : [time(since)])],
+    [[2, 4], () => [time(renewedAt)]],
   ]);
 
 export function storedPod(name: string, node: string, { owner = 'ReplicaSet', evicted }: PodOptions = {}): Uint8Array {

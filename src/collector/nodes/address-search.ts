@@ -25,8 +25,8 @@ export type AddressSearch = {
 };
 
 /** A node with many images has some tens of kB, and an answer may have 4 MiB. */
-const pageSize = 25;
-const mostNodes = 1000;
+export const pageSize = 25;
+export const mostNodes = 1000;
 const tooMany = `more than ${mostNodes} nodes are not searched by address`;
 /** The first look may be the only one. Later ones read one page each, so that they are no burst of reads. */
 const atFirst = { pages: 8, ms: 1000 };

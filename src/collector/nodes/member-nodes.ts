@@ -4,6 +4,7 @@ import { type MemberNode, nodeNamesOf } from '../../model/sample/member-node.ts'
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { NodeState } from '../etcd-files/node-objects.ts';
 import type { LogListener } from '../write-log/write-counter.ts';
+import { createControlPlane } from './control-plane.ts';
 import { createLoggedNodes } from './logged-nodes.ts';
 import { createNodeReads, type NodeReaders } from './node-reads.ts';
 import type { StoredNode } from './read-nodes.ts';
@@ -12,8 +13,11 @@ import { createReadSchedule } from './read-schedule.ts';
 /** Gives the sample with what the log has since the one before, where a log is read. */
 type WithWrites = (sample: ClusterSample, listener: LogListener) => Promise<ClusterSample>;
 
+/** That the control plane is read, too; see `createControlPlane`. */
+type ControlPlaneWanted = { readonly hasAllMembers: boolean };
+
 /** Adds to each member of a sample its node of Kubernetes. */
-export function createMemberNodes(withWrites: WithWrites) {
+export function createMemberNodes(withWrites: WithWrites, controlPlane?: ControlPlaneWanted) {
   let known:
     | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createNodesOfCluster> }
     | undefined;
@@ -22,7 +26,7 @@ export function createMemberNodes(withWrites: WithWrites) {
     add: (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
       const { clusterId } = sample;
       if (known === undefined || known.clusterId !== clusterId)
-        known = { clusterId, add: createNodesOfCluster(withWrites) };
+        known = { clusterId, add: createNodesOfCluster(withWrites, controlPlane) };
       const added = known.add(sample, readers, isWanted);
       isWanted = false;
       return added;
@@ -34,10 +38,11 @@ export function createMemberNodes(withWrites: WithWrites) {
   };
 }
 
-function createNodesOfCluster(withWrites: WithWrites) {
+function createNodesOfCluster(withWrites: WithWrites, controlPlane: ControlPlaneWanted | undefined) {
   const reads = createNodeReads();
   const schedule = createReadSchedule();
   const logged = createLoggedNodes();
+  let withControlPlane: ReturnType<typeof createControlPlane> | undefined;
   let membersBefore: readonly MemberSample[] = [];
   let committedBefore = 0n;
 
@@ -78,6 +83,9 @@ function createNodesOfCluster(withWrites: WithWrites) {
     const members = sample.members.map((member) => withNode(member, sample));
     membersBefore = members;
     committedBefore = furthestStatus(sample, 'raftIndex')?.raftIndex ?? committedBefore;
-    return { ...sample, members };
+    const prefix = reads.last()?.prefix;
+    if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
+    withControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);
+    return withControlPlane({ ...sample, members }, readers);
   };
 }

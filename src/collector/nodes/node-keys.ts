@@ -14,10 +14,12 @@ export const nodeKey = (prefix: string, name: string): Uint8Array => Buffer.from
 export const leaseKey = (prefix: string, name: string): Uint8Array =>
   Buffer.from(`${prefix}/leases/${leaseNamespace}/${name}`);
 
-/** `0` is the character after `/`. */
-export const allNodes = (prefix: string): KeyRange => ({
-  key: nodeKey(prefix, ''),
-  end: Buffer.from(`${prefix}/minions0`),
-});
+export const allNodes = (prefix: string): KeyRange => keysFrom(`${prefix}/minions/`);
 
 export const nameInKey = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+
+/** All keys that begin with a text, which ends in a character of ASCII. */
+export function keysFrom(start: string): KeyRange {
+  const after = String.fromCharCode(start.charCodeAt(start.length - 1) + 1);
+  return { key: Buffer.from(start), end: Buffer.from(start.slice(0, -1) + after) };
+}

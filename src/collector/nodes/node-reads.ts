@@ -30,13 +30,10 @@ export function createNodeReads() {
   const busy = new Set<string>();
 
   const readFrom = async (from: MemberSample, values: ReadValues, sample: ClusterSample, whole: boolean) => {
-    const least = leastRevision;
-    let revision = least;
+    const checked = readingCluster(values, sample.clusterId, leastRevision);
+    let revision = leastRevision;
     const read: ReadValues = async (wanted) => {
-      const answer = await values(wanted);
-      // Behind a load balancer another server may answer than the one that told its Status.
-      if (answer.from.clusterId !== sample.clusterId) throw new Error('another cluster has answered');
-      if (answer.revision < least) throw new Error('the member that answered is behind');
+      const answer = await checked(wanted);
       if (answer.revision > revision) revision = answer.revision;
       return answer;
     };
@@ -106,6 +103,16 @@ export function createNodeReads() {
         : (failure?.text ?? (busy.size > 0 ? 'etcd has not yet answered whether it has nodes' : undefined)),
   };
 }
+
+/** Rejects answers of another cluster, and those before a revision: behind a load balancer another server may answer than the one that told its Status. */
+export const readingCluster =
+  (values: ReadValues, clusterId: string | undefined, leastRevision: bigint): ReadValues =>
+  async (wanted) => {
+    const answer = await values(wanted);
+    if (answer.from.clusterId !== clusterId) throw new Error('another cluster has answered');
+    if (answer.revision < leastRevision) throw new Error('the member that answered is behind');
+    return answer;
+  };
 
 const leads = ({ id, status }: MemberSample): boolean => status?.leaderId === id;
 

@@ -6,16 +6,17 @@ import { createLocalLog } from '../write-log/local-log.ts';
 import type { LogListener } from '../write-log/write-counter.ts';
 import type { Reader } from './linearizable-reads.ts';
 
-/** Adds to a sample what follows from the keys of the cluster: who writes, and the nodes of the members. */
-export function createClusterContent(connection: ConnectionHere, readsLog: boolean) {
-  const log = readsLog ? createLocalLog(connection) : undefined;
+/** Adds to a sample what follows from the keys of the cluster: the nodes of the members, and with `readsAll` who writes and the control plane. */
+export function createClusterContent(connection: ConnectionHere, readsAll: boolean) {
+  const log = readsAll ? createLocalLog(connection) : undefined;
 
   const withWrites = async (sample: ClusterSample, listener?: LogListener): Promise<ClusterSample> => {
     const writes = await log?.read(sample.intervalSeconds, sample.clusterId, listener);
     return writes === undefined ? sample : { ...sample, writes };
   };
 
-  const nodes = connection.withoutNodes ? undefined : createMemberNodes(withWrites);
+  const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
+  const nodes = connection.withoutNodes ? undefined : createMemberNodes(withWrites, controlPlane);
   const nodeReader = ({ id, client }: Reader): [string, ReadValues] => [
     id,
     (wanted) => client.values(wanted, connection.commandTimeoutMs),

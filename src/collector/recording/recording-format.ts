@@ -1,26 +1,12 @@
 import * as z from 'zod';
-import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
-import type { MemberNode } from '../../model/sample/member-node.ts';
-import { largestValue, type MetricSet } from '../../model/sample/metric-set.ts';
+import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
-import { longestText, shorten, shortenAll } from '../../text/shorten.ts';
+import { longestText } from '../../text/shorten.ts';
+import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
+import { controlPlane, host, memberNode } from './recorded-surroundings.ts';
 
-/** A schema for each field of a type of the model, no more and no less: a field that is forgotten here does not compile. */
-type FieldsOf<T> = Readonly<Record<keyof T, z.ZodType>>;
-
-const text = z.string().overwrite(shorten);
-const texts = z.array(z.string()).overwrite(shortenAll);
-/** Every number has bounds: with a clock that is far off, a loop over time would never end. Times are ms that a Date can hold. */
-const time = z.number().min(-8.64e15).max(8.64e15);
-const seconds = z.number().min(-8.64e12).max(8.64e12);
-const value = z.number().min(-largestValue).max(largestValue);
 const shape = z.int().min(0).max(1e6);
-const counter = z
-  .string()
-  .regex(/^-?\d{1,20}$/)
-  .transform(BigInt);
-const bytes = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
 const error = z.object({ kind: z.enum(samples.errorKinds), text } satisfies FieldsOf<samples.SampleError>);
 
 const status = z.object({
@@ -67,26 +53,6 @@ const linearizable = z.object({
   seconds: seconds.optional(),
   error: error.optional(),
 } satisfies FieldsOf<samples.LinearizableSample>);
-
-const memberNode = z.object({
-  name: text,
-  cordoned: z.boolean(),
-  cordonedAt: time.optional(),
-  ready: z.boolean().optional(),
-  kubeletAt: time.optional(),
-  podsLeft: bytes.optional(),
-  evictedAt: time.optional(),
-} satisfies FieldsOf<MemberNode>);
-
-const hostNumber = value.min(0).optional();
-const hostNames = [...hostCounters, ...hostGauges];
-const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
-const host = z.object({
-  ...(hostNumbers as Record<(typeof hostNames)[number], typeof hostNumber>),
-  upSeconds: seconds,
-  etcdStartSeconds: seconds.optional(),
-  from: text.optional(),
-} satisfies FieldsOf<HostSample>);
 
 const member = z.object({
   id: text,
@@ -168,6 +134,7 @@ export const recordedSample = z.object({
   notices: texts.optional(),
   certificates: z.array(certificate).optional(),
   writes: writes.optional(),
+  controlPlane: controlPlane.optional(),
   marks: z.array(mark).optional(),
 } satisfies FieldsOf<samples.ClusterSample>);
 

@@ -9,6 +9,7 @@ import { awayVoters, mayStillFail } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, highestReading, onlyOne, readingText } from './evidence.ts';
+import { limitObjects } from './limit-client.ts';
 import { fillerText } from './who-writes.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
@@ -110,7 +111,11 @@ export const quotaSoon: CauseRow = {
       steps: [
         ...(mostlyFree
           ? []
-          : ['find what grows, limit that client, and delete what is not needed', commands.keyspace()]),
+          : [
+              'find what grows, limit that client, and delete what is not needed',
+              commands.keyspace(),
+              ...limitObjects(context),
+            ]),
         // Without the API the alarm is not known; if it is not on yet, the next write raises it.
         ...(whileAway ?? [usedUp ? commands.rescue(`makes room ${way}, and ends the alarm`) : commands.defrag(way)]),
         !mostlyFree && detail('raise --quota-backend-bytes (8 GiB at most is advised) only if the data is wanted'),

@@ -4,6 +4,7 @@ import { onHost } from '../basics/step.ts';
 import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, isOutOfBounds, readingTexts } from './evidence.ts';
+import { limitRate } from './limit-client.ts';
 import { stopWriter } from './who-writes.ts';
 
 export const loadChecks: readonly CheckId[] = [
@@ -86,6 +87,7 @@ export const overload: CauseRow = {
             : onHost(member, 'top', 'CPU, %st; fewer or smaller requests help'),
           context.commands.logs(member, '"apply request took too long" names the request'),
           leads && 'spread clients over all endpoints; give etcd CPU of its own',
+          ...limitRate(context),
         ],
       };
     }),

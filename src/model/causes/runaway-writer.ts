@@ -10,6 +10,7 @@ import type { MemberView } from '../view/view.ts';
 import type { WriterView } from '../view/writes-view.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, highestReading } from './evidence.ts';
+import { limitObjects, limitRate } from './limit-client.ts';
 import { loadChecks } from './overload.ts';
 import { stopWriter } from './who-writes.ts';
 
@@ -60,6 +61,8 @@ export const runawayWriter: CauseRow = {
               connected,
               'limit or stop that client before the database is full',
             ]),
+        ...limitRate(context),
+        ...(repeats ? [] : limitObjects(context)),
       ],
     };
   },

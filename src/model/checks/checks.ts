@@ -7,10 +7,12 @@ import { clockSkewCheck } from './clock-skew.ts';
 import { compactionCheck, fragmentationCheck, growthCheck } from './database-size.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './endpoints.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
+import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
 import { linearizableReadCheck } from './linearizable-read.ts';
 import { memberDownCheck, memberRestartedCheck, memberUnstartedCheck, metricsUnavailableCheck } from './members.ts';
 import { levelChecks } from './metric-levels.ts';
+import { nodeRolesCheck } from './node-roles.ts';
 import { nodesCordonedCheck } from './nodes-cordoned.ts';
 import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
 import { plannedRebootCheck } from './planned-reboot.ts';
@@ -65,6 +67,9 @@ export const checks: readonly Check[] = [
   unlistedEndpointCheck,
   certExpiryCheck,
   clockSkewCheck,
+  nodeRolesCheck,
+  largeQuotaCheck,
+  manyWatchersCheck,
 ];
 
 const judgedByMetrics = metricIds.flatMap((id) => registry[id].check?.id ?? registry[id].judgedBy ?? []);

@@ -9,7 +9,7 @@ import { collecting, type Evaluation, type MetricContext, unknown, withoutPage }
 import { silentPairs } from './silent-links.ts';
 
 /** The round trips to a peer, smoothed by etcd: each new answer counts an eighth (etcd's rafthttp/probing_status.go, xiang90/probing). */
-const family = 'etcd_network_peer_round_trip_time_seconds';
+export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
 /** How often etcd records them. Its two probers for a peer do so shortly after each other. */
 const everySeconds = 30;
 const togetherMs = 15_000;
@@ -30,7 +30,7 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
   if (!member.metrics) return withoutPage(member);
   const { clusterId, members } = moment.sample;
   if (clusterId !== undefined && members.length === 1) return unknown('no-peers');
-  if (total(member.metrics.set, `${family}_count`) === undefined) return unknown('not-exposed');
+  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined) return unknown('not-exposed');
   if (to !== undefined) return toPeer(to, context);
   const all = moment.sample.members.filter(({ id }) => id !== member.id).map(({ id }) => toPeer(id, context));
   const known = all.filter(({ value }) => value !== undefined);
@@ -86,15 +86,15 @@ type Found = { readonly records: readonly ProbeRecord[]; readonly from: number }
 const found = rememberRecent<Moment, Map<string, Found>>(() => new Map());
 
 function countOf(member: MemberSample | undefined, where: Where): number | undefined {
-  return member?.metrics && total(member.metrics.set, `${family}_count`, where);
+  return member?.metrics && total(member.metrics.set, `${roundTripFamily}_count`, where);
 }
 
 function findRecords(moment: Moment, id: string, where: Where, first: number): Found {
   const records: { seconds: number; observations: number; unanswered: boolean; mono: number }[] = [];
   const read = (then: Moment) => {
     const page = then.member(id)?.metrics;
-    const count = page && total(page.set, `${family}_count`, where);
-    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, `${family}_sum`, where) ?? 0 };
+    const count = page && total(page.set, `${roundTripFamily}_count`, where);
+    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, `${roundTripFamily}_sum`, where) ?? 0 };
   };
   let later = read(moment);
   let then = moment.before;

@@ -1,3 +1,4 @@
+import type { ControlPlaneSample } from './control-plane-sample.ts';
 import type { HostSample } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
@@ -155,6 +156,8 @@ export type ClusterSample = {
   readonly certificates?: readonly CertificateSample[] | undefined;
   /** Who has written since the sample before; undefined where no log of a member is at hand. */
   readonly writes?: WritesSample | undefined;
+  /** Undefined where etcd holds no Kubernetes, or it is not read. */
+  readonly controlPlane?: ControlPlaneSample | undefined;
   /** Marks that the user has set since the sample before. */
   readonly marks?: readonly Mark[] | undefined;
 };

@@ -14,6 +14,7 @@ import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { clusterVersionOf, versionOf, versionsOf } from '../sample/versions.ts';
 import { alarmsOf } from './alarms.ts';
+import { controlPlaneOf } from './control-plane.ts';
 import { healthOf } from './health.ts';
 import { leadershipOf } from './leadership.ts';
 import { sortMembers } from './member-order.ts';
@@ -58,6 +59,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     reservation: sample.reservation,
     given: sample.given,
     writes: writesOver(moment, writesSeconds(windowSeconds)),
+    controlPlane: sample.controlPlane && controlPlaneOf(sample.controlPlane),
     nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
     writesStates: [...moment.changes('writes')],
     notices: sample.notices,

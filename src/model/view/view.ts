@@ -11,6 +11,7 @@ import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { EndpointSample, MemberSample, Reservation } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
+import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
 import type { Happening } from './happening.ts';
 import type { WritesView } from './writes-view.ts';
@@ -53,6 +54,8 @@ export type ClusterView = {
   readonly given?: readonly string[] | undefined;
   /** Who writes; undefined where no log of a member can be read. */
   readonly writes?: WritesView | undefined;
+  /** API servers, scheduler and controller manager; undefined where etcd holds no Kubernetes, or it is not read. */
+  readonly controlPlane?: ControlPlaneView | undefined;
   /** Each maintenance of the node of a member that was seen, oldest first. */
   readonly nodeSteps?: readonly NodeSteps[] | undefined;
   /** The flags with which another command of etcdoc finds this cluster; none where it needs none. */

@@ -2,10 +2,12 @@ import { dayTime } from '../../model/basics/clock.ts';
 import { formatInteger, formatValue } from '../../model/basics/format.ts';
 import { hasNoQuota } from '../../model/basics/reading.ts';
 import { withSeveritySign } from '../../model/basics/severity-words.ts';
+import { hostMetrics } from '../../model/metrics/registry/host.ts';
 import { type MetricId, registry } from '../../model/metrics/registry.ts';
 import { type Access, refusesStatus } from '../../model/sample/access.ts';
 import { alarmName, noMember } from '../../model/sample/alarms.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
+import { controlPlaneLines } from '../../model/view/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { Look, PaneProps } from '../pane.ts';
 import { duration, unknownWords } from '../widgets/figure.ts';
@@ -103,6 +105,21 @@ export function processFields(member: MemberView, { now }: PaneProps): Field[] {
     ...metricFields(member, ['cpuCores', 'residentBytes', 'openFdsRatio']),
   ];
 }
+
+const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
+
+/** What is known of its host; one line where nothing is. */
+export function hostFields(member: MemberView, look: Look): Field[] {
+  const { host } = member.sample;
+  if (host === undefined) return [['not read', 'etcdoc has to run there, or a daemon of it']];
+  const daemon = host.from && `the etcdoc daemon at ${foreign(URL.parse(host.from)?.host ?? host.from, look)}`;
+  const known = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
+  return [['read', daemon ? `by ${daemon}` : 'here'], ...metricFields(member, known)];
+}
+
+/** API servers, scheduler and controller manager of the cluster; none where etcd has no such leases. */
+export const controlPlaneFields = ({ controlPlane, at }: ClusterView, look: Look): Field[] =>
+  controlPlaneLines(controlPlane, at).map(([title, text]) => [title, foreign(text, look)]);
 
 function metricFields(member: MemberView, metrics: readonly MetricId[]): Field[] {
   return metrics.map((id) => {

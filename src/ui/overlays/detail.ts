@@ -3,6 +3,7 @@ import { withSeveritySign } from '../../model/basics/severity-words.ts';
 import { type HistogramWindow, histogramWindow } from '../../model/metrics/histogram-window.ts';
 import { quantileOf } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry.ts';
+import { roundTripSpread } from '../../model/metrics/round-trip-spread.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import { labelOf } from '../../model/sample/access.ts';
 import type { MemberView } from '../../model/view/view.ts';
@@ -12,7 +13,14 @@ import { eventEntries } from '../widgets/event-entries.ts';
 import { entryLines } from '../widgets/event-lines.ts';
 import { duration, figure } from '../widgets/figure.ts';
 import { cell, foreign, row, span, twoBlocks } from '../widgets/row.ts';
-import { accessFields, identityFields, processFields, raftFields } from './detail-fields.ts';
+import {
+  accessFields,
+  controlPlaneFields,
+  hostFields,
+  identityFields,
+  processFields,
+  raftFields,
+} from './detail-fields.ts';
 import { type Field, fieldLines } from './fields.ts';
 import { type OverlayProps, page } from './overlay.ts';
 
@@ -24,12 +32,19 @@ export function detailLines(props: OverlayProps): Line[] {
   const member = view.members.find(({ id }) => id === state.selected) ?? view.members[0];
   if (member === undefined) return page('Member', [row(columns, [span('no member is known yet', 'dim')])], 0, props);
   const sections = (fields: Readonly<Record<string, readonly Field[]>>, wide: number) =>
-    Object.entries(fields).flatMap(([heading, own]) => [row(wide, [span(heading, 'bold')]), ...fieldLines(own, wide)]);
-  const left = { Member: identityFields(member, view, look), 'Raft and database': raftFields(member, look) };
+    Object.entries(fields).flatMap(([heading, own]) =>
+      own.length === 0 ? [] : [row(wide, [span(heading, 'bold')]), ...fieldLines(own, wide)],
+    );
+  const left = {
+    Member: identityFields(member, view, look),
+    'Raft and database': raftFields(member, look),
+    'Control plane of Kubernetes': controlPlaneFields(view, look),
+  };
   const right = {
     'How it was asked': accessFields(member, props),
     Process: processFields(member, props),
     'Round trips to its peers, mean': peerFields(member, props),
+    'Its host': hostFields(member, look),
   };
   const lines: Line[] = [
     ...latencyLines(member, props),
@@ -40,15 +55,19 @@ export function detailLines(props: OverlayProps): Line[] {
   return page(`Member ${foreign(labelOf(member.sample), look)}`, lines, state.overlayScroll ?? 0, props);
 }
 
-function peerFields(member: MemberView, { view, look }: OverlayProps): Field[] {
+function peerFields(member: MemberView, { view, look, host: { monitor }, state }: OverlayProps): Field[] {
   return view.members
     .filter(({ id }) => id !== member.id)
     .map((peer) => {
       const { value, observations, level } = view.rtt[member.id]?.[peer.id] ?? {};
       const seen = observations === undefined ? '' : `  of ${observations} observations`;
+      const spread = roundTripSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
+      const range = spread
+        ? `; lately ${formatSeconds(spread.least)} to ${formatSeconds(spread.most)}, standard deviation ${formatSeconds(spread.deviation)}`
+        : '';
       return [
         foreign(peer.label, look),
-        value === undefined ? '-' : withSeveritySign(`${(value * 1000).toFixed(1)} ms`, level) + seen,
+        value === undefined ? '-' : withSeveritySign(`${(value * 1000).toFixed(1)} ms`, level) + seen + range,
       ];
     });
 }

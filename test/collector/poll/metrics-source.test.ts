@@ -19,7 +19,7 @@ function over(pages: Record<string, string | Error>, sampledAt?: () => number) {
     return { from: url, seconds: 0, bytes: 1, mono: 0, set };
   };
   const relay = { from: 'there', everySeconds: 15 };
-  const daemon: PeerMetrics | undefined = sampledAt && {
+  const daemon: Pick<PeerMetrics, 'read'> | undefined = sampledAt && {
     read: async (url) => ({ ...(await scrape(url, 0)), mono: sampledAt(), relay }),
   };
   const source = createMetricsSource({ scrape }, daemon);

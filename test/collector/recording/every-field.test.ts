@@ -89,6 +89,12 @@ const sample: EveryField<ClusterSample> = {
       cluster: { id: 'c1', voters: 3, revision: 9_007_199_254_740_993n, name: 'm1', peerUrls: ['https://m1:2380'] },
     },
   ],
+  controlPlane: {
+    readAt: 1_759_999_990_000,
+    leases: [{ kind: 'scheduler', host: 'cp-1', since: 1_759_000_000_000, renewedAt: 1_759_999_989_000, seconds: 15 }],
+    problem: 'leases are encrypted in etcd',
+    roleNodes: { role: 'etcd', names: ['cp-1'] },
+  },
   given: ['https://10.0.0.12:2379'],
   notices: ['the TLS files have changed'],
   certificates: [{ what: 'peer CA /etc/etcd/ca.crt', notAfter: 1_790_000_000_000 }],

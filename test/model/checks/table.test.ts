@@ -16,6 +16,7 @@ const withoutMetrics: readonly CheckId[] = [
   'split-view',
   'even-members',
   'too-many-members',
+  'node-roles',
   'client-url-without-tls',
   'learner',
   'learner-stuck',

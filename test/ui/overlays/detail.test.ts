@@ -89,3 +89,18 @@ test('a wide screen has two columns, and all that a narrow one has', () => {
   expect(detail({ columns: 160 })).toMatch(/^Member +How it was asked$/m);
   expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
 });
+
+test('the host is shown as far as it is known, and by whom it was read', () => {
+  expect(detailOf({}, {})).toMatch(/^Its host\n {2}not read +etcdoc has to run there/m);
+  const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
+  const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
+  expect(text).toMatch(/^Its host\n {2}read +by the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
+  expect(text).not.toContain('host CPU stolen');
+});
+
+test('the control plane is shown where etcd has its leases', () => {
+  expect(detail({})).not.toContain('Control plane');
+  const components = [{ kind: 'scheduler', host: 'cp-2', renewedAt: 0, lives: true }] as const;
+  const text = detail({ view: { ...view([member('a', 'cp-1')]), controlPlane: { readAt: 0, components } } });
+  expect(text).toMatch(/^Control plane of Kubernetes\n.*\n {2}scheduler +cp-2 leads$/m);
+});

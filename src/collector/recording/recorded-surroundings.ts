@@ -1,0 +1,49 @@
+import * as z from 'zod';
+import {
+  type ComponentLease,
+  type ControlPlaneSample,
+  componentKinds,
+  type RoleNodes,
+} from '../../model/sample/control-plane-sample.ts';
+import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
+import type { MemberNode } from '../../model/sample/member-node.ts';
+import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
+
+// What stands beside etcd, as a recording has it.
+
+export const memberNode = z.object({
+  name: text,
+  cordoned: z.boolean(),
+  cordonedAt: time.optional(),
+  ready: z.boolean().optional(),
+  kubeletAt: time.optional(),
+  podsLeft: bytes.optional(),
+  evictedAt: time.optional(),
+} satisfies FieldsOf<MemberNode>);
+
+const hostNumber = value.min(0).optional();
+const hostNames = [...hostCounters, ...hostGauges];
+const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
+export const host = z.object({
+  ...(hostNumbers as Record<(typeof hostNames)[number], typeof hostNumber>),
+  upSeconds: seconds,
+  etcdStartSeconds: seconds.optional(),
+  from: text.optional(),
+} satisfies FieldsOf<HostSample>);
+
+const lease = z.object({
+  kind: z.enum(componentKinds),
+  host: text.optional(),
+  since: time.optional(),
+  renewedAt: time,
+  seconds,
+} satisfies FieldsOf<ComponentLease>);
+
+const roleNodes = z.object({ role: text, names: z.array(text).max(2000).readonly() } satisfies FieldsOf<RoleNodes>);
+
+export const controlPlane = z.object({
+  readAt: time,
+  leases: z.array(lease).max(100).readonly(),
+  problem: text.optional(),
+  roleNodes: roleNodes.optional(),
+} satisfies FieldsOf<ControlPlaneSample>);

@@ -1,0 +1,56 @@
+import { dayTime } from '../basics/clock.ts';
+import { formatDuration } from '../basics/format.ts';
+import {
+  type ComponentKind,
+  type ComponentLease,
+  type ControlPlaneSample,
+  componentKinds,
+} from '../sample/control-plane-sample.ts';
+
+/** An API server, or the leader of the schedulers or controller managers. Those that wait for the lead write nothing, and are not seen. */
+export type Component = Omit<ComponentLease, 'seconds'> & {
+  /** Whether it held its lease when that was read. */
+  readonly lives: boolean;
+};
+
+export type ControlPlaneView = Omit<ControlPlaneSample, 'leases'> & { readonly components: readonly Component[] };
+
+/** Before a renewal was seen, only the clock of its host tells of it, which may be a little behind. */
+const toleranceSeconds = 5;
+
+export function controlPlaneOf({ leases, ...rest }: ControlPlaneSample): ControlPlaneView {
+  const components = leases.map(({ seconds, ...lease }) => ({
+    ...lease,
+    lives: lease.host !== undefined && (rest.readAt - lease.renewedAt) / 1000 <= seconds + toleranceSeconds,
+  }));
+  return { ...rest, components: components.toSorted((a, b) => (a.host ?? '').localeCompare(b.host ?? '')) };
+}
+
+const titles: Readonly<Record<ComponentKind, string>> = {
+  apiserver: 'API servers',
+  scheduler: 'scheduler',
+  'controller-manager': 'controller manager',
+};
+
+/** A title and a sentence for each kind of program, at wall ms `at`; none where etcd has no such leases. The text is from outside. */
+export function controlPlaneLines(
+  plane: ControlPlaneView | undefined,
+  at: number,
+): readonly (readonly [title: string, text: string])[] {
+  if (plane === undefined) return [];
+  const { components, problem } = plane;
+  const lines = componentKinds.flatMap((kind) => {
+    const texts = components.filter((one) => one.kind === kind).map((one) => componentText(one, at));
+    if (texts.length > 0) return [[titles[kind], texts.join('; ')] as const];
+    return components.length === 0 || problem !== undefined ? [] : [[titles[kind], 'no lease in etcd'] as const];
+  });
+  return problem === undefined ? lines : [...lines, ['not known', problem]];
+}
+
+function componentText({ kind, host, since, renewedAt, lives }: Component, at: number): string {
+  const ago = `${formatDuration(Math.max(0, at - renewedAt) / 1000)} ago`;
+  if (kind === 'apiserver') return lives ? `${host} lives` : `${host} last renewed its lease ${ago}`;
+  if (host === undefined) return `nobody leads: the lease was given up ${ago}`;
+  if (!lives) return `nobody leads: ${host} last renewed the lease ${ago}`;
+  return since === undefined ? `${host} leads` : `${host} leads since ${dayTime(since)}`;
+}

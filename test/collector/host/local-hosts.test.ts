@@ -1,0 +1,117 @@
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import fc from 'fast-check';
+import { expect, onTestFinished, test } from 'vitest';
+import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
+import { machineNumbers } from '../../../src/collector/host/machine-numbers.ts';
+import { processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
+import { host as recordedHost } from '../../../src/collector/recording/recorded-surroundings.ts';
+import { sampleOf } from '../../model/samples.ts';
+
+const statOf = (pid: number, name: string, ticks: number) =>
+  `${pid} (${name}) S 1 1 1 0 -1 4194560 900 0 17 0 5 6 0 0 20 0 9 0 ${ticks} 1000 100\n`;
+
+const files: Readonly<Record<string, string>> = {
+  'proc/self/stat': '',
+  'proc/uptime': '5000.25 9000.00\n',
+  'proc/stat': 'cpu  1000 100 300 7000 400 50 50 1100 70 0\ncpu0 1 1 1 1 1 1 1 1 0 0\nbtime 1790000000\n',
+  'proc/meminfo': 'MemTotal:  8000 kB\nMemFree: 1 kB\nMemAvailable:  2000 kB\nSwapTotal: 100 kB\nSwapFree: 40 kB\n',
+  'proc/vmstat': 'pswpin 5\npswpout 7\n',
+  'proc/diskstats': ' 8 0 sda 9 0 0 9 9 0 0 9 0 9 9\n 8 16 sdb 10 0 0 500 30 0 0 1500 0 700 0\n',
+  'proc/1/net/dev': ['lo', 'eth0', 'cni0'].map((name) => `  ${name}: 300 1 0 0 0 0 0 0 200 1 0 0 0 0 0 0\n`).join(''),
+  'proc/2/stat': statOf(2, 'kthreadd', 0),
+  'proc/70/stat': statOf(70, 'etcd', 4012),
+  'proc/70/cmdline': 'etcd\0--name=a\0',
+  'proc/70/status': 'Name:\tetcd\nVmSwap:\t      12 kB\n',
+  'proc/70/cgroup': '0::/kubepods/etcd\n',
+  'proc/70/mountinfo': '30 1 8:0 / / rw - ext4 /dev/sda rw\n31 30 8:16 / /data rw - ext4 /dev/sdb rw\n',
+  'proc/70/task/70/schedstat': '9 1500000000 100\n',
+  'proc/70/task/71/schedstat': '9 500000000 300\n',
+  'sys/fs/cgroup/kubepods/etcd/cpu.stat': 'usage_usec 5\nnr_periods 90\nnr_throttled 4\n',
+};
+
+const links: Readonly<Record<string, string>> = {
+  'proc/70/fd/7': '/data/member/wal/0000000000000000-0000000000000000.wal',
+  'sys/dev/block/8:16': '../../block/sdb',
+  'sys/class/net/eth0/device': '../../virtio2',
+};
+
+/** A host on which an etcd called a runs; each call gives the host of one member, whose page says when it started. */
+function hostWith(changes: Readonly<Record<string, string>> = {}) {
+  const root = mkdtempSync(join(tmpdir(), 'etcdoc-host-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const made = (path: string) => {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    return join(root, path);
+  };
+  for (const [path, text] of Object.entries({ ...files, ...changes })) writeFileSync(made(path), text);
+  for (const [path, target] of Object.entries(links)) symlinkSync(target, made(path));
+  const add = createLocalHosts({ hostRoot: root });
+  const hostOf = async (name: string, started: number, address = '192.0.2.77') => {
+    const sample = sampleOf({ seconds: 0, members: { [name]: { page: { process_start_time_seconds: started } } } });
+    const endpoint = `http://${address}:2379`;
+    const members = sample.members.map(({ metrics, ...one }) => ({
+      ...one,
+      endpoint,
+      metrics: metrics && { ...metrics, from: `${endpoint}/metrics` },
+    }));
+    return (await add({ ...sample, members })).members[0]?.host;
+  };
+  return { root, hostOf };
+}
+
+const started = 1_790_000_040.12;
+
+test('the numbers are those below the host root, of the device of its log and of real interfaces', async () => {
+  expect(await hostWith().hostOf('a', started)).toEqual({
+    ...{ upSeconds: 5000.25, cpuSeconds: 100, busySeconds: 15, stolenSeconds: 11, ioWaitSeconds: 4 },
+    ...{ memoryBytes: 8000 * 1024, memoryUsedBytes: 6000 * 1024, swapUsedBytes: 60 * 1024, swappedPages: 12 },
+    ...{ diskRequests: 40, diskRequestSeconds: 2, diskBusySeconds: 0.7, receivedBytes: 300, sentBytes: 200 },
+    ...{ etcdStartSeconds: 40.12, etcdWaitSeconds: 2, etcdTurns: 400, etcdThrottles: 4 },
+    ...{ etcdMajorFaults: 17, etcdSwappedBytes: 12 * 1024 },
+  });
+});
+
+test('a member behind a tunnel is not here, nor one of another host that started at the same moment', async () => {
+  expect(await hostWith().hostOf('a', started + 0.01, '127.0.0.1')).toBeUndefined();
+  expect(await hostWith().hostOf('b', started, '127.0.0.1')).toBeUndefined();
+  const k3s = { 'proc/70/stat': statOf(70, 'k3s-server', 4012), 'proc/70/cmdline': 'k3s server\0' };
+  expect(await hostWith(k3s).hostOf('b', started)).toBeUndefined();
+  expect(await hostWith(k3s).hostOf('a', started + 1, '127.0.0.1')).toMatchObject({ etcdTurns: 400 });
+});
+
+test('another process under its id is not taken for it', async () => {
+  const { root, hostOf } = hostWith();
+  expect(await hostOf('a', started)).toBeDefined();
+  writeFileSync(join(root, 'proc/70/stat'), statOf(70, 'etcd', 9000));
+  expect(await hostOf('a', started)).toBeUndefined();
+  expect(await hostOf('a', 1_790_000_090)).toMatchObject({ etcdStartSeconds: 90 });
+});
+
+test('what a kernel does not count is unknown, not zero', async () => {
+  const none = { 'proc/70/task/70/schedstat': '0 0 0\n', 'proc/70/task/71/schedstat': '0 0 0\n' };
+  const host = await hostWith({ ...none, 'proc/70/cgroup': '0::/../other\n', 'proc/vmstat': '' }).hostOf('a', started);
+  expect(host?.cpuSeconds).toBe(100);
+  expect([host?.etcdWaitSeconds, host?.etcdThrottles, host?.swappedPages]).toEqual([undefined, undefined, undefined]);
+});
+
+test('whatever the files hold, the numbers can be recorded', () => {
+  const damage = fc.tuple(
+    fc.nat(80),
+    fc.nat(8),
+    fc.oneof(fc.string(), fc.constantFrom('-1', '9'.repeat(400), ') ', '\n')),
+  );
+  const property = fc.property(damage, ([at, length, put]) => {
+    const text = (path: string) => {
+      const whole = files[path.slice(1)];
+      return whole && (path === '/proc/uptime' ? whole : whole.slice(0, at) + put + whole.slice(at + length));
+    };
+    const host = { ...openHost('/none'), text, list: () => ['70', '71'] };
+    const stat = processStat(host, 70);
+    const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat)) };
+    expect(recordedHost.safeParse(numbers).error).toBeUndefined();
+  });
+  fc.assert(property, { seed: 28, numRuns: 500 });
+});

@@ -1,0 +1,139 @@
+import { describe, expect, test } from 'vitest';
+import { createControlPlane } from '../../../src/collector/nodes/control-plane.ts';
+import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
+import { controlPlaneReport, controlPlaneText } from '../../../src/report/control-plane-report.ts';
+import { type HeldLease, storedHeldLease, storedNode } from '../../lab/kubernetes-nodes.ts';
+import { viewOf } from '../../model/checks/check-findings.ts';
+import { beginning, idOf, threeAt } from '../../model/samples.ts';
+
+/** The keys of an etcd of the members a, b and c, of which those in `onNodes` have a node; `at` takes a sample at a second. */
+function kubernetes(onNodes = 'abc', hasAllMembers = true) {
+  const keys = new Map<string, { value: Uint8Array; modRevision: bigint }>();
+  const state = { revision: 1000n, calls: 0, fails: false };
+  const put = (key: string, value: Uint8Array) =>
+    keys.set(`/registry/${key}`, { value, modRevision: ++state.revision });
+  const read: ReadValues = async ({ key, end, limit, minModRevision = 0n }) => {
+    state.calls += 1;
+    if (state.fails) throw new Error('too many requests');
+    const [from, to] = [Buffer.from(key).toString(), end && Buffer.from(end).toString()];
+    const all = [...keys].filter(([name]) => (to ? name >= from && name < to : name === from));
+    const kvs = all
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
+      .map(([name, held]) => ({ key: Buffer.from(name), ...held, createRevision: 1n, version: 1n, lease: 0n }))
+      .filter(({ modRevision }) => modRevision >= minModRevision);
+    const sender = { clusterId: 'cdf818194e3a8c32', memberId: idOf('a') };
+    return {
+      from: sender,
+      revision: state.revision,
+      count: all.length,
+      more: kvs.length > limit,
+      kvs: kvs.slice(0, limit),
+    };
+  };
+  const add = createControlPlane('/registry', hasAllMembers);
+  const members = Object.fromEntries([...onNodes].map((name) => [name, { node: {} }]));
+  return {
+    state,
+    put,
+    remove: (key: string) => keys.delete(`/registry/${key}`),
+    hold: (name: string, held: HeldLease) => put(`leases/kube-system/${name}`, storedHeldLease(name, held)),
+    nodes: (names: Iterable<string>, ...roles: string[]) => {
+      for (const name of names) put(`minions/${name}`, storedNode(name, 'ready', { roles }));
+    },
+    at: async (seconds: number) => viewOf([await add(threeAt(seconds, members), new Map([[idOf('a'), read]]))]),
+  };
+}
+
+describe('the leases', () => {
+  const holder = 'cp-2_0b0c1f1e-7c0a-4f5e-9d55-3c1f6f0a8e11';
+  const leader = (renewedAt: number): HeldLease => ({ holder, since: beginning - 3_600_000, renewedAt, seconds: 15 });
+  const server = (host: string, renewedAt: number, identity = 'kube-apiserver'): HeldLease => {
+    const labels = { 'kubernetes.io/hostname': host, 'apiserver.kubernetes.io/identity': identity };
+    return { holder: 'apiserver-x_1', renewedAt, seconds: 3600, labels };
+  };
+
+  test('tell who leads and who lives', async () => {
+    const { hold, at } = kubernetes();
+    hold('kube-scheduler', leader(beginning - 1000));
+    hold('kube-controller-manager', leader(beginning - 90_000));
+    hold('apiserver-a', server('cp-1', beginning - 8000));
+    hold('apiserver-b', server('cp-2\x1b[2J', beginning - 300_000));
+    hold('apiserver-c', server('w-1', beginning, 'metrics-server'));
+    const view = await at(0);
+    expect(controlPlaneText(view).replaceAll(/\s+/g, ' ')).toMatch(
+      /^ API servers cp-1 lives; cp-2\S+ last renewed its lease 5m00s ago scheduler cp-2 leads since 2026-11-21 13:00 controller manager nobody leads: cp-2 last renewed the lease 1m30s ago $/,
+    );
+    expect(controlPlaneText(view)).not.toContain('\x1b');
+    expect(controlPlaneReport(view)?.components).toContainEqual({
+      ...{ kind: 'scheduler', host: 'cp-2', lives: true },
+      ...{ leadsSince: '2026-11-21T13:00:00.000Z', renewedAt: '2026-11-21T13:59:59.000Z' },
+    });
+  });
+
+  test.each([-600_000, 600_000])('are judged by their renewals, when a clock is off by %i ms', async (off) => {
+    const { hold, at } = kubernetes();
+    const lives = async (seconds: number) => (await at(seconds)).controlPlane?.components[0]?.lives;
+    hold('kube-scheduler', leader(beginning + off));
+    await at(0);
+    hold('kube-scheduler', leader(beginning + off + 14_000));
+    expect([await lives(16), await lives(48)]).toEqual([true, false]);
+  });
+
+  test('are read every 15 seconds; what cannot be read is said, and not taken for dead', async () => {
+    const { put, at, state } = kubernetes('');
+    put('masterleases/10.0.0.11', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
+    put('leases/kube-system/kube-scheduler', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
+    expect(controlPlaneText(await at(0))).toMatch(/^ +API servers +10.0.0.11 lives\n +not known +leases are encrypted/);
+    await at(14);
+    expect(state.calls).toBe(4);
+    state.fails = true;
+    expect(controlPlaneText(await at(16))).toBe('  not known  leases cannot be read: too many requests\n');
+  });
+});
+
+describe('nodes and members that do not match', () => {
+  const said = async (view: Promise<ReturnType<typeof viewOf>>) =>
+    (await view).findings.flatMap(({ check, severity, text }) =>
+      check === 'node-roles' ? `${severity}: ${text}` : [],
+    );
+
+  test('are told, until the node is gone', async () => {
+    const { nodes, remove, at } = kubernetes();
+    nodes('abcd', 'control-plane');
+    nodes('w');
+    expect(await said(at(0))).toEqual(['info: no member is known on the node d with the role control-plane']);
+    remove('minions/d');
+    expect(await said(at(16))).toEqual([]);
+  });
+
+  test('are members without a node, and those whose node has no role yet', async () => {
+    const { nodes, at } = kubernetes('ab');
+    nodes('a', 'master');
+    nodes('b');
+    expect(await said(at(0))).toEqual([
+      'info: the node of the member b does not have the role control-plane; no node is known for the member c',
+    ]);
+    nodes('b', 'master');
+    expect(await said(at(16))).toEqual(['info: no node is known for the member c']);
+  });
+
+  test('are not split roles, an etcd apart, or a part of the members', async () => {
+    const [split, external, onWorkers, part] = [kubernetes(), kubernetes(''), kubernetes(), kubernetes('abc', false)];
+    split.nodes('abc', 'etcd');
+    onWorkers.nodes('abc');
+    part.nodes('abc', 'control-plane');
+    for (const one of [split, external, onWorkers, part]) {
+      one.nodes('xy', 'control-plane');
+      expect(await said(one.at(0))).toEqual([]);
+    }
+  });
+
+  test('are not judged before all nodes were read, a page at a time', async () => {
+    const { nodes, at } = kubernetes();
+    nodes('abcz', 'control-plane');
+    nodes(Array.from({ length: 130 }, (_, number) => `w-${number}`));
+    for (const seconds of [0, 16])
+      expect((await at(seconds)).unmeasured?.map(({ check }) => check)).toContain('node-roles');
+    expect(await said(at(32))).toEqual(['info: no member is known on the node z with the role control-plane']);
+  });
+});

@@ -1,0 +1,71 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
+import { createPeerHosts } from '../../../src/collector/peer-daemons/peer-hosts.ts';
+import type { MemberSample } from '../../../src/model/sample/sample.ts';
+import { hostAfter, memberOf } from '../../model/samples.ts';
+import { daemonSample, memberId } from './member-pages.ts';
+
+beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));
+afterEach(() => vi.useRealTimers());
+
+const url = 'http://10.0.0.11:8080/member';
+const { status } = memberOf('a', {}, 0);
+
+/** A daemon beside a member, in this process; `hostOf` takes a sample of that member. */
+function beside() {
+  const page = openMemberPage();
+  const state = { asked: 0, hangs: false };
+  const add = createPeerHosts({
+    urlsBeside: () => [url],
+    pages: {
+      drop: () => undefined,
+      read: async () => {
+        state.asked += 1;
+        if (state.hangs) await new Promise(() => {});
+        return { body: Buffer.from(page.text() ?? ''), seconds: 0, mono: performance.now() };
+      },
+    },
+  });
+  return {
+    state,
+    samples: (change: Partial<MemberSample>) => {
+      vi.advanceTimersByTime(15_000);
+      page.take(daemonSample(performance.now() - 5, change), memberId);
+    },
+    hostOf: async (change: Partial<MemberSample> = {}) => {
+      const sample = daemonSample(0, { status, ...change });
+      return (await add({ ...sample, members: sample.members.slice(0, 1) })).members[0]?.host;
+    },
+  };
+}
+
+test('the host comes from the daemon, which is asked once for each of its samples', async () => {
+  const { samples, hostOf, state } = beside();
+  samples({ host: hostAfter(0) });
+  samples({ host: hostAfter(15) });
+  expect(await hostOf()).toEqual({ ...hostAfter(0), from: url });
+  expect([await hostOf(), await hostOf()]).toEqual(Array(2).fill({ ...hostAfter(15), from: url }));
+  expect(state.asked).toBe(1);
+  vi.advanceTimersByTime(50_000);
+  expect(await hostOf()).toBeUndefined();
+});
+
+test('a daemon that tells of no host of its own is left alone for five minutes', async () => {
+  const { samples, hostOf, state } = beside();
+  samples({ host: { ...hostAfter(0), from: 'http://10.0.0.12:8080/member' } });
+  expect(await hostOf()).toBeUndefined();
+  vi.advanceTimersByTime(270_000);
+  samples({ host: hostAfter(0) });
+  expect([await hostOf(), state.asked]).toEqual([undefined, 1]);
+  samples({ host: hostAfter(15) });
+  expect(await hostOf()).toBeDefined();
+});
+
+test('none is asked for a member that is here, silent or at loopback, and one that hangs holds no sample', async () => {
+  const { hostOf, state } = beside();
+  for (const change of [{ host: hostAfter(0) }, { status: undefined }, { endpoint: 'http://127.0.0.1:2379' }])
+    await hostOf(change);
+  expect(state.asked).toBe(0);
+  state.hangs = true;
+  expect([await hostOf(), await hostOf(), state.asked]).toEqual([undefined, undefined, 1]);
+});

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { pageAfter, threeAt } from '../samples.ts';
+import { findingsBy } from './check-findings.ts';
+
+const said = (check: 'large-quota' | 'many-watchers', family: string, value: number) =>
+  findingsBy(check, [threeAt(0, { b: { page: pageAfter(0, { [family]: value }) } })]).map(
+    ({ severity, subjectName, text }) => `${severity} ${subjectName}: ${text}`,
+  );
+
+test('a quota above 8 GiB is told, one of 8 GiB and none are not', () => {
+  const quota = (bytes: number) => said('large-quota', 'etcd_server_quota_backend_bytes', bytes);
+  expect(quota(16 * 2 ** 30)).toEqual(['info b: its quota is 16G; etcd advises 8.0G at most']);
+  expect([quota(8 * 2 ** 30), quota(-1)]).toEqual([[], []]);
+});
+
+test('watchers are told before they are 50,000', () => {
+  const watchers = (count: number) => said('many-watchers', 'etcd_debugging_mvcc_watcher_total', count);
+  expect(watchers(41_200)).toEqual(['info b: 41,200 watchers; about 50,000 are known to work well']);
+  expect(watchers(39_999)).toEqual([]);
+});

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { roundTripSpread } from '../../../src/model/metrics/round-trip-spread.ts';
+import { idOf, threeAt } from '../samples.ts';
+
+/** Of a that records these round trips to b, two at a time; b is down in the sample `downAt`. */
+function spreadOf(records: readonly number[], downAt?: number) {
+  const series = (part: string) => `etcd_network_peer_round_trip_time_seconds_${part}{To="${idOf('b')}"}`;
+  const samples = [0, ...records].map((_, at) => {
+    const sum = records.slice(0, at).reduce((all, one) => all + 2 * one, 0);
+    const page = { [series('count')]: 2 * at, [series('sum')]: sum };
+    return threeAt(30 * at, { a: { page }, b: at === downAt ? 'down' : {} });
+  });
+  return roundTripSpread({ sampleAt: (at) => samples[at] }, records.length, idOf('a'), idOf('b'));
+}
+
+test('the spread is that of what etcd recorded in five minutes', () => {
+  expect(spreadOf([2, 4, 6])).toEqual({ least: 2, most: 6, deviation: 2 });
+  expect(spreadOf([99, ...Array(10).fill(1)])).toEqual({ least: 1, most: 1, deviation: 0 });
+});
+
+test('there is none of two records, nor of a peer that was away', () => {
+  expect([spreadOf([2, 4]), spreadOf([2, 4, 6], 1)]).toEqual([undefined, undefined]);
+});

@@ -1,0 +1,60 @@
+import { execFileSync } from 'node:child_process';
+import { totalmem } from 'node:os';
+import { expect, test } from 'vitest';
+import { createMonitor } from '../../src/model/monitor.ts';
+import { controlPlaneText } from '../../src/report/control-plane-report.ts';
+import { connectionTo } from '../lab/connection-to.ts';
+import { kill9, restart } from '../lab/faults.ts';
+import { kubernetesIn } from '../lab/kubernetes-nodes.ts';
+import { sampling } from './collector-nodes.ts';
+import { pollingOfFile } from './collector-polling.ts';
+
+const { clusterOf } = pollingOfFile();
+
+test('a member of this host has its host and its data directory, also after a restart, and not while it is gone', async () => {
+  const cluster = await clusterOf({ quotaBytes: 16 * 2 ** 30 });
+  const [member = expect.fail()] = cluster.members;
+  const { until } = sampling(connectionTo(cluster));
+  const monitor = createMonitor({ windowSeconds: 10 });
+  await until((sample) => monitor.push(sample).members[0]?.readings.hostCpuRatio.value !== undefined);
+  const { readings, sample } = monitor.latest?.members[0] ?? expect.fail();
+  const used = Number.parseInt(execFileSync('du', ['-sB1', member.dataDir], { encoding: 'utf8' }), 10);
+  expect((readings.dataDirectoryBytes.value ?? 0) / used).toBeCloseTo(1, 1);
+  expect(sample.host?.memoryBytes).toBe(totalmem());
+  expect(monitor.latest?.findings.find(({ check }) => check === 'large-quota')?.severity).toBe('info');
+
+  await kill9(member);
+  await until(({ members }) => members[0]?.host === undefined);
+  await restart(cluster, member);
+  await until(({ members }) => (members[0]?.host?.etcdStartSeconds ?? 0) > (sample.host?.etcdStartSeconds ?? 0));
+});
+
+test('the control plane is read without a write, unless nodes are turned off', async () => {
+  const cluster = await clusterOf({ names: ['cp-1'] });
+  const [{ api } = expect.fail()] = cluster.members;
+  const kubernetes = kubernetesIn(cluster);
+  await kubernetes.addNodes(['cp-1', 'cp-2']);
+  await kubernetes.putNode('w-1', 'ready', { roles: [] });
+  const holder = 'cp-2_0b0c1f1e-7c0a-4f5e-9d55-3c1f6f0a8e11';
+  await kubernetes.holdLease('kube-scheduler', {
+    holder,
+    since: 1_790_000_000_000,
+    renewedAt: Date.now(),
+    seconds: 600,
+  });
+  await api.put('/registry/masterleases/10.0.0.11', 'x');
+  const { raftIndex } = await api.status();
+  const sample = await sampling(connectionTo(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
+  const view = createMonitor({ windowSeconds: 10 }).push(sample);
+  expect(controlPlaneText(view).split('\n')).toEqual([
+    '  API servers         10.0.0.11 lives',
+    '  scheduler           cp-2 leads since 2026-09-21 14:13',
+    '  controller manager  no lease in etcd',
+    '',
+  ]);
+  expect(view.findings.map(({ text }) => text)).toContain(
+    'no member is known on the node cp-2 with the role control-plane',
+  );
+  expect((await api.status()).raftIndex).toBe(raftIndex);
+  expect((await sampling(connectionTo(cluster, { withoutNodes: true })).next()).controlPlane).toBeUndefined();
+});
