@@ -47,7 +47,7 @@ export const manyWatchersCheck: Check = {
       unit: 'count',
       text: `${formatInteger(value)} watchers; about ${formatInteger(mostWatchers)} are known to work well`,
       remedy:
-        'Look for a client that opens watches and never ends them. One watch on a prefix can replace many on its keys; etcd grpc-proxy joins equal ones.',
+        'Look for a client that opens watches and never ends them. One watch on a prefix does the work of many on its keys; etcd grpc-proxy joins equal ones.',
       source: 'a rule of thumb for a machine with two processors, from the talk "Debugging etcd" (KubeCon 2018)',
     };
   },

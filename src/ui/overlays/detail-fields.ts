@@ -111,7 +111,7 @@ const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 /** What is known of its host; one line where nothing is. */
 export function hostFields(member: MemberView, look: Look): Field[] {
   const { host } = member.sample;
-  if (host === undefined) return [['not read', 'etcdoc has to run there, or a daemon of it']];
+  if (host === undefined) return [['not read', 'only known there, or from the daemon there']];
   const daemon = host.from && `the etcdoc daemon at ${foreign(URL.parse(host.from)?.host ?? host.from, look)}`;
   const known = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
   return [['read', daemon ? `by ${daemon}` : 'here'], ...metricFields(member, known)];

@@ -101,6 +101,10 @@ test('top on one host shows the disks of all three by their daemons, and says so
     expect(own.get(name)?.readings.putsPerSecond?.value).toBeGreaterThan(0);
   }
 
+  await until('the hosts of all three', (members) =>
+    members.every(({ readings }) => typeof readings.cpuWaitSeconds?.value === 'number'),
+  );
+
   const terminal = openTerminal(command(), args('top', '-d', '1'), { columns: 105, rows: 60, env });
   open.push({ stop: () => terminal.close() });
   await terminal.until(

@@ -91,7 +91,7 @@ test('a wide screen has two columns, and all that a narrow one has', () => {
 });
 
 test('the host is shown as far as it is known, and by whom it was read', () => {
-  expect(detailOf({}, {})).toMatch(/^Its host\n {2}not read +etcdoc has to run there/m);
+  expect(detailOf({}, {})).toMatch(/^Its host\n {2}not read +only known there/m);
   const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
   const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
   expect(text).toMatch(/^Its host\n {2}read +by the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
