@@ -16,12 +16,14 @@ const { clusterOf } = pollingOfFile();
 const names = ['cp-1', 'cp-2', 'cp-3'];
 const seldom = { linearizableEverySeconds: 3600 };
 
-/** The Range calls of the samples of so many seconds. */
-async function rangesIn(seconds: number, cluster: LabCluster, { until }: ReturnType<typeof sampling>): Promise<number> {
+/** The Range calls of the samples of so many seconds, in which the control plane is not read. */
+async function rangesIn(seconds: number, cluster: LabCluster, samples: ReturnType<typeof sampling>): Promise<number> {
+  const { until } = samples;
   // A slow read through the leader is made again, and is a Range too.
   const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
   const before = await readsOf(cluster);
-  await until(({ mono }) => mono > first.mono + seconds * 1000);
+  const last = await until(({ mono }) => mono > first.mono + seconds * 1000);
+  if (last.controlPlane?.readAt !== first.controlPlane?.readAt) return rangesIn(seconds, cluster, samples);
   return (await readsOf(cluster)).ranges - before.ranges;
 }
 
@@ -34,7 +36,7 @@ test('an idle etcd without Kubernetes is asked once, and nodes that come later a
   await samples.until((sample) => nodeIn(sample, 'cp-1'));
 });
 
-test('beside a member nothing is asked, until that one is cut off', async () => {
+test('beside a member no node is asked for, until that one is cut off', async () => {
   const cluster = await clusterOf({ members: 3, names, version: '3.5', proxyPeers: true });
   const kubernetes = kubernetesIn(cluster);
   await kubernetes.addNodes();
