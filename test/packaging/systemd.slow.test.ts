@@ -30,7 +30,9 @@ describe('the units', () => {
   });
 
   test.each([
-    ...['without-tls.conf', 'before-systemd-247.conf', 'who-writes.conf'].map((name) => join('systemd', name)),
+    ...['without-tls.conf', 'before-systemd-247.conf', 'who-writes.conf', 'host.conf'].map((name) =>
+      join('systemd', name),
+    ),
     'test/released/bc3dece/systemd/without-tls.conf',
     'test/released/0e779bd/systemd/without-tls.conf',
     'test/released/0e779bd/systemd/before-systemd-247.conf',

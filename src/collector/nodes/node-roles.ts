@@ -5,7 +5,7 @@ import { textOf } from '../etcd-files/fields.ts';
 import { mostNodes, pageSize } from './address-search.ts';
 import { allNodes, nameInKey, nodeKey, type ReadValues } from './node-keys.ts';
 
-/** RKE2, K3s and RKE give the nodes of etcd a role of their own, and then a control plane need not have a member. The first that any node has counts. */
+/** RKE2, K3s and RKE give the nodes of etcd a role of their own, and then a control plane need not have a member. The first that the node of a member has counts. */
 const rolesOfMembers = [['etcd'], ['control-plane', 'master']] as const;
 
 /** The first look may be the only one. Later ones read one page each, so that they are no burst of reads. */
@@ -54,18 +54,19 @@ export function createNodeRoles(prefix: string) {
       const pages = passAt === 0 && pass === undefined ? pagesAtFirst : 1;
       for (let page = 0; page < pages && mono >= passAt; page++) await readPage(read, mono);
       if (nodes === undefined) return undefined;
-      const { names } = roleNodesOf(nodes);
+      const { names } = roleNodesOf(nodes, ofMembers);
       const inDoubt = [...names, ...ofMembers].filter((name) => names.includes(name) !== ofMembers.includes(name));
       for (const name of inDoubt.slice(0, mostInDoubt)) await readAgain(read, nodes, name);
-      return roleNodesOf(nodes);
+      return roleNodesOf(nodes, ofMembers);
     },
   };
 }
 
-function roleNodesOf(nodes: Nodes): RoleNodes {
+function roleNodesOf(nodes: Nodes, ofMembers: readonly string[]): RoleNodes {
   const all = rolesOfMembers.map((same) => ({
     role: same[0],
     names: [...nodes].flatMap(([name, { roles }]) => (same.some((role) => roles.includes(role)) ? [name] : [])),
   }));
-  return all.find(({ names }) => names.length > 0) ?? { role: 'control-plane', names: [] };
+  const used = all.find(({ names }) => names.some((name) => ofMembers.includes(name)));
+  return used ?? { role: 'control-plane', names: [] };
 }

@@ -9,13 +9,12 @@ const hasNoNodes = (members: readonly MemberView[]): boolean =>
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
-  reads: 'member list; the nodes with the role etcd, or where none has it, control-plane',
+  reads: 'member list; the nodes with the role etcd, or where no member has it, control-plane',
   evaluate: ({ controlPlane, members }) => {
     if (controlPlane?.roleNodes === undefined || members.some(({ sample }) => sample.nodePending)) return [];
     const { role, names } = controlPlane.roleNodes;
+    if (names.length === 0) return [];
     const used = members.flatMap(({ sample }) => sample.node?.name ?? []);
-    // etcd is apart from the control plane.
-    if (!used.some((name) => names.includes(name))) return [];
     const unused = names.filter((name) => !used.includes(name));
     const said = [
       ...(unused.length === 0 ? [] : [`no member is known on ${nodesText(unused)} with the role ${role}`]),

@@ -16,7 +16,7 @@ export type ComponentLease = {
   readonly seconds: number;
 };
 
-/** The nodes that have the role in which a member of etcd is to be expected. */
+/** The nodes that have the role in which a member of etcd is to be expected; none where etcd runs apart from the control plane. */
 export type RoleNodes = { readonly role: string; readonly names: readonly string[] };
 
 /** What etcd holds of the control plane. It is read less often than a poll, and stands in every sample until the next read. */

@@ -100,7 +100,7 @@ describe('nodes and members that do not match', () => {
   test('are told, until the node is gone', async () => {
     const { nodes, remove, at } = kubernetes();
     nodes('abcd', 'control-plane');
-    nodes('w');
+    nodes('w', 'etcd');
     expect(await said(at(0))).toEqual(['info: no member is known on the node d with the role control-plane']);
     remove('minions/d');
     expect(await said(at(16))).toEqual([]);
