@@ -8,7 +8,7 @@ import {
 } from '../sample/control-plane-sample.ts';
 
 /** An API server, or the leader of the schedulers or controller managers. Those that wait for the lead write nothing, and are not seen. */
-export type Component = Omit<ComponentLease, 'seconds'> & {
+type Component = Omit<ComponentLease, 'seconds'> & {
   /** Whether it held its lease when that was read. */
   readonly lives: boolean;
 };
