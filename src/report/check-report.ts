@@ -13,6 +13,7 @@ import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { WritesView } from '../model/view/writes-view.ts';
 import { underAllNames } from './cause-names.ts';
 import { checkResults } from './check-results.ts';
+import { controlPlaneReport } from './control-plane-report.ts';
 import { exitCodeFor } from './exit-code.ts';
 import type { ReportOptions } from './format.ts';
 import type { CheckV1 } from './schema/check-v1.ts';
@@ -43,6 +44,7 @@ export function checkReport(view: ClusterView, options: ReportOptions): CheckV1 
     notices: view.notices ?? [],
     maintenance: canDrain(view, distribution, reach).map(drainOf),
     writes: view.writes ? writesOf(view.writes) : null,
+    controlPlane: controlPlaneReport(view),
   };
 }
 
@@ -119,6 +121,7 @@ function readingOf(member: MemberView, id: MetricId) {
 const formerReasons = {
   'no-peers': 'no-observations',
   'no-quota': 'not-exposed',
+  'no-host': 'no-metrics',
   'not-allowed': 'not-asked',
 } as const;
 

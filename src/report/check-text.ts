@@ -9,6 +9,7 @@ import type { Finding } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, withoutSecrets } from '../text/clean.ts';
 import { checkList, checkResults } from './check-results.ts';
+import { controlPlaneText } from './control-plane-report.ts';
 import type { Format } from './format.ts';
 import { addressLines, memberTable, statusColumns } from './member-table.ts';
 import { notMeasured } from './not-measured.ts';
@@ -32,6 +33,7 @@ export const checkText: Format = (view, { failOn, from, off, verbose }) => {
     section('FINDINGS', findingsText({ ...view, findings: view.findings.filter((one) => !isAdvice(one)) })),
     section('MEMBERS', view.members.length === 0 ? '' : memberTable(view)),
     section('ADDRESSES', addressLines(view)),
+    section('CONTROL PLANE', verbose ? controlPlaneText(view) : ''),
     section('WHO WRITES', writersText(view.writes)),
     section(
       'NOT MEASURED',

@@ -115,5 +115,5 @@ function unknownReadings({ members }: ClusterView): string[] {
   return grouped(missing, members.length);
 }
 
-/** Reasons that the line about the member gives, and that no quota is set, which is an answer. */
-const saidOfMember: ReadonlySet<Unknown['reason']> = new Set(['down', 'no-metrics', 'no-quota'] as const);
+/** Reasons that the line about the member gives, that no quota is set, which is an answer, and a host that is not read, which is usual. */
+const saidOfMember: ReadonlySet<Unknown['reason']> = new Set(['down', 'no-metrics', 'no-quota', 'no-host'] as const);

@@ -13,6 +13,7 @@ export const unknownReasons = {
   'no-observations': { text: 'nothing happened to measure', short: 'nothing observed' },
   'not-allowed': { text: 'etcd does not tell it to our user', short: 'not for our user' },
   'not-asked': { text: 'not asked yet', short: 'not asked' },
+  'no-host': { text: 'it is not read on its host', short: 'not read on its host' },
   'no-quota': { text: 'none: no quota is set', short: 'none: no quota is set' },
 } as const;
 

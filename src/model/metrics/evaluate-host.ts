@@ -4,7 +4,7 @@ import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.t
 import { collecting, type Evaluation, known, type MetricContext, unknown } from './evaluation.ts';
 
 /** Most hosts cannot be read, and that is no fault. */
-const withoutHost = unknown('no-metrics');
+const withoutHost = unknown('no-host');
 
 /** A number of the host of a member, as it is now. */
 export function evaluateHostGauge(field: HostGauge, { member }: MetricContext): Evaluation {

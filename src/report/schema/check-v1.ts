@@ -3,6 +3,7 @@ import { checkIds } from '../../model/basics/check-id.ts';
 import { unknownReasons } from '../../model/basics/reading.ts';
 import { rulesOptions } from '../../model/basics/rules-option.ts';
 import { registry } from '../../model/metrics/registry.ts';
+import { componentKinds } from '../../model/sample/control-plane-sample.ts';
 import { badgeWords } from '../../model/summary/badge.ts';
 import { causeNames, formerCauseNames } from '../../model/view/cause.ts';
 
@@ -28,6 +29,21 @@ const provenance = z.strictObject({
   origin: z.string().optional().describe('where the endpoints come from when no person gave them'),
   samples: count.describe('behind this report; 1 has no rates'),
   rules: name(rulesOptions).describe('the rule set that judged'),
+});
+
+const controlPlane = z.strictObject({
+  readAt: moment,
+  components: z.array(
+    z.strictObject({
+      kind: name(componentKinds),
+      host: z.string().nullable().describe('who holds the lease; null when it was given up'),
+      lives: z.boolean(),
+      leadsSince: moment.nullable(),
+      renewedAt: moment,
+    }),
+  ),
+  problem: z.string().nullable().describe('why leases are missing that may be there'),
+  roleNodes: z.strictObject({ role: z.string(), names: texts }).nullable().describe('where members are expected'),
 });
 
 const cluster = z.strictObject({
@@ -192,6 +208,7 @@ export const checkV1 = z.strictObject({
   notices: texts.describe('what the program has to say of itself, such as a file that it cannot read'),
   maintenance: z.array(drain),
   writes: writes.nullable().describe('who writes; null where no log of a member can be read'),
+  controlPlane: controlPlane.nullable().optional().describe('null where etcd holds no Kubernetes, or it was not read'),
 });
 
 /** An object of `check -o json`. */
