@@ -23,7 +23,7 @@ test('when all vanish one statement stands first: nobody answers, so quorum cann
     expect(cause?.explains).toHaveLength(view.findings.length);
     expect(textsOf(cause?.next.slice(0, 2))).toEqual([
       'on a: ps -fC etcd,k3s-server',
-      'on a: journalctl _COMM=etcd --since -10min (or the log of its container)',
+      'on a: etcdoc diagnose logs (its errors, how it last ended)',
     ]);
     expect(cause?.next.at(-1)).toContain('2 of 3 voters are a quorum');
     expect(cause?.evidence.at(-1)).toMatch(/^last answer of any /);
@@ -65,7 +65,8 @@ test('one endpoint that fails says nothing of the other members', () => {
   expect(cause?.headline).toBe('The one endpoint asked does not answer, and who else there is is not known.');
   expect(textsOf(cause?.next)).toEqual([
     'on this host: systemctl status rke2-server',
-    'on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
+    'on this host: etcdoc diagnose logs (its errors, how it last ended)',
+    'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
     'ask other members: --endpoints of one that answers finds the rest',
   ]);
 });
