@@ -1,8 +1,9 @@
 import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { electionSeconds } from '../basics/longest-times.ts';
 import type { Moment } from '../history/moment.ts';
+import { startedAt } from '../history/process-start.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
-import type { Where } from '../sample/metric-set.ts';
+import type { MetricSet, Where } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { collecting, type Evaluation, type MetricContext, unknown, withoutPage } from './evaluation.ts';
@@ -30,7 +31,7 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
   if (!member.metrics) return withoutPage(member);
   const { clusterId, members } = moment.sample;
   if (clusterId !== undefined && members.length === 1) return unknown('no-peers');
-  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined) return unknown('not-exposed');
+  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined) return beforeFirstRecord(member.metrics.set, moment);
   if (to !== undefined) return toPeer(to, context);
   const all = moment.sample.members.filter(({ id }) => id !== member.id).map(({ id }) => toPeer(id, context));
   const known = all.filter(({ value }) => value !== undefined);
@@ -39,6 +40,12 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
     all.find(({ unknown: why }) => why?.reason === 'collecting') ??
     unknown('no-observations')
   );
+}
+
+/** Every release has the family, but only from its first record on. */
+function beforeFirstRecord(page: MetricSet, { at }: Moment): Evaluation {
+  const left = everySeconds - (at - (startedAt(page) ?? Number.NEGATIVE_INFINITY)) / 1000;
+  return left > 0 ? collecting(Math.min(left, everySeconds)) : unknown('no-observations');
 }
 
 const longestFirst = (a: Evaluation, b: Evaluation): number =>

@@ -37,7 +37,9 @@ describe('unknown', () => {
   });
   test('names why: not exposed', () => {
     expect(reason('secondsSinceCompaction', threeAt(0))).toBe('not-exposed');
-    expect(reason('peerRttP99', threeAt(0))).toBe('not-exposed');
+    expect(reason('peerRttP99', threeAt(0))).toBe('no-observations');
+    const justStarted = { page: pageAfter(0, { process_start_time_seconds: beginning / 1000 - 5 }) };
+    expect(reason('peerRttP99', threeAt(0, { a: justStarted, b: justStarted }))).toBe('collecting');
   });
   test('names why: a single member has no peers', () =>
     expect(reason('peerRttP99', sampleOf({ seconds: 0, members: { a: { page: pageAfter(0) } } }))).toBe('no-peers'));
