@@ -1,8 +1,6 @@
 import { Box, Text, useApp, useInput, usePaste, useStdin, useStdout } from 'ink';
-import Table from 'ink-table';
 import {
   memo,
-  type PropsWithChildren,
   type ReactElement,
   useEffect,
   useInsertionEffect,
@@ -16,7 +14,8 @@ import { keyNames } from './keys/key-names.ts';
 import { createPasteWatch } from './keys/paste.ts';
 import type { Line, Look } from './pane.ts';
 import type { Screen } from './screen.ts';
-import { paint } from './theme.ts';
+import { TableView } from './table-view.tsx';
+import { paintLine } from './theme.ts';
 
 /** What of Ink the program around the tree needs: how to leave, and how to hand the terminal over. */
 export type InkApp = Pick<ReturnType<typeof useApp>, 'exit' | 'suspendTerminal'>;
@@ -89,35 +88,15 @@ export function FrameView({ frame }: { readonly frame: Frame }): ReactElement {
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
       {above.length > 0 && <Lines lines={above} look={look} />}
-      {table.length > 0 && <MembersTable lines={table} look={look} />}
+      {table && <TableView table={table} look={look} />}
       {below.length > 0 && <Lines lines={below} look={look} />}
     </Box>
   );
 }
 
-/** The member table on ink-table, borderless: lines come measured and padded, so that each is one cell. */
-function MembersTable({ lines, look }: { readonly lines: readonly Line[]; readonly look: Look }): ReactElement {
-  const [heading = '', ...rows] = lines.map((line) => paintedLine(line, look) + end);
-  return (
-    <Table data={rows.map((row) => ({ [heading]: row }))} columns={[heading]} header={Row} cell={Row} skeleton={null} />
-  );
-}
-
-/** ink-table hands a cell its text with padding around it: no cleaned text contains this character. */
-const end = '\ue000';
-
-function Row({ children }: PropsWithChildren): ReactElement {
-  const padded = String(children);
-  return <Painted text={padded.slice(1, padded.lastIndexOf(end))} />;
-}
-
 /** Lines as Ink draws them: one text for all of them, as each element costs more than its words. */
 function Lines({ lines, look }: { readonly lines: readonly Line[]; readonly look: Look }): ReactElement {
-  return <Painted text={lines.map((line) => paintedLine(line, look)).join('\n')} />;
-}
-
-function paintedLine(line: Line, look: Look): string {
-  return line.map(({ text, tone }) => paint(text, tone, look)).join('');
+  return <Painted text={lines.map((line) => paintLine(line, look)).join('\n')} />;
 }
 
 /** What says the same as in the frame before is not drawn again. */

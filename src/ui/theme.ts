@@ -1,12 +1,15 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { PrintableText } from '../text/clean.ts';
-import type { Look, Shade, Tone } from './pane.ts';
+import type { Line, Look, Shade, Tone } from './pane.ts';
 
 type Style = (text: string) => string;
 type Styles = Readonly<Partial<Record<Tone, Style>>>;
 
-/** A text as its tone is drawn. */
-export function paint(text: PrintableText, tone: Tone, look: Look): string {
+/** A line as its tones are drawn. */
+export const paintLine = (line: Line, look: Look): string =>
+  line.reduce((painted, { text, tone }) => painted + paint(text, tone, look), '');
+
+function paint(text: PrintableText, tone: Tone, look: Look): string {
   const style = styles[look.colors][tone];
   return style === undefined || text === '' ? text : style(text);
 }

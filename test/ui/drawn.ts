@@ -4,6 +4,7 @@ import { frameLines, plainText } from '../../src/ui/frame-lines.ts';
 import type { Host } from '../../src/ui/host.ts';
 import type { Line, Look } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
+import { tableLines } from '../../src/ui/widgets/table.ts';
 import { hostOf } from './host.ts';
 import { monitorOf } from './shown-monitor.ts';
 
@@ -29,7 +30,7 @@ export function frameAt(view: ClusterView | undefined, given: Given = {}): Frame
 /** All lines of a frame, from the top. */
 export function linesOf(frame: Frame): readonly Line[] {
   const { above, table, below } = frameLines(frame);
-  return [...above, ...table, ...below];
+  return [...above, ...(table ? tableLines(table, frame.columns) : []), ...below];
 }
 
 /** What a person reads: the lines without the blanks at their ends. */

@@ -8,13 +8,13 @@ import { hostOf } from './host.ts';
 import { scenarios } from './scenarios.ts';
 import { monitorOf } from './shown-monitor.ts';
 
-/** Each element is reconciled, laid out and measured with every sample. One for each piece of a line would be 574 and 849. */
-const most = 100;
+/** Each element is laid out and measured with every sample. One for each cell of the table would be more than a hundred. */
+const most = 30;
 
 let count = 0;
 
 function countOf(node: DOMElement): number {
-  return node.childNodes.reduce((sum, child) => sum + (child.nodeName === '#text' ? 1 : countOf(child)), 1);
+  return node.childNodes.reduce((sum, child) => sum + (child.nodeName === '#text' ? 0 : countOf(child)), 1);
 }
 
 function Counted({ children }: PropsWithChildren) {

@@ -4,11 +4,14 @@ import { textBlock } from './text-block.ts';
 type TextNode = Parameters<typeof inkSquashTextNodes>[0];
 
 /**
- * Stands in for Ink's own way to the text of an element, which looks for control sequences in it twice a frame. An element with one simple
- * text says just that.
+ * Stands in for Ink's own way to the text of an element, which looks for control sequences in it twice a frame. An element of simple texts
+ * says just these.
  */
 export default function squashTextNodes(node: TextNode): string {
-  const [only, more] = node.childNodes;
-  if (more === undefined && only?.nodeName === '#text' && textBlock(only.nodeValue).simple) return only.nodeValue;
-  return inkSquashTextNodes(node);
+  let text = '';
+  for (const child of node.childNodes) {
+    if (child.nodeName !== '#text') return inkSquashTextNodes(node);
+    text += child.nodeValue;
+  }
+  return textBlock(text).simple ? text : inkSquashTextNodes(node);
 }

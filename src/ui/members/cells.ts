@@ -1,8 +1,8 @@
 import { formatBytes, formatDuration, formatRatio } from '../../model/basics/format.ts';
-import { hasNoQuota } from '../../model/basics/reading.ts';
+import { hasNoQuota, type Reading } from '../../model/basics/reading.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { severitySign } from '../../model/basics/severity-words.ts';
-import { type MetricId, registry } from '../../model/metrics/registry.ts';
+import { type MetricEntry, type MetricId, registry } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
@@ -12,14 +12,21 @@ import { columnSeconds } from '../charts/columns.ts';
 import { failedGlyph, gapGlyph, glyphOf } from '../charts/ramp.ts';
 import type { Look, PaneProps, Span, Tone } from '../pane.ts';
 import { reach, readingFigure, unknownWords, withUnit } from '../widgets/figure.ts';
-import { cell, foreign, span } from '../widgets/row.ts';
+import { cell, cutSpan, foreign, span } from '../widgets/row.ts';
+import type { TableColumn } from '../widgets/table.ts';
 import { barColumns, type MemberColumn } from './columns.ts';
 
-/** What a member shows in a column, exactly as wide as it; a breached value carries `!` or `!!`. */
+/** The column of a number in a table. `order` is the sign of the one that it is sorted by: it stands in the gap. */
+export function figureColumn({ key, header, width: columns }: MemberColumn, gap: number, order = ''): TableColumn {
+  const name = fit(header, columns, header === 'database' ? 'left' : 'right');
+  return { key, head: [span(order + name, order ? 'accent' : 'dim')], align: 'right', gap: gap - order.length };
+}
+
+/** What a member shows in a column, never wider than it; a breached value carries `!` or `!!`. */
 export function memberCell(member: MemberView, column: MemberColumn, look: Look): readonly Span[] {
   if (column.key === 'quotaUsedRatio' && column.width === barColumns) return databaseBar(member, look);
   const { text, tone } = contentOf(member, column, look);
-  return [cell(text, column.width, tone, 'right')];
+  return [cutSpan(text, column.width, tone)];
 }
 
 function contentOf(member: MemberView, column: MemberColumn, look: Look): Span {
@@ -31,24 +38,21 @@ function contentOf(member: MemberView, column: MemberColumn, look: Look): Span {
     case 'age':
       return span(member.ageSeconds === undefined ? 'never' : formatDuration(member.ageSeconds), 'dim');
     default:
-      return readingContent(member, column.key, column.width);
+      return readingContent(member.readings[column.key], registry[column.key], column.width);
   }
 }
 
-function readingContent(member: MemberView, id: MetricId, columns: number): Span {
-  const reading = member.readings[id];
+function readingContent(reading: Reading, entry: MetricEntry, columns: number): Span {
   const mark = severitySign(reading.level);
-  const text = columnFigure(member, id);
+  const text = columnFigure(reading, entry);
   const room = columns - mark.length;
   const short = width(text) > room ? text.replace(/\.\d+/, '') : text;
   // The sign before the name says how bad it is: rather one `!` less than a digit less.
-  return span(short + mark.slice(0, Math.max(1, columns - width(short))), toneOf(member, id));
+  return span(short + mark.slice(0, Math.max(1, columns - width(short))), toneOf(reading, entry));
 }
 
 /** Values of a column's own scale: growth per hour, up time as a time, shares without fractions. */
-function columnFigure(member: MemberView, id: MetricId): string {
-  const reading = member.readings[id];
-  const { unit, column } = registry[id];
+function columnFigure(reading: Reading, { unit, column }: MetricEntry): string {
   if (reading.value === undefined) return readingFigure(reading, unit);
   if (column?.show === 'perHour') return readingFigure({ ...reading, value: reading.value * 3600 }, unit);
   if (column?.show === 'duration') return formatDuration(Math.round(reading.value));
@@ -58,13 +62,11 @@ function columnFigure(member: MemberView, id: MetricId): string {
 }
 
 /** A percentile over fewer observations than this says little. */
-const isPercentile = (id: MetricId): boolean => registry[id].recipe.kind === 'quantile';
 const fewObservations = 100;
 
-function toneOf(member: MemberView, id: MetricId): Tone {
-  const { level, observations = fewObservations, value } = member.readings[id];
+function toneOf({ level, observations = fewObservations, value }: Reading, { recipe }: MetricEntry): Tone {
   if (isBeyondBound(level)) return level;
-  return value === undefined || (isPercentile(id) && observations < fewObservations) ? 'dim' : 'plain';
+  return value === undefined || (recipe.kind === 'quantile' && observations < fewObservations) ? 'dim' : 'plain';
 }
 
 const bar = 8;
@@ -87,9 +89,9 @@ function databaseBar({ readings }: MemberView, look: Look): readonly Span[] {
 
 /** The word behind the name: only what is special has one. */
 export function roleSpan({ role, health }: MemberView, columns: number): Span {
-  if (health === 'NOLEADER') return cell('no leader', columns, 'critical');
-  if (health === 'STALLED') return cell('stalled', columns, 'critical');
-  return cell(roles[role], columns, role === 'leader' ? 'accent' : 'dim');
+  if (health === 'NOLEADER') return cutSpan('no leader', columns, 'critical');
+  if (health === 'STALLED') return cutSpan('stalled', columns, 'critical');
+  return cutSpan(roles[role], columns, role === 'leader' ? 'accent' : 'dim');
 }
 
 const roles: Readonly<Record<Role, string>> = {
@@ -111,21 +113,21 @@ export function sparkSpans(props: PaneProps, member: MemberView, metric: MetricI
   const first = trend.values.length - columns;
   const values = trend.values.slice(-columns);
   if (!warning || (values.every((value) => value === undefined) && !trend.failed.includes(true)))
-    return [cell(unknownWords(member.readings[metric].unknown) ?? '', columns, 'dim')];
+    return [cutSpan(unknownWords(member.readings[metric].unknown) ?? '', columns, 'dim')];
   const times = troubledTimes(view, member, metric);
-  const spans: Span[] = [];
+  const runs: { text: string; tone: Tone }[] = [];
   for (let column = 0; column < columns; column++) {
     const failed = trend.failed[first + column] === true;
     const from = trend.startAt + (first + column) * secondsPerColumn * 1000;
     const inTrouble = times.find(({ since, until }) => since < from + secondsPerColumn * 1000 && until >= from);
     const text = failed ? failedGlyph : glyphOf(values[column], warning, look);
+    const tone = failed ? failedTone(view, member, from, secondsPerColumn) : (inTrouble?.tone ?? 'calm');
+    const run = runs.at(-1);
     // A blank has no colour of its own: it never splits a run.
-    const before = text === gapGlyph ? spans.at(-1)?.tone : undefined;
-    spans.push(
-      span(text, before ?? (failed ? failedTone(view, member, from, secondsPerColumn) : (inTrouble?.tone ?? 'calm'))),
-    );
+    if (run && (text === gapGlyph || run.tone === tone)) run.text += text;
+    else runs.push({ text, tone });
   }
-  return spans;
+  return runs.map(({ text, tone }) => span(text, tone));
 }
 
 /** Polls without an answer are no alarm while the member was down on purpose. */
@@ -138,11 +140,14 @@ function failedTone(view: ClusterView, member: MemberView, from: number, seconds
   return wasPlanned ? 'dim' : 'critical';
 }
 
-/** `fsync p99, last 4m`. */
-export function sparkHead(metric: MetricId, columns: number, intervalSeconds: number): string {
+export const sparkKey = (metric: MetricId): string => `${metric} history`;
+
+/** The column of a sparkline, under `fsync p99, last 4m` or as much of that as fits. */
+export function sparkColumn({ view }: PaneProps, metric: MetricId, columns: number, gap: number): TableColumn {
   const { title, brief = title } = registry[metric];
-  const whole = `${brief}, last ${reach(columns * columnSeconds(columns, spanSeconds, intervalSeconds))}`;
-  return whole.length <= columns ? whole : brief;
+  const back = reach(columns * columnSeconds(columns, spanSeconds, view.intervalSeconds));
+  const head = [`${brief}, last ${back}`, `${brief}, ${back}`].find((text) => text.length <= columns) ?? brief;
+  return { key: sparkKey(metric), head: [cell(head, columns, 'dim')], align: 'left', gap };
 }
 
 /** When the member was beyond a bound of this metric. One slow write among few is high and proves nothing: it was no alert. */

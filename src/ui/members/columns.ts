@@ -1,4 +1,4 @@
-import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
+import { type MetricEntry, type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { width } from '../../text/width.ts';
 import type { Look } from '../pane.ts';
@@ -30,17 +30,16 @@ export type TableShape = {
 
 const always = 1000;
 
-const metricColumns: readonly MemberColumn[] = metricIds.flatMap((key) => {
-  const { column, title } = registry[key];
+/** The column of a metric; none where its entry has none. */
+function metricColumn(key: MetricId, { column, title }: MetricEntry): MemberColumn[] {
   if (!column) return [];
-  return [
-    { key, header: column.header, title, width: Math.max(column.width, column.header.length), weight: column.weight },
-  ];
-});
+  const { header, weight } = column;
+  return [{ key, header, title, width: Math.max(column.width, width(header)), weight }];
+}
 
 /** Every column that can be switched on or off, in the order of the table: those that move least stand at the right. */
 export const optionalColumns: readonly MemberColumn[] = [
-  ...metricColumns,
+  ...metricIds.flatMap((key) => metricColumn(key, registry[key])),
   { key: 'version', header: 'etcd', title: 'etcd version', width: 7, weight: 50 },
   { key: 'id', header: 'id', title: 'member id', width: 8, weight: 19 },
   { key: 'age', header: 'answered', title: 'since the last answer', width: 8, weight: 17 },

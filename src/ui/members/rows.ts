@@ -8,31 +8,34 @@ import type { MemberView } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
 import type { Line, Look, PaneProps, Span } from '../pane.ts';
 import { cell, foreign, row, signOfMember, signSpan, span, widthOf } from '../widgets/row.ts';
-import { memberCell, roleSpan, sparkHead, sparkSpans } from './cells.ts';
+import { type Table, type TableColumn, type TableRow, tableLines } from '../widgets/table.ts';
+import { figureColumn, memberCell, roleSpan, sparkColumn, sparkKey, sparkSpans } from './cells.ts';
 import { type MemberColumn, sparkMetrics, type TableShape, tableShape } from './columns.ts';
 import { orderedMembers, sickFirst } from './order.ts';
-import { stepCells, stepHeads, stepsColumns } from './steps.ts';
+import { stepColumns, stepRow, stepsWidth } from './steps.ts';
 
-/** The member table: a line of heads, then a line per member with its history in it; during a maintenance the steps of its node instead. */
-export function memberLines(props: PaneProps): Line[] {
+/** The member table: a row per member with its history in it; during a maintenance the steps of its node instead. */
+export function memberTable(props: PaneProps): Table {
   const { view, state, look, columns, rows } = props;
   const shape = tableShape(view, columns, state.columns, look);
   const members = orderedMembers(view, state);
   const shown = listedMembers(members, Math.max(0, rows - 1), state.selected);
+  const more = members.length - shown.length;
   const maintenance = state.zoomed ? undefined : runningMaintenance(view);
-  const room = columns - shape.name - shape.role - 3;
-  if (maintenance && room >= stepsColumns) {
-    const title = members.length > shown.length ? `NODE +${members.length - shown.length}` : 'NODE';
-    return [
-      row(columns, [cell(`  ${title}`, columns - room, 'dim'), ...stepHeads(props, room)]),
-      ...shown.map((member) => stepsLine(props, member, shape, maintenance)),
-    ];
+  if (maintenance && stepsRoom(props, shape) >= stepsWidth) {
+    return {
+      columns: [...nameColumns('NODE', more, shape), ...stepColumns(props, stepsRoom(props, shape))],
+      rows: shown.map((member) => nodeRow(props, member, shape, maintenance)),
+    };
   }
-  return [
-    headLine(props, shape, members.length - shown.length),
-    ...shown.map((member) => memberLine(props, member, shape)),
-  ];
+  const left = nameColumns('MEMBER', more, shape);
+  if (shape.fsync > 0) left.push(sparkColumn(props, sparkMetrics.fsync, shape.fsync, 1));
+  const right = shape.columns.flatMap((column) => figureColumns(props, column, shape));
+  return { columns: [...left, ...right], rows: shown.map((member) => memberRow(props, member, shape, left, right)) };
 }
+
+/** The same as the lines of a pane. */
+export const memberLines = (props: PaneProps): Line[] => tableLines(memberTable(props), props.columns);
 
 /** The row that keys act on: the selected member, or the first while none is selected or that one is gone. */
 export function selectedIndex(members: readonly MemberView[], selected: string | undefined): number {
@@ -53,71 +56,57 @@ function listedMembers(members: readonly MemberView[], room: number, selected: s
   return members.filter((member) => best.has(member));
 }
 
-function headLine({ view, state, columns }: PaneProps, shape: TableShape, more: number): Line {
-  const { name, role, fsync, commit, gap } = shape;
-  const { column: sorted, inverted } = state.sort;
-  const order = inverted ? '^' : 'v';
-  const spark = (metric: (typeof sparkMetrics)[keyof typeof sparkMetrics], cells: number) =>
-    cell(sparkHead(metric, cells, view.intervalSeconds), cells, 'dim');
-  const heads = shape.columns.flatMap((column): Span[] => {
-    const text = headOf(column, shape);
-    const own = cell(text, column.width, column.key === sorted ? 'accent' : 'dim', alignOf(column));
-    const before = column.key === sorted ? order.padStart(gap) : ' '.repeat(gap);
-    const chart =
-      column.key === 'backendCommitP99' && commit > 0 ? [span('  '), spark('backendCommitP99', commit)] : [];
-    return [...chart, span(before, column.key === sorted ? 'accent' : 'dim'), own];
-  });
-  const left = name + (role > 0 ? role + 1 : 0);
-  const titles = more > 0 ? [`MEMBER +${more}`, `+${more}`] : ['MEMBER'];
-  const title = titles.find((text) => width(text) <= left) ?? '';
-  return row(columns, [
-    span('  '),
-    cell(title, left, 'dim'),
-    ...(fsync > 0 ? [span(' '), spark('walFsyncP99', fsync)] : []),
-    ...heads,
-  ]);
+/** Name and role. The number of members that have no row stands behind the title, or over the roles where names are short. */
+function nameColumns(title: string, more: number, { name, role }: TableShape): TableColumn[] {
+  const count = more > 0 ? `+${more}` : '';
+  const whole = `${title} ${count}`.trimEnd();
+  const [first, second] = width(whole) <= name ? [whole, ''] : role > 0 ? [title, count] : [count, ''];
+  const names: TableColumn = { key: 'name', head: [cell(`  ${first}`, name + 2, 'dim')], align: 'left', gap: 0 };
+  return role > 0 ? [names, { key: 'role', head: [cell(second, role, 'dim')], align: 'left', gap: 1 }] : [names];
 }
 
-/** Beside its sparkline a number needs no name, only its unit. */
-function headOf({ key, header }: MemberColumn, { fsync, commit }: TableShape): string {
-  const beside = (key === 'walFsyncP99' && fsync > 0) || (key === 'backendCommitP99' && commit > 0);
-  return beside ? 'ms' : header;
+/** The column of a number, and before that of the commit time its history. Beside its sparkline a number needs no name, only its unit. */
+function figureColumns(props: PaneProps, column: MemberColumn, { fsync, commit, gap }: TableShape): TableColumn[] {
+  const { column: sorted, inverted } = props.state.sort;
+  const hasSpark = column.key === sparkMetrics.commit && commit > 0;
+  const header = hasSpark || (column.key === sparkMetrics.fsync && fsync > 0) ? 'ms' : column.header;
+  const order = column.key !== sorted ? undefined : inverted ? '^' : 'v';
+  const figures = figureColumn({ ...column, header }, gap, order);
+  return hasSpark ? [sparkColumn(props, sparkMetrics.commit, commit, 2), figures] : [figures];
 }
 
-const alignOf = ({ header }: MemberColumn): 'left' | 'right' => (header === 'database' ? 'left' : 'right');
-
-function memberLine(props: PaneProps, member: MemberView, shape: TableShape): Line {
-  const { look, columns, view } = props;
-  const { name, role, fsync, commit, gap } = shape;
-  const left = [
-    ...nameSpans(props, member, name),
-    ...(role > 0 ? [span(' '), roleSpan(member, role)] : []),
-    ...(fsync > 0 ? [span(' '), ...sparkSpans(props, member, sparkMetrics.fsync, fsync)] : []),
-  ];
-  const taken = left.reduce((sum, { text }) => sum + width(text), 0);
-  const note = isRebooting(view, member) ? [span('   is rebooting')] : noteLine(member, columns - taken, look);
-  if (note) return row(columns, [...left, ...note]);
-  const cells = shape.columns.flatMap((column) => {
-    const spark =
-      column.key === 'backendCommitP99' && commit > 0
-        ? [span('  '), ...sparkSpans(props, member, sparkMetrics.commit, commit)]
-        : [];
-    return [...spark, span(' '.repeat(gap)), ...memberCell(member, column, look)];
-  });
-  return row(columns, [...left, ...cells]);
+/** `left` are the columns that every member fills; `right` those of the numbers. */
+function memberRow(
+  props: PaneProps,
+  member: MemberView,
+  { name, role, fsync, commit, columns }: TableShape,
+  left: readonly TableColumn[],
+  right: readonly TableColumn[],
+): TableRow {
+  const { look, view } = props;
+  const cells: Record<string, Line> = { name: nameSpans(props, member, name), role: [roleSpan(member, role)] };
+  if (fsync > 0) cells[sparkKey(sparkMetrics.fsync)] = sparkSpans(props, member, sparkMetrics.fsync, fsync);
+  const room = left.reduce((rest, { head, gap }) => rest - gap - widthOf(head), props.columns);
+  const note = isRebooting(view, member) ? [span('   is rebooting')] : noteLine(member, room, look);
+  if (note) return { cells, sentence: { after: left.length - 1, covers: right.length, line: row(room, note) } };
+  if (commit > 0) cells[sparkKey(sparkMetrics.commit)] = sparkSpans(props, member, sparkMetrics.commit, commit);
+  for (const column of columns) cells[column.key] = memberCell(member, column, look);
+  return { cells };
 }
 
-function stepsLine(props: PaneProps, member: MemberView, { name, role }: TableShape, maintenance: Maintenance): Line {
-  const { view, look, columns } = props;
+const stepsRoom = ({ columns }: PaneProps, { name, role }: TableShape): number => columns - name - role - 3;
+
+function nodeRow(props: PaneProps, member: MemberView, shape: TableShape, maintenance: Maintenance): TableRow {
+  const { view, look } = props;
   const isDone = maintenance.done.includes(member) && member.role === 'follower' && member.level !== 'critical';
-  const left = [
-    ...nameSpans(props, member, name),
-    span(' '),
-    isDone ? cell('done', role, 'dim') : roleSpan(member, role),
-  ];
-  const room = columns - widthOf(left);
+  const role = isDone ? span('done', 'dim') : roleSpan(member, shape.role);
+  const own = { name: nameSpans(props, member, shape.name), role: [role] };
+  const room = stepsRoom(props, shape);
   const note = stepsOf(view, member) ? undefined : noteLine(member, room, look);
-  return row(columns, [...left, ...(note ?? stepCells(props, member, maintenance, room))]);
+  const { cells, sentence } = note
+    ? { cells: {}, sentence: { covers: Number.POSITIVE_INFINITY, line: row(room, note) } }
+    : stepRow(props, member, maintenance, room);
+  return { cells: { ...own, ...cells }, sentence: sentence && { ...sentence, after: Object.keys(own).length - 1 } };
 }
 
 /** The sign and the name. One that is down on purpose has no colour of alarm. */

@@ -6,16 +6,17 @@ import type { Maintenance } from '../../model/maintenance/progress.ts';
 import type { NodeStep } from '../../model/view/finding.ts';
 import { downSeconds, isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import type { PaneProps, Span } from '../pane.ts';
-import { cell, foreign, span } from '../widgets/row.ts';
-import { memberCell, sparkHead, sparkSpans } from './cells.ts';
+import type { Line, PaneProps, Span } from '../pane.ts';
+import { cell, cutSpan, foreign, span } from '../widgets/row.ts';
+import type { TableColumn } from '../widgets/table.ts';
+import { figureColumn, memberCell, sparkColumn, sparkKey, sparkSpans } from './cells.ts';
 import { optionalColumns } from './columns.ts';
 
 const stepNames: readonly NodeStep[] = ['cordoned', 'drained', 'down', 'back', 'uncordoned'];
-const stepColumns = 11;
+const stepWidth = 10;
 
 /** The cells that the steps of a maintenance take in a row of the member table. */
-export const stepsColumns = stepNames.length * stepColumns;
+export const stepsWidth = stepNames.length * (stepWidth + 1);
 
 const figures = optionalColumns.flatMap((column) => {
   if (column.key === 'walFsyncP99') return { ...column, header: 'fsync ms', width: 8 };
@@ -27,45 +28,47 @@ const sparkColumns = 24;
 
 /** What has room behind the steps in `room` cells: the answer first, then the figures, then the history of the disk. */
 function shapeOf(room: number) {
-  const left = room - stepsColumns - answerColumns;
+  const left = room - stepsWidth - answerColumns;
   const sparks = left >= figuresColumns + 3 * sparkColumns ? (['walFsyncP99', 'backendCommitP99'] as const) : [];
   const shown = left >= figuresColumns ? figures : [];
   const taken = (shown.length > 0 ? figuresColumns : 0) + sparks.length * (sparkColumns + 2);
-  return { hasAnswer: left >= 0, shown, sparks, answerRoom: room - stepsColumns - taken - 3 };
+  return { hasAnswer: left >= 0, shown, sparks, answerRoom: room - stepsWidth - taken - 3 };
 }
 
-/** The heads behind name and role. */
-export function stepHeads({ view }: PaneProps, room: number): Span[] {
+/** The columns behind name and role. */
+export function stepColumns(props: PaneProps, room: number): TableColumn[] {
   const { hasAnswer, shown, sparks } = shapeOf(room);
+  const answer: TableColumn = { key: 'answer', head: [span('may it go down now?', 'dim')], align: 'left', gap: 3 };
   return [
-    ...stepNames.map((name) => cell(` ${name}`, stepColumns, 'dim')),
-    ...sparks.map((metric) =>
-      cell(`  ${sparkHead(metric, sparkColumns, view.intervalSeconds)}`, sparkColumns + 2, 'dim'),
-    ),
-    ...shown.map(({ header, width }) => cell(header, width + 2, 'dim', 'right')),
-    span(hasAnswer ? '   may it go down now?' : '', 'dim'),
+    ...stepNames.map((key): TableColumn => ({ key, head: [cell(key, stepWidth, 'dim')], align: 'left', gap: 1 })),
+    ...sparks.map((metric) => sparkColumn(props, metric, sparkColumns, 2)),
+    ...shown.map((column) => figureColumn(column, 2)),
+    ...(hasAnswer ? [answer] : []),
   ];
 }
 
-/** The row of a member behind its name and role: the first empty cell is its next step. */
-export function stepCells(props: PaneProps, member: MemberView, maintenance: Maintenance, room: number): Span[] {
+/** The row of a member behind its name and role: the first empty cell is its next step. A sentence stands for steps that it has not begun. */
+export function stepRow(props: PaneProps, member: MemberView, maintenance: Maintenance, room: number) {
   const { view, look } = props;
   const { hasAnswer, shown, sparks, answerRoom } = shapeOf(room);
   const steps = maintenance.steps.get(member.id);
   const [isDone, isNext] = [maintenance.done.includes(member), maintenance.next === member];
-  const cells = steps
-    ? stepNames.map((name) => {
-        const { text, tone } = stepCell(name, steps, member, view);
-        return cell(` ${text}`, stepColumns, isDone ? 'dim' : tone);
-      })
-    : [cell(` ${foreign(withoutSteps(member, isNext), look)}`, stepsColumns, 'dim')];
-  const answer = hasAnswer ? answerText(view, member, steps, answerRoom) : '';
-  return [
-    ...cells,
-    ...sparks.flatMap((metric) => [span('  '), ...sparkSpans(props, member, metric, sparkColumns)]),
-    ...shown.flatMap((column) => [span('  '), ...memberCell(member, column, look)]),
-    span(answer && `   ${foreign(answer, look)}`, isNext ? 'bold' : steps && !isDone ? 'plain' : 'dim'),
-  ];
+  const cells: Record<string, Line> = {};
+  for (const metric of sparks) cells[sparkKey(metric)] = sparkSpans(props, member, metric, sparkColumns);
+  for (const column of shown) cells[column.key] = memberCell(member, column, look);
+  if (hasAnswer) {
+    const answer = foreign(answerText(view, member, steps, answerRoom), look);
+    cells.answer = [cutSpan(answer, answerRoom, isNext ? 'bold' : steps && !isDone ? 'plain' : 'dim')];
+  }
+  if (steps === undefined) {
+    const line = [cell(` ${foreign(withoutSteps(member, isNext), look)}`, stepsWidth, 'dim')];
+    return { cells, sentence: { covers: stepNames.length, line } };
+  }
+  for (const name of stepNames) {
+    const { text, tone } = stepCell(name, steps, member, view);
+    cells[name] = [cutSpan(text, stepWidth, isDone ? 'dim' : tone)];
+  }
+  return { cells };
 }
 
 /** Why a node is not known is too long for the row: the detail of the member has it. */

@@ -19,6 +19,11 @@ export function cell(text: string, columns: number, tone: Tone = 'plain', align:
   return span(fit(text, columns, align), tone);
 }
 
+/** A run of `columns` cells at most. */
+export function cutSpan(text: string, columns: number, tone: Tone = 'plain'): Span {
+  return span(width(text) > columns ? fit(text, columns) : text, tone);
+}
+
 /** A text in as many lines as it takes; `lead` stands before the first, and as many blanks before the others. */
 export function textLines(text: string, columns: number, tone: Tone = 'plain', lead: readonly Span[] = []): Line[] {
   const blank = lead.map((one) => cell('', width(one.text), one.tone));
@@ -44,6 +49,11 @@ export function row(columns: number, spans: readonly Span[]): Line {
 /** The cells that spans take. */
 export function widthOf(spans: readonly Span[]): number {
   return spans.reduce((sum, { text }) => sum + width(text), 0);
+}
+
+/** What spans say. */
+export function textOf(spans: readonly Span[]): string {
+  return spans.reduce((all, { text }) => all + text, '');
 }
 
 /** Exactly `rows` lines: the surplus is dropped, the rest is blank. */

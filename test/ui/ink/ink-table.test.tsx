@@ -11,6 +11,7 @@ import { render } from 'ink-testing-library';
 import { useEffect } from 'react';
 import { expect, test } from 'vitest';
 import { programOptions } from '../../../scripts/program-options.ts';
+import { width } from '../../../src/text/width.ts';
 
 const rows = [
   { member: 'etcd-1', role: 'leader' },
@@ -50,6 +51,24 @@ test.each([
     ['etcd-1', 'leader'],
     ['etcd-2'],
   ]);
+});
+
+test('a column has its heading, its side and its padding, and is measured in cells of the terminal', () => {
+  const table = (
+    <Table
+      data={[
+        { name: '東京', ms: 3.8 },
+        { name: 'a', ms: 122.5 },
+      ]}
+      columns={[
+        { key: 'name', heading: 'who', padding: [0, 0] },
+        { key: 'ms', align: 'right', padding: [2, 0] },
+      ]}
+      measure={width}
+      skeleton={null}
+    />
+  );
+  expect(renderToString(table, { columns: 40 }).split('\n')).toEqual(['who      ms', '東京    3.8', 'a     122.5']);
 });
 
 test('a row that changes is updated in place', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { TrendRequest } from '../../../src/model/metrics/trends.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { sparkHead, sparkSpans } from '../../../src/ui/members/cells.ts';
+import { sparkColumn, sparkSpans } from '../../../src/ui/members/cells.ts';
 import type { PaneProps } from '../../../src/ui/pane.ts';
 import { row } from '../../../src/ui/widgets/row.ts';
 import { at } from '../../model/views.ts';
@@ -98,7 +98,9 @@ test('without any value it says why instead of drawing a calm line', () => {
 test.each([
   [24, 2, 'fsync p99, last 4m'],
   [24, 30, 'fsync p99, last 24m'],
-  [14, 2, 'fsync p99'],
+  [14, 2, 'fsync p99, 4m'],
+  [12, 2, 'fsync p99'],
 ])('the head over %i cells with a poll every %i s: %s', (columns, interval, expected) => {
-  expect(sparkHead('walFsyncP99', columns, interval)).toBe(expected);
+  const props = stage({ view: slowDisk({ intervalSeconds: interval }) });
+  expect(sparkColumn(props, 'walFsyncP99', columns, 1).head[0]?.text.trimEnd()).toBe(expected);
 });
