@@ -59,14 +59,21 @@ export type Tone =
   | 'badge-critical'
   | 'badge-unknown'
   | 'badge-planned'
-  /** In charts: members that are well, and members that are only there to compare with. */
+  /** In charts: what is well, and members that are only there to compare with. */
   | 'calm'
   | 'others'
   /** A database that is more than half full. */
   | 'filling'
   | `reads-${Shade}`
   | `writes-${Shade}`
-  | `leader-${Shade}`;
+  | `member-${Place}`;
+
+/** Members have so many colours; after the last one the first comes again. */
+export const places = [0, 1, 2, 3, 4, 5, 6] as const;
+type Place = (typeof places)[number];
+
+/** The colour of a member in charts and among the leaders, by its place in the view. */
+export const memberTone = (place: number): Tone => `member-${places[place % places.length] ?? 0}`;
 
 /** A run of cells of one tone. */
 export type Span = { readonly text: PrintableText; readonly tone: Tone };

@@ -1,6 +1,6 @@
 import { Chalk, type ChalkInstance } from 'chalk';
 import type { PrintableText } from '../text/clean.ts';
-import type { Line, Look, Shade, Tone } from './pane.ts';
+import { type Line, type Look, memberTone, places, type Shade, type Tone } from './pane.ts';
 
 type Style = (text: string) => string;
 type Styles = Readonly<Partial<Record<Tone, Style>>>;
@@ -18,11 +18,15 @@ function paint(text: PrintableText, tone: Tone, look: Look): string {
 const few = new Chalk({ level: 1 });
 const many = new Chalk({ level: 2 });
 
-const shades = (name: 'reads' | 'writes' | 'leader', styleOf: (shade: Shade) => Style): Styles =>
+const shades = (name: 'reads' | 'writes', styleOf: (shade: Shade) => Style): Styles =>
   Object.fromEntries(([0, 1, 2, 3, 4] as const).map((shade) => [`${name}-${shade}`, styleOf(shade)]));
 
+/** None of them is the colour of a warning or an alarm. */
+const members = (styles: readonly Style[]): Styles =>
+  Object.fromEntries(places.map((place) => [memberTone(place), styles[place]]));
+
 /** Colours by number, dark at the base line of a chart and bright at its top. */
-const ramps = { reads: [24, 31, 38, 74, 117], writes: [23, 29, 36, 79, 122], leader: [97, 67, 72, 137, 168] } as const;
+const ramps = { reads: [24, 31, 38, 74, 117], writes: [23, 29, 36, 79, 122] } as const;
 
 const number = (code: number, on: ChalkInstance = many): ChalkInstance => on.ansi256(code);
 
@@ -63,7 +67,7 @@ const sixteen: Styles = {
   filling: few.yellow,
   ...shades('reads', () => few.blue),
   ...shades('writes', () => few.green),
-  ...shades('leader', (shade) => [few.magenta, few.blue, few.cyan, few.yellow, few.red][shade] ?? few.dim),
+  ...members([few.magenta, few.blue, few.cyan, few.green, few.dim, few.magentaBright, few.blueBright]),
 };
 
 const styles: Readonly<Record<Look['colors'], Styles>> = {
@@ -90,6 +94,6 @@ const styles: Readonly<Record<Look['colors'], Styles>> = {
     filling: number(185),
     ...shades('reads', (shade) => number(ramps.reads[shade])),
     ...shades('writes', (shade) => number(ramps.writes[shade])),
-    ...shades('leader', (shade) => number(ramps.leader[shade])),
+    ...members([140, 68, 72, 175, 144, 116, 250].map((code) => number(code))),
   },
 };

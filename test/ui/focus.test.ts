@@ -14,7 +14,7 @@ test.each<[PaneId, string]>([
   ['chart', 'fsync p99'],
   ['chart-2', 'reads'],
   ['events', 'what happened'],
-  ['leaders', 'leaders, last 1h'],
+  ['leaders', 'leaders, last 1h   no change'],
 ])('the pane that keys go to begins with a bright word: %s', (focus, word) => {
   expect(bright(focus)).toEqual([word]);
 });

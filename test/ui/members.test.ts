@@ -32,15 +32,27 @@ describe('the columns', () => {
     expect(shown(80, { walFsyncP99: false })).toHaveLength(shown(80).length);
   });
 
-  // From 160 columns on there is a second history between the numbers.
+  // From 120 columns on there is a second history between the numbers.
   test('have their heads over the ends of their numbers at every width', () => {
     const view = clusterView([memberView('cp-1'), memberView('cp-2', { role: 'leader' })]);
     const ends = (text: string) => [...text.trimEnd().matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
-    for (let columns = 40; columns < 160; columns++) {
+    for (let columns = 40; columns < 120; columns++) {
       const [head = '', line = ''] = table(view, columns, 3, { columns: { quotaUsedRatio: false } });
       const count = tableShape(view, columns, { quotaUsedRatio: false }, look).columns.length;
       expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
     }
+  });
+
+  test('have the history of commits beside that of fsync from 120 columns on, both of the same time', () => {
+    const view = clusterView([memberView('cp-1')]);
+    expect(table(view, 119)[0]).not.toContain('commit p99');
+    for (let columns = 120; columns <= 200; columns++) {
+      const [head = ''] = table(view, columns);
+      expect(head).toMatch(/ fsync p99(, \S.*m)? +ms +commit p99\S* .* ms .*\S ?$/);
+      const { fsync, commit } = tableShape(view, columns, {}, look);
+      expect(commit).toBe(fsync);
+    }
+    expect(table(view, 120, 3, { columns: { backendCommitP99: false } })[0]).not.toContain('commit');
   });
 
   test('show the version at 80 columns while there are several', () => {

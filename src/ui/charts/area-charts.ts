@@ -40,7 +40,7 @@ export function loadChart(props: PaneProps): Line[] {
     [0, { text: formatCount(above.high), tone: 'faint' }],
     [high - 1, { text: formatCount(below.high), tone: 'faint' }],
   ]);
-  return chartLines(props, loadTitle(props, writes.at(-1)), seconds, grid, labels);
+  return chartLines(props, { spans: loadTitle(props, writes.at(-1)) }, seconds, grid, labels);
 }
 
 const shadeOf = (row: number, rows: number): Shade => Math.min(4, Math.floor((row / Math.max(1, rows)) * 5)) as Shade;
@@ -65,7 +65,8 @@ export function databaseChart(props: PaneProps): Line[] {
   const { view, look } = props;
   const { high, wide } = chartRoom(props);
   const member = largest(view);
-  if (member === undefined) return emptyChart(props, [span('database', 'dim')], 300, 'its size is not known');
+  if (member === undefined)
+    return emptyChart(props, { spans: [span('database', 'dim')] }, 300, 'its size is not known');
   const seconds = columnSeconds(wide, spanSeconds(view.leader.changesSeconds), view.intervalSeconds);
   const request = { metric: 'dbSizeBytes', memberId: member.id, columns: wide, secondsPerColumn: seconds } as const;
   const { values } = props.trend(request);
@@ -78,7 +79,7 @@ export function databaseChart(props: PaneProps): Line[] {
     [0, { text: formatBytes(axis.high), tone: 'faint', line: quota !== undefined }],
     [high - 1, { text: '0', tone: 'faint' }],
   ]);
-  return chartLines(props, databaseTitle(member), seconds, grid, labels);
+  return chartLines(props, { spans: databaseTitle(member) }, seconds, grid, labels);
 }
 
 function largest({ members }: ClusterView): MemberView | undefined {
@@ -129,7 +130,7 @@ export function drawArea(
 ): Grid {
   if (look.glyphs !== 'braille') {
     const turned: Axis = side === 'up' ? axis : { ...axis, heightOf: (value) => 1 - axis.heightOf(value) };
-    return drawSeries([{ values, tone: toneOfRow(rows >> 1), sign: '*' }], turned, values.length, rows, look);
+    return drawSeries([{ values, tone: toneOfRow(rows >> 1) }], turned, values.length, rows, look);
   }
   return Array.from({ length: rows }, (_, at) => {
     const fromBase = side === 'up' ? rows - 1 - at : at;

@@ -28,7 +28,22 @@ export function axisOf(
   const high = Math.max(4 * warning, highest > 0 ? roundUp(highest) : 0);
   if (unit !== 'seconds') return logarithmic(Math.min(1, roundDown(warning / 10)), high);
   const lowest = Math.min(warning / 10, ...finite.filter((value) => value > 0));
-  return logarithmic(roundDown(lowest), high);
+  // The p99 of a bucket lies just under its end: 0.99 ms is not worth a further step of the scale.
+  return logarithmic(roundDown(lowest * 1.02), high);
+}
+
+/** The axis for lines on so many rows, each of which holds many values: what is beyond the warning never lies in the row of the warning. */
+export function withBoundApart(axis: Axis, levels: Levels | undefined, rows: number): Axis {
+  const { warning, below } = levels ?? {};
+  if (warning === undefined || warning <= axis.low || warning >= axis.high || rows < 3) return axis;
+  const step = 1 / (rows - 1);
+  const bound = Math.max(step, Math.min(1 - step, Math.round(axis.heightOf(warning) / step) * step));
+  const [over, under] = below ? [bound, bound - step] : [bound + step, bound];
+  const heightOf = (value: number) => {
+    if (value === warning) return bound;
+    return value > warning ? Math.max(over, axis.heightOf(value)) : Math.min(under, axis.heightOf(value));
+  };
+  return { ...axis, heightOf };
 }
 
 function linear(high: number): Axis {

@@ -1,11 +1,11 @@
-import type { MetricId } from '../../model/metrics/registry.ts';
+import { type MetricId, registry } from '../../model/metrics/registry.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { type ChartId, chartIds } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { Line, PaneProps } from '../pane.ts';
 import type { UiState } from '../state.ts';
 import { databaseChart, loadChart } from './area-charts.ts';
-import { linesChart } from './lines-chart.ts';
+import { metricChart } from './lines-chart.ts';
 
 type Chart = {
   readonly title: string;
@@ -14,23 +14,23 @@ type Chart = {
   readonly withoutMetrics?: true;
 };
 
-const metricChart =
+const linesOf =
   (metric: MetricId) =>
   (props: PaneProps): Line[] =>
-    linesChart(props, metric);
+    metricChart(props, metric, registry[metric]);
 
 /** ★ The charts, in the order in which `c` goes through them. */
 export const charts: Readonly<Record<ChartId, Chart>> = {
   load: { title: 'reads and writes', draw: loadChart, withoutMetrics: true },
-  fsync: { title: 'WAL fsync', draw: metricChart('walFsyncP99') },
-  commit: { title: 'backend commit', draw: metricChart('backendCommitP99') },
+  fsync: { title: 'WAL fsync', draw: linesOf('walFsyncP99') },
+  commit: { title: 'backend commit', draw: linesOf('backendCommitP99') },
   database: { title: 'database size', draw: databaseChart, withoutMetrics: true },
-  'round-trip': { title: 'round trips between members', draw: metricChart('peerRttP99') },
-  behind: { title: 'raft entries behind', draw: metricChart('raftIndexLag'), withoutMetrics: true },
-  backlog: { title: 'entries not applied yet', draw: metricChart('applyBacklog'), withoutMetrics: true },
-  'slow-requests': { title: 'slow requests', draw: metricChart('slowApplyPerSecond') },
-  'answer-time': { title: 'time to answer', draw: metricChart('statusRttSeconds'), withoutMetrics: true },
-  cpu: { title: 'CPU', draw: metricChart('cpuCores') },
+  'round-trip': { title: 'round trips between members', draw: linesOf('peerRttP99') },
+  behind: { title: 'raft entries behind', draw: linesOf('raftIndexLag'), withoutMetrics: true },
+  backlog: { title: 'entries not applied yet', draw: linesOf('applyBacklog'), withoutMetrics: true },
+  'slow-requests': { title: 'slow requests', draw: linesOf('slowApplyPerSecond') },
+  'answer-time': { title: 'time to answer', draw: linesOf('statusRttSeconds'), withoutMetrics: true },
+  cpu: { title: 'CPU', draw: linesOf('cpuCores') },
 };
 
 /** What stands beside the first chart, the most telling first. */

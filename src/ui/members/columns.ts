@@ -49,6 +49,8 @@ export const optionalColumns: readonly MemberColumn[] = [
 const barFrom = 110;
 export const barColumns = 22;
 
+const [shortSpark, longSpark] = [14, 24];
+
 /** What a line of `columns` cells holds. What a person switched on comes before every weight. */
 export function tableShape(
   view: ClusterView,
@@ -59,8 +61,8 @@ export function tableShape(
   const longest = Math.max(6, ...view.members.map(({ label }) => width(foreign(label, look))));
   const name = Math.min(longest, Math.max(10, columns >> 3));
   const role = columns < 50 ? 0 : 9;
-  const fsync = columns < 56 ? 0 : columns < 76 ? 14 : 24;
-  const commit = columns < 160 ? 0 : 24;
+  const commit = columns < 120 ? 0 : columns < 160 ? shortSpark : longSpark;
+  const fsync = commit > 0 ? commit : columns < 56 ? 0 : columns < 76 ? shortSpark : longSpark;
   const gap = columns >= 76 && columns < 100 ? 3 : 2;
   let left =
     columns - 2 - name - (role > 0 ? role + 1 : 0) - (fsync > 0 ? fsync + 1 : 0) - (commit > 0 ? commit + 2 : 0);
@@ -79,9 +81,14 @@ export function tableShape(
     kept.add(column);
     left -= column.width + gap;
   }
-  // What no column can use goes to the history.
+  // What no column can use goes to the history: to both alike, so that they show the same time.
+  const shown = sized.filter((column) => kept.has(column));
   const spare = fsync > 0 ? Math.max(0, left) : 0;
-  return { name, role, fsync: fsync + spare, commit, gap, columns: sized.filter((column) => kept.has(column)) };
+  if (commit === 0) return { name, role, fsync: fsync + spare, commit, gap, columns: shown };
+  if (!shown.some(({ key }) => key === sparkMetrics.commit))
+    return { name, role, fsync: fsync + spare + commit + 2, commit: 0, gap, columns: shown };
+  const half = spare >> 1;
+  return { name, role: role + (spare % 2), fsync: fsync + half, commit: commit + half, gap, columns: shown };
 }
 
 /** What the table can be sorted by, from left to right. */

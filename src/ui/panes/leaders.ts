@@ -1,7 +1,7 @@
 import { width } from '../../text/width.ts';
 import { columnSeconds } from '../charts/columns.ts';
 import { leaderColumns } from '../charts/timeline.ts';
-import type { Line, PaneProps, Shade, Span, Tone } from '../pane.ts';
+import { type Line, memberTone, type PaneProps, type Span, type Tone } from '../pane.ts';
 import { reach } from '../widgets/figure.ts';
 import { foreign, row, span } from '../widgets/row.ts';
 
@@ -14,8 +14,10 @@ export function leaderLines(props: PaneProps): Line[] {
   const leads = view.members.findIndex(({ id }) => id === view.leader.id);
   const newest = leads < 0 ? '?' : (leads + 1).toString(36);
   const drawn = look.glyphs !== 'ascii' && look.colors !== 'none';
-  const { changes } = view.leader;
-  const title = `leaders, last ${reach(columns * seconds)}${changes === 0 ? '' : `   ${changes} ${changes === 1 ? 'change' : 'changes'}`}`;
+  const { changes, spans } = view.leader;
+  const none = spans.some(({ id }) => id !== undefined) ? 'no change' : '';
+  const counted = changes === 0 ? none : `${changes} ${changes === 1 ? 'change' : 'changes'}`;
+  const title = `leaders, last ${reach(columns * seconds)}   ${counted}`.trimEnd();
   return [
     row(columns, [span(title, 'dim')]),
     row(columns, drawn ? barSpans(places, newest) : [span(places)]),
@@ -36,8 +38,7 @@ function barSpans(places: string, newest: string): Span[] {
 }
 
 /** A leader's colour goes with its place in the member table. */
-const toneOf = (place: string): Tone =>
-  place === '?' ? 'others' : `leader-${((Number.parseInt(place, 36) - 1) % 5) as Shade}`;
+const toneOf = (place: string): Tone => (place === '?' ? 'others' : memberTone(Number.parseInt(place, 36) - 1));
 
 function legend({ view, look, columns }: PaneProps, places: string, drawn: boolean): Span[] {
   const spans: Span[] = [];

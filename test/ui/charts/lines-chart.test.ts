@@ -15,14 +15,26 @@ const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]
 
 describe('the title', () => {
   test.each([
-    ['sets the member in trouble against the others', slowDisk(), undefined, 'cp-3 38.2 ms   the others 4.1 ms'],
-    ['names the selected member where none is in trouble', well, 'a', 'cp-1 4.1 ms   the others 4.1 ms'],
-    ['names the one in trouble whatever is selected', slowDisk(), '8e9e05c5', 'cp-3 38.2 ms'],
-    ['has the highest value and the bound while all is well', well, undefined, 'highest 4.1 ms    warns above 10 ms'],
+    ['sets the member in trouble against the others', slowDisk(), undefined, 'cp-3 now 38.2 ms  the others 4.1 ms'],
+    ['names the selected member where none is in trouble', well, 'a', 'cp-1 now 4.1 ms   the others 4.1 ms'],
+    ['names the one in trouble whatever is selected', slowDisk(), '8e9e05c5', 'cp-3 now 38.2 ms'],
+    [
+      'has the highest value and the bound while all is well',
+      well,
+      undefined,
+      'highest now 4.1 ms   warns above 10 ms',
+    ],
   ])('%s', (_, shown, selected, expected) => {
     const [title] = seen({ view: shown, state: { ...calmState, selected } });
     expect(title).toContain(`fsync p99   ${expected}`);
     expect(title).toMatch(/ last 6m$/);
+  });
+
+  test.each([
+    [80, /^fsync p99 +highest now 4\.1 ms +warns above 10 ms +peak 122 ms in last 6m$/],
+    [60, /^fsync p99 +highest now 4\.1 ms +peak 122 ms in last 5m$/],
+  ])('tells an earlier peak from now, in %i columns', (columns, expected) => {
+    expect(seen({ view: well, columns, trend: trendOf([0.004, 0.122, 0.004]) })[0]).toMatch(expected);
   });
 });
 
@@ -31,14 +43,26 @@ describe('the grid', () => {
     const lines = draw();
     const tones = lines.flatMap((line) => tonesOf(line));
     expect(tones.filter((tone) => /^warning:\*+$/.test(tone)).length).toBeGreaterThan(0);
-    expect(tones.filter((tone) => /^others:-+$/.test(tone)).length).toBeGreaterThan(0);
+    expect(tones.filter((tone) => /^member-\d:-+$/.test(tone)).length).toBeGreaterThan(0);
     const view = slowDisk({ members: slowDisk().members.toReversed() });
     const shared = draw({ view, trend: trendOf([0.004, 0.004]) }).flatMap((line) => tonesOf(line));
-    expect(shared.filter((tone) => tone.startsWith('others:'))).toEqual([]);
+    expect(shared.filter((tone) => tone.startsWith('member-'))).toEqual([]);
+  });
+
+  test('has a colour for each member, the highest line on top, and names the colours', () => {
+    const look = { glyphs: 'braille', colors: '256' } as const;
+    const peaked = (request: TrendRequest) =>
+      trendOf([0.001, request.memberId === 'a' ? 0.008 : 0.002, 0.001])(request);
+    const lines = draw({ view: well, look, trend: peaked });
+    expect(tonesOf(lines.at(-2)).at(-1)).toBe('member-0:─╯╰');
+    expect(tonesOf(lines.at(-1)).join(' ')).toMatch(/member-0:── dim:cp-1 .*member-1:── dim:cp-2/);
+    const selected = draw({ view: well, look, trend: peaked, state: { ...calmState, selected: 'b' } });
+    expect(tonesOf(selected.at(-2)).at(-1)).toBe('member-1:─╯╰');
+    expect(tonesOf(selected.at(-1))).toContain('others:──');
   });
 
   test('has the bound across it, where the member crossed it', () => {
-    const bound = seen().findIndex((line) => /^ +10 [.*-]+$/.test(line));
+    const bound = seen().findIndex((line) => /^ +10 [.|]+$/.test(line));
     const tops = seen().findIndex((line) => line.includes('***'));
     expect(tops).toBeGreaterThan(0);
     expect(bound).toBeGreaterThan(tops);
@@ -47,9 +71,10 @@ describe('the grid', () => {
   });
 
   test('has the axis of time where there is room, and the unit at its foot', () => {
-    expect(seen().at(-1)).toMatch(/^ {7}-6m +-3m +now$/);
+    expect(seen({ view: well }).at(-1)).toMatch(/^ {7}-6m +-3m +now$/);
+    expect(seen().at(-1)).toMatch(/^ {7}-6m +\*\* cp-3 +now$/);
     expect(seen().at(-2)).toMatch(/^ +1 ms/);
-    expect(seen({ rows: 8 }).at(-1)).toMatch(/^ +1 ms/);
+    expect(seen({ rows: 7 }).at(-1)).toMatch(/^ +1 ms/);
   });
 
   test('keeps its scale when values change, unless the person lets it fit them', () => {

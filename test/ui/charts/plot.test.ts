@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { registry } from '../../../src/model/metrics/registry.ts';
 import { areaAxis, drawArea } from '../../../src/ui/charts/area-charts.ts';
-import { type Axis, axisOf } from '../../../src/ui/charts/axis.ts';
-import { drawSeries, type Grid, gridRowOf, plotCells, type Series } from '../../../src/ui/charts/grid.ts';
+import { type Axis, axisOf, withBoundApart } from '../../../src/ui/charts/axis.ts';
+import { drawSeries, type Grid, gridRowOf, type Series } from '../../../src/ui/charts/grid.ts';
 import type { Look } from '../../../src/ui/pane.ts';
 
 type Values = Series['values'];
@@ -16,7 +16,7 @@ const plain: Axis = { low: 0, high: 1, heightOf: (value) => value };
 
 const textOf = (grid: Grid) => grid.map((cells) => Array.from(cells, (cell) => cell?.glyph ?? ' ').join(''));
 const seriesOf = (...all: Values[]): Series[] =>
-  all.map((values, index) => ({ values, sign: `${index + 1}`, tone: index === 0 ? 'others' : 'ok' }));
+  all.map((values, index) => ({ values, tone: index === 0 ? 'others' : 'ok' }));
 const drawn = (all: Values[], columns: number, rows: number, glyphs: Look['glyphs'] = 'ascii') =>
   textOf(drawSeries(seriesOf(...all), axis, columns, rows, lookOf(glyphs)));
 
@@ -56,29 +56,39 @@ describe('the axis', () => {
 });
 
 describe('lines', () => {
-  test('are drawn as one line, or as points where several share an ASCII chart', () => {
-    expect(drawn([[0.001, 0.001, 1, 1]], 4, 4)).toEqual(['  .-', '  | ', '  | ', "--' "]);
-    expect(
-      drawn(
-        [
-          [0.001, 1],
-          [1, 1],
-        ],
-        2,
-        3,
-      ),
-    ).toEqual(['22', '  ', '1 ']);
+  test.each([
+    ['ascii', ['  .-.', '  | |', "--' |", '    `']],
+    ['block', ['  ╭─╮', '  │ │', '──╯ │', '    ╰']],
+    ['braille', ['  ╭─╮', '  │ │', '──╯ │', '    ╰']],
+  ] as const)('in %s go from each value to the next', (glyphs, expected) => {
+    expect(drawn([[0.01, 0.01, 1, 1, 0.001]], 5, 4, glyphs)).toEqual(expected);
   });
 
-  test('of braille that meet in a cell show the dots of both, in the tone of the upper one', () => {
-    const [cells] = drawSeries(seriesOf([0], [1]), plain, 1, 1, lookOf('braille'));
-    expect(cells).toEqual([{ glyph: '⣉', tone: 'ok' }]);
+  test.each([
+    ['ascii', [' *', ' |', '**']],
+    ['block', [' ┏', ' ┃', '━┛']],
+  ] as const)('in %s have a heavy stroke to stand out without colours', (glyphs, expected) => {
+    const heavy: Series = { values: [0, 1], tone: 'ok', isHeavy: true };
+    expect(textOf(drawSeries([heavy], plain, 2, 3, lookOf(glyphs)))).toEqual(expected);
+  });
+
+  test('that meet have the tone of the upper one, and the lower one rises out of it', () => {
+    const grid = drawSeries(seriesOf([0, 1, 0, 0], [0, 0, 0, 0]), plain, 4, 2, lookOf('block'));
+    expect(textOf(grid)).toEqual([' ╭╮ ', '─┴┴─']);
+    expect(grid.map((cells) => cells[1]?.tone)).toEqual(['others', 'ok']);
+  });
+
+  test.each([3, 4, 5, 12])('on %i rows are above the warning when they are beyond it, and only then', (rows) => {
+    const apart = withBoundApart(axis, fsync.levels, rows);
+    const [beyond = 0, bound = 0, within = 0] = [0.0101, 0.01, 0.0099].map((value) => gridRowOf(value, apart, rows));
+    expect(beyond).toBeLessThan(bound);
+    expect(within).toBeGreaterThanOrEqual(bound);
   });
 
   test.each([
     ['ascii', ['   -', '    ', '    ', '-   ']],
     ['block', ['   ─', '    ', '    ', '─   ']],
-    ['braille', ['   ⠉', '    ', '    ', '⣀   ']],
+    ['braille', ['   ─', '    ', '    ', '─   ']],
   ] as const)('in %s leave a gap blank and draw nothing into or out of it', (glyphs, expected) => {
     expect(drawn([[0.001, undefined, Number.NaN, 1]], 4, 4, glyphs)).toEqual(expected);
   });
@@ -86,7 +96,7 @@ describe('lines', () => {
   test('are blank without values', () => expect(drawn([[undefined], []], 3, 2)).toEqual(['   ', '   ']));
 
   test('end at the right with the newest value, the oldest ones left out', () => {
-    expect(drawn([[0.001, 1, 0.001]], 2, 2, 'braille')).toEqual(['⠉⡇', ' ⢹']);
+    expect(drawn([[0.001, 1, 0.001]], 2, 2, 'braille')).toEqual(['─╮', ' ╰']);
     expect(drawn([[1]], 3, 2)).toEqual(['  -', '   ']);
   });
 
@@ -163,12 +173,14 @@ describe('any numbers in any room', () => {
       }),
     ));
 
-  test('are never more lines of asciichart than there are rows', () =>
+  test('are a line that has a cell for each value, in its row, and none in a gap', () =>
     fc.assert(
-      fc.property(values, ...room, (some, _, rows, glyphs) => {
-        const cells = plotCells(some, axis, rows, { look: lookOf(glyphs), sign: undefined });
-        expect(cells.length).toBeLessThanOrEqual(rows);
-        for (const line of cells) expect(line).toHaveLength(some.length);
+      fc.property(values, fc.integer({ min: 1, max: 30 }), (some, rows) => {
+        const grid = drawSeries(seriesOf(some), axis, some.length, rows, lookOf('block'));
+        some.forEach((value, column) => {
+          if (value === undefined || Number.isNaN(value)) expect(grid.some((cells) => cells[column])).toBe(false);
+          else expect(grid[gridRowOf(value, axis, rows)]?.[column]?.glyph).toMatch(/[─╭╰]/);
+        });
       }),
     ));
 });

@@ -62,8 +62,8 @@ describe('in colour', () => {
       ],
       coloured,
     );
-    expect(line?.map(({ text: run, tone }) => `${tone} ${run.length}`)).toEqual(['leader-0 18', 'leader-1 12']);
-    expect(tonesOf(names).slice(0, 4)).toEqual(['leader-0:■', 'dim:cp-1', 'leader-1:■', 'dim:cp-2']);
+    expect(line?.map(({ text: run, tone }) => `${tone} ${run.length}`)).toEqual(['member-0 18', 'member-1 12']);
+    expect(tonesOf(names).slice(0, 4)).toEqual(['member-0:■', 'dim:cp-1', 'member-1:■', 'dim:cp-2']);
   });
 
   test('who was elected just now has its colour and its name at once', () => {
@@ -74,7 +74,7 @@ describe('in colour', () => {
       ],
       coloured,
     );
-    expect(line?.at(-1)).toEqual({ text: '▇', tone: 'leader-2' });
+    expect(line?.at(-1)).toEqual({ text: '▇', tone: 'member-2' });
     expect(tonesOf(names)).toContain('dim:cp-3');
   });
 
@@ -93,6 +93,12 @@ describe('in colour', () => {
 test('an hour is shown once it was seen, with the columns that there are', () => {
   const leader = { ...view(members).leader, changesSeconds: 3600 };
   const [title = ''] = textOf(leaderLines(stage({ view: view(members, { leader }), columns: 60, rows: 3 })));
+  expect(title.trimEnd()).toBe('leaders, last 1h   no change');
+});
+
+test('where no leader was seen, it does not say that there was no change', () => {
+  const leader = { changes: 0, changesSeconds: 3600, spans: [] };
+  const [title = ''] = textOf(leaderLines(stage({ view: view(members, { leader }) })));
   expect(title.trimEnd()).toBe('leaders, last 1h');
 });
 
