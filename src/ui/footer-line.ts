@@ -2,6 +2,7 @@ import { width } from '../text/width.ts';
 import type { Frame } from './frame.ts';
 import { speedText } from './header/freshness.ts';
 import type { Line, Span } from './pane.ts';
+import { breachDiagnostic } from './reduce/diagnostics.ts';
 import { type Overlay, type Prompt, promptOf } from './state.ts';
 import { cell, foreign, row, span, widthOf } from './widgets/row.ts';
 
@@ -29,7 +30,7 @@ export function footerLine(frame: Frame): Line {
 type Mention = readonly [keys: string, label: string];
 
 /** The keys in the order in which they claim room: those of what lies over the screen, else the ones of this moment. */
-function mentioned({ state, host, diagnosis }: Frame): readonly Mention[] {
+function mentioned({ state, host, diagnosis, view }: Frame): readonly Mention[] {
   const { overlay, paused, selected, focus, filter } = state;
   if (overlay.kind !== 'none') {
     // What is typed there is part of the answer.
@@ -39,7 +40,10 @@ function mentioned({ state, host, diagnosis }: Frame): readonly Mention[] {
     return [...own, ...everywhere.filter(([key]) => own.every(([keys]) => keys !== key))];
   }
   const trouble = diagnosis.badge.level !== 'ok' && selected === undefined;
-  const opens = focus === 'members' ? (trouble ? 'all steps' : 'member') : focus === 'events' ? 'log' : 'open';
+  const available = host.diagnostics.map(({ id }) => id);
+  const test = breachDiagnostic(state, view, available)?.id;
+  const ofEvents = test === undefined ? 'log' : `test: ${test}`;
+  const opens = focus === 'members' ? (trouble ? 'all steps' : 'member') : focus === 'events' ? ofEvents : 'open';
   const pace: Mention =
     host.mode === 'replay'
       ? ['+ -', `speed x${speedText(host.replay?.speed ?? 1)}`]

@@ -105,6 +105,7 @@ function stackLines(frame: Frame, view: ClusterView, { slots, columns }: Stack, 
 function marked({ state }: Frame, pane: PaneId, lines: readonly Line[]): readonly Line[] {
   if (state.focus !== pane) return lines;
   const [[word = span(''), ...spans] = [], ...others] = lines;
+  if (word.tone === 'selected') return lines;
   return [[span(word.text, 'key'), ...spans], ...others];
 }
 

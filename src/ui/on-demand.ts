@@ -17,7 +17,7 @@ export function createRuns(host: Host, tools: ScreenTools) {
   let diagnostic: OnDemand | undefined;
   let running: OnDemand | undefined;
   const followDiagnostic = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
-    if (after.kind === 'diagnostic' && before.kind === 'diagnostics')
+    if (after.kind === 'diagnostic' && before.kind !== 'diagnostic')
       diagnostic = startDiagnostic(after.id, host, tools);
     if (before.kind !== 'diagnostic') return;
     if (after.kind !== 'diagnostic') diagnostic?.cancel();

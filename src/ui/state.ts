@@ -127,6 +127,8 @@ export type Overlay =
   | {
       readonly kind: 'diagnostic';
       readonly id: string;
+      /** Whose trouble it was opened for: the id of a member, or 'cluster'. */
+      readonly subject?: string | undefined;
       readonly events: readonly DiagnosticEvent[];
       readonly running: boolean;
       /** What a person has to agree to before it goes on. */

@@ -4,7 +4,7 @@ import { type KeyRow, noSample, type WhenDisabled } from './key-row.ts';
 export const tableKeys: readonly KeyRow[] = [
   {
     keys: ['enter'],
-    help: 'open what the cursor is on: the trouble, a member, a chart, the log',
+    help: 'open what the cursor is on: the trouble, a member, a chart, the log; on a breach the diagnostic that explains it',
     action: { kind: 'open' },
     whenDisabled: (_, __, { view }) => (view && view.members.length > 0 ? undefined : 'no member is known yet'),
   },
@@ -64,7 +64,7 @@ export const eventKeys: readonly KeyRow[] = [
   {
     keys: ['l'],
     help: 'all that happened; ENTER opens the single events, b goes to that time',
-    action: { kind: 'overlay', overlay: { kind: 'log' } },
+    action: { kind: 'log' },
   },
 ];
 

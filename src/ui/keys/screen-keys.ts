@@ -12,8 +12,8 @@ export const programKeys: readonly KeyRow[] = [
   },
   {
     keys: ['D'],
-    help: 'diagnostics: what etcd and its host can be asked on demand',
-    action: { kind: 'overlay', overlay: { kind: 'diagnostics', cursor: 0 } },
+    help: 'diagnostics: what etcd and its host can be asked on demand; it opens on the one that fits the trouble',
+    action: { kind: 'diagnostics' },
     whenDisabled: (_, { mode, diagnostics }) =>
       diagnostics.length > 0
         ? undefined

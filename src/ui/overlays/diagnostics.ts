@@ -33,9 +33,20 @@ export function diagnosticLines(props: OverlayProps): Line[] {
   const result = overlay.events.find((event) => event.kind === 'result')?.result;
   if (overlay.question !== undefined)
     return page(`Diagnostic: ${foreign(title, props.look)}`, questionLines(overlay.question, props), 0, props);
-  const lines = result ? resultLines(result, props) : progressLines(overlay.events, overlay.running, props);
+  const lines = [
+    ...hostLines(overlay.id, overlay.subject, props),
+    ...(result ? resultLines(result, props) : progressLines(overlay.events, overlay.running, props)),
+  ];
   const state = overlay.running ? '   running, Esc cancels' : '';
   return page(`Diagnostic: ${foreign(title, props.look)}${state}`, lines, props.state.overlayScroll ?? 0, props);
+}
+
+/** What is well on this host says nothing of a member on another one. */
+function hostLines(id: string, subject: string | undefined, { host, view, columns, look }: OverlayProps): Line[] {
+  const member = view.members.find((one) => one.id === subject);
+  if (member === undefined || host.diagnostics.find((one) => one.id === id)?.needs !== 'host') return [];
+  const text = `It looks at this host. If ${member.label} runs on another one, run it there: etcdoc diagnose ${id}`;
+  return [...textLines(foreign(text, look), columns, 'dim'), row(columns, [])];
 }
 
 const questionLines = (question: string, { columns, look }: OverlayProps): Line[] => [

@@ -2,7 +2,7 @@ import { clockTime } from '../../model/basics/clock.ts';
 import type { Line } from '../pane.ts';
 import { happeningLine } from '../widgets/happening-line.ts';
 import { type LogRow, logRows } from '../widgets/happening-list.ts';
-import { block, cell, foreign, row, span, textLines } from '../widgets/row.ts';
+import { block, cell, foreign, row, span, textLines, textOf } from '../widgets/row.ts';
 import type { OverlayProps } from './overlay.ts';
 
 /** All that happened, filtered, with the single events of what is open. The chosen row is always in sight. */
@@ -25,7 +25,7 @@ export function logLines(props: OverlayProps): Line[] {
 /** From this width on the clock has seconds. */
 const wide = 60;
 
-const chosen = (line: Line): Line => [span(line.map(({ text }) => text).join(''), 'selected')];
+const chosen = (line: Line): Line => [span(textOf(line), 'selected')];
 
 function titleLine(rows: readonly LogRow[], { view, state, look, columns }: OverlayProps): Line {
   const all = view.happenings?.length ?? 0;

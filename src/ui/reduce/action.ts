@@ -13,7 +13,7 @@ export type Action =
   | { readonly kind: 'quit' | 'suspend' | 'repaint' | 'sampleNow' | 'write' | 'copy' | 'record' | 'report' }
   | { readonly kind: 'move'; readonly by: Motion }
   | { readonly kind: 'focusNext' | 'focusPrevious' | 'zoom' }
-  | { readonly kind: 'open' | 'back' }
+  | { readonly kind: 'open' | 'back' | 'diagnostics' | 'log' }
   | { readonly kind: 'end' }
   /** A pane alone on the screen, and back. */
   | { readonly kind: 'alone'; readonly pane: PaneId }

@@ -1,11 +1,13 @@
 import { clockTime } from '../../model/basics/clock.ts';
 import { blankView } from '../../model/view/blank-view.ts';
 import type { LogOverlay, UiState } from '../state.ts';
-import { type LogRow, logRows } from '../widgets/happening-list.ts';
+import { chosenHappening, type LogRow, logRows } from '../widgets/happening-list.ts';
 import type { Context, Reducers } from './action.ts';
 
 /** What keys do on the page of all that happened. */
 export const logReducers: Reducers = {
+  log: (state, _, { view }) =>
+    state.overlay.kind === 'log' ? { ...state, overlay: { kind: 'none' } } : openLog(state, view),
   toggleHappening(state, _, context) {
     const id = chosenRow(state, context)?.happening.id;
     if (id === undefined || state.overlay.kind !== 'log') return state;
@@ -25,6 +27,12 @@ export const logReducers: Reducers = {
   },
   filterHappenings: (state) => withLog(state, { prompt: { kind: 'prompt', ask: 'filter', text: '' } }),
 };
+
+/** The page, at what is chosen in the pane of what happened. */
+export const openLog = (state: UiState, view: Context['view']): UiState => ({
+  ...state,
+  overlay: { kind: 'log', chosen: view && chosenHappening(view, state)?.id },
+});
 
 /** Chooses another row. It is kept by its key: what happens meanwhile does not move the choice. */
 export function chooseRow(state: UiState, { view }: Context, step: (at: number, count: number) => number): UiState {

@@ -1,10 +1,11 @@
 import { orderedMembers } from '../members/order.ts';
 import { selectedIndex } from '../members/rows.ts';
 import { promptOf, type UiState, withPrompt } from '../state.ts';
-import { listedHappenings } from '../widgets/happening-list.ts';
 import { markedWriter, orderedWriters } from '../writers/order.ts';
 import type { Context, Reducers } from './action.ts';
 import { act } from './action-run.ts';
+import { breachDiagnostic, runFitting, runListed } from './diagnostics.ts';
+import { openLog } from './log.ts';
 import { live } from './time.ts';
 
 const none = { kind: 'none' } as const;
@@ -40,11 +41,7 @@ function inDiagnostic(
 function open(state: UiState, context: Context): UiState {
   const { view, diagnostics, trouble, actions } = context;
   const { overlay } = state;
-  if (overlay.kind === 'diagnostics') {
-    const id = diagnostics[overlay.cursor];
-    if (id === undefined) return state;
-    return { ...state, overlay: { kind: 'diagnostic', id, events: [], running: true }, overlayScroll: 0 };
-  }
+  if (overlay.kind === 'diagnostics') return runListed(state, overlay.cursor, context);
   if (overlay.kind === 'actions') {
     const chosen = actions[overlay.cursor];
     return chosen === undefined ? state : act(state, { wanted: { id: chosen } }, context);
@@ -63,8 +60,8 @@ function open(state: UiState, context: Context): UiState {
     return { ...state, overlay: { kind: 'writer', resource, writer }, overlayScroll: 0 };
   }
   if (state.focus === 'events') {
-    const first = view && listedHappenings(view, state.filter, state.ongoingOnly)[state.scroll.events ?? 0];
-    return { ...state, overlay: { kind: 'log', chosen: first?.id } };
+    const fitting = breachDiagnostic(state, view, diagnostics);
+    return fitting ? runFitting(state, fitting, context) : openLog(state, view);
   }
   if (state.focus === 'advice' || (state.focus === 'members' && trouble && state.selected === undefined))
     return { ...state, overlay: { kind: 'advice' }, overlayScroll: 0 };

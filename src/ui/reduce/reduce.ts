@@ -1,6 +1,7 @@
 import type { UiState } from '../state.ts';
 import type { Action, Context, Reducers } from './action.ts';
 import { actionRunReducers } from './action-run.ts';
+import { diagnosticsReducers } from './diagnostics.ts';
 import { logReducers } from './log.ts';
 import { navigationReducers } from './navigation.ts';
 import { overlayReducers } from './overlay.ts';
@@ -13,6 +14,7 @@ const reducers: Reducers = {
   ...timeReducers,
   ...tableReducers,
   ...overlayReducers,
+  ...diagnosticsReducers,
   ...actionRunReducers,
   ...logReducers,
   ...promptReducers,

@@ -34,3 +34,14 @@ export function logRows(view: ClusterView, { filter, overlay }: UiState): { rows
   const cursor = rows.findIndex(({ key }) => key === chosen);
   return { rows, cursor: Math.max(0, cursor) };
 }
+
+/** The happening that keys act on: that of the chosen row of the page, or the first in sight of the pane while it has the focus. */
+export function chosenHappening(view: ClusterView, state: UiState): Happening | undefined {
+  if (state.overlay.kind === 'log') {
+    const { rows, cursor } = logRows(view, state);
+    return rows[cursor]?.happening;
+  }
+  if (state.focus !== 'events') return undefined;
+  const listed = listedHappenings(view, state.filter, state.ongoingOnly);
+  return listed[Math.min(state.scroll.events ?? 0, listed.length - 1)];
+}

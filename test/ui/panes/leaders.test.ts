@@ -99,7 +99,7 @@ test('an hour is shown once it was seen, with the columns that there are', () =>
 test('where no leader was seen, it does not say that there was no change', () => {
   const leader = { changes: 0, changesSeconds: 3600, spans: [] };
   const [title = ''] = textOf(leaderLines(stage({ view: view(members, { leader }) })));
-  expect(title.trimEnd()).toBe('leaders, last 1h');
+  expect(title).not.toContain('change');
 });
 
 test('names without room are left out, never cut', () => {

@@ -1,0 +1,90 @@
+import { describe, expect, test } from 'vitest';
+import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
+import { diagnosticForHappening, diagnosticForView } from '../../src/model/summary/fitting-diagnostic.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
+import { plainText } from '../../src/ui/frame-lines.ts';
+import { playTo } from './replay/replay.ts';
+import { screenOf } from './screen-of.ts';
+
+async function viewOf(recording: string, seconds: number): Promise<ClusterView> {
+  const { latest } = await playTo(recording, seconds);
+  if (latest === undefined) throw new Error('an empty recording');
+  return latest;
+}
+
+/** The screen of a moment of a recording as if it were live, and the diagnostics that were started. */
+async function live(recording: string, seconds: number, offered = diagnostics) {
+  const view = await viewOf(recording, seconds);
+  const started: string[] = [];
+  const { press, screen } = screenOf({
+    views: [view],
+    now: () => view.at,
+    diagnostics: offered,
+    async *runDiagnostic(id) {
+      started.push(id);
+      yield* [];
+    },
+  });
+  const seenAfter = (...keys: string[]) => {
+    press(...keys);
+    return plainText(screen.frame());
+  };
+  return { seenAfter, started };
+}
+
+test.each([
+  ['slow-disk', 34, 'disk'],
+  ['member-killed', 16, 'health'],
+  ['nospace', 14, 'keyspace'],
+  ['../incidents/slow-network', 120, 'network'],
+  ['../incidents/large-reads', 18, 'clients'],
+])('%s after %i s is explained by %s', async (recording, seconds, id) => {
+  const view = await viewOf(recording, seconds);
+  const breaches = (view.happenings ?? []).flatMap((one) => diagnosticForHappening(one, view)?.id ?? []);
+  expect([diagnosticForView(view)?.id, ...breaches]).toEqual([id, id]);
+});
+
+describe('D', () => {
+  test('opens on the diagnostic that fits the trouble, runs nothing, and closes again', async () => {
+    const { seenAfter, started } = await live('slow-disk', 34);
+    expect(seenAfter('D')).toMatch(/^> disk /m);
+    expect(seenAfter('D')).not.toContain('Diagnostics:');
+    expect(started).toEqual([]);
+  });
+
+  test('opens on the first one while all is well', async () => {
+    expect((await live('healthy-3', 19)).seenAfter('D')).toMatch(/^> health /m);
+  });
+});
+
+describe('ENTER on a breach', () => {
+  test('runs the diagnostic that the footer names, which says whose host it looks at', async () => {
+    const { seenAfter, started } = await live('slow-disk', 34);
+    expect(seenAfter('7')).toContain('ENTER test: disk');
+    expect(seenAfter('enter')).toContain('If cp-2 runs on another one, run it there: etcdoc diagnose disk');
+    expect(started).toEqual(['disk']);
+  });
+
+  test('shows what a costly one costs, and runs it at the next ENTER', async () => {
+    const { seenAfter, started } = await live('nospace', 14);
+    expect(seenAfter('7', 'enter')).toMatch(/^> keyspace .*\n +Counts keys/m);
+    expect(started).toEqual([]);
+    seenAfter('enter');
+    expect(started).toEqual(['keyspace']);
+  });
+
+  test('leaves its events to l', async () => {
+    const { seenAfter } = await live('slow-disk', 34);
+    expect(seenAfter('7', 'l', 'enter')).toMatch(/^ +[\d:]+ {2}cp-2 WAL fsync/m);
+    expect(seenAfter('D')).toMatch(/^> disk /m);
+  });
+
+  test.each([
+    ['that is over', 'member-killed', 29, diagnostics],
+    ['where nothing can be asked', 'slow-disk', 34, []],
+  ])('%s opens the log', async (_, recording, seconds, offered) => {
+    const { seenAfter, started } = await live(recording, seconds, offered);
+    expect(seenAfter('7', 'enter')).toContain('What happened, all of it');
+    expect(started).toEqual([]);
+  });
+});
