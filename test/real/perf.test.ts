@@ -112,7 +112,8 @@ test('in top ENTER agrees; Esc removes the keys, and to leave the program remove
   const terminal = await openProgram(['top', '--endpoints', on.endpoints.join(',')], { columns: 120 });
   try {
     await terminal.until((screen) => screen.includes(member.name), 'the member');
-    terminal.send('D');
+    // A disk that is slow here would open the list at another one.
+    terminal.send('Dg');
     await terminal.until((screen) => screen.includes('> health'), 'the list');
     terminal.send('j'.repeat(diagnostics.findIndex(({ id }) => id === 'perf')));
     await terminal.until((screen) => screen.includes('> perf'), 'perf in the list');

@@ -21,9 +21,10 @@ const isAscii = (text: string) => [...text].every((character) => character < '\x
 
 const wide = { columns: 120, rows: 40 };
 
-test('on a UTF-8 terminal with 256 colours the charts are dots and the colours repeat what words say', async () => {
+test('on a UTF-8 terminal with 256 colours the charts are dots and lines, and the colours repeat what words say', async () => {
   const terminal = await openReplay(fixture('slow-disk'), [], wide);
   expect(terminal.screen()).toMatch(/[\u2801-\u28ff]/);
+  expect(terminal.screen()).toContain('╭─');
   expect(palettes(terminal.takeOutput())).toEqual(new Set([256]));
 });
 

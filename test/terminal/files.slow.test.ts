@@ -110,7 +110,7 @@ test('keys of a live session act while the endpoint refuses', async () => {
     ['R', /recording to .*\.ndjson/],
     ['r', without(/recording to/)],
     ['R', /recording stopped: .*\.ndjson, \d+ bytes/],
-    ['D', /^Diagnostics: [\s\S]*> health[\s\S]*hashkv/m],
+    ['D', /^Diagnostics: [\s\S]* health[\s\S]*hashkv/m],
     ['down', /^> [a-z]/m],
     ['esc', without(/^Diagnostics: /m)],
   ]);

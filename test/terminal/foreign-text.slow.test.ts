@@ -120,8 +120,10 @@ test('what stands right of a hostile name stands where it stood beside a plain o
   const lines = terminal.lines();
   const head = lines.findIndex((line) => line.startsWith('  MEMBER '));
   const shown = (row: number, column: number) => terminal.cell(row, column).text.trim();
-  for (const title of [' ms ', ' commit ', ' behind ', ' peers ']) {
-    const end = (lines[head]?.indexOf(title) ?? 0) + title.length - 1;
+  const titles = [...(lines[head] ?? '').matchAll(/ (?:ms|behind|peers)(?= )/g)];
+  expect(titles.length).toBeGreaterThanOrEqual(3);
+  for (const { 0: title, index } of titles) {
+    const end = index + title.length;
     for (const row of [head + 1, head + 2, head + 3]) {
       expect(shown(row, end - 1), `${title}: ${lines[row]}`).toMatch(/[\ds]/);
       expect(shown(row, end), `${title}: ${lines[row]}`).toBe('');

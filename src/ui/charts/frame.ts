@@ -91,9 +91,8 @@ function gridLines(grid: Grid, labels: ReadonlyMap<number, Label>, { columns, lo
 /** `-5m    -2m30s    now` under a chart; a legend that has room stands in place of the middle. */
 function timeAxis(wide: number, seconds: number, columns: number, legend: readonly Line[] = []): Line {
   const left = `-${spanWords(wide * seconds)}`;
-  const entries = legend.filter((entry) => entry.length > 0);
   const middle = ['   ', ' ']
-    .map((gap) => entries.flatMap((entry, at) => (at === 0 ? entry : [span(gap), ...entry])))
+    .map((gap) => legend.flatMap((entry, at) => (at === 0 ? entry : [span(gap), ...entry])))
     .find((spans) => spans.length > 0 && widthOf(spans) + 2 * (left.length + 2) <= wide) ?? [
     span(`-${spanWords((wide * seconds) / 2)}`, 'faint'),
   ];

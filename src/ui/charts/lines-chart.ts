@@ -108,9 +108,8 @@ function labelsOf(axis: Axis, rows: number, unit: Lines['unit'], levels: Levels 
   return labels;
 }
 
-/** `── cp-1`; nothing where a line cannot be told from the others. */
+/** `── cp-1` */
 function legendOf({ tone, isHeavy }: Series, { label }: MemberView, { look }: PaneProps): Span[] {
-  if (look.colors === 'none' && !isHeavy) return [];
   return [span(strokeOf(look, isHeavy).charAt(0).repeat(2), tone), span(` ${foreign(label, look)}`, 'dim')];
 }
 

@@ -4,6 +4,8 @@ import { startLoad } from '../../lab/load.ts';
 import { addLearner, promote } from '../../lab/membership.ts';
 import { fillQuota, recoverQuota } from '../../lab/quota.ts';
 import { slowDisk } from '../../lab/slow-disk.ts';
+import { pressAll } from '../../terminal/press.ts';
+import { showsFrame } from '../../terminal/screen-words.ts';
 import { labOfFile, othersOf } from '../scenarios/lab.ts';
 import { openTop, row, wellWith } from './top.ts';
 
@@ -21,10 +23,17 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
     new RegExp(`^ DEGRADED  ${name} has a slow disk\\.`),
     row(name, 'attention', '.* \\d+! +\\d+! '),
     // The chart is drawn by the bound of the configuration too.
-    new RegExp(`^fsync p99   ${name} \\d+ ms   the others (.*\\n){1,2} +128 ┈`, 'm'),
+    new RegExp(`^fsync p99   ${name} now \\d+ ms +the others (.*\\n){1,3} +128 ┈`, 'm'),
   );
   for (const other of othersOf(cluster, follower)) expect(screen).toMatch(row(other.name, 'well', '[^!\\n]*$'));
   await top.logs(/slow disk.* p99 \d+ ms > 128 ms/);
+  await pressAll(top, [
+    ['7', /ENTER test: disk/],
+    ['enter', new RegExp(`^Diagnostic: The disk of etcd.*\\n.*If ${name} runs on another one`, 'm')],
+    ['esc', /^> disk/m],
+    ['esc', showsFrame],
+    ['esc', /ENTER all steps/],
+  ]);
   await top.keysAnswer();
   await heal();
   await top.shows(row(name, 'well'), wellWith(3));

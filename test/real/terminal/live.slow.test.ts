@@ -82,7 +82,8 @@ test('a mark and a recording of the live session: on the screen, and in the file
 test('a diagnostic runs from the list, shows its verdict, and Esc goes back step by step', async () => {
   const terminal = await openLive();
   await pressAll(terminal, [
-    ['D', /^Diagnostics: [\s\S]*^> health/m],
+    ['D', /^Diagnostics: /m],
+    ['g', /^> health/m],
     ['enter', /^Diagnostic: .*\n(OK|WARNING) /m],
     ['esc', /^Diagnostics: [\s\S]*^> health/m],
     ['down', /^> writers/m],

@@ -45,7 +45,9 @@ describe('the grid', () => {
     expect(tones.filter((tone) => /^warning:\*+$/.test(tone)).length).toBeGreaterThan(0);
     expect(tones.filter((tone) => /^member-\d:-+$/.test(tone)).length).toBeGreaterThan(0);
     const view = slowDisk({ members: slowDisk().members.toReversed() });
-    const shared = draw({ view, trend: trendOf([0.004, 0.004]) }).flatMap((line) => tonesOf(line));
+    const shared = draw({ view, trend: trendOf([0.004, 0.004]) })
+      .slice(0, -1)
+      .flatMap((line) => tonesOf(line));
     expect(shared.filter((tone) => tone.startsWith('member-'))).toEqual([]);
   });
 
@@ -71,8 +73,8 @@ describe('the grid', () => {
   });
 
   test('has the axis of time where there is room, and the unit at its foot', () => {
-    expect(seen({ view: well }).at(-1)).toMatch(/^ {7}-6m +-3m +now$/);
-    expect(seen().at(-1)).toMatch(/^ {7}-6m +\*\* cp-3 +now$/);
+    expect(seen().at(-1)).toMatch(/^ {7}-6m +-- cp-1 +-- cp-2 +\*\* cp-3 +now$/);
+    expect(seen({ columns: 36 }).at(-1)).toMatch(/^ {7}-6m +-3m +now$/);
     expect(seen().at(-2)).toMatch(/^ +1 ms/);
     expect(seen({ rows: 7 }).at(-1)).toMatch(/^ +1 ms/);
   });
