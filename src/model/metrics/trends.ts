@@ -19,6 +19,8 @@ export type Trend = {
 export type TrendRequest = {
   readonly metric: MetricId;
   readonly memberId: string;
+  /** For round trips: those to this peer alone, instead of the longest. */
+  readonly peerId?: string | undefined;
   readonly columns: number;
   readonly secondsPerColumn: number;
 };
@@ -40,8 +42,8 @@ type ColumnSpan = {
 export function createTrends() {
   const memory = new Map<string, Map<number, KnownColumn>>();
 
-  function columnsOf({ metric, memberId, secondsPerColumn, columns }: TrendRequest, run: number) {
-    const key = `${run} ${metric} ${secondsPerColumn} ${memberId}`;
+  function columnsOf({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, run: number) {
+    const key = `${run} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
     const known = memory.get(key) ?? new Map<number, KnownColumn>();
     memory.delete(key);
     memory.set(key, known);
@@ -51,7 +53,7 @@ export function createTrends() {
   }
 
   return (request: TrendRequest, moment: Moment | undefined, windowSeconds: number): Trend => {
-    const { metric, memberId, columns, secondsPerColumn } = request;
+    const { memberId, columns, secondsPerColumn } = request;
     const width = secondsPerColumn * 1000;
     const current = Math.floor((moment?.at ?? 0) / width);
     const known = columnsOf(request, moment?.forwardFrom ?? -1);
@@ -63,7 +65,7 @@ export function createTrends() {
       if (drawnColumn === undefined) {
         const moments = momentsSince(column * width, end, moment);
         const start = moments[0]?.sampleNumber ?? end + 1;
-        drawnColumn = { ...columnOf(metric, { memberId, moments, windowSeconds }), start };
+        drawnColumn = { ...columnOf(request, { memberId, moments, windowSeconds }), start };
         if (column < current) known.set(column, drawnColumn);
       }
       drawn.push(drawnColumn);
@@ -96,13 +98,14 @@ function momentsSince(at: number, end: number, now: Moment | undefined): readonl
   }
 }
 
-function columnOf(metric: MetricId, span: ColumnSpan): Column {
+function columnOf({ metric, peerId }: TrendRequest, span: ColumnSpan): Column {
   const failed = span.moments.some((then) => {
     const member = then.member(span.memberId);
     // Who refuses our user has answered.
     return member !== undefined && !refusesStatus(member) && (member.statusError !== undefined || !answered(member));
   });
-  const { recipe } = registry[metric];
+  const own = registry[metric].recipe;
+  const recipe = own.kind === 'roundTrip' ? { ...own, to: peerId } : own;
   const value = isWindowed(recipe) ? (overColumn(recipe, span) ?? withoutPages(recipe, span)) : highestIn(recipe, span);
   return { value, failed };
 }

@@ -6,6 +6,7 @@ import type { Line, PaneProps } from '../pane.ts';
 import type { UiState } from '../state.ts';
 import { databaseChart, loadChart } from './area-charts.ts';
 import { metricChart } from './lines-chart.ts';
+import { roundTripChart } from './round-trips.ts';
 
 type Chart = {
   readonly title: string;
@@ -25,7 +26,7 @@ export const charts: Readonly<Record<ChartId, Chart>> = {
   fsync: { title: 'WAL fsync', draw: linesOf('walFsyncP99') },
   commit: { title: 'backend commit', draw: linesOf('backendCommitP99') },
   database: { title: 'database size', draw: databaseChart, withoutMetrics: true },
-  'round-trip': { title: 'round trips between members', draw: linesOf('peerRttP99') },
+  'round-trip': { title: 'round trips between members', draw: roundTripChart },
   behind: { title: 'raft entries behind', draw: linesOf('raftIndexLag'), withoutMetrics: true },
   backlog: { title: 'entries not applied yet', draw: linesOf('applyBacklog'), withoutMetrics: true },
   'slow-requests': { title: 'slow requests', draw: linesOf('slowApplyPerSecond') },

@@ -38,7 +38,7 @@ export function metricChart(props: PaneProps, metric: MetricId, { title, brief =
 }
 
 /** Each line in the colour of its member, the worst one on top, with the bound in sight. */
-function linesChart(props: PaneProps, chart: Lines): Line[] {
+export function linesChart(props: PaneProps, chart: Lines): Line[] {
   const { view, look, state } = props;
   const { unit, levels, lines } = chart;
   const { high, wide } = chartRoom(props, true);
