@@ -135,18 +135,18 @@ export const leaderChangesCheck: Check = {
   clearSeconds: 10,
   evaluate: (facts, context) => {
     const { warning = Infinity, critical = Infinity, criticalWithinSeconds = countedSeconds } = boundsOf(context);
-    const isCritical = changesIn(context.moment, criticalWithinSeconds, facts) >= critical;
+    const isCritical = changesIn(context.moment, criticalWithinSeconds, facts) >= Math.max(1, critical);
     const seconds = isCritical ? criticalWithinSeconds : countedSeconds;
     const threshold = isCritical ? critical : warning;
     const value = changesIn(context.moment, seconds, facts);
-    if (value < threshold) return [];
+    if (value < Math.max(1, threshold)) return [];
     const stable = secondsStable(context.moment, facts);
     return {
       severity: stable !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
       value,
       threshold,
       unit: 'count',
-      text: `${formatInteger(value)} leader changes in ${seconds / 60} min${stable === undefined ? '' : `, none for ${formatDuration(stable)}`}`,
+      text: `${formatInteger(value)} leader ${value === 1 ? 'change' : 'changes'} in ${seconds / 60} min${stable === undefined ? '' : `, none for ${formatDuration(stable)}`}`,
       remedy: remedies['leader-changes'],
       source: 'etcd mixin etcdHighNumberOfLeaderChanges (4 in 15 min)',
     };
@@ -156,7 +156,10 @@ export const leaderChangesCheck: Check = {
     if ('text' in withoutApi) return withoutApi;
     const { warning = Infinity, critical = Infinity } = boundsOf(context);
     const seen = context.moment.historySeconds();
-    if (seen >= countedSeconds || facts.members.some((member) => alwaysFewer(member, Math.min(warning, critical))))
+    if (
+      seen >= countedSeconds ||
+      facts.members.some((member) => alwaysFewer(member, Math.max(1, Math.min(warning, critical))))
+    )
       return [];
     return unmeasuredCluster(countedSeconds - seen);
   },

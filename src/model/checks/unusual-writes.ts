@@ -91,7 +91,7 @@ export const writeLoadCheck: Check = {
     const rate = writesOf(facts);
     if (rate === undefined) return [];
     const { warning = bounds.warning, critical = Infinity } = context.bounds;
-    if (rate < Math.min(bounds.info, warning, critical)) return [];
+    if (rate === 0 || rate < Math.min(bounds.info, warning, critical)) return [];
     const severity = rate >= critical ? 'critical' : rate >= warning ? 'warning' : 'info';
     const from = { critical, warning, info: bounds.info }[severity];
     return {
