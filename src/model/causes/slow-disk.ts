@@ -81,8 +81,13 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     ],
     against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
     steps: [
-      onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
-      onHost(member, 'pidstat -d 1', 'who else writes there'),
+      {
+        ...onHost(member, 'etcdoc diagnose disk', 'how busy it is, who else writes there'),
+        byHand: [
+          onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
+          onHost(member, 'pidstat -d 1', 'who else writes there'),
+        ],
+      },
       leads &&
         context.view.alarms.length === 0 &&
         successor &&

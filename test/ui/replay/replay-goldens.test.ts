@@ -17,7 +17,12 @@ const moments: readonly Moment[] = [
     recording: 'slow-disk',
     at: 34,
     moment: 'slow',
-    says: [/^ DEGRADED {2}cp-2 has a slow disk/, /^▲ cp-2 .*\d+!/m, /^do +on cp-2 +iostat/m, /▲ cp-2: slow disk/],
+    says: [
+      /^ DEGRADED {2}cp-2 has a slow disk/,
+      /^▲ cp-2 .*\d+!/m,
+      /^do +on cp-2 +etcdoc diagnose disk/m,
+      /▲ cp-2: slow disk/,
+    ],
   },
   {
     recording: 'member-killed',
