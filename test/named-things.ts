@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { configSchema, keysUnder } from '../src/cli/options/config-schema.ts';
+import { configSchemaWith, keysUnder as keysOfSchema } from '../src/cli/options/config-schema.ts';
 import { variableNames } from '../src/cli/options/read-settings.ts';
 import { type SettingKey, settings } from '../src/cli/options/settings.ts';
 import { createProgram } from '../src/cli/program.ts';
@@ -133,6 +133,8 @@ export function unknownInPage(page: string, folder: string): string[] {
   ];
 }
 
+const keysUnder = (path: readonly string[]) => keysOfSchema(path, configSchemaWith([]));
+
 /** `etcd.daemon_port`: a key of the config file by its path. */
 function unknownKey(path: readonly string[]): string[] {
   if (path.length < 2 || !keysUnder([]).includes(path[0] ?? '')) return [];
@@ -143,7 +145,9 @@ function unknownKey(path: readonly string[]): string[] {
 /** An example of the config file, told by its first key. */
 function unknownKeys(text: string): string[] {
   if (!keysUnder([]).includes(/^(\w+):/m.exec(text)?.[1] ?? '')) return [];
-  const issues = configSchema.safeParse(load(text)).error?.issues ?? [];
+  const content = load(text) as { readonly metrics?: object };
+  const own = Object.keys(content.metrics ?? {}).map((name) => ({ name, below: false }));
+  const issues = configSchemaWith(own).safeParse(content).error?.issues ?? [];
   return issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' ? issue.keys.map((key) => `config key ${key}`) : [],
   );

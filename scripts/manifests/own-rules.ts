@@ -1,13 +1,14 @@
 import { alertName } from '../../src/daemon/outputs/alertmanager-alert.ts';
-import { type CheckId, checkIds } from '../../src/model/basics/check-id.ts';
+import { type CheckId, checkIds, limitId } from '../../src/model/basics/check-id.ts';
 import { checks, quietChecks } from '../../src/model/checks/checks.ts';
+import { limitRemedy } from '../../src/model/checks/own-limits.ts';
 import { remedyFor } from '../../src/model/rules/rule.ts';
 import { type AlertingRule, prometheusRule } from './rule-object.ts';
 
 /** The alerts that etcdoc itself raises, one rule per check, and what is to be said when etcdoc is not well. */
 export function ownRulesObject() {
   return prometheusRule('etcdoc', [
-    { name: 'etcdoc', rules: checkIds.filter((id) => !quietChecks.includes(id)).map(checkRule) },
+    { name: 'etcdoc', rules: [...checkIds.filter((id) => !quietChecks.includes(id)).map(checkRule), limitRule] },
     { name: 'etcdoc-itself', rules: itself },
   ]);
 }
@@ -24,6 +25,16 @@ function checkRule(id: CheckId): AlertingRule {
     },
   };
 }
+
+/** One rule for all limits of the configuration: the label `check` tells them apart. */
+const limitRule: AlertingRule = {
+  alert: 'EtcdLimit',
+  expr: `max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${limitId('.+')}", severity=~"warning|critical"}) > 0`,
+  annotations: {
+    summary: 'etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }}).',
+    description: limitRemedy,
+  },
+};
 
 const itself: readonly AlertingRule[] = [
   {

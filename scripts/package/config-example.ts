@@ -33,6 +33,7 @@ export function configExample(): string {
     `# Alerts can also go to ${outputIds.join(', ')}: keys under serve:, see daemon.md in the documentation.`,
     '',
     '# When a number is a warning, and when it is critical: in seconds, bytes and parts of one.',
+    '# For limits on other metrics, waiting times and metrics of your own see limits.md in the documentation.',
     '#thresholds:',
     '#  metrics:',
     ...bounds,

@@ -1,4 +1,4 @@
-import type { AlertDelay } from './alerts/alert-delay.ts';
+import { type AlertDelay, waitOf } from './alerts/alert-delay.ts';
 import { createAlerts } from './alerts/alerts.ts';
 import { eventsOf } from './alerts/event-log.ts';
 import type { RulesOption } from './basics/rules-option.ts';
@@ -60,7 +60,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
   const detector = createDetector(options);
   const history = createHistory(options.memberSamples);
-  const trendOf = createTrends();
+  const trendOf = createTrends(thresholds?.ownMetrics);
   // The alerts of a rule set have waited already.
   const alerts = createAlerts(rules === undefined ? options.alertDelay : 'none');
   /** The alerts at each sample; a list never changes, so it is kept by reference. */
@@ -77,7 +77,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
 
   function viewOf(moment: Moment): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, levelsOf, windowSeconds);
+    const facts = deriveFacts(moment, levelsOf, windowSeconds, thresholds?.ownMetrics);
     const commands = commandsFor(options.distribution, options.reach, facts);
     const { findings, unmeasured } = detector.at(facts, { moment, levelsOf, etcdctl: commands.etcdctl });
     const alertsThen = alertLists.at(number)?.value ?? [];
@@ -90,6 +90,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
       ...facts,
       rules,
       bounds,
+      waits: rules === undefined ? thresholds?.waits : undefined,
       flags: options.reach?.envFlags,
       findings,
       causes,
@@ -115,7 +116,9 @@ export function createMonitor(options: MonitorOptions): Monitor {
       const number = moment.sampleNumber;
       detector.record(moment, history.oldest);
       const derived = viewOf(moment);
-      const changes = alerts.update(derived, derived.findings, moment.mono);
+      const changes = alerts.update(derived, derived.findings, moment.mono, (one, usual) =>
+        waitOf(one, derived, usual),
+      );
       alertLists.record(moment, alerts.list);
       alertLists.forgetBefore(history.oldest);
       const entries = eventsOf(moment, before, changes, derived.causes);

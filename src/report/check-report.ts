@@ -1,8 +1,9 @@
-import type { Unknown } from '../model/basics/reading.ts';
+import type { Reading, Unknown } from '../model/basics/reading.ts';
 import { shortStep, stepText } from '../model/basics/step.ts';
 import { canDrain } from '../model/maintenance/can-drain.ts';
 import type { Drain } from '../model/maintenance/drain.ts';
-import { type MetricId, metricIds, registry } from '../model/metrics/registry.ts';
+import { metricOf, ownMetricIds, readingOf } from '../model/metrics/own-metrics.ts';
+import { type MetricEntry, metricIds } from '../model/metrics/registry.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
 import { unjudgedOf } from '../model/summary/unjudged.ts';
 import { judge } from '../model/summary/verdict.ts';
@@ -34,7 +35,7 @@ export function checkReport(view: ClusterView, options: ReportOptions): CheckV1 
     exitCode: exitCodeFor(exitCode, options),
     diagnosis: diagnosisReport(view),
     cluster: clusterOf(view),
-    members: view.members.map(memberOf),
+    members: view.members.map((member) => memberOf(member, view)),
     endpoints: view.endpoints.map(({ endpoint, error }) => ({ endpoint, error: error.text })),
     findings: view.findings.map(findingOf),
     causes: underAllNames(view.causes).map(causeOf),
@@ -83,7 +84,7 @@ function clusterOf(view: ClusterView): CheckV1['cluster'] {
   };
 }
 
-function memberOf(member: MemberView): CheckV1['members'][number] {
+function memberOf(member: MemberView, view: ClusterView): CheckV1['members'][number] {
   return {
     id: member.id,
     name: member.label,
@@ -98,7 +99,9 @@ function memberOf(member: MemberView): CheckV1['members'][number] {
     error: member.trouble ?? null,
     version: member.version ?? null,
     ...nodeOf(member),
-    readings: Object.fromEntries(metricIds.map((id) => [id, readingOf(member, id)])),
+    readings: Object.fromEntries(
+      [...metricIds, ...ownMetricIds(view)].map((id) => [id, readingReport(readingOf(member, id), metricOf(view, id))]),
+    ),
   };
 }
 
@@ -111,9 +114,7 @@ function nodeOf({
   };
 }
 
-function readingOf(member: MemberView, id: MetricId) {
-  const { value, level, unknown } = member.readings[id];
-  const { unit } = registry[id];
+function readingReport({ value, level, unknown }: Reading, { unit }: MetricEntry) {
   return { value: value ?? null, unit, level, ...(value === undefined && unknown && whyUnknown(unknown.reason)) };
 }
 
@@ -122,6 +123,7 @@ const formerReasons = {
   'no-peers': 'no-observations',
   'no-quota': 'not-exposed',
   'no-host': 'no-metrics',
+  'not-read': 'not-exposed',
   'not-allowed': 'not-asked',
 } as const;
 

@@ -4,8 +4,8 @@ import { hasNoQuota } from '../model/basics/reading.ts';
 import type { Severity } from '../model/basics/severity.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Check } from '../model/checks/check.ts';
-import { checks } from '../model/checks/checks.ts';
-import { type MetricEntry, type MetricId, registry } from '../model/metrics/registry.ts';
+import { checksWith } from '../model/checks/own-limits.ts';
+import { type AnyMetricId, metricOf, readingOf } from '../model/metrics/own-metrics.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
 import type { UnmeasuredCheck } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -26,7 +26,7 @@ export type CheckResult = {
 
 /** The result of every check, in the order of the table. */
 export function checkResults(view: ClusterView, off: ReadonlyMap<CheckId, string> = new Map()): CheckResult[] {
-  return checks.map((check) => {
+  return checksWith(view.bounds).map((check) => {
     const offBecause = off.get(check.id) ?? (hasNoBound(check, view) ? noBound : undefined);
     if (offBecause !== undefined) return { check, state: 'off', unmeasured: [], offBecause };
     const reported = (view.unmeasured ?? []).filter((one) => one.check === check.id);
@@ -62,7 +62,7 @@ const noAnswer = ({ id }: Check, text = 'no member answers'): UnmeasuredCheck =>
 /** Whether a check compares a metric with a bound, and none is set. */
 function hasNoBound({ metric }: Check, view: ClusterView): boolean {
   if (metric === undefined) return false;
-  const entry: MetricEntry = registry[metric];
+  const entry = metricOf(view, metric);
   return entry.check !== undefined && entry.levels === undefined && view.bounds?.[metric] === undefined;
 }
 
@@ -114,11 +114,13 @@ function seenBy({ members, at }: ClusterView, { title, shows }: Check): string |
 }
 
 /** "cp-1 2 ms, cp-2 3 ms" for a check that reads one metric. */
-function valuesOf(view: ClusterView, id: MetricId): string {
-  const values = view.members.flatMap(({ label, readings }) => {
-    const { value, unknown } = readings[id];
+function valuesOf(view: ClusterView, id: AnyMetricId): string {
+  const { title, unit } = metricOf(view, id);
+  const values = view.members.flatMap((member) => {
+    const { label } = member;
+    const { value, unknown } = readingOf(member, id);
     if (hasNoQuota({ unknown })) return [`${label} none`];
-    return value === undefined ? [] : [`${label} ${formatValue(value, registry[id].unit)}`];
+    return value === undefined ? [] : [`${label} ${formatValue(value, unit)}`];
   });
-  return `${registry[id].title} ${values.join(', ')}`;
+  return `${title} ${values.join(', ')}`;
 }

@@ -1,7 +1,9 @@
+import { waitOf } from '../model/alerts/alert-delay.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Step } from '../model/basics/step.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
+import { waitText } from '../model/summary/problems.ts';
 import { unjudgedOf } from '../model/summary/unjudged.ts';
 import { type FailOn, judge } from '../model/summary/verdict.ts';
 import { type Cause, causeText, isExplained } from '../model/view/cause.ts';
@@ -101,7 +103,8 @@ function withoutFoundEndpoints(view: ClusterView): ClusterView {
 }
 
 /** Findings that differ only in the member share their lines; findings of one check share their remedy. */
-function findingsText({ findings, causes }: ClusterView): string {
+function findingsText(view: ClusterView): string {
+  const { findings, causes } = view;
   const same = Map.groupBy(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`);
   const groups = [...same.values()].flatMap(([first, ...others]) => (first ? [{ first, others }] : []));
   return groups
@@ -109,7 +112,9 @@ function findingsText({ findings, causes }: ClusterView): string {
       const next = groups[index + 1]?.first;
       const more = next?.check === first.check && next.remedy === first.remedy;
       const names = [first, ...others].map(({ subjectName }) => subjectName).join(', ');
-      return findingText(first, names, more || isExplained(first, causes), more);
+      const seconds = waitOf(first, view);
+      const text = seconds ? `${first.text}; ${waitText(seconds)}` : first.text;
+      return findingText({ ...first, text }, names, more || isExplained(first, causes), more);
     })
     .join('');
 }

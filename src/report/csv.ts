@@ -1,4 +1,5 @@
 import type { Reading } from '../model/basics/reading.ts';
+import { ownMetricIds } from '../model/metrics/own-metrics.ts';
 import { metricIds } from '../model/metrics/registry.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
@@ -13,7 +14,7 @@ export const metricColumns: readonly string[] = [...new Set([...csvColumns, ...m
 /** A header once, then one row per member and sample; numbers unshortened in base units, unknown ones empty. */
 export const csv: Format = (view, _, isFirst = true) => {
   const rows = view.members.map((member) => rowOf(view, member).map(cell));
-  const all = isFirst ? [[...memberColumns, ...metricColumns], ...rows] : rows;
+  const all = isFirst ? [[...memberColumns, ...metricColumns, ...ownMetricIds(view)], ...rows] : rows;
   return cleanLines(all.map((row) => `${row.join(',')}\n`).join(''));
 };
 
@@ -30,7 +31,7 @@ function rowOf(view: ClusterView, member: MemberView): (string | number | undefi
     member.access,
     member.health,
     member.version,
-    ...metricColumns.map((id) => readings[id]?.value),
+    ...[...metricColumns, ...ownMetricIds(view)].map((id) => readings[id]?.value),
   ];
 }
 

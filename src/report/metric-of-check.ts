@@ -1,4 +1,4 @@
-import type { CheckId } from '../model/basics/check-id.ts';
+import { type CheckId, isLimitId, limitedMetric } from '../model/basics/check-id.ts';
 import { metricIds, registry } from '../model/metrics/registry.ts';
 
 const metrics: ReadonlyMap<string, string> = new Map(
@@ -8,7 +8,7 @@ const metrics: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-/** The registry metric whose level a check looks at; the check's own id where it looks at more than one number. */
+/** The metric whose level a check looks at; the check's own id where it looks at more than one number. */
 export function metricOfCheck(check: CheckId): string {
-  return metrics.get(check) ?? check;
+  return isLimitId(check) ? limitedMetric(check) : (metrics.get(check) ?? check);
 }

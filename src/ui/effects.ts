@@ -5,6 +5,7 @@ import { linesToSave } from './overlays/view.ts';
 import type { Action } from './reduce/action.ts';
 import { intervalOf } from './reduce/prompt.ts';
 import type { UiState } from './state.ts';
+import { familyConfig, familyRows } from './widgets/family-list.ts';
 
 /** What effects may do to the screen itself. */
 export type ScreenTools = {
@@ -29,10 +30,17 @@ export function perform(action: Action, before: UiState, after: UiState, host: H
   } else if (action.kind === 'window') host.monitor.setWindow(after.windowSeconds);
   else if (action.kind === 'submit') submit(before, host, tools);
   else if (action.kind === 'write') tell(host.writeSample(before.paused ?? host.monitor.newest, tools.text()), tools);
-  else if (action.kind === 'copy')
-    tell(host.copy(after.overlay.kind === 'view' ? linesToSave(after, host).join('\n') : tools.text()), tools);
+  else if (action.kind === 'copy') tell(host.copy(configLines(after, host)?.join('\n') ?? tools.text()), tools);
   else if (action.kind === 'record') tell(host.toggleRecording(), tools);
   else if (action.kind === 'report') writeReport(host, tools);
+}
+
+/** The lines for the config file that the open page shows, if it shows any. */
+function configLines(state: UiState, host: Host): readonly string[] | undefined {
+  if (state.overlay.kind === 'view') return linesToSave(state, host);
+  if (state.overlay.kind !== 'metrics') return undefined;
+  const { rows, cursor } = familyRows(host.metricPages(state.paused), state);
+  return rows[cursor] && familyConfig(rows[cursor]);
 }
 
 const intervals: readonly number[] = [0.5, 1, 2, 5, 10, 30];

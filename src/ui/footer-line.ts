@@ -112,6 +112,7 @@ const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Me
   detail: scrolling,
   advice: [...scrolling, ['y', 'copy']],
   log: [...choosing('ENTER', 'open, close'), ['b', 'go there'], ['/', 'filter'], ['y', 'copy']],
+  metrics: [...choosing('ENTER', 'series'), ['/', 'filter'], ['y', 'copy for config']],
   writer: scrolling,
   columns: choosing('SPC', 'on, off, by width'),
   diagnostics: choosing('ENTER', 'run'),
@@ -138,6 +139,7 @@ function keySpans(mentions: readonly Mention[], columns: number): Span[] {
 const asks: Readonly<Record<Prompt['ask'], string>> = {
   mark: 'name of the mark (may be empty): ',
   filter: 'filter: ',
+  family: 'words in its name or help: ',
   jump: 'jump to (14:01, -5m): ',
   interval: 'interval in seconds: ',
 };

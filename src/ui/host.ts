@@ -3,6 +3,7 @@ import type { ActionId } from '../model/basics/action-id.ts';
 import type { Ask } from '../model/basics/consent.ts';
 import type { DiagnosticEntry, DiagnosticEvent } from '../model/basics/diagnostic.ts';
 import type { ColorChoice, GlyphChoice } from '../model/basics/screen-options.ts';
+import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
 
 /** What the screen may ask of the program around it; the screen itself does no IO. Promises resolve to a sentence for the status line. */
@@ -33,6 +34,10 @@ export type Host = {
   readonly diagnostics: readonly DiagnosticEntry[];
   /** `ask` puts the question of the diagnostic, if it has one, before it runs. */
   runDiagnostic(id: string, signal: AbortSignal, ask: Ask): AsyncIterable<DiagnosticEvent>;
+  /** Reads all families of the metrics pages with each sample, until what it returns is called. */
+  watchMetricPages(changed: () => void, failed: (error: unknown) => void): () => void;
+  /** The families now, or at the sample of that number. */
+  metricPages(paused: number | undefined): MetricPages;
   /** Why nothing may be done to the cluster from here, and how to allow it; undefined when it may. */
   readonly whyNoActions: string | undefined;
   /** Plans an action, asks, and runs it; the signal ends it after the step that is being done. */

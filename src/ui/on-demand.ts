@@ -12,10 +12,18 @@ type OnDemand = {
   readonly cancel: () => void;
 };
 
-/** Begins, agrees to and gives up diagnostics and actions as the state says. */
+/** Begins, agrees to and gives up diagnostics, actions and the reading of whole metrics pages as the state says. */
 export function createRuns(host: Host, tools: ScreenTools) {
   let diagnostic: OnDemand | undefined;
   let running: OnDemand | undefined;
+  let stopPages: (() => void) | undefined;
+  const followPages = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
+    if (before.kind === after.kind) return;
+    if (before.kind === 'metrics') stopPages?.();
+    if (after.kind !== 'metrics') return;
+    const failed = (error: unknown) => tools.notify(errorMessage(error), 'warning');
+    stopPages = host.watchMetricPages(() => tools.dispatch({ kind: 'pagesRead' }), failed);
+  };
   const followDiagnostic = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
     if (after.kind === 'diagnostic' && before.kind !== 'diagnostic')
       diagnostic = startDiagnostic(after.id, host, tools);
@@ -32,10 +40,12 @@ export function createRuns(host: Host, tools: ScreenTools) {
     follow(before: UiState, after: UiState): void {
       followDiagnostic(before, after);
       followAction(before, after);
+      followPages(before, after);
     },
     close(): void {
       diagnostic?.cancel();
       running?.cancel();
+      stopPages?.();
     },
   };
 }

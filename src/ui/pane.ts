@@ -1,6 +1,6 @@
 import type { Trend, TrendRequest } from '../model/metrics/trends.ts';
 import type { Diagnosis } from '../model/summary/diagnosis.ts';
-import type { ChartId } from '../model/view/cause.ts';
+import type { AnyChart } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import type { PrintableText } from '../text/clean.ts';
 import type { PaneId, UiState } from './state.ts';
@@ -17,7 +17,7 @@ export type PaneProps = {
   /** Wall ms now (of the recording in a replay), for ages and durations. */
   readonly now: number;
   /** What the places for charts show, the first place first. */
-  readonly charts: readonly ChartId[];
+  readonly charts: readonly AnyChart[];
   /** Whether a chart has the names of its marks: the big one has, the others only their ticks. */
   readonly namesMarks?: boolean | undefined;
   /** Whether actions on the cluster are allowed: then steps that etcdoc can do itself say by which key. */

@@ -21,7 +21,9 @@ export function stateOfView(view: SavedView): UiState {
     focus: hidden.includes('members') ? 'events' : 'members',
     hidden,
     sort: { column: sort === 'name' ? 'given' : sort, inverted: of('reverse') },
-    columns: Object.fromEntries(Object.entries(of('columns')).filter(([, shown]) => shown !== undefined)),
+    columns: Object.fromEntries(
+      Object.entries(of('columns')).flatMap(([id, shown]) => (shown === undefined ? [] : [[id, shown]])),
+    ),
     windowSeconds: of('window'),
     ...(chart !== 'auto' && { chart }),
     autoScale: of('scale') === 'visible',
@@ -42,7 +44,11 @@ export function viewOf(
     window: state.windowSeconds,
     sort: sort.column === 'given' ? 'name' : sort.column,
     reverse: sort.inverted,
-    columns: Object.fromEntries(columnIds.flatMap((id) => (columns[id] === undefined ? [] : [[id, columns[id]]]))),
+    columns: Object.fromEntries(
+      [...new Set([...columnIds, ...Object.keys(columns)])].flatMap((id) =>
+        columns[id] === undefined ? [] : [[id, columns[id]]],
+      ),
+    ),
     chart: state.chart ?? 'auto',
     scale: state.autoScale ? 'visible' : 'fixed',
     layout: state.density,

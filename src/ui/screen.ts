@@ -7,7 +7,7 @@ import type { Host } from './host.ts';
 import { typedBy } from './keys/key-names.ts';
 import { rowOf } from './keys/keymap.ts';
 import { pastedLine } from './keys/paste.ts';
-import { logKeys } from './keys/screen-keys.ts';
+import { familyKeys, logKeys } from './keys/screen-keys.ts';
 import { layoutOf, visiblePanes } from './layout/layout.ts';
 import { sortableColumns } from './members/columns.ts';
 import { createRuns } from './on-demand.ts';
@@ -127,6 +127,7 @@ function actionOf(key: string, state: UiState, host: Host, context: () => Contex
   if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return wordAction(key);
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
   if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
+  if (overlay.kind === 'metrics' && familyKeys.has(key)) return familyKeys.get(key);
   const row = rowOf(key);
   if (!row) return undefined;
   const reason = row.whenDisabled?.(state, host, context());
@@ -177,6 +178,7 @@ function contextOf(frame: Frame): Context {
     visible: panesOf(frame),
     sortable: view ? sortableColumns(view, columns, state.columns, look) : ['given'],
     page: Math.max(1, rows - 4),
+    metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,
     diagnostics: host.diagnostics.map(({ id }) => id),
     actions: actions.map(({ id }) => id),
     advised: ownActionOf(frame.diagnosis.do),

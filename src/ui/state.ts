@@ -3,8 +3,8 @@ import type { ActionPlan, NoPlan } from '../model/actions/plan.ts';
 import type { ActionId } from '../model/basics/action-id.ts';
 import type { Question } from '../model/basics/consent.ts';
 import type { DiagnosticEvent } from '../model/basics/diagnostic.ts';
-import type { MetricId } from '../model/metrics/registry.ts';
-import type { ChartId } from '../model/view/cause.ts';
+import type { AnyMetricId } from '../model/metrics/own-metrics.ts';
+import type { AnyChart } from '../model/view/cause.ts';
 import type { paneIds } from '../model/view/view-options.ts';
 
 /** The panes by name; `panes.ts` holds what each of them is. The charts are places: what stands there follows the trouble. */
@@ -26,7 +26,7 @@ export type UiState = {
   readonly columns: Readonly<Record<string, boolean>>;
   readonly windowSeconds: number;
   /** What the big chart shows; undefined: what shows the trouble best. */
-  readonly chart?: ChartId | undefined;
+  readonly chart?: AnyChart | undefined;
   readonly autoScale: boolean;
   readonly density: 'compact' | 'normal' | 'wide';
   readonly header: boolean;
@@ -66,7 +66,7 @@ export const initialState: UiState = {
 };
 
 /** What the table is sorted by; 'given' is the order of the view: by name. */
-export type SortColumn = 'given' | 'health' | 'role' | 'id' | 'version' | 'age' | MetricId;
+export type SortColumn = 'given' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
 
 /** ★ What those who write can be sorted by; 'weight' counts writes and bytes. */
 export const writerSorts = ['weight', 'writes', 'bytes', 'deletes', 'writer', 'resource'] as const;
@@ -91,7 +91,7 @@ type ActionRunState = {
 
 export type Prompt = {
   readonly kind: 'prompt';
-  readonly ask: 'mark' | 'filter' | 'jump' | 'interval';
+  readonly ask: 'mark' | 'filter' | 'family' | 'jump' | 'interval';
   readonly text: string;
 };
 
@@ -105,20 +105,31 @@ export type LogOverlay = {
   readonly prompt?: Prompt | undefined;
 };
 
+/** The page of all metrics. */
+export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
+  readonly kind: 'metrics';
+  /** Its own: it filters nothing else. */
+  readonly filter?: string | undefined;
+};
+
+const keepsPrompt = (overlay: Overlay): overlay is LogOverlay | MetricsOverlay =>
+  overlay.kind === 'log' || overlay.kind === 'metrics';
+
 /** The line that is being typed, if any. */
 export const promptOf = ({ overlay }: UiState): Prompt | undefined =>
-  overlay.kind === 'prompt' ? overlay : overlay.kind === 'log' ? overlay.prompt : undefined;
+  overlay.kind === 'prompt' ? overlay : keepsPrompt(overlay) ? overlay.prompt : undefined;
 
 /** The state with another such line, or with none. */
 export const withPrompt = (state: UiState, prompt: Prompt | undefined): UiState => ({
   ...state,
-  overlay: state.overlay.kind === 'log' ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
+  overlay: keepsPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
 });
 
 export type Overlay =
   | { readonly kind: 'none' }
   | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'view' }
   | LogOverlay
+  | MetricsOverlay
   /** Lists in which one row is chosen. */
   | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
   /** The keys of one writer. */

@@ -1,4 +1,5 @@
 import { readSamples } from '../../src/collector/recording/replay.ts';
+import { metricPagesOf } from '../../src/model/metrics/families.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import { errorLine } from '../../src/text/errors.ts';
 import type { Host } from '../../src/ui/host.ts';
@@ -57,6 +58,8 @@ const host: Host = {
   copy: () => Promise.reject(new Error('the disk is full')),
   toggleRecording: () => Promise.reject(new Error('the disk is full')),
   async *runDiagnostic() {},
+  watchMetricPages: () => () => undefined,
+  metricPages: () => metricPagesOf([], new Map(), []),
   whyNoActions: 'no action is allowed here',
   async *runAction() {},
 };

@@ -164,6 +164,10 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['A', /scale by what is visible/],
     ['A', /scale fixed by the bounds/],
   ],
+  'all metrics': [
+    ['M', /^Metrics of etcd {3}\d+ families[\s\S]*^Only the families that are in the samples/m],
+    ['M', /^ *MEMBER /m],
+  ],
   'events and what leaves the screen': [
     ['n', /n: no filter is set; \/ sets one/],
     ['N', /N: no filter is set; \/ sets one/],

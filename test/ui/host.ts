@@ -1,3 +1,4 @@
+import { metricPagesOf } from '../../src/model/metrics/families.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { at } from '../model/views.ts';
@@ -29,6 +30,8 @@ export function hostOf(monitor: Monitor, given: Partial<Host> = {}): RecordedHos
     recording: undefined,
     diagnostics: [],
     async *runDiagnostic() {},
+    watchMetricPages: () => () => undefined,
+    metricPages: () => metricPagesOf([], new Map(), []),
     whyNoActions: 'no action is allowed here',
     async *runAction() {},
     ...given,

@@ -6,7 +6,7 @@ import { at } from '../model/views.ts';
 /** A trend that wobbles around the member's reading, the same on every run. */
 function wavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {
   return ({ metric, memberId, columns, secondsPerColumn }) => {
-    const now = view?.members.find(({ id }) => id === memberId)?.readings[metric].value;
+    const now = view?.members.find(({ id }) => id === memberId)?.readings[metric]?.value;
     const values = Array.from({ length: columns }, (_, column) =>
       now === undefined ? undefined : now * (0.7 + 0.3 * Math.abs(Math.sin(column))),
     );

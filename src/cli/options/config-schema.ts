@@ -2,22 +2,26 @@ import * as z from 'zod';
 import { type OutputKey, outputRows } from '../../daemon/outputs/outputs.ts';
 import { checkIds } from '../../model/basics/check-id.ts';
 import { boundedChecks, checksOfSmallNumbers } from '../../model/checks/checks.ts';
-import { metricIds, registry } from '../../model/metrics/registry.ts';
+import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
 import { formerSettings, formerThresholds } from './former-names.ts';
+import { ownMetricSchema } from './own-metrics-schema.ts';
+import { secondsFrom } from './seconds-schema.ts';
 import { type ConfigValue, type SettingRow, settings } from './settings.ts';
 import { viewSchema } from './view-schema.ts';
 
 const settingText = z.union([z.string(), z.number().transform(String), z.boolean(), z.array(z.string())]);
 const bound = z.number().nonnegative();
+const waiting = { for: secondsFrom(0).optional() };
 
 /** Bounds of which the critical one lies beyond the warning: above it, or below it where little is bad. */
 const levels = (below: boolean) =>
   z
-    .strictObject({ warning: bound.optional(), critical: bound.optional() })
+    .strictObject({ warning: bound.optional(), critical: bound.optional(), ...waiting })
     .refine(
       ({ warning, critical }) => warning === undefined || critical === undefined || inOrder(warning, critical, below),
       `has a critical bound that is reached before the warning: write it ${below ? 'below' : 'above'} that`,
     );
+type Levels = ReturnType<typeof levels>;
 const inOrder = (warning: number, critical: number, below: boolean) =>
   below ? critical <= warning : critical >= warning;
 
@@ -45,35 +49,50 @@ const outputs = Object.fromEntries(Object.entries(outputRows).map(([key, { schem
   [Key in OutputKey]: z.ZodOptional<z.ZodNullable<(typeof outputRows)[Key]['schema']>>;
 };
 
-const thresholds = z.strictObject({
-  ...optional(
-    formerThresholds.map(({ key }) => key),
-    bound,
-  ),
-  metrics: z
-    .strictObject(optionalEach(metricIds, (id) => levels((registry[id].levels?.below ?? registry[id].below) === true)))
-    .optional(),
-  checks: z
-    .strictObject({
-      ...optional(checkIds, z.literal(false)),
-      ...optionalEach(boundedChecks, (id) => z.union([z.literal(false), levels(checksOfSmallNumbers.includes(id))])),
-    })
-    .optional(),
-});
+/** A metric of the config file as far as the rest of that file depends on it. */
+export type OwnName = { readonly name: string; readonly below: boolean };
 
-/** What the config file may hold. */
-export const configSchema = z.strictObject({
-  etcd: z.strictObject(settingKeys('etcd')).nullish(),
-  thresholds: thresholds.nullish(),
-  serve: z.strictObject({ ...settingKeys('serve'), ...outputs }).nullish(),
-  observability: z.strictObject(settingKeys('observability')).nullish(),
-  logging: z.strictObject(settingKeys('logging')).nullish(),
-  view: viewSchema.nullish(),
-});
+const thresholdsSchema = (own: readonly OwnName[]) =>
+  z.strictObject({
+    ...optional(
+      formerThresholds.map(({ key }) => key),
+      bound,
+    ),
+    metrics: z
+      .strictObject({
+        ...optionalEach<string, Levels>(metricIds, (id) => levels(isSmallBad(id as MetricId))),
+        ...Object.fromEntries(own.map(({ name, below }) => [name, levels(below).optional()])),
+      })
+      .optional(),
+    checks: z
+      .strictObject({
+        ...optional(checkIds, z.union([z.literal(false), z.strictObject(waiting)])),
+        ...optionalEach(boundedChecks, (id) => z.union([z.literal(false), levels(checksOfSmallNumbers.includes(id))])),
+      })
+      .optional(),
+  });
+
+const isSmallBad = (id: MetricId): boolean => (registry[id].levels?.below ?? registry[id].below) === true;
+
+/** What a config file may hold that has metrics of these names. */
+export const configSchemaWith = (own: readonly OwnName[]) => {
+  const names = own.map(({ name }) => name);
+  return z.strictObject({
+    etcd: z.strictObject(settingKeys('etcd')).nullish(),
+    metrics: z.strictObject(optional(names, ownMetricSchema)).nullish(),
+    thresholds: thresholdsSchema(own).nullish(),
+    serve: z.strictObject({ ...settingKeys('serve'), ...outputs }).nullish(),
+    observability: z.strictObject(settingKeys('observability')).nullish(),
+    logging: z.strictObject(settingKeys('logging')).nullish(),
+    view: viewSchema(names).nullish(),
+  });
+};
+
+export type ConfigSchema = ReturnType<typeof configSchemaWith>;
 
 /** The keys that exist under a path, for the word that was meant. */
-export function keysUnder(path: readonly string[]): readonly string[] {
-  let keys = keysOf(configSchema);
+export function keysUnder(path: readonly string[], schema: ConfigSchema): readonly string[] {
+  let keys = keysOf(schema);
   for (const name of path) keys = keysOf(keys[name]);
   return Object.keys(keys);
 }
@@ -83,5 +102,6 @@ function keysOf(schema: unknown): Readonly<Record<string, unknown>> {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) return keysOf(schema.unwrap());
   // A check may have `false` in the place of its bounds.
   if (schema instanceof z.ZodUnion) return keysOf(schema.options.at(-1));
+  if (schema instanceof z.ZodArray) return { 0: schema.element, 1: schema.element };
   return schema instanceof z.ZodObject ? schema.shape : {};
 }

@@ -1,4 +1,5 @@
 import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import { ownFamilies } from '../../model/metrics/own-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { UsageError } from '../../text/errors.ts';
 import { readConfigFile } from './config-file.ts';
@@ -38,7 +39,8 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
   };
   const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
   const discovered = await discoverUnlessGiven(settings);
-  return { plan: planConnection(settings, discovered, flags.config), thresholds, config };
+  const plan = planConnection(settings, discovered, flags.config);
+  return { plan: thresholds?.ownMetrics ? { ...plan, families: ownFamilies(thresholds) } : plan, thresholds, config };
 }
 
 /** The plan with its password, which is asked for before a screen takes the terminal. */

@@ -10,6 +10,7 @@ import { errorMessage } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { clipboardSequence } from '../process/clipboard.ts';
 import { outputPath, shortPath, writeNew } from '../process/output-file.ts';
+import { createMetricPages } from './metric-pages.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 
 type ScreenHostOptions = Pick<
@@ -99,6 +100,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       const writes = diagnostics.some((one) => one.id === id && one.effect === 'write');
       return tidily(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
+    ...createMetricPages(monitor, session, connect),
     whyNoActions: mode === 'replay' ? 'there is no cluster behind a recording' : whyNoActions,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;

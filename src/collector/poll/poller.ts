@@ -64,7 +64,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const scraper = createScraper({
     tls,
     dialTimeoutMs,
-    wanted: wantedFamilies,
+    wanted: new Set([...wantedFamilies, ...(connection.families ?? [])]),
     urls: metricsUrls,
     signal: closing.signal,
   });

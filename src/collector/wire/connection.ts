@@ -13,6 +13,8 @@ export type Connection = {
   readonly metricsUrls: readonly string[];
   /** Whether a person gave them: then a notice says when one is not used, and why. */
   readonly metricsUrlsGiven?: boolean | undefined;
+  /** Families of the metrics pages that are read beside those of the registry. */
+  readonly families?: readonly string[] | undefined;
   /** How to ask the daemons beside the members for metrics; undefined asks none. */
   readonly daemons?: PeerDaemons | undefined;
   /** Where the endpoints come from when no person gave them, for errors: `discovery: RKE2, /var/lib/...`. */

@@ -1,5 +1,5 @@
 import type { CheckId } from '../../model/basics/check-id.ts';
-import { checkIds } from '../../model/basics/check-id.ts';
+import { checksWith } from '../../model/checks/own-limits.ts';
 import { errorKinds } from '../../model/sample/sample.ts';
 import { metricOfCheck } from '../../report/metric-of-check.ts';
 import { counter, type Family, gaugeFamily, moment, one, states } from '../../report/metrics/exposition-family.ts';
@@ -32,7 +32,7 @@ export function daemonFamilies(daemonState: DaemonState, own: OwnParts): readonl
   ];
 }
 
-function alertFamilies({ firing, totals }: DaemonState): readonly Family[] {
+function alertFamilies({ firing, totals, view }: DaemonState): readonly Family[] {
   return [
     gaugeFamily(
       'etcdoc_alert_active',
@@ -43,7 +43,7 @@ function alertFamilies({ firing, totals }: DaemonState): readonly Family[] {
       'etcdoc_alerts_total',
       'Alerts raised; each once, however often it was repeated.',
       // Every series begins with 0, so that the first alert is an increase too.
-      checkIds.flatMap((check) =>
+      checkIdsOf(view).flatMap((check) =>
         alertSeverities.map(
           (severity) => [{ check, severity }, totals.alerts.get(countedAs(check, severity)) ?? 0] as const,
         ),
@@ -51,6 +51,8 @@ function alertFamilies({ firing, totals }: DaemonState): readonly Family[] {
     ),
   ];
 }
+
+const checkIdsOf = (view: DaemonState['view']): readonly CheckId[] => checksWith(view?.bounds).map(({ id }) => id);
 
 function loopFamilies(daemonState: DaemonState): readonly Family[] {
   const { sample, intervalSeconds, totals } = daemonState;
@@ -117,7 +119,7 @@ function trafficFamilies({ answered, refused, openConnections }: Traffic): reado
 /** The metrics of the earlier etcdoc, which was written in Go, under the names that existing dashboards use. */
 function formerFamilies({ totals, view }: DaemonState): readonly Family[] {
   const raised = (check: CheckId) => alertSeverities.map((one) => totals.alerts.get(countedAs(check, one)) ?? 0);
-  const byMetric = Map.groupBy(checkIds, metricOfCheck);
+  const byMetric = Map.groupBy(checkIdsOf(view), metricOfCheck);
   const answeredAt = (view?.members ?? []).flatMap(({ ageSeconds }) =>
     view === undefined || ageSeconds === undefined ? [] : [view.at / 1000 - ageSeconds],
   );

@@ -1,7 +1,7 @@
 import { formatDuration } from '../basics/format.ts';
 import { compareSeverity, worseSeverity } from '../basics/severity.ts';
 import type { Check } from '../checks/check.ts';
-import { checks } from '../checks/checks.ts';
+import { checkById } from '../checks/own-limits.ts';
 import { tellsNothing } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
@@ -20,10 +20,13 @@ export type AlertChange = {
 /** Findings over time. A finding that has held long enough is an alert; the alert ends when the finding is gone. */
 export type Alerts = {
   /** Takes the findings of the next sample, and its monotonic ms; returns what changed. */
-  update(facts: Facts, findings: readonly Finding[], mono: number): readonly AlertChange[];
+  update(facts: Facts, findings: readonly Finding[], mono: number, ownWait?: OwnWait): readonly AlertChange[];
   /** Active alerts first, worst first; then ended ones, newest first. A new list whenever something changed. */
   readonly list: readonly Alert[];
 };
+
+/** The seconds that the configuration wants a finding to last, where its check wants `usual`. */
+type OwnWait = (finding: Finding, usual: number) => number;
 
 /** An alert that returns within this time after its end is the same alert. */
 const mergeSeconds = 30;
@@ -62,7 +65,13 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     return last;
   }
 
-  function updatePresent(key: string, finding: Finding, facts: Facts, now: Time): AlertChange | undefined {
+  function updatePresent(
+    key: string,
+    finding: Finding,
+    facts: Facts,
+    now: Time,
+    ownWait?: OwnWait,
+  ): AlertChange | undefined {
     const state = states.get(key) ?? begin(finding, now);
     if (!state) return undefined;
     states.set(key, state);
@@ -72,7 +81,8 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     let before = state.alert;
     if (before) state.alert = updated(before, state);
     else {
-      const hold = holdSeconds(state.check, finding.severity, facts, delay);
+      const usual = holdSeconds(state.check, finding.severity, facts, delay);
+      const hold = ownWait?.(finding, usual) ?? usual;
       if (now.ms - state.since.ms < hold * 1000) return undefined;
       before = takeEnded(key, state, now);
       const begun = before && { ...before, clearedAt: undefined, hasLeft: undefined, flaps: before.flaps + 1 };
@@ -106,7 +116,7 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
   }
 
   return {
-    update(facts, findings, mono) {
+    update(facts, findings, mono, ownWait) {
       const now = timeOf(facts.at, mono);
       const changes: AlertChange[] = [];
       const had = states.size > 0;
@@ -114,7 +124,7 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
       for (const finding of findings) {
         const key = `${finding.check} ${finding.subject}`;
         present.add(key);
-        const change = updatePresent(key, finding, facts, now);
+        const change = updatePresent(key, finding, facts, now, ownWait);
         if (change) changes.push(change);
       }
       // A finding that cannot be measured now is not gone.
@@ -140,7 +150,7 @@ export function hasFinding({ check, subject }: Alert, { findings }: Pick<Cluster
 }
 
 function begin(finding: Finding, since: Time): State | undefined {
-  const check = checks.find(({ id }) => id === finding.check);
+  const check = checkById(finding.check);
   return check && { check, finding, since, range: {} };
 }
 
@@ -187,6 +197,6 @@ export function changeOf(before: AlertState | undefined, now: AlertState): Alert
 /** Says in one sentence that an alert is over; `seconds` is how long it lasted. */
 export function clearedText(alert: Alert, seconds: number): string {
   if (alert.hasLeft) return 'is no member any more';
-  const check = checks.find(({ id }) => id === alert.check);
+  const check = checkById(alert.check);
   return check?.cleared?.(alert, seconds) ?? `${check?.title ?? alert.check}: over after ${formatDuration(seconds)}`;
 }

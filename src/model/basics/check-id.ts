@@ -62,4 +62,11 @@ export const checkIds = [
   'nodes-cordoned',
 ] as const;
 
-export type CheckId = (typeof checkIds)[number];
+/** The check of a limit that the configuration sets on a metric: `limit-watchers`. */
+export type LimitId = `limit-${string}`;
+
+export type CheckId = (typeof checkIds)[number] | LimitId;
+
+export const limitId = (metric: string): LimitId => `limit-${metric}`;
+export const isLimitId = (id: CheckId): id is LimitId => id.startsWith(limitId(''));
+export const limitedMetric = (id: LimitId): string => id.slice(limitId('').length);

@@ -1,5 +1,6 @@
 /** The units of numbers in the model; whoever prints them converts to ms, MiB or %. */
-export type Unit = 'seconds' | 'bytes' | 'bytesPerSecond' | 'perSecond' | 'count' | 'entries' | 'ratio' | 'cores';
+export const units = ['seconds', 'bytes', 'bytesPerSecond', 'perSecond', 'count', 'entries', 'ratio', 'cores'] as const;
+export type Unit = (typeof units)[number];
 
 /** A number with its unit, for people: "38 ms", "2.1G", "26%", "310/s". */
 export function formatValue(value: number, unit: Unit): string {

@@ -5,6 +5,7 @@ export const unknownReasons = {
   down: { text: 'the member cannot be reached', short: 'down' },
   'no-metrics': { text: 'its metrics cannot be read', short: 'no metrics' },
   'not-exposed': { text: 'not exposed by this version', short: 'not exposed by this version' },
+  'not-read': { text: 'its family is not among the metrics that were read', short: 'no such family' },
   collecting: {
     text: (time: string) => `needs ${time} more of history`,
     short: (time: string) => `collecting, ${time} to go`,

@@ -60,7 +60,7 @@ function causeOf(
 ): Cause {
   const { about, confidence, headline, effect, dont, support, against } = cause;
   const reasons = cause.evidence.filter(isGiven);
-  const evidence = reasons.length > 0 ? reasons : support.map((finding) => finding.text);
+  const evidence = reasons.length > 0 ? [...ownLimitsOf(support), ...reasons] : support.map((finding) => finding.text);
   const { placed, exports } = context.commands;
   const steps = cause.steps.filter(isGiven);
   const short = steps.flatMap((step) => (isDetail(step) ? [] : placed(step)));
@@ -91,6 +91,10 @@ function causeOf(
     since: since.length === 0 ? cause.since : Math.min(...since),
   };
 }
+
+/** Where a cause stands on limits of the configuration alone, that comes first: by the usual ones all may be well. */
+const ownLimitsOf = (support: readonly Finding[]): readonly string[] =>
+  support.every(({ isOwnLimit }) => isOwnLimit) ? support.slice(0, 1).map(({ text }) => text) : [];
 
 const isDetail = <T>(one: Detailed<T>): one is { readonly detail: T } =>
   typeof one === 'object' && one !== null && 'detail' in one;

@@ -40,7 +40,7 @@ export const runawayWriter: CauseRow = {
         ? `${writerText(writer)}: ${writerShare(writer)}.`
         : jumped
           ? `Something writes ${formatPerSecond(rate.now)}; ${usual} was usual.`
-          : 'Writes come faster than etcd is made for.',
+          : `Writes come faster than ${load.some(({ isOwnLimit }) => isOwnLimit) ? 'your limit allows' : 'etcd is made for'}.`,
       effect: 'Reads and writes work. Every write makes the database grow.',
       support,
       consequences: [...loadChecks, 'growth-forecast'],

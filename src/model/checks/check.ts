@@ -4,7 +4,8 @@ import { type Reading, type Unknown, unknownReasons } from '../basics/reading.ts
 import { isBeyondBound } from '../basics/severity.ts';
 import type { Commands } from '../commands/commands.ts';
 import type { Moment } from '../history/moment.ts';
-import { type AlertTimes, type Levels, type MetricId, registry } from '../metrics/registry.ts';
+import { type AnyMetricId, isInRegistry, readingOf } from '../metrics/own-metrics.ts';
+import { type AlertTimes, type Levels, registry } from '../metrics/registry.ts';
 import type { CheckBounds, LevelsOf } from '../metrics/thresholds.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -21,7 +22,7 @@ export type Check = AlertTimes & {
   /** What it reads, for the documentation. */
   readonly reads: string;
   /** The metric that it reads, when it is only one; the list of passed checks shows its values. */
-  readonly metric?: MetricId | undefined;
+  readonly metric?: AnyMetricId | undefined;
   /** What the list of passed checks shows for a member, when the check reads no single metric. */
   readonly shows?: ((member: MemberView, at: number) => string | undefined) | undefined;
   /**
@@ -97,10 +98,10 @@ export function unmeasuredMembers(
   });
 }
 
-/** The same for a check that reads one metric of the registry. */
-export function unmeasuredReadings(facts: Facts, metric: MetricId): readonly Unmeasured[] {
-  return unmeasuredMembers(facts, ({ readings }) => {
-    const { level, unknown } = readings[metric];
+/** The same for a check that reads one metric. */
+export function unmeasuredReadings(facts: Facts, metric: AnyMetricId): readonly Unmeasured[] {
+  return unmeasuredMembers(facts, (member) => {
+    const { level, unknown } = readingOf(member, metric);
     if (level !== 'unknown' || unknown === undefined) return undefined;
     return (unknown.reason === 'not-allowed' && whyRefused(facts)) || whyUnknown(metric, unknown);
   });
@@ -137,11 +138,11 @@ const reasonOf = (why: Reason): Exclude<Reason, string | number> => {
 };
 
 /** Why nobody knows the number of a metric. */
-export function whyUnknown(metric: MetricId, unknown: Unknown): Exclude<Reason, string | number> {
-  const { needs, sinceVersion } = registry[metric];
+export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<Reason, string | number> {
   if (unknown.reason === 'collecting') return needsHistory(unknown.secondsLeft);
   const { text } = unknownReasons[unknown.reason];
-  if (unknown.reason !== 'not-exposed') return { text };
+  if (unknown.reason !== 'not-exposed' || !isInRegistry(metric)) return { text };
+  const { needs, sinceVersion } = registry[metric];
   if (needs) return { text: `exposed only with ${needs}` };
   return { text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
 }

@@ -6,14 +6,14 @@ import type { Facts } from '../view/derive-view.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import { endedOutage } from '../view/outage.ts';
 import { type CheckContext, type ChecksContext, ofCluster, ofMember, usualUnmeasured } from './check.ts';
-import { checks } from './checks.ts';
+import { checksWith, isToldBetter, namingOwnLimit } from './own-limits.ts';
 import { followsFromReboot } from './planned-reboot.ts';
 
 /** What all checks say that are not switched off: the findings, worst first, and what cannot be measured now. */
 export function evaluateChecks(facts: Facts, context: ChecksContext, thresholds: Thresholds | undefined) {
   const findings: Finding[] = [];
   const unmeasured: UnmeasuredCheck[] = [];
-  for (const check of checks) {
+  for (const check of checksWith(thresholds?.metrics)) {
     const { id, levels } = check;
     const changed = thresholds?.checks?.[id];
     if (changed === false) continue;
@@ -26,13 +26,14 @@ export function evaluateChecks(facts: Facts, context: ChecksContext, thresholds:
     for (const one of [(check.unmeasured ?? usualUnmeasured(check))(facts, own)].flat())
       unmeasured.push({ check: id, ...one });
   }
-  const lowered = worstFirst(findings).map(
+  const told = findings.filter((one) => !isToldBetter(one, findings));
+  const lowered = worstFirst(told).map(
     (finding): Finding =>
       followsFromReboot(finding, findings, facts)
         ? { ...finding, severity: 'info' }
         : loweredAfterOutage(context.moment, finding),
   );
-  return { findings: worstFirst(lowered), unmeasured };
+  return { findings: worstFirst(lowered).map((finding) => namingOwnLimit(finding, thresholds)), unmeasured };
 }
 
 /** A finding that is only left over from an outage that has ended becomes information and says so. */

@@ -1,37 +1,42 @@
-import { formatValue } from '../basics/format.ts';
+import { formatValue, type Unit } from '../basics/format.ts';
 import type { Unknown } from '../basics/reading.ts';
-import { type Levels, type MetricEntry, type MetricId, metricIds, registry } from '../metrics/registry.ts';
+import { type AnyMetricId, isInRegistry, metricOf, readingOf } from '../metrics/own-metrics.ts';
+import { type LevelCheck, type MetricEntry, metricIds, registry } from '../metrics/registry.ts';
+import { hasBounds } from '../metrics/thresholds.ts';
 import { breachOf, type Check, unmeasuredReadings } from './check.ts';
 
 /** One check for each registry metric that has levels and names a check: it reports the level of each member. */
 export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
-  const entry = registry[metric];
-  return entry.check ? [levelCheck(metric, entry, entry.check)] : [];
+  const { check } = registry[metric];
+  return check ? [levelCheck(metric, check)] : [];
 });
 
-function levelCheck(metric: MetricId, entry: MetricEntry, rule: NonNullable<MetricEntry['check']>): Check {
+/** The check that reports the level of one metric. */
+export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
+  const title = isInRegistry(metric) ? registry[metric].title : metric;
   return {
     id: rule.id,
-    title: entry.title,
+    title,
     reads: metric,
     metric,
     forSeconds: rule.forSeconds,
     outlastsWindow: rule.outlastsWindow,
     clearSeconds: rule.clearSeconds ?? 10,
-    ofMember: (member, { levelsOf }) => {
-      const breach = breachOf(member.readings[metric], levelsOf(metric));
+    ofMember: (member, { levelsOf }, facts) => {
+      const breach = breachOf(readingOf(member, metric), levelsOf(metric));
       if (breach === undefined) return undefined;
+      const entry = metricOf(facts, metric);
       const text = textOf(entry, breach.value, breach.threshold, levelsOf(metric)?.below === true);
       return { ...breach, unit: entry.unit, text, remedy: rule.remedy, source: rule.source };
     },
     unmeasured: (facts, { levelsOf }) => (hasBounds(levelsOf(metric)) ? unmeasuredReadings(facts, metric) : []),
-    unknown: (_, member) => unreadReasons.has(member?.readings[metric].unknown?.reason),
-    cleared: (alert, seconds) => clearedText(alert.max, entry, seconds),
+    unknown: (_, member) => unreadReasons.has(member && readingOf(member, metric).unknown?.reason),
+    cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, seconds) => {
+      const worst = value < threshold ? worstText('min', min, unit) : worstText('max', max, unit);
+      return `${title} is well again after ${formatValue(Math.max(1, Math.round(seconds)), 'seconds')}${worst}`;
+    },
   };
 }
-
-const hasBounds = (levels: Levels | undefined): boolean =>
-  levels?.warning !== undefined || levels?.critical !== undefined;
 
 function textOf({ title, unit }: MetricEntry, value: number, threshold: number | undefined, below: boolean): string {
   const [now, bound] = [formatValue(value, unit), threshold === undefined ? undefined : formatValue(threshold, unit)];
@@ -43,7 +48,5 @@ function textOf({ title, unit }: MetricEntry, value: number, threshold: number |
 /** Reasons that say nothing of the number: an alert about it goes on. */
 const unreadReasons = new Set<Unknown['reason'] | undefined>(['down', 'not-allowed', 'no-metrics', 'collecting']);
 
-function clearedText(max: number | undefined, entry: MetricEntry, seconds: number): string {
-  const worst = max === undefined ? '' : ` (max ${formatValue(max, entry.unit)})`;
-  return `${entry.title} is well again after ${formatValue(Math.max(1, Math.round(seconds)), 'seconds')}${worst}`;
-}
+const worstText = (word: string, value: number | undefined, unit: Unit): string =>
+  value === undefined ? '' : ` (${word} ${formatValue(value, unit)})`;

@@ -1,7 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { compareSeverity } from '../basics/severity.ts';
 import { causeTitle } from '../causes/cause-words.ts';
-import { checks } from '../checks/checks.ts';
+import { checkById } from '../checks/own-limits.ts';
 import type { Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { Words } from './thread.ts';
@@ -58,4 +58,4 @@ export function troubleWords({ cause, names, findings }: Trouble): Words {
   return plainWords[cause.cause] ?? { short, text: text.replace('?,', '?') };
 }
 
-export const checkTitle = (check: CheckId | undefined): string => checks.find(({ id }) => id === check)?.title ?? '';
+export const checkTitle = (check: CheckId | undefined): string => (check && checkById(check)?.title) ?? '';

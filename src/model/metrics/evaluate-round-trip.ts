@@ -31,7 +31,8 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
   if (!member.metrics) return withoutPage(member);
   const { clusterId, members } = moment.sample;
   if (clusterId !== undefined && members.length === 1) return unknown('no-peers');
-  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined) return beforeFirstRecord(member.metrics.set, moment);
+  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined)
+    return beforeFirstRecord(member.metrics.set, moment);
   if (to !== undefined) return toPeer(to, context);
   const all = moment.sample.members.filter(({ id }) => id !== member.id).map(({ id }) => toPeer(id, context));
   const known = all.filter(({ value }) => value !== undefined);

@@ -6,17 +6,16 @@ import { evaluate } from './evaluate-recipe.ts';
 import type { Evaluation, MetricContext } from './evaluation.ts';
 import { surelyAbove } from './quantile.ts';
 import type { Recipe } from './recipe.ts';
-import { type Levels, type MetricId, registry } from './registry.ts';
-import { exceededBound, type LevelsOf } from './thresholds.ts';
+import type { Levels } from './registry.ts';
+import { exceededBound } from './thresholds.ts';
 
 /** One metric of one member, with its level. */
-export function readMetric(metric: MetricId, context: MetricContext, levelsOf: LevelsOf): Reading {
-  const { recipe } = registry[metric];
-  const levels = levelsOf(metric);
+export function readMetric(recipe: Recipe, context: MetricContext, levels: Levels | undefined): Reading {
   const evaluation = evaluate(recipe, context);
   const reading = withLevel(evaluation, levels);
   const reached = reading.value === undefined ? 'unknown' : levelOf(evaluation.confirmedValue ?? reading.value, levels);
-  if (reached !== 'warning' && reached !== 'critical') return reading;
+  // A number that is too small has no events after whose end it could be read anew.
+  if ((reached !== 'warning' && reached !== 'critical') || levels?.below) return reading;
   const since = (bound: number) => sinceLast(bound, recipe, context, evaluation);
   const warning = levels?.warning ?? levels?.critical ?? 0;
   const [low = 0] = evaluation.bucket ?? [];
@@ -39,7 +38,7 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
   // It was slow once, which nothing has confirmed yet.
   if (confirmedValue !== undefined && level === 'ok' && levelOf(read.value, levels) !== 'ok')
     return { ...read, unknown, level: 'unknown' };
-  if (!buckets || level === 'ok') return { ...read, level };
+  if (!buckets || level === 'ok' || levels?.below) return { ...read, level };
   const bounds = level === 'critical' ? [levels?.critical, levels?.warning] : [levels?.warning];
   const confirmed = bounds.findIndex((bound) => bound !== undefined && isConfirmed(evaluation, bound, levels?.least));
   if (confirmed < 0) return { ...read, level: 'unknown' };

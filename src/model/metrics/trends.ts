@@ -3,8 +3,8 @@ import { olderPage, pageSpanBetween } from '../history/page-span.ts';
 import { answered, refusesStatus } from '../sample/access.ts';
 import { evaluate } from './evaluate-recipe.ts';
 import { metricContextAt } from './evaluation.ts';
+import { type AnyMetricId, metricOf, type OwnMetrics } from './own-metrics.ts';
 import { partsOf, type Recipe } from './recipe.ts';
-import { type MetricId, registry } from './registry.ts';
 
 /** One value per chart column of `secondsPerColumn`, oldest first; undefined is drawn as a gap. */
 export type Trend = {
@@ -17,7 +17,7 @@ export type Trend = {
 
 /** Which trend to compute. */
 export type TrendRequest = {
-  readonly metric: MetricId;
+  readonly metric: AnyMetricId;
   readonly memberId: string;
   /** For round trips: those to this peer alone, instead of the longest. */
   readonly peerId?: string | undefined;
@@ -39,7 +39,7 @@ type ColumnSpan = {
 };
 
 /** Returns a function that computes a trend up to a moment. It remembers the columns that can no longer change. */
-export function createTrends() {
+export function createTrends(ownMetrics?: OwnMetrics) {
   const memory = new Map<string, Map<number, KnownColumn>>();
 
   function columnsOf({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, run: number) {
@@ -53,7 +53,9 @@ export function createTrends() {
   }
 
   return (request: TrendRequest, moment: Moment | undefined, windowSeconds: number): Trend => {
-    const { memberId, columns, secondsPerColumn } = request;
+    const { metric, memberId, peerId, columns, secondsPerColumn } = request;
+    const usual = metricOf({ ownMetrics }, metric).recipe;
+    const recipe = usual.kind === 'roundTrip' ? { ...usual, to: peerId } : usual;
     const width = secondsPerColumn * 1000;
     const current = Math.floor((moment?.at ?? 0) / width);
     const known = columnsOf(request, moment?.forwardFrom ?? -1);
@@ -65,7 +67,7 @@ export function createTrends() {
       if (drawnColumn === undefined) {
         const moments = momentsSince(column * width, end, moment);
         const start = moments[0]?.sampleNumber ?? end + 1;
-        drawnColumn = { ...columnOf(request, { memberId, moments, windowSeconds }), start };
+        drawnColumn = { ...columnOf(recipe, { memberId, moments, windowSeconds }), start };
         if (column < current) known.set(column, drawnColumn);
       }
       drawn.push(drawnColumn);
@@ -98,14 +100,12 @@ function momentsSince(at: number, end: number, now: Moment | undefined): readonl
   }
 }
 
-function columnOf({ metric, peerId }: TrendRequest, span: ColumnSpan): Column {
+function columnOf(recipe: Recipe, span: ColumnSpan): Column {
   const failed = span.moments.some((then) => {
     const member = then.member(span.memberId);
     // Who refuses our user has answered.
     return member !== undefined && !refusesStatus(member) && (member.statusError !== undefined || !answered(member));
   });
-  const own = registry[metric].recipe;
-  const recipe = own.kind === 'roundTrip' ? { ...own, to: peerId } : own;
   const value = isWindowed(recipe) ? (overColumn(recipe, span) ?? withoutPages(recipe, span)) : highestIn(recipe, span);
   return { value, failed };
 }

@@ -1,5 +1,6 @@
-import { type CheckId, checkIds } from '../basics/check-id.ts';
+import type { CheckId } from '../basics/check-id.ts';
 import type { RuleSetId, RulesOption } from '../basics/rules-option.ts';
+import { checksWith } from '../checks/own-limits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import { legacyRules } from './legacy.ts';
 import { mixinRules } from './mixin.ts';
@@ -21,9 +22,10 @@ export const ruleSetOf = (id: RuleSetId): RuleSet => {
 
 /** The checks that do not run, and why: switched off, or not part of the chosen rule set. */
 export function checksOff(thresholds: Thresholds | undefined, rules: RulesOption): ReadonlyMap<CheckId, string> {
-  const asked = rules === 'etcdoc' ? checkIds : ruleSetOf(rules).rules.map(({ check }) => check);
+  const all = checksWith(thresholds?.metrics).map(({ id }) => id);
+  const asked = rules === 'etcdoc' ? all : ruleSetOf(rules).rules.map(({ check }) => check);
   const off = new Map<CheckId, string>();
-  for (const id of checkIds) {
+  for (const id of all) {
     if (!asked.includes(id)) off.set(id, `the rule set ${rules} has no such rule`);
     else if (thresholds?.checks?.[id] === false) off.set(id, 'switched off in the configuration');
   }

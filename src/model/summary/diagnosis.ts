@@ -4,7 +4,7 @@ import { nobodyUsesIt } from '../causes/unusual-load.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
-import type { CauseId, ChartId } from '../view/cause.ts';
+import type { AnyChart, CauseId } from '../view/cause.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { BadgeRow } from './badge.ts';
 import { type Badge, effectOf, healthy, rowFor } from './badge.ts';
@@ -23,7 +23,7 @@ export type Diagnosis = {
   readonly exports?: string | undefined;
   readonly dont?: string | undefined;
   /** The chart that shows it best. */
-  readonly chart: ChartId;
+  readonly chart: AnyChart;
   /** Member id, or 'cluster'. */
   readonly subject: string;
   /** What else is wrong, worst first. */

@@ -1,16 +1,19 @@
 import { capitalised } from '../basics/capitalised.ts';
-import type { CheckId } from '../basics/check-id.ts';
+import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
+import { formatDuration } from '../basics/format.ts';
 import { type Severity, worseSeverity, worstFirst } from '../basics/severity.ts';
-import { type Cause, type CauseId, type ChartId, isExplained } from '../view/cause.ts';
+import type { AnyMetricId } from '../metrics/own-metrics.ts';
+import { type AnyChart, type Cause, type CauseId, type ChartId, isExplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** One thing that is wrong, ready to be told: a cause, or a finding that no cause explains. */
 export type Problem = Pick<
   Cause,
-  'headline' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'chart' | 'severity' | 'subject'
+  'headline' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
 > & {
   readonly id: CauseId | CheckId;
+  readonly chart: AnyChart;
 };
 
 /** What is wrong, worst first; `orInfo` names causes that count even as information. */
@@ -32,8 +35,9 @@ function severityOf({ severity, explains: [first] }: Cause, open: readonly Findi
   return first !== undefined && open.includes(first) ? worseSeverity(severity, first.severity) : severity;
 }
 
-function problemOf(finding: Finding, { members }: ClusterView): Problem {
-  const { check, severity, subject, subjectName, text, remedy, source, threshold } = finding;
+function problemOf(finding: Finding, { members, waits }: ClusterView): Problem {
+  const { check, severity, subject, subjectName, text, remedy, source, threshold, isOwnLimit } = finding;
+  const wait = waits?.[check];
   const names = members.map(({ label }) => label);
   const said = subject === 'cluster' ? capitalised(text, names) : `${subjectName}: ${text}`;
   return {
@@ -42,11 +46,17 @@ function problemOf(finding: Finding, { members }: ClusterView): Problem {
     subject,
     headline: `${said.replace(/\.$/, '')}.`,
     effect: effects[check],
-    why: source === '' || threshold === undefined ? [] : [`the bound is from: ${source}`],
+    why: [
+      ...(source === '' || threshold === undefined || isOwnLimit ? [] : [`the bound is from: ${source}`]),
+      ...(wait ? [waitText(wait)] : []),
+    ],
     do: remedy === '' ? [] : [remedy],
-    chart: charts[check] ?? 'load',
+    chart: isLimitId(check) ? (limitedMetric(check) as AnyMetricId) : (charts[check] ?? 'load'),
   };
 }
+
+/** Said of a finding whose alert the configuration holds back. */
+export const waitText = (seconds: number): string => `an alert once it has lasted ${formatDuration(seconds)}`;
 
 /** ★ What clients notice, of the findings that tell of failed requests. */
 const effects: Readonly<Partial<Record<CheckId, string>>> = {

@@ -1,6 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
+import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import type { Finding } from './finding.ts';
 
 /** ★ The ids of the causes. Other tools depend on them, so they never change. */
@@ -61,6 +62,9 @@ export const chartIds = [
 ] as const;
 
 export type ChartId = (typeof chartIds)[number];
+
+/** One of these charts, or the lines of any metric. */
+export type AnyChart = ChartId | AnyMetricId;
 
 /** A conclusion from several findings and readings. */
 export type Cause = {

@@ -5,8 +5,9 @@ import type { Moment } from '../history/moment.ts';
 import { startedAt } from '../history/process-start.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { type MetricContext, metricContextAt } from '../metrics/evaluation.ts';
+import { metricOf, type OwnMetrics, ownMetricIds, type Readings } from '../metrics/own-metrics.ts';
 import { readMetric, withLevel } from '../metrics/read-metric.ts';
-import { type MetricId, metricIds } from '../metrics/registry.ts';
+import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
 import { silentPairs } from '../metrics/silent-links.ts';
 import type { LevelsOf } from '../metrics/thresholds.ts';
 import { accessOf, answered, isLearner, labelOf, tellsNothing, unstarted } from '../sample/access.ts';
@@ -29,16 +30,19 @@ import { writesOver, writesSeconds } from './writes.ts';
 export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'happenings'>;
 
 /** The facts of a moment; rates and percentiles are taken over the window before it. */
-export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: number): Facts {
+export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: number, ownMetrics?: OwnMetrics): Facts {
   const { sample } = moment;
   const alarms = alarmsOf(sample);
   const leader = leadershipOf(moment);
   const contexts = sample.members.map((member) => metricContextAt(moment, member, windowSeconds));
-  const members = sortMembers(contexts.map((context) => memberViewOf(context, levelsOf, alarms, leader.id)));
+  const members = sortMembers(
+    contexts.map((context) => memberViewOf(context, readingsOf(context, levelsOf, ownMetrics), alarms, leader.id)),
+  );
   return {
     at: sample.at,
     intervalSeconds: sample.intervalSeconds,
     windowSeconds,
+    ownMetrics,
     historySeconds: moment.historySeconds(windowSeconds),
     clusterId: sample.clusterId,
     freshness: freshnessOf(moment),
@@ -149,13 +153,13 @@ function totalsOf(members: readonly MemberView[]): Readonly<Partial<Record<Metri
 /** All that is shown of one member. */
 function memberViewOf(
   context: MetricContext,
-  levelsOf: LevelsOf,
+  read: Readings,
   alarms: readonly Alarm[],
   leaderId: string | undefined,
 ): MemberView {
   const { member, moment } = context;
   const own = alarms.filter(({ memberId }) => memberId === member.id);
-  const readings = withoutOldWrites(readingsOf(context, levelsOf));
+  const readings = withoutOldWrites(read);
   const nodeSteps = moment.changes('nodeSteps').at(-1)?.value;
   const elections = { at: moment.at, intervalSeconds: moment.sample.intervalSeconds, nodeSteps };
   const health = healthOf({
@@ -210,8 +214,6 @@ function seenSeconds({ member, moment }: MetricContext): number | undefined {
   return first && Math.max(0, moment.mono - Math.max(first.mono, connected)) / 1000;
 }
 
-type Readings = Readonly<Record<MetricId, Reading>>;
-
 /** How long a disk took for earlier writes says nothing of it while it is given new ones and finishes none. */
 function withoutOldWrites(readings: Readings): Readings {
   if (!isBeyondBound(readings.standstillSeconds.level)) return readings;
@@ -219,9 +221,15 @@ function withoutOldWrites(readings: Readings): Readings {
   return { ...readings, walFsyncP99: none, backendCommitP99: none };
 }
 
-/** All metrics of the registry for one member. */
-function readingsOf(context: MetricContext, levelsOf: LevelsOf): Readings {
-  const readings: Partial<Record<MetricId, Reading>> = {};
-  for (const metric of metricIds) readings[metric] = readMetric(metric, context, levelsOf);
+/** All metrics of the registry and of the config file for one member. */
+function readingsOf(context: MetricContext, levelsOf: LevelsOf, ownMetrics: OwnMetrics | undefined): Readings {
+  const readings: Record<string, Reading> = {};
+  for (const metric of metricIds) readings[metric] = readMetric(registry[metric].recipe, context, levelsOf(metric));
+  for (const metric of ownMetricIds({ ownMetrics })) {
+    const reading = readMetric(metricOf({ ownMetrics }, metric).recipe, context, levelsOf(metric));
+    // A recording or the daemon of another host may have left the family out: the version of etcd need not be the reason.
+    readings[metric] =
+      reading.unknown?.reason === 'not-exposed' ? { ...reading, unknown: { reason: 'not-read' } } : reading;
+  }
   return readings as Readings;
 }

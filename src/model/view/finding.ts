@@ -14,6 +14,8 @@ export type Finding = {
   readonly subjectName: string;
   readonly value?: number | undefined;
   readonly threshold?: number | undefined;
+  /** Whether that bound is one of the configuration. */
+  readonly isOwnLimit?: true | undefined;
   readonly unit?: Unit | undefined;
   /** One sentence without the subject's name in front: "WAL fsync p99 38 ms > 10 ms". */
   readonly text: string;

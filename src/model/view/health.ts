@@ -1,7 +1,8 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { type Reading, unknownReasons } from '../basics/reading.ts';
+import { unknownReasons } from '../basics/reading.ts';
 import { isBeyondBound, type Level } from '../basics/severity.ts';
-import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
+import { type AnyMetricId, isInRegistry, type Readings, readingOf } from '../metrics/own-metrics.ts';
+import { type MetricId, registry } from '../metrics/registry.ts';
 import {
   accessOf,
   isLearner,
@@ -21,7 +22,7 @@ import type { Alarm, HealthWord, MemberView } from './view.ts';
 /** What a member's health is judged by. */
 type HealthFacts = {
   readonly member: MemberSample;
-  readonly readings: Readonly<Record<MetricId, Reading>>;
+  readonly readings: Readings;
   /** The member's own alarms. */
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
@@ -111,7 +112,7 @@ const states: readonly State[] = [
     holds: ({ member, apiAnswers }) =>
       apiAnswers && accessOf(member) === 'metrics-only' && member.statusError !== undefined && !refusesStatus(member),
   },
-  { word: 'WARN', level: 'warning', holds: isAnyBeyondBound(...metricIds) },
+  { word: 'WARN', level: 'warning', holds: (facts) => levelsOf(facts).some(isBeyondBound) },
   { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesStatus(member) },
   { word: 'NOMETRICS', level: 'unknown', holds: ({ member }) => accessOf(member) === 'api-only' },
   {
@@ -127,7 +128,7 @@ export function healthOf(facts: HealthFacts): Pick<MemberView, 'health' | 'level
   const state = states.find(({ holds }) => holds(facts));
   const trouble = state?.text?.(member) ?? missingPart(member);
   if (!state) return { health: 'ok', level: 'ok', trouble };
-  const critical = metricIds.some((metric) => levelOf(facts, metric) === 'critical');
+  const critical = levelsOf(facts).includes('critical');
   return { health: state.word, level: critical ? 'critical' : state.level, trouble };
 }
 
@@ -135,10 +136,13 @@ function isAnyBeyondBound(...metrics: readonly MetricId[]) {
   return (facts: HealthFacts) => metrics.some((metric) => isBeyondBound(levelOf(facts, metric)));
 }
 
-function levelOf({ readings, isPast }: HealthFacts, metric: MetricId): Level {
-  const { level } = readings[metric];
-  const check = registry[metric].check?.id;
-  return isBeyondBound(level) && check !== undefined && isPast(check) ? 'ok' : level;
+const levelsOf = (facts: HealthFacts): readonly Level[] =>
+  (Object.keys(facts.readings) as AnyMetricId[]).map((metric) => levelOf(facts, metric));
+
+function levelOf(facts: HealthFacts, metric: AnyMetricId): Level {
+  const { level } = readingOf(facts, metric);
+  const check = isBeyondBound(level) && isInRegistry(metric) ? registry[metric].check?.id : undefined;
+  return check !== undefined && facts.isPast(check) ? 'ok' : level;
 }
 
 /** Whether a voter takes no entry any more while the others do: it has a vote, and nothing is stored there. */

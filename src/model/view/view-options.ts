@@ -1,6 +1,7 @@
 import { colorChoices, glyphChoices, usualInterval, usualWindow } from '../basics/screen-options.ts';
-import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
-import { chartIds } from './cause.ts';
+import type { AnyMetricId } from '../metrics/own-metrics.ts';
+import { metricIds, registry } from '../metrics/registry.ts';
+import { type AnyChart, chartIds } from './cause.ts';
 
 /** ★ The panes of the screen by name; what each of them draws is the screen's business. */
 export const paneIds = [
@@ -16,7 +17,7 @@ export const paneIds = [
   'writers',
 ] as const;
 
-export type ColumnId = MetricId | 'version' | 'id' | 'age';
+export type ColumnId = AnyMetricId | 'version' | 'id' | 'age';
 
 /** The columns of the member table that can be switched on and off, by name. */
 export const columnIds: readonly ColumnId[] = [
@@ -35,6 +36,8 @@ type ViewOption = {
   readonly usual: number | boolean | string | Readonly<Record<string, boolean>>;
   /** The least number of seconds. */
   readonly least?: number;
+  /** Whether the names of the metrics under `metrics:` count among its words. */
+  readonly takesOwnMetrics?: true;
   readonly help: string;
 };
 
@@ -45,11 +48,22 @@ const options = {
   sort: {
     holds: ['name', 'health', 'role', ...columnIds],
     usual: 'name',
+    takesOwnMetrics: true,
     help: 'members by name, health, role or a column',
   },
   reverse: { holds: 'switch', usual: false, help: 'true: that order the other way round' },
-  columns: { holds: { each: columnIds }, usual: {}, help: 'true: always shown; false: never; else by width' },
-  chart: { holds: ['auto', ...chartIds], usual: 'auto', help: 'in the big chart; auto: what shows the trouble' },
+  columns: {
+    holds: { each: columnIds },
+    usual: {},
+    takesOwnMetrics: true,
+    help: 'true: always shown; false: never; else by width',
+  },
+  chart: {
+    holds: ['auto', ...chartIds, ...metricIds] as readonly ('auto' | AnyChart)[],
+    usual: 'auto',
+    takesOwnMetrics: true,
+    help: 'a chart or any metric; auto: what shows the trouble',
+  },
   scale: { holds: ['fixed', 'visible'], usual: 'fixed', help: 'visible: charts fit what they show' },
   layout: { holds: ['normal', 'wide', 'compact'], usual: 'normal', help: 'wide: more chart; compact: no charts' },
   panes: { holds: { each: paneIds }, usual: {}, help: 'false: hidden' },

@@ -4,9 +4,10 @@ import type { Level } from '../basics/severity.ts';
 import type { NodeSteps } from '../history/node-steps.ts';
 import type { Change } from '../history/value-changes.ts';
 import type { WritesState } from '../history/writes-pause.ts';
+import type { OwnMetrics, Readings } from '../metrics/own-metrics.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import type { SilentPair } from '../metrics/silent-links.ts';
-import type { ChangedBounds } from '../metrics/thresholds.ts';
+import type { ChangedBounds, Waits } from '../metrics/thresholds.ts';
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { EndpointSample, MemberSample, Reservation } from '../sample/sample.ts';
@@ -26,6 +27,9 @@ export type ClusterView = {
   readonly rules?: RuleSetId | undefined;
   /** The bounds that the configuration changed; see `boundsOf`. */
   readonly bounds?: ChangedBounds | undefined;
+  readonly waits?: Waits | undefined;
+  /** The metrics of the config file; each member has a reading of them. */
+  readonly ownMetrics?: OwnMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
   readonly historySeconds: number;
   readonly clusterId?: string | undefined;
@@ -159,7 +163,7 @@ export type MemberView = {
   readonly untested?: boolean | undefined;
   /** Seconds since another daemon read the metrics that it passed on; undefined when they were read directly. */
   readonly relayAgeSeconds?: number | undefined;
-  readonly readings: Readonly<Record<MetricId, Reading>>;
+  readonly readings: Readings;
   readonly alarms: readonly Alarm[];
   /** The raw sample behind this row, for the detail view. */
   readonly sample: MemberSample;

@@ -1,3 +1,4 @@
+import { ownMetricIds, readingOf } from '../../model/metrics/own-metrics.ts';
 import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
@@ -28,6 +29,13 @@ export function memberFamilies(view: ClusterView): readonly Family[] {
     );
   return [
     ...metricIds.map((id) => each(metricName(id), helpOf(id), ({ readings }) => readings[id].value)),
+    gaugeFamily(
+      'etcdoc_own_metric',
+      'The metrics that the config file names, each in its base unit.',
+      ownMetricIds(view).flatMap((id) =>
+        answering.map((member) => [{ ...memberLabels(member), metric: id }, readingOf(member, id).value] as const),
+      ),
+    ),
     pairs(view, answering),
     each('etcdoc_is_leader', 'Whether the member leads.', ({ role }) => role === 'leader'),
     each('etcdoc_sees_leader', 'Whether the member sees a leader.', ({ sample }) => seesLeader(sample)),

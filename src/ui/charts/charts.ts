@@ -1,6 +1,6 @@
-import { type MetricId, registry } from '../../model/metrics/registry.ts';
+import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
-import { type ChartId, chartIds } from '../../model/view/cause.ts';
+import { type AnyChart, type ChartId, chartIds } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { Line, PaneProps } from '../pane.ts';
 import type { UiState } from '../state.ts';
@@ -16,9 +16,9 @@ type Chart = {
 };
 
 const linesOf =
-  (metric: MetricId) =>
+  (metric: AnyMetricId) =>
   (props: PaneProps): Line[] =>
-    metricChart(props, metric, registry[metric]);
+    metricChart(props, metric);
 
 /** ★ The charts, in the order in which `c` goes through them. */
 export const charts: Readonly<Record<ChartId, Chart>> = {
@@ -34,17 +34,24 @@ export const charts: Readonly<Record<ChartId, Chart>> = {
   cpu: { title: 'CPU', draw: linesOf('cpuCores') },
 };
 
+const isInTable = (chart: AnyChart): chart is ChartId => Object.hasOwn(charts, chart);
+
+/** A chart of the table, or the lines of a metric. */
+export const chartOf = (view: ClusterView, chart: AnyChart): Chart =>
+  isInTable(chart) ? charts[chart] : { title: metricOf(view, chart).title, draw: linesOf(chart) };
+
 /** What stands beside the first chart, the most telling first. */
 const usual: readonly ChartId[] = ['load', 'fsync', 'database', 'commit', 'round-trip', 'answer-time', 'behind'];
 
 /** The charts for the places on the screen: what the person chose or what shows the trouble best, then the usual ones. */
-export function chartsFor(view: ClusterView, { chart }: Diagnosis, state: UiState): readonly ChartId[] {
+export function chartsFor(view: ClusterView, { chart }: Diagnosis, state: UiState): readonly AnyChart[] {
   const silent = !view.members.some(({ access }) => access === 'full' || access === 'metrics-only');
   const first = state.chart ?? chart;
   return [first, ...usual.filter((id) => id !== first && (!silent || charts[id].withoutMetrics))];
 }
 
 /** The chart after this one; after the last one the screen chooses again. */
-export function nextChart(chart: ChartId | undefined): ChartId | undefined {
-  return chartIds[chart === undefined ? 0 : chartIds.indexOf(chart) + 1];
+export function nextChart(view: ClusterView, chart: AnyChart | undefined): AnyChart | undefined {
+  const all: readonly AnyChart[] = [...chartIds, ...ownMetricIds(view)];
+  return all[chart === undefined ? 0 : all.indexOf(chart) + 1];
 }

@@ -1,6 +1,7 @@
 import type { Reading } from '../../model/basics/reading.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
-import type { Levels, MetricEntry, MetricId } from '../../model/metrics/registry.ts';
+import { type AnyMetricId, metricOf, readingOf } from '../../model/metrics/own-metrics.ts';
+import type { Levels, MetricEntry } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import type { TrendRequest } from '../../model/metrics/trends.ts';
 import type { MemberView } from '../../model/view/view.ts';
@@ -28,13 +29,14 @@ type MemberLine = {
 };
 
 /** One metric of all members over time. */
-export function metricChart(props: PaneProps, metric: MetricId, { title, brief = title, unit }: MetricEntry): Line[] {
+export function metricChart(props: PaneProps, metric: AnyMetricId, name?: string): Line[] {
+  const { title, brief = title, unit } = metricOf(props.view, metric);
   const lines = props.view.members.map((member) => ({
     member,
-    reading: member.readings[metric],
+    reading: readingOf(member, metric),
     past: { metric, memberId: member.id },
   }));
-  return linesChart(props, { name: brief, unit, levels: boundsOf(props.view, metric), lines });
+  return linesChart(props, { name: name ?? brief, unit, levels: boundsOf(props.view, metric), lines });
 }
 
 /** Each line in the colour of its member, the worst one on top, with the bound in sight. */

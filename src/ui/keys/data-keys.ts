@@ -27,6 +27,12 @@ export const chartKeys: readonly KeyRow[] = [
     help: 'another metric in the big chart; after the last one it follows the trouble again',
     action: { kind: 'chart' },
   },
+  {
+    keys: ['M'],
+    help: "every family of etcd's metrics page; / filters, ENTER shows its series, y copies its line for the config file",
+    action: { kind: 'overlay', overlay: { kind: 'metrics' } },
+    whenDisabled: noSample,
+  },
   { keys: ['A'], help: 'scale fixed by the bounds, or by what is visible', action: { kind: 'autoScale' } },
 ];
 

@@ -99,6 +99,12 @@ export const logKeys: ReadonlyMap<string, Action> = new Map([
   ['/', { kind: 'filterHappenings' }],
 ]);
 
+/** The same on the page of all metrics. */
+export const familyKeys: ReadonlyMap<string, Action> = new Map([
+  ['enter', { kind: 'toggleFamily' }],
+  ['/', { kind: 'filterFamilies' }],
+]);
+
 /** Where the keys go. */
 export const moveKeys: readonly KeyRow[] = [
   { keys: ['tab', 'right'], help: 'next pane', action: { kind: 'focusNext' } },

@@ -2,6 +2,7 @@ import { formatBytes, formatDuration, formatRatio } from '../../model/basics/for
 import { hasNoQuota, type Reading } from '../../model/basics/reading.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { severitySign } from '../../model/basics/severity-words.ts';
+import { readingOf } from '../../model/metrics/own-metrics.ts';
 import { type MetricEntry, type MetricId, registry } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
@@ -38,7 +39,7 @@ function contentOf(member: MemberView, column: MemberColumn, look: Look): Span {
     case 'age':
       return span(member.ageSeconds === undefined ? 'never' : formatDuration(member.ageSeconds), 'dim');
     default:
-      return readingContent(member.readings[column.key], registry[column.key], column.width);
+      return column.entry ? readingContent(readingOf(member, column.key), column.entry, column.width) : span('-');
   }
 }
 

@@ -1,3 +1,4 @@
+import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
 import { type MetricEntry, type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { width } from '../../text/width.ts';
@@ -10,6 +11,8 @@ export type MemberColumn = {
   readonly key: Exclude<SortColumn, 'given' | 'health' | 'role'>;
   readonly header: string;
   readonly title: string;
+  /** Where it is the column of a metric. */
+  readonly entry?: MetricEntry | undefined;
   /** Cells, the blanks before it not counted. */
   readonly width: number;
   /** A higher weight survives longer when the terminal narrows. */
@@ -31,10 +34,11 @@ export type TableShape = {
 const always = 1000;
 
 /** The column of a metric; none where its entry has none. */
-function metricColumn(key: MetricId, { column, title }: MetricEntry): MemberColumn[] {
+function metricColumn(key: AnyMetricId, entry: MetricEntry): MemberColumn[] {
+  const { column, title } = entry;
   if (!column) return [];
   const { header, weight } = column;
-  return [{ key, header, title, width: Math.max(column.width, width(header)), weight }];
+  return [{ key, header, title, entry, width: Math.max(column.width, width(header)), weight }];
 }
 
 /** Every column that can be switched on or off, in the order of the table: those that move least stand at the right. */
@@ -43,6 +47,12 @@ export const optionalColumns: readonly MemberColumn[] = [
   { key: 'version', header: 'etcd', title: 'etcd version', width: 7, weight: 50 },
   { key: 'id', header: 'id', title: 'member id', width: 8, weight: 19 },
   { key: 'age', header: 'answered', title: 'since the last answer', width: 8, weight: 17 },
+];
+
+/** The same with those of the metrics of the config file. */
+export const columnsOf = (view: ClusterView | undefined): readonly MemberColumn[] => [
+  ...optionalColumns,
+  ...ownMetricIds(view).flatMap((key) => metricColumn(key, metricOf(view, key))),
 ];
 
 /** From here on the share of the quota is a bar with both sizes beside it. */
@@ -70,7 +80,7 @@ export function tableShape(
     if (wanted[key] === true) return always + weight;
     return key === 'version' && view.versions.length > 1 ? weight + 40 : weight;
   };
-  const sized = optionalColumns.map((column) =>
+  const sized = columnsOf(view).map((column) =>
     column.key === 'quotaUsedRatio' && columns >= barFrom
       ? { ...column, header: 'database', width: barColumns }
       : column,

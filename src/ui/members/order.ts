@@ -1,4 +1,5 @@
 import { levelRank } from '../../model/basics/severity.ts';
+import { type AnyMetricId, readingOf } from '../../model/metrics/own-metrics.ts';
 import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
 import type { SortColumn, UiState } from '../state.ts';
 
@@ -42,7 +43,7 @@ const keys: Readonly<Record<Exclude<SortColumn, 'given' | keyof MemberView['read
 function keyOf(column: Exclude<SortColumn, 'given'>): Key {
   return column in keys
     ? keys[column as keyof typeof keys]
-    : ({ readings }) => readings[column as keyof typeof readings].value;
+    : (member) => readingOf(member, column as AnyMetricId).value;
 }
 
 function sortedBy(members: readonly MemberView[], key: Key, inverted: boolean): readonly MemberView[] {

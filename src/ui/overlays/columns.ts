@@ -1,18 +1,21 @@
-import { registry } from '../../model/metrics/registry.ts';
 import { fit } from '../../text/width.ts';
-import { optionalColumns } from '../members/columns.ts';
+import { columnsOf } from '../members/columns.ts';
 import type { Line, PaneProps } from '../pane.ts';
+import { foreign } from '../widgets/row.ts';
 import { choice, pageAround } from './overlay.ts';
 
 /** The list of columns: `[x]` switched on, `[ ]` switched off, `[~]` shown where there is room. */
 export function columnsLines(props: PaneProps): Line[] {
   const { state, columns } = props;
   const cursor = state.overlay.kind === 'columns' ? state.overlay.cursor : 0;
-  const lines = optionalColumns.map(({ key, header, title }, index) => {
+  const lines = columnsOf(props.view).map(({ key, header, title, entry }, index) => {
     const chosen = state.columns[key];
-    const help = key in registry ? registry[key as keyof typeof registry].help : '';
     const box = chosen === undefined ? '[~]' : chosen ? '[x]' : '[ ]';
-    return choice(`${box} ${fit(header, 12)} ${fit(title, 24)} ${help}`, index === cursor, columns);
+    return choice(
+      `${box} ${fit(header, 12)} ${fit(title, 24)} ${foreign(entry?.help, props.look)}`,
+      index === cursor,
+      columns,
+    );
   });
   return pageAround('Columns   [x] on   [ ] off   [~] where there is room', lines, cursor, props);
 }

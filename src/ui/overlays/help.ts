@@ -1,10 +1,9 @@
-import { registry } from '../../model/metrics/registry.ts';
 import { width, wrapText } from '../../text/width.ts';
 import { failedGlyph } from '../charts/ramp.ts';
 import { keyRows } from '../keys/keymap.ts';
 import { tableShape } from '../members/columns.ts';
 import type { Line, PaneProps } from '../pane.ts';
-import { cell, row, type Sign, signSpan, span, textLines, twoBlocks } from '../widgets/row.ts';
+import { cell, foreign, row, type Sign, signSpan, span, textLines, twoBlocks } from '../widgets/row.ts';
 import { type OverlayProps, page } from './overlay.ts';
 
 type Row = { readonly name: string; readonly help: string };
@@ -54,9 +53,9 @@ function rowLines({ name, help }: Row, columns: number): Line[] {
 
 /** A word on every column that is on the screen now. */
 function columnRows({ view, columns, state, look }: PaneProps): Row[] {
-  return tableShape(view, columns, state.columns, look).columns.map(({ key, header, title }) => ({
+  return tableShape(view, columns, state.columns, look).columns.map(({ header, title, entry }) => ({
     name: header,
-    help: key in registry ? registry[key as 'keys'].help : title,
+    help: foreign(entry?.help ?? title, look),
   }));
 }
 

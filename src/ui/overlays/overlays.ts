@@ -5,6 +5,7 @@ import { wholeAdvice } from './advice.ts';
 import { columnsLines } from './columns.ts';
 import { detailLines } from './detail.ts';
 import { diagnosticLines, diagnosticsLines } from './diagnostics.ts';
+import { familiesLines } from './families.ts';
 import { helpLines } from './help.ts';
 import { logLines } from './log.ts';
 import type { OverlayProps } from './overlay.ts';
@@ -19,6 +20,7 @@ export const overlays: Readonly<
   detail: detailLines,
   advice: wholeAdvice,
   log: logLines,
+  metrics: familiesLines,
   writer: writerLines,
   columns: columnsLines,
   diagnostics: diagnosticsLines,

@@ -1,4 +1,4 @@
-import { charts } from '../charts/charts.ts';
+import { chartOf } from '../charts/charts.ts';
 import { adviceLines } from '../header/advice.ts';
 import { memberLines } from '../members/rows.ts';
 import type { Pane } from '../pane.ts';
@@ -30,7 +30,7 @@ function chartPane(id: PaneId, digit: string, title: string, place: number): Pan
     title,
     lines: (props) => {
       const chart = props.charts[place];
-      return chart === undefined ? [] : charts[chart].draw({ ...props, namesMarks: place === 0 });
+      return chart === undefined ? [] : chartOf(props.view, chart).draw({ ...props, namesMarks: place === 0 });
     },
   };
 }

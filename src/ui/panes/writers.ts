@@ -1,7 +1,7 @@
 import { formatBytes, formatPerSecond } from '../../model/basics/format.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
-import type { ChartId } from '../../model/view/cause.ts';
+import type { AnyChart } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { WriterView } from '../../model/view/writes-view.ts';
 import { whatIsWritten } from '../../model/view/writes-view.ts';
@@ -51,7 +51,7 @@ export function writersNeed({ writes }: ClusterView, { badge, chart }: Diagnosis
 }
 
 /** The charts of troubles that somebody's writes bring about. */
-const aboutWrites: ReadonlySet<ChartId> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
+const aboutWrites: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
 function title({ view: { writes }, state }: PaneProps, count: number): string {
   if (state.filter !== '') return `who writes   ${count} with ${state.filter}`;

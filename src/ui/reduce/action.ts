@@ -3,6 +3,7 @@ import type { ActionId } from '../../model/basics/action-id.ts';
 import type { Question } from '../../model/basics/consent.ts';
 import type { DiagnosticEvent } from '../../model/basics/diagnostic.ts';
 import type { OwnAction } from '../../model/basics/step.ts';
+import type { MetricPages } from '../../model/metrics/families.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { PaneId, SortColumn, UiState } from '../state.ts';
 
@@ -29,6 +30,7 @@ export type Action =
   | { readonly kind: 'erase' | 'eraseAll' | 'submit' }
   | { readonly kind: 'acknowledge' | 'ongoingOnly' }
   | { readonly kind: 'toggleHappening' | 'jumpToHappening' | 'filterHappenings' }
+  | { readonly kind: 'toggleFamily' | 'filterFamilies' | 'pagesRead' }
   | { readonly kind: 'match'; readonly by: 1 | -1 }
   | { readonly kind: 'message'; readonly message: NonNullable<UiState['message']> }
   | { readonly kind: 'diagnosticEvent'; readonly id: string; readonly event: DiagnosticEvent }
@@ -61,6 +63,8 @@ export type Context = {
   readonly sortable: readonly SortColumn[];
   /** Lines that PgUp and PgDn move by. */
   readonly page: number;
+  /** While the page of all metrics is open: what it lists. */
+  readonly metricPages?: MetricPages | undefined;
   /** Ids in the order of the diagnostics list. */
   readonly diagnostics: readonly string[];
   /** Ids in the order of the list of actions on the cluster. */

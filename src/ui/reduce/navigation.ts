@@ -1,9 +1,10 @@
-import { optionalColumns } from '../members/columns.ts';
+import { columnsOf } from '../members/columns.ts';
 import { orderedMembers } from '../members/order.ts';
 import { selectedIndex } from '../members/rows.ts';
 import { panes } from '../panes/panes.ts';
 import type { PaneId, UiState } from '../state.ts';
 import type { Context, Motion, Reducers } from './action.ts';
+import { chooseFamily } from './families.ts';
 import { chooseRow } from './log.ts';
 import { live } from './time.ts';
 
@@ -29,9 +30,10 @@ function move(state: UiState, by: Motion, context: Context): UiState {
   const { overlay } = state;
   const step = (at: number, count: number) => moved(at, by, count, context.page);
   if (overlay.kind === 'log') return chooseRow(state, context, step);
+  if (overlay.kind === 'metrics') return chooseFamily(state, context, step);
   if ('cursor' in overlay) {
     const { [overlay.kind]: count } = {
-      columns: optionalColumns.length,
+      columns: columnsOf(context.view).length,
       diagnostics: context.diagnostics.length,
       actions: context.actions.length,
     };

@@ -5,6 +5,7 @@ import { markedWriter, orderedWriters } from '../writers/order.ts';
 import type { Context, Reducers } from './action.ts';
 import { act } from './action-run.ts';
 import { breachDiagnostic, runFitting, runListed } from './diagnostics.ts';
+import { withFamilies } from './families.ts';
 import { openLog } from './log.ts';
 import { live } from './time.ts';
 
@@ -81,6 +82,8 @@ function back(state: UiState, context: Context): UiState {
     return { ...state, overlay: { kind: 'diagnostics', cursor: Math.max(0, diagnostics.indexOf(overlay.id)) } };
   // A filter works while it is typed: to leave its prompt is to take it back.
   if (promptOf(state)?.ask === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
+  if (overlay.kind === 'metrics' && (overlay.prompt || overlay.filter))
+    return withFamilies(state, { prompt: undefined, filter: undefined });
   if (overlay.kind !== 'none') return { ...state, overlay: none };
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };

@@ -1,5 +1,6 @@
 import { type Prompt, promptOf, type UiState, withPrompt } from '../state.ts';
 import type { Context, Reducers } from './action.ts';
+import { withFamilies } from './families.ts';
 import { timeOf } from './time.ts';
 
 /** A line that is being typed, and what it means when it is done. */
@@ -30,6 +31,8 @@ function submit(state: UiState, ask: Prompt['ask'], text: string, context: Conte
   switch (ask) {
     case 'filter':
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
+    case 'family':
+      return withFamilies(state, { filter: text });
     case 'jump': {
       const at = timeOf(text, context.newestAt);
       if (at === undefined) return refused(state, text === '' ? 'no time given' : `"${text}" is no time; 14:01 or -5m`);

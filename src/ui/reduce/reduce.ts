@@ -2,6 +2,7 @@ import type { UiState } from '../state.ts';
 import type { Action, Context, Reducers } from './action.ts';
 import { actionRunReducers } from './action-run.ts';
 import { diagnosticsReducers } from './diagnostics.ts';
+import { familyReducers } from './families.ts';
 import { logReducers } from './log.ts';
 import { navigationReducers } from './navigation.ts';
 import { overlayReducers } from './overlay.ts';
@@ -17,6 +18,7 @@ const reducers: Reducers = {
   ...diagnosticsReducers,
   ...actionRunReducers,
   ...logReducers,
+  ...familyReducers,
   ...promptReducers,
   acknowledge(state, _, { view }) {
     const active = view?.alerts.filter(({ clearedAt }) => clearedAt === undefined) ?? [];

@@ -134,11 +134,11 @@ describe('thresholds', () => {
       'etcdoc: c line 3 (thresholds.checks.fragmentation.warn): unknown key: did you mean warning?',
     );
     expect(lineOf(() => config('fragmentation: yes'))).toBe(
-      'etcdoc: c line 3 (thresholds.checks.fragmentation): is neither false nor bounds: write false, or { warning: 1, critical: 2 }',
+      'etcdoc: c line 3 (thresholds.checks.fragmentation): is neither false nor bounds: write false, { for: 5m } or { warning: 1, critical: 2 }',
     );
     for (const text of ['quorum-lost: { warning: 5 }', 'quorum-lost: yes'])
       expect(lineOf(() => config(text))).toBe(
-        'etcdoc: c line 3 (thresholds.checks.quorum-lost): has no bounds: write false to switch it off',
+        'etcdoc: c line 3 (thresholds.checks.quorum-lost): has no bounds: write false to switch it off, or { for: 5m }',
       );
     expect(readThresholds({}, config('follower-lag: { critical: 9 }'))?.checks).toEqual({
       'follower-lag': { critical: 9 },

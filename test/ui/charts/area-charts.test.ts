@@ -13,7 +13,7 @@ const gibi = 2 ** 30;
 const trendsOf =
   (values: Partial<Record<MetricId, readonly (number | undefined)[]>>): PaneProps['trend'] =>
   (request) =>
-    trendOf(values[request.metric] ?? [])(request);
+    trendOf(values[request.metric as MetricId] ?? [])(request);
 const seen = (chart: 'load' | 'database', given: Partial<PaneProps>) =>
   textOf(charts[chart].draw(stage({ view: view(members), rows: 5, columns: 60, look, ...given }))).map((line) =>
     line.trimEnd(),

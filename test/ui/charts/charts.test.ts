@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
-import { type ChartId, chartIds } from '../../../src/model/view/cause.ts';
+import { blankView } from '../../../src/model/view/blank-view.ts';
+import { type AnyChart, type ChartId, chartIds } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { charts, chartsFor, nextChart } from '../../../src/ui/charts/charts.ts';
 import type { Look } from '../../../src/ui/pane.ts';
@@ -33,8 +34,9 @@ describe('the places for charts', () => {
 });
 
 test('the next chart goes through all of them, and then back to what the trouble asks for', () => {
-  const seen: ChartId[] = [];
-  for (let chart = nextChart(undefined); chart !== undefined; chart = nextChart(chart)) seen.push(chart);
+  const seen: string[] = [];
+  const next = (chart?: AnyChart) => nextChart(blankView, chart);
+  for (let chart = next(); chart !== undefined; chart = next(chart)) seen.push(chart);
   expect(seen).toEqual(Object.keys(charts));
 });
 

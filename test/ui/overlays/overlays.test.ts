@@ -13,7 +13,7 @@ type Shown = Exclude<Overlay, { kind: 'none' | 'prompt' }>;
 
 /** Each overlay once, as the person sees it after a key or two. */
 const shown: readonly Shown[] = [
-  ...(['help', 'detail', 'advice', 'log', 'view'] as const).map((kind) => ({ kind })),
+  ...(['help', 'detail', 'advice', 'log', 'metrics', 'view'] as const).map((kind) => ({ kind })),
   { kind: 'columns', cursor: 3 },
   { kind: 'diagnostics', cursor: 1 },
   { kind: 'actions', cursor: 1 },

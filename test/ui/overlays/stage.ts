@@ -1,3 +1,4 @@
+import { metricPagesOf } from '../../../src/model/metrics/families.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { Host } from '../../../src/ui/host.ts';
@@ -27,6 +28,8 @@ export function hostOf(view: ClusterView, samples: readonly ClusterSample[] = []
     setInterval: never,
     sampleNow: never,
     mark: never,
+    watchMetricPages: () => () => undefined,
+    metricPages: () => metricPagesOf([], new Map(), []),
     whyNoActions: undefined,
     runAction: never,
     writeSample: never,

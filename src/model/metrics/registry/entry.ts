@@ -43,7 +43,7 @@ export type Levels = {
 };
 
 /** The finding when a value is beyond a bound. */
-type LevelCheck = AlertTimes & {
+export type LevelCheck = AlertTimes & {
   readonly id: CheckId;
   /** What to do, one sentence. */
   readonly remedy: string;

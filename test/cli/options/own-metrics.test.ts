@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { parseConfig } from '../../../src/cli/options/config-text.ts';
+import { readThresholds } from '../../../src/cli/options/thresholds.ts';
+import { ownFamilies } from '../../../src/model/metrics/own-metrics.ts';
+import { errorLine } from '../../../src/text/errors.ts';
+
+const read = (text: string) => readThresholds({}, parseConfig(text, 'c.yaml'));
+
+function refusalOf(text: string): string {
+  try {
+    read(text);
+  } catch (error) {
+    return errorLine(error).trimEnd().replace('etcdoc: c.yaml ', '');
+  }
+  return 'no error';
+}
+
+test.each([
+  ['metrics:\n  watchers: { gauge: a }', /^line 2 \(metrics.watchers\): is a name that etcdoc has itself/],
+  ['metrics:\n  constructor: { gauge: a }', /has itself/],
+  ['metrics:\n  my leases: { gauge: a }', /is no name for a metric/],
+  ['metrics:\n  a: {}', /^line 2 \(metrics.a\): has no recipe: write one of gauge, rate/],
+  ['metrics:\n  a: etcd_a', /is no mapping/],
+  ['metrics:\n  - gauge: a', /is no mapping/],
+  ['metrics:\n  a: { gauge: a, rate: b }', /has several recipes/],
+  ['metrics:\n  a:\n    guage: a', /^line 3 \(metrics.a.guage\): unknown key: did you mean gauge\?/],
+  ['metrics:\n  a:\n    rate: a{b="c"}', /its labels under where/],
+  ['metrics:\n  a: { percentile: 99 }', /has no histogram: name it with of/],
+  ['metrics:\n  a: { percentile: 0.99, of: b }', /write 50, 99 or 99.9/],
+  ['metrics:\n  a: { ratio: [{ rate: a }] }', /has no two parts/],
+  ['metrics:\n  a: { ratio: [{ rate: a }, { rat: b }] }', /did you mean rate\?/],
+  ['metrics:\n  a: { gauge: a, unit: ms }', /write seconds, bytes/],
+  ['metrics:\n  a: { gauge: a, warning: 1 }', /its limits stand under thresholds.metrics.a/],
+  ['metrics:\n  leases: { gauge: a }\nthresholds:\n  metrics:\n    lease: { warning: 1 }', /did you mean leases\?/],
+  ['metrics:\n  a: { gauge: a, below: true }\nthresholds:\n  metrics:\n    a: { warning: 1, critical: 2 }', /below/],
+  ['thresholds:\n  metrics:\n    watchers: { for: 5m }', /^line 3 .*: has no limit: add warning or critical/],
+  ['thresholds:\n  checks:\n    member-down: { for: soon }', /^line 3 .*soon is no number of seconds/],
+  ['thresholds:\n  checks:\n    member-down: { warning: 1 }', /has no bounds: write false .*or \{ for: 5m \}/],
+])('%j is refused in one line', (text, line) => {
+  expect(refusalOf(text)).toMatch(line);
+});
+
+test('for: takes seconds and times, by check or by metric, and leaves the bounds as they are', () => {
+  const checks = 'member-down: { for: 300 }, peer-rtt-p99: { for: 10m }';
+  expect(read(`thresholds: { checks: { ${checks} }, metrics: { walFsyncP99: { for: 1m30s } } }`)).toEqual({
+    metrics: {},
+    waits: { 'member-down': 300, 'peer-rtt-p99': 600, 'wal-fsync-p99': 90 },
+  });
+});
+
+test('the view may name them', () => {
+  const text = 'metrics: { leases: { rate: a } }\nview: { chart: leases, sort: leases, columns: { leases: true } }';
+  expect(parseConfig(text, 'c.yaml').view).toEqual({ chart: 'leases', sort: 'leases', columns: { leases: true } });
+});
+
+test('the sum of a histogram is read with its family', () => {
+  expect(ownFamilies(read('metrics: { a: { rate: etcd_a_seconds_sum } }'))).toContain('etcd_a_seconds');
+});

@@ -1,0 +1,182 @@
+import { describe, expect, test } from 'vitest';
+import { parseConfig } from '../../../src/cli/options/config-text.ts';
+import { readThresholds } from '../../../src/cli/options/thresholds.ts';
+import { boundedChecks, checksOfSmallNumbers } from '../../../src/model/checks/checks.ts';
+import { checksOfMetric, checksWith } from '../../../src/model/checks/own-limits.ts';
+import { metricIds } from '../../../src/model/metrics/registry.ts';
+import { judge } from '../../../src/model/summary/verdict.ts';
+import { checkReport } from '../../../src/report/check-report.ts';
+import { checkText } from '../../../src/report/check-text.ts';
+import { csv } from '../../../src/report/csv.ts';
+import { beginning, type Page, pageAfter } from '../samples.ts';
+import { watch } from '../watch-recording.ts';
+import { every, viewOf } from './check-findings.ts';
+
+const thresholdsOf = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));
+const limits = (metrics: string) => thresholdsOf(`thresholds: { metrics: { ${metrics} } }`);
+const onB = (seconds: number, page: (at: number) => Page) =>
+  every(2, seconds, (at) => ({ b: { page: pageAfter(at, page(at)) } }));
+const watchers = (count: number): Page => ({ etcd_debugging_mvcc_watcher_total: count });
+
+/** When each alert was first reported, in seconds. */
+async function raised(...given: Parameters<typeof watch>): Promise<Record<string, number>> {
+  const { lines } = await watch(...given);
+  return Object.fromEntries(lines.toReversed().map(({ check, at }) => [check, (at - beginning) / 1000]));
+}
+
+describe('a limit on a metric', () => {
+  test.each(metricIds)('%s has a check that judges it', (id) => {
+    const ids = checksWith({ [id]: { warning: 1 } }).map((check) => check.id);
+    expect(ids).toContain(checksOfMetric(id)[0]);
+  });
+
+  test('is a finding that says whose limit it is, and decides the exit code', () => {
+    const view = viewOf(
+      onB(4, () => watchers(120)),
+      limits('watchers: { warning: 50, critical: 100 }'),
+    );
+    expect(view.findings).toMatchObject([
+      { check: 'limit-watchers', subjectName: 'b', severity: 'critical', text: 'watchers 120 > 100 (your limit)' },
+    ]);
+    expect(judge(view).exitCode).toBe(1);
+  });
+
+  test('two on one member are two alerts, and each ends by itself', () => {
+    const samples = onB(40, (at) => watchers(at < 10 ? 120 : 0));
+    const { alerts, events } = viewOf(samples, limits('watchers: { warning: 50 }, cpuCores: { warning: 0.01 }'));
+    const ofB = alerts.filter(({ subjectName }) => subjectName === 'b');
+    expect(ofB.map(({ check, clearedAt }) => [check, clearedAt === undefined])).toEqual([
+      ['limit-cpuCores', true],
+      ['limit-watchers', false],
+    ]);
+    expect(events.map(({ text }) => text)).toContain('watchers is well again after 10 s (max 120)');
+  });
+
+  test('that cannot be measured has not passed', () => {
+    const { unmeasured = [] } = viewOf(
+      onB(4, () => watchers(1)),
+      limits('watchers: { warning: 50 }'),
+    );
+    const blind = unmeasured.filter(({ check }) => check === 'limit-watchers');
+    expect(blind.map(({ subjectName }) => subjectName)).toEqual(['a', 'c']);
+  });
+
+  test('is told once where a check of its own tells it', () => {
+    const samples = onB(20, (at) => ({ etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }));
+    const { findings } = viewOf(samples, limits('leaderChanges: { warning: 2 }'));
+    expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
+  });
+});
+
+describe('a bound of the configuration', () => {
+  test('is called so in the finding and in its cause, and the usual one beside it is not', () => {
+    const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
+    const { findings, causes } = viewOf(slow, limits('walFsyncP99: { warning: 0.002 }'));
+    expect(findings).toMatchObject([
+      { text: expect.stringContaining('(your limit)'), source: expect.stringContaining('your own') },
+    ]);
+    expect(causes[0]?.why[0]).toContain('(your limit)');
+    const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
+    const [usual] = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }')).findings;
+    expect([usual?.severity, usual?.isOwnLimit]).toEqual(['critical', undefined]);
+  });
+
+  test('on writes does not say that etcd is not made for them', () => {
+    const samples = every(2, 20, (at) => {
+      const page = pageAfter(at, { etcd_server_proposals_committed_total: 1000 + 15 * at });
+      return { a: { page }, b: { page }, c: { page } };
+    });
+    const { causes } = viewOf(samples, thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'));
+    expect(causes.map(({ headline }) => headline)).toEqual(['Writes come faster than your limit allows.']);
+  });
+
+  test.each(boundedChecks.filter((id) => !checksOfSmallNumbers.includes(id)))('of 0 on %s is not broken by 0', (id) => {
+    const thresholds = thresholdsOf(`thresholds: { checks: { ${id}: { warning: 0, critical: 0 } } }`);
+    const { findings } = viewOf(
+      every(2, 20, () => ({})),
+      thresholds,
+    );
+    expect(findings.filter(({ value }) => value === 0)).toEqual([]);
+  });
+});
+
+describe('for:', () => {
+  const many = (from: number, to: number) => onB(200, (at) => watchers(at >= from && at < to ? 120 : 0));
+
+  test('holds the alert of a limit back, and what is shorter raises none', async () => {
+    const thresholds = limits('watchers: { warning: 50, for: 1m }');
+    expect(await raised(many(20, 200), 'screen', thresholds)).toEqual({ 'limit-watchers': 80 });
+    expect(await raised(many(20, 70), 'screen', thresholds)).toEqual({});
+  });
+
+  test('is named in the report, which tells what is now', () => {
+    const view = viewOf(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
+    expect(checkText(view, { failOn: 'critical' })).toContain('an alert once it has lasted 10m00s');
+  });
+
+  const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
+
+  test('on member-down holds back what only follows from it', async () => {
+    const samples = every(2, 200, (at) => (at < 20 ? {} : { c: 'down' }));
+    const usual = await raised(samples, 'screen');
+    expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
+    const later = Object.fromEntries(Object.entries(usual).map(([check]) => [check, 20 + 120]));
+    expect(await raised(samples, 'screen', waiting)).toEqual(later);
+  });
+
+  test('on member-down does not hold back a lost quorum', async () => {
+    const samples = every(2, 60, (at) =>
+      at < 20 ? {} : { a: 'down', c: 'down', b: { status: { leaderId: undefined }, page: false } },
+    );
+    expect(Object.keys(await raised(samples, 'screen', waiting))).toContain('quorum-lost');
+  });
+});
+
+describe('a metric of the config file', () => {
+  const samples = onB(20, (at) => ({
+    etcd_streams: 7,
+    'etcd_calls_total{code="OK"}': 9 * at,
+    'etcd_calls_total{code="404"}': at,
+    etcd_pause_seconds: { 0.1: 0, 0.2: 10 * at, Infinity: 0 },
+  }));
+  const thresholds = thresholdsOf(`
+metrics:
+  streams: { gauge: etcd_streams, below: true }
+  calls: { rate: etcd_calls_total }
+  missing:
+    ratio: [{ rate: etcd_calls_total, where: { code: 404 } }, { rate: etcd_calls_total }]
+  failed: { rate: etcd_calls_total, where: { code: { not: OK } } }
+  pause: { percentile: 50, of: etcd_pause_seconds }
+thresholds:
+  metrics:
+    streams: { warning: 10 }
+    missing: { critical: 0.05 }
+    pause: { warning: 0.1 }
+`);
+  const view = viewOf(samples, thresholds);
+
+  test('is read by each recipe, in the unit that its name tells', () => {
+    const [a, b] = checkReport(view, { failOn: 'critical' }).members;
+    expect(b?.readings).toMatchObject({
+      streams: { value: 7, unit: 'count' },
+      calls: { value: 10, unit: 'perSecond' },
+      missing: { value: 0.1, unit: 'ratio' },
+      failed: { value: 1 },
+      pause: { value: expect.closeTo(0.15), unit: 'seconds' },
+    });
+    expect(a?.readings.streams).toMatchObject({ value: null, level: 'unknown', reason: 'not-read' });
+  });
+
+  test('has limits, above and below', () => {
+    expect(view.findings.map(({ text }) => text)).toEqual([
+      'missing 10% > 5% (your limit)',
+      'streams 7 < 10 (your limit)',
+      'pause 150 ms > 100 ms (your limit)',
+    ]);
+    expect(view.members.map(({ health, level }) => `${health} ${level}`)).toEqual(['ok ok', 'WARN critical', 'ok ok']);
+  });
+
+  test('has the last columns of CSV', () => {
+    expect(csv(view, { failOn: 'critical' }).split('\n')[0]).toMatch(/,streams,calls,missing,failed,pause$/);
+  });
+});
