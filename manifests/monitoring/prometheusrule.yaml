@@ -55,6 +55,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: too many voters."
             description: "Remove one member after the other until five or seven are left: first those that are gone for good, others only while all answer."
+        - alert: EtcdNodeRoles
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="node-roles", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: members and control-plane nodes."
+            description: Look at the members it names.
         - alert: EtcdClientUrlWithoutTls
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="client-url-without-tls", severity=~"warning|critical"}) > 0
           annotations:
@@ -180,6 +185,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: database size."
             description: Find what grows, then make room (etcdoc defrag --cluster).
+        - alert: EtcdLargeQuota
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="large-quota", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: quota above 8 GiB."
+            description: Look at the members it names.
         - alert: EtcdGrowthForecast
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="growth-forecast", severity=~"warning|critical"}) > 0
           annotations:
@@ -260,6 +270,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: slow watchers."
             description: Look for clients that watch old revisions or read slowly, and at the CPU and network of this member.
+        - alert: EtcdManyWatchers
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: near 50,000 watchers."
+            description: Look at the members it names.
         - alert: EtcdClusterMismatch
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cluster-mismatch", severity=~"warning|critical"}) > 0
           annotations:
@@ -290,6 +305,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: second node cordoned."
             description: Look at the members it names.
+        - alert: EtcdLimit
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }})."
+            description: Look at the chart of that metric, and at what changed when it left your limit.
     - name: etcdoc-itself
       rules:
         - alert: EtcdocAbsent
