@@ -6,6 +6,7 @@ import { diagnoseCommand } from './diagnose.ts';
 import { discoverCommand } from './discover.ts';
 import { envCommand } from './env.ts';
 import { inspectCommand } from './inspect.ts';
+import { keysCommand } from './keys.ts';
 import { recordCommand } from './record.ts';
 import { reportCommand } from './report.ts';
 import { serveCommand } from './serve.ts';
@@ -35,6 +36,7 @@ export const commands: Readonly<Record<string, () => Command>> = {
   record: recordCommand,
   report: reportCommand,
   inspect: inspectCommand,
+  keys: keysCommand,
   discover: discoverCommand,
   env: envCommand,
   completion: completionCommand,

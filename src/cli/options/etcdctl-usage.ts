@@ -6,6 +6,9 @@ const commands: Readonly<Record<string, string>> = {
   endpoint: 'etcdoc check',
   member: 'etcdoc check',
   alarm: 'etcdoc check, and etcdoc disarm to end alarms',
+  get: 'etcdoc keys PREFIX for the names of keys, and etcdoc diagnose object KEY for one of them',
+  ls: 'etcdoc keys PREFIX',
+  watch: 'etcdoc entries --follow --prefix PREFIX DATA-DIRECTORY, on the host of a member',
 };
 
 const notNeeded = 'leave it out';
@@ -13,6 +16,11 @@ const notNeeded = 'leave it out';
 /** ★ Flags of etcdctl that etcdoc does not take, and what to do instead. */
 const flags: Readonly<Record<string, string>> = {
   '--write-out': 'the format is -o here',
+  '-w': 'the format is -o here',
+  '--keys-only': 'leave it out, etcdoc keys PREFIX prints names only',
+  '--prefix': 'leave it out, etcdoc keys PREFIX lists all keys that begin so',
+  '--from-key': 'use etcdoc keys --after KEY',
+  '--sort-by': 'use etcdoc keys --sort',
   '--cluster': 'leave it out, one endpoint is enough to find all members',
   '--insecure-transport': 'leave it out, http:// or https:// in the endpoint says it',
   '--insecure-discovery': notNeeded,

@@ -1,5 +1,6 @@
 import { knownAlarms } from '../../model/sample/alarms.ts';
 import { firstField, numberOf, textOf } from './fields.ts';
+import { keyText } from './key-text.ts';
 
 /** A revision as the key of an entry in the bucket `key`: its main number, and whether it deletes. Others are no revision. */
 export function readRevision(key: Buffer): { readonly revision: number; readonly deletes: boolean } | undefined {
@@ -63,6 +64,19 @@ export function readAlarm(key: Uint8Array): string {
 /** What the bucket `cluster` says: the version that all members have reached. */
 export const readClusterVersion = (key: Buffer, value: Buffer): string | undefined =>
   key.toString('latin1') === 'clusterVersion' ? textOf(value) : undefined;
+
+/** ★ Buckets whose keys are no text, and how each is named. */
+const entryNames: Readonly<Record<string, (key: Buffer) => string | undefined>> = {
+  key: (key) => {
+    const stands = readRevision(key);
+    return stands && `${stands.revision}_${readBigEndian(key, 9)}${stands.deletes ? 't' : ''}`;
+  },
+  lease: (key) => (key.length === 8 ? key.toString('hex') : undefined),
+};
+
+/** The name of an entry of any bucket, from its key alone: a revision as `812_0`, a lease as etcdctl prints it. */
+export const entryName = (bucket: string, key: Buffer): string =>
+  (Object.hasOwn(entryNames, bucket) ? entryNames[bucket]?.(key) : undefined) ?? keyText(key);
 
 const readBigEndian = (bytes: Buffer, at: number): number =>
   bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);

@@ -33,6 +33,29 @@ function customPlace(group: string, [resource = '', ...rest]: readonly string[])
   return { resource: `${resource}.${group}`, namespace: namespaceOf(rest), kubernetes: true };
 }
 
+/** Resources whose keys do not begin with the name that kubectl has for them. */
+const storedUnder: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(formerNames).map(([stored, name]) => [name, stored])),
+  apiservices: 'apiregistration.k8s.io/apiservices',
+  customresourcedefinitions: 'apiextensions.k8s.io/customresourcedefinitions',
+  ingresses: 'ingress',
+  replicationcontrollers: 'controllers',
+};
+
+/**
+ * What the keys begin with that a person means, in the order of keys. Any text stands for itself; a word such as `deployments`, `pods/shop` or
+ * `certificates.cert-manager.io` also for that resource of Kubernetes, in that namespace.
+ */
+export function prefixesOf(text: string): string[] {
+  const [, name, group, namespace] = /^([a-z][a-z\d]*)(?:\.([a-z\d.-]+))?(?:\/([a-z\d-]+))?$/.exec(text) ?? [];
+  if (name === undefined) return [text];
+  const own = Object.hasOwn(storedUnder, name) ? storedUnder[name] : name;
+  // Groups without a dot, such as `apps`, are Kubernetes' own, and do not stand in the key.
+  const resource = group?.includes('.') ? `${group}/${name}` : own;
+  const place = namespace === undefined ? `${resource}/` : `${resource}/${namespace}/`;
+  return [...kubernetesPrefixes.map((prefix) => prefix + place), text].toSorted();
+}
+
 /** Whether a Secret is stored under this key, whatever prefix the API server was given. */
 export const holdsSecret = (key: Uint8Array): boolean =>
   Buffer.from(key.buffer, key.byteOffset, key.length).includes('/secrets/');

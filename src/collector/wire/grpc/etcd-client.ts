@@ -85,9 +85,9 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const request = { key: wanted, limit: 1n, serializable: true, want: 'sizes' } as const;
       return (await ask(rpcs.get(request), deadlineMs, signal)).message.kvs[0];
     },
-    /** Keys with their values, from this member's own data. For the nodes of Kubernetes and their leases. */
-    values: async ({ limit, want = 'sizes', ...range }: WantedValues, deadlineMs: number) => {
-      const request = { ...range, want, limit: BigInt(limit), serializable: true };
+    /** Keys with their values, from this member's own data. For the nodes of Kubernetes and their leases, and for lists of keys. */
+    values: async ({ limit, want = 'sizes', serializable = true, ...range }: WantedValues, deadlineMs: number) => {
+      const request = { ...range, want, limit: BigInt(limit), serializable };
       const { header, count, kvs, more } = (await ask(rpcs.get(request), deadlineMs)).message;
       return { from: senderOf(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
     },
@@ -140,7 +140,9 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
   };
 }
 
-export type WantedValues = Pick<Range, 'key' | 'end' | 'minModRevision'> & {
+export type WantedValues = Pick<Range, 'key' | 'end' | 'revision' | 'minModRevision'> & {
+  /** With false the member first makes sure that it has all that the leader has. */
+  readonly serializable?: boolean;
   readonly limit: number;
   readonly want?: Range['want'];
 };

@@ -16,10 +16,11 @@ import type { Http2Connection } from './http2-link.ts';
 /** How the requests are written that have fields; a test compares them with etcd.proto. */
 export const requests = {
   hashKV: ({ revision }: { readonly revision: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).int64(revision),
-  range: ({ key, end, limit, serializable, want, minModRevision }: Range, to: BinaryWriter) => {
+  range: ({ key, end, limit, revision, serializable, want, minModRevision }: Range, to: BinaryWriter) => {
     to.tag(1, WireType.LengthDelimited).bytes(key);
     if (end !== undefined) to.tag(2, WireType.LengthDelimited).bytes(end);
     if (limit > 0n) to.tag(3, WireType.Varint).int64(limit);
+    if (revision !== undefined) to.tag(4, WireType.Varint).int64(revision);
     if (serializable) to.tag(7, WireType.Varint).bool(true);
     if (want === 'keys') to.tag(8, WireType.Varint).bool(true);
     if (want === 'count') to.tag(9, WireType.Varint).bool(true);
@@ -156,6 +157,8 @@ export type Range = {
   readonly end?: Uint8Array | undefined;
   /** 0 for all of them. */
   readonly limit: bigint;
+  /** The keys as they were at this revision; missing for the newest. */
+  readonly revision?: bigint | undefined;
   readonly serializable: boolean;
   /** With `sizes` the member sends the values too, of which only the length is read. */
   readonly want: 'count' | 'keys' | 'sizes';

@@ -1,0 +1,30 @@
+import { createMemberClients } from '../../collector/wire/member-clients.ts';
+import { keysInCluster } from '../../diagnostics/key-list/keys-in-cluster.ts';
+import { quickFeed } from '../../loop/feed.ts';
+import { measure } from '../../loop/measure.ts';
+import type { KeyList } from '../../model/files/key-list.ts';
+import { closing } from '../../system/closing.ts';
+import type { ConnectionFlags } from '../options/connection-flags.ts';
+import { connectionOf, readConnection } from '../options/read-connection.ts';
+
+/** Finds the members of the cluster, and hands its keys to `use` while the connection is open. */
+export async function withKeysOfCluster<Result>(
+  flags: ConnectionFlags,
+  wanted: Parameters<typeof keysInCluster>[1],
+  counted: Parameters<typeof keysInCluster>[2],
+  use: (list: KeyList) => Promise<Result>,
+): Promise<Result> {
+  const connection = await connectionOf((await readConnection(flags)).plan)();
+  const { commandTimeoutMs: deadlineMs, dialTimeoutMs, endpoints } = connection;
+  const once = { windowSeconds: 0, samples: 1, limitMs: 2 * (dialTimeoutMs + deadlineMs) };
+  const view = await measure(
+    quickFeed(async () => connection),
+    once,
+  );
+  if (view === undefined || view.members.length === 0) {
+    const why = view?.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
+    throw new Error(`no member could be reached: ${why || endpoints.join(', ')}`);
+  }
+  using clients = closing(createMemberClients(view, connection));
+  return await use(await keysInCluster({ view, client: clients.client, deadlineMs }, wanted, counted));
+}
