@@ -4,6 +4,7 @@ import { completionCommand } from './completion.ts';
 import { defragCommand } from './defrag.ts';
 import { diagnoseCommand } from './diagnose.ts';
 import { discoverCommand } from './discover.ts';
+import { entriesCommand } from './entries.ts';
 import { envCommand } from './env.ts';
 import { inspectCommand } from './inspect.ts';
 import { keysCommand } from './keys.ts';
@@ -37,6 +38,7 @@ export const commands: Readonly<Record<string, () => Command>> = {
   report: reportCommand,
   inspect: inspectCommand,
   keys: keysCommand,
+  entries: entriesCommand,
   discover: discoverCommand,
   env: envCommand,
   completion: completionCommand,

@@ -2,7 +2,9 @@ import { Command, Option } from 'commander';
 import { colorChoices } from '../../model/basics/screen-options.ts';
 import { UsageError } from '../../text/errors.ts';
 import { oneOf } from '../options/parsers.ts';
+import type { EntriesFlags } from '../run/entries.ts';
 import type { InspectFlags } from '../run/inspect.ts';
+import { addEntryFilters } from './entries.ts';
 
 const more = `
 Examples:
@@ -20,8 +22,10 @@ Exit codes:
   2  wrong usage, or there are no such files
   3  not known: they could not be read, or a running etcd wrote to them meanwhile`;
 
+const filters = 'With --follow, as for etcdoc entries:';
+
 export function inspectCommand(): Command {
-  return new Command('inspect')
+  const command = new Command('inspect')
     .description("etcd's files at rest: are they whole, and what is in them")
     .argument('<path...>', 'snapshots, databases, logs or data directories')
     .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
@@ -34,12 +38,23 @@ export function inspectCommand(): Command {
       ]),
     )
     .option('--color <when>', colorChoices.join(', '), oneOf(colorChoices)('--color'), 'auto')
-    .addHelpText('after', more)
-    .action(async (paths: readonly string[], flags: InspectFlags & { readonly follow?: boolean }) => {
+    .addHelpText('after', more);
+  return addEntryFilters(command.optionsGroup(filters)).action(
+    async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
       const [first = '', ...others] = paths;
-      if (flags.follow !== true)
+      if (flags.follow !== true) {
+        refuseFilters(command);
         process.exitCode = await (await import('../run/inspect.ts')).inspectFiles(paths, flags);
-      else if (others.length > 0) throw new UsageError('--follow', 'only one log can be followed', 'name one path');
-      else process.exitCode = await (await import('../run/follow.ts')).followEntries(first, flags.output);
-    });
+      } else if (others.length > 0) throw new UsageError('--follow', 'only one log can be followed', 'name one path');
+      else process.exitCode = await (await import('../run/entries.ts')).followEntries(first, flags);
+    },
+  );
+}
+
+function refuseFilters(command: Command): void {
+  const given = command.options.find(
+    (option) => option.helpGroupHeading === filters && command.getOptionValue(option.attributeName()) !== undefined,
+  );
+  if (given !== undefined)
+    throw new UsageError(given.long, 'it chooses entries', 'use etcdoc entries, or add --follow');
 }

@@ -41,7 +41,7 @@ export const flagInstead = (flag: string): string | undefined => (Object.hasOwn(
 /** What to write where a short flag was given a value that it has in etcdctl. */
 export function valueInstead(flag: string, value: string): string | undefined {
   if (flag === '--window' && formats.includes(value))
-    return `-w is the window here, the format is -o ${value === 'json' ? 'json' : 'table'}`;
+    return `-w is the window here, the format is ${value === 'json' ? '-o json' : '-o'}`;
   if (flag === '--interval' && /^[a-z][\w-]*(\.[\w-]+)+$/i.test(value))
     return `-d is the interval here, use --discovery-srv ${value}`;
   return undefined;

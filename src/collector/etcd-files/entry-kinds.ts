@@ -25,6 +25,9 @@ const olderKinds: readonly (readonly [path: string, kind: string])[] = [
   ['/0/version', 'cluster version'],
 ];
 
+/** All that `kindOf` says. */
+export const entryKinds = [...Object.values(kinds), 'users and roles', 'member change', 'election', 'other'];
+
 /** What kind of entry it is, in a word or two. */
 export function kindOf({ type, data }: Entry): string {
   if (type !== 0) return 'member change';

@@ -25,6 +25,9 @@ export const logFilesIn = (directory: string): string[] => readdirSync(directory
 
 export const isLogFile = (name: string): boolean => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 
+/** The index with which a file of this name begins. */
+export const firstIndexOf = (name: string): number => Number.parseInt(name.slice(17, 33), 16);
+
 /** Opens a log file for reading. Throws when it cannot be opened. */
 export function openLogFile(path: string) {
   const { handle } = openRegular(path);

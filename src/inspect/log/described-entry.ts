@@ -4,6 +4,7 @@ import { placeOf } from '../../collector/etcd-files/key-place.ts';
 import type { Entry } from '../../collector/etcd-files/log-file.ts';
 import { readRequest } from '../../collector/etcd-files/requests.ts';
 import { whoWrote } from '../../collector/etcd-files/who-wrote.ts';
+import type { Write } from '../../collector/wire/write.ts';
 import type { DescribedEntry, DescribedWrite } from '../../model/files/entry.ts';
 import { shorten } from '../../text/shorten.ts';
 
@@ -19,22 +20,25 @@ export function describeEntry(entry: Entry): DescribedEntry {
 function writesOf(data: Uint8Array): DescribedWrite[] {
   try {
     const { writes, user } = readRequest(data);
-    return writes.map((write) => {
-      const key = textOf(write.key);
-      const place = placeOf(key);
-      const { resource, namespace } = place;
-      const { writer, changedAt } = whoWrote(write, place, user);
-      return {
-        kind: write.kind,
-        key: shorten(key),
-        resource: shorten(resource),
-        namespace: namespace && shorten(namespace),
-        bytes: write.bytes,
-        writer: writer && shorten(writer),
-        changedAt,
-      };
-    });
+    return writes.map((write) => describeWrite(write, user));
   } catch {
     return [];
   }
+}
+
+/** `user` is the one that etcd knows. */
+export function describeWrite(write: Write, user: string | undefined): DescribedWrite {
+  const key = textOf(write.key);
+  const place = placeOf(key);
+  const { resource, namespace } = place;
+  const { writer, changedAt } = whoWrote(write, place, user);
+  return {
+    kind: write.kind,
+    key: shorten(key),
+    resource: shorten(resource),
+    namespace: namespace && shorten(namespace),
+    bytes: write.bytes,
+    writer: writer && shorten(writer),
+    changedAt,
+  };
 }

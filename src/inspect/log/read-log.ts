@@ -29,22 +29,38 @@ export async function readLog(
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : lockOf(join(directory, newest));
   const content = createContent();
+  const bytes = await runInSlices(readLogFiles(directory, files, lock !== undefined, content), progress);
+  return { files, bytes, lock, ...content.result() };
+}
+
+/** Takes in the records of a log. `add` gives false for one that holds something else than its type says. */
+export type RecordReader = {
+  readonly add: (record: LogRecord) => boolean;
+  readonly broken: (file: string, at: number, kind: BrokenRecord['kind']) => void;
+};
+
+/** Reads files of a log, a record a step, and gives the bytes that were read. `isWritten`: an etcd may be writing the last one. */
+export function* readLogFiles(
+  directory: string,
+  files: readonly string[],
+  isWritten: boolean,
+  reader: RecordReader,
+): Generator<number, number> {
   let bytes = 0;
   for (const name of files) {
     using file = closing(openLogFile(join(directory, name)));
     const broken: OnBroken = (at, kind) => {
       // Half a record at the end is one that is being written.
-      if (lock === undefined || kind !== 'torn') content.broken(name, at, kind);
+      if (!isWritten || kind !== 'torn') reader.broken(name, at, kind);
     };
     const cutOff = (at: number) => {
-      if (name !== newest) return undefined;
-      return lock === undefined ? cutOffAt(join(directory, name), at) : 'torn';
+      if (name !== files.at(-1)) return undefined;
+      return isWritten ? 'torn' : cutOffAt(join(directory, name), at);
     };
-    const steps = readRecords(file, content.add, broken, cutOff);
-    await runInSlices(steps, (read) => progress(bytes + read));
+    for (const read of readRecords(file, reader.add, broken, cutOff)) yield bytes + read;
     bytes += file.at();
   }
-  return { files, bytes, lock, ...content.result() };
+  return bytes;
 }
 
 type OnBroken = (at: number, kind: BrokenRecord['kind']) => void;
@@ -97,7 +113,6 @@ function createContent() {
   };
 
   return {
-    /** False when the record holds something else than its type says. */
     add: ({ type, data }: LogRecord): boolean => {
       try {
         readers[type](data);

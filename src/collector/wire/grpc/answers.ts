@@ -27,7 +27,7 @@ const { Varint, LengthDelimited } = WireType;
 export const unsigned64 = field(Varint, 0n, (reader) => BigInt(reader.uint64()));
 const signed64 = field(Varint, 0n, (reader) => BigInt(reader.int64()));
 export const unsigned32 = field(Varint, 0, (reader) => reader.uint32());
-const bool = field(Varint, false, (reader) => reader.bool());
+export const bool = field(Varint, false, (reader) => reader.bool());
 const text = field(LengthDelimited, '', (reader) => reader.string());
 export const bytes = field<Uint8Array>(LengthDelimited, new Uint8Array(), (reader) => reader.bytes());
 /** How long a value is; the value itself is skipped. */

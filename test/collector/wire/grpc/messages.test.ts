@@ -92,9 +92,9 @@ test('requests are written as etcd reads them', () => {
       { key, rangeEnd: key, countOnly: true },
     ],
     [
-      written(requests.range, { key, end: key, limit: 9n, serializable: true, want: 'sizes' }),
+      written(requests.range, { key, end: key, limit: 9n, revision: 7n, serializable: true, want: 'sizes' }),
       generated.RangeRequestSchema,
-      { key, rangeEnd: key, limit: 9n, serializable: true },
+      { key, rangeEnd: key, limit: 9n, revision: 7n, serializable: true },
     ],
     [
       written(requests.watch, { key, end: key }),

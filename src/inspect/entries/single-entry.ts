@@ -1,0 +1,60 @@
+import { kindOf } from '../../collector/etcd-files/entry-kinds.ts';
+import { bytesOf } from '../../collector/etcd-files/fields.ts';
+import { keyText } from '../../collector/etcd-files/key-text.ts';
+import type { Entry } from '../../collector/etcd-files/log-file.ts';
+import { renewalOf } from '../../collector/etcd-files/node-objects.ts';
+import { eachOperation, type Operation, writeOf } from '../../collector/etcd-files/requests.ts';
+import { bool, readMessage, unsigned64 } from '../../collector/wire/grpc/answers.ts';
+import type { SingleEntry, SingleWrite } from '../../model/files/entry.ts';
+import { shorten } from '../../text/shorten.ts';
+import { describeWrite } from '../log/described-entry.ts';
+
+/** All that an entry does, also where a comparison fails. Nothing of its bytes is kept. */
+export function singleEntry(entry: Entry): SingleEntry {
+  const { index, term, type, data } = entry;
+  const kind = kindOf(entry);
+  const bytes = data.length;
+  if (type !== 0) return { index, term, kind, bytes, writes: [] };
+  try {
+    const operations: Operation[] = [];
+    const user = eachOperation(data, (operation) => operations.push(operation));
+    const writes = operations.map((operation) => singleWrite(operation, user));
+    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: leaseIn(kind, data) };
+  } catch {
+    return { index, term, kind, bytes, writes: [] };
+  }
+}
+
+const leaseOfPut = { lease: unsigned64(3), ignoreLease: bool(6) };
+
+function singleWrite(operation: Operation, user: string | undefined): SingleWrite {
+  const { message, branch } = operation;
+  const write = writeOf(operation);
+  const described = { ...describeWrite(write, user), key: keyText(write.key), branch };
+  if (write.kind === 'delete') {
+    const end = bytesOf(message, 2);
+    return { ...described, end: end?.length ? keyText(end) : undefined };
+  }
+  const { lease, ignoreLease } = readMessage(leaseOfPut, message);
+  const renewed = controlPlaneLease.test(described.key) ? renewalOf(write.value) : undefined;
+  const renewedAt = renewed && Math.floor(renewed / 1000);
+  return { ...described, renewedAt, lease: leaseText(lease), keepsLease: ignoreLease || undefined };
+}
+
+/** They tell the time every two seconds, also where nothing else does. Those of nodes have the clock of any host. */
+const controlPlaneLease = /\/leases\/kube-system\/kube-(controller-manager|scheduler)$/;
+
+/** The field of the request, and in it that of the lease. */
+const leaseFields: Readonly<Record<string, readonly [request: number, lease: number]>> = {
+  'lease grant': [8, 2],
+  'lease revoke': [9, 1],
+};
+
+function leaseIn(kind: string, data: Uint8Array): string | undefined {
+  const fields = leaseFields[kind];
+  const request = fields && bytesOf(data, fields[0]);
+  return request && leaseText(readMessage({ id: unsigned64(fields[1]) }, request).id);
+}
+
+/** As etcdctl prints it. */
+const leaseText = (id: bigint): string | undefined => (id === 0n ? undefined : id.toString(16).padStart(16, '0'));

@@ -1,0 +1,108 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { field } from '../../collector/etcd-files/protobuf-fields.ts';
+import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
+import { storedAsProtobuf } from '../../lab/kubernetes-object.ts';
+import { encodeMessage, type Field } from '../../lab/protobuf.ts';
+import { runProgram } from '../program.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcdoc-lists-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const run = (...args: string[]) => runProgram(args, { cwd: folder });
+makeDataDirectory(join(folder, 'cp-1'), { applied: 200 });
+
+/** The entries that are found in a log of these requests, all of them committed. */
+async function found(name: string, requests: readonly Uint8Array[], ...args: string[]) {
+  const records = requests.map((data, at) => ({ entry: at + 1, data: Buffer.from(data) }));
+  makeDataDirectory(join(folder, name), { files: [[...records, { committed: records.length }]] });
+  const { stdout, stderr } = await run('entries', name, '-o', 'json', ...args);
+  return {
+    entries: stdout
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => JSON.parse(line)),
+    notes: stderr.replace(/\s+/g, ' '),
+  };
+}
+
+const message = (...fields: Field[]) => encodeMessage(fields);
+const deleteOf = (key: string) => message([5, message([1, key])]);
+
+test('an entry that a new leader replaced is not shown, and one that it still may replace says so', async () => {
+  const replaced = { entry: 3, data: field(5, field(1, Buffer.from('/never'))) };
+  const files = [[...entries(1, 2), replaced, { committed: 2 }, ...entries(3, 4, 2), { committed: 3, term: 2 }]];
+  makeDataDirectory(join(folder, 'elected'), { files });
+  const { stdout } = await run('entries', 'elected', '--from-index', '3');
+  expect(stdout).toMatch(/^TIME.*\n- +- +3 put .*web-0\n- +- +4 put .*web-1 \(not yet known to be committed\)\n$/);
+});
+
+test('a lock that another client failed to take may still go with its first lease', async () => {
+  const take = (lease: number) =>
+    message([6, message([1, message([3, '/lock'])], [2, message([2, message([1, '/lock'], [3, lease])])])]);
+  const revoke = (lease: number) => message([9, message([1, lease])]);
+  const { entries: ends, notes } = await found(
+    'lock',
+    [take(1), take(2), revoke(1)],
+    '--key',
+    '/lock',
+    '--kind',
+    'delete',
+  );
+  expect(ends).toMatchObject([{ index: 3, writes: [{ key: '/lock', lease: '0000000000000001', branch: 'then' }] }]);
+  expect(notes).toContain('Leases that ended and were older than the log: 1.');
+});
+
+test('the lease of the scheduler tells the time, and an object from the future does not', async () => {
+  const put = (key: string, value: Uint8Array) => message([4, message([1, key], [2, value])]);
+  const renewed = (seconds: number) =>
+    put(
+      '/registry/leases/kube-system/kube-scheduler',
+      storedAsProtobuf({ kind: 'Lease', name: 'a', spec: message([4, message([1, seconds])]) }),
+    );
+  const future = storedAsProtobuf({ kind: 'Pod', name: 'a', managers: [{ name: 'b', seconds: 4_000_000_000 }] });
+  const requests = [renewed(1_700_000_000), put('/registry/pods/a/a', future), deleteOf('/a'), renewed(1_700_000_002)];
+  expect((await found('times', requests, '--key', '/a')).entries).toMatchObject([
+    { earliest: '2023-11-14T22:13:20.000Z', latest: '2023-11-14T22:13:23.000Z' },
+  ]);
+});
+
+test('of damaged files the rest is listed, and said not to be whole', async () => {
+  const path = makeDataDirectory(join(folder, 'damaged'), { applied: 200 });
+  const change = (file: string, how: (bytes: Buffer) => Buffer) =>
+    writeFileSync(join(path, file), how(readFileSync(join(path, file))));
+  change('member/wal/0000000000000000-0000000000000000.wal', (bytes) =>
+    bytes.fill('#', bytes.indexOf('web-3'), bytes.indexOf('web-3') + 1),
+  );
+  change('member/snap/db', (bytes) => {
+    const page = Math.floor(bytes.indexOf('web-100') / 4096) * 4096;
+    return bytes.fill(0, page, page + 4096);
+  });
+  const [keys, log] = [await run('keys', '--file', 'damaged', '-o', 'json'), await run('entries', 'damaged')];
+  expect([keys.code, log.code]).toEqual([3, 3]);
+  expect(JSON.parse(keys.stdout)).toMatchObject({ count: 192, problem: expect.stringContaining('is damaged') });
+  expect(log.stdout.match(/ put /g)).toHaveLength(19);
+  expect(log.stderr).toContain('etcdoc: entries may be missing: damaged is damaged');
+});
+
+test.each([
+  ['get /registry --prefix --keys-only', 'unknown command get: use etcdoc keys PREFIX for the names'],
+  ['keys /registry --keys-only', 'leave it out, etcdoc keys PREFIX prints names only'],
+  ['keys -w table', "unknown option '-w': the format is -o here"],
+  ['check -w table', '-w is the window here, the format is -o\n'],
+  ['keys --sort total', '--sort total: a running etcd does not tell that: take a snapshot'],
+  ['keys --file nothing', '--file: cannot read nothing: no such file'],
+  ['keys --file .', '--file: there is no database in .'],
+  ['keys --file cp-1 --bucket membrs -o json', '--bucket: there is no bucket membrs: did you mean members?'],
+  ['keys --file cp-1 --sort size --after /a', '--after: /a is not in this list'],
+  ['entries nothing', 'entries: there is no log of etcd in nothing'],
+  ['entries cp-1 --kind delte', '--kind: unknown value delte: did you mean delete?'],
+  ['entries cp-1 --from 14:02', '--from: this log tells no time'],
+  ['inspect cp-1 --prefix /a', '--prefix: it chooses entries: use etcdoc entries, or add --follow'],
+])('%s is refused in one line', async (line, text) => {
+  const { code, stdout, stderr } = await run(...line.split(' '));
+  expect([code, stdout, stderr.split('\n').length]).toEqual([2, '', 2]);
+  expect(stderr).toContain(text);
+});

@@ -1,0 +1,39 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { prefixesOf } from '../../../src/collector/etcd-files/key-place.ts';
+import { keyBytes, keyText } from '../../../src/collector/etcd-files/key-text.ts';
+import { clean } from '../../../src/text/clean.ts';
+
+test('any key is printed as a clean text that gives the same key again', () => {
+  const pieces = fc.array(fc.constantFrom('\\', 'x', '41', 'é', 'e\u0301', '\ufeff', '\n', '\u202e', '鍵'));
+  const keys = fc.oneof(
+    fc.uint8Array(),
+    pieces.map((some) => Buffer.from(some.join(''))),
+  );
+  const property = fc.property(keys, (key) => {
+    const text = keyText(key);
+    expect(clean(text)).toBe(text);
+    expect([...keyBytes(text)]).toEqual([...key]);
+  });
+  fc.assert(property, { seed: 28, numRuns: 500 });
+});
+
+test('plain text stays as it is', () => {
+  for (const text of ['/registry/pods/a b', '/größe/鍵', 'C:\\data']) expect(keyText(Buffer.from(text))).toBe(text);
+});
+
+test.each([
+  ['namespaces', '/registry/namespaces/'],
+  ['deployments/shop', '/registry/deployments/shop/'],
+  ['deployments.apps', '/registry/deployments/'],
+  ['nodes', '/registry/minions/'],
+  ['services', '/registry/services/specs/'],
+  ['certificates.cert-manager.io/shop', '/registry/cert-manager.io/certificates/shop/'],
+  ['constructor', '/registry/constructor/'],
+])('the word %s stands for itself and for %s', (word, prefix) => {
+  expect(prefixesOf(word)).toEqual(expect.arrayContaining([word, prefix]));
+});
+
+test('a path stands only for itself', () => {
+  for (const text of ['/pods', 'pods/', '']) expect(prefixesOf(text)).toEqual([text]);
+});

@@ -1,0 +1,71 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
+import { type AskPage, walkRange } from '../../../src/diagnostics/key-list/walk-range.ts';
+import { below, everything } from '../../../src/diagnostics/keyspace/ranges.ts';
+
+type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
+
+/** Walks keys as etcd would give them, and counts what that costs it. `more` is added to each count, as if the range were large. */
+async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, more = 0 } = {}) {
+  const keys = given.toSorted(Buffer.compare);
+  const value = new Uint8Array(valueBytes);
+  const cost = { requests: 0, counted: 0 };
+  const placeOf = (key: Uint8Array) => {
+    let [low, high] = [0, keys.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (Buffer.compare(keys[middle] as Buffer, key) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  };
+  const ask: AskPage<Found> = async ({ key, end, limit }) => {
+    const from = placeOf(key);
+    const count = (Buffer.compare(end, everything) === 0 ? keys.length : placeOf(end)) - from;
+    cost.requests += 1;
+    cost.counted += count;
+    const kvs = keys.slice(from, from + Math.min(count, limit)).map((one) => ({ key: one, value }));
+    if (kvs.length * valueBytes > 4 * 2 ** 20) throw new EtcdError('rpc', 'the answer is larger than 4 MiB');
+    return { kvs, more: count > limit, count: count && count + more };
+  };
+  const found: Uint8Array[] = [];
+  for await (const page of walkRange(ask, prefix === '' ? { key: everything, end: everything } : below(prefix)))
+    found.push(...page.map(({ key }) => key));
+  return { keys, found, ...cost };
+}
+
+test('every key comes once and in its order, whatever its bytes are', async () => {
+  const key = fc.array(fc.constantFrom(0, 1, 47, 48, 97, 254, 255), { minLength: 1, maxLength: 6 });
+  const keySets = fc.uniqueArray(key, { selector: String, maxLength: 400, size: 'max' });
+  const property = fc.asyncProperty(
+    keySets,
+    fc.constantFrom('', '/'),
+    fc.constantFrom(0, 600_000),
+    async (all, prefix, valueBytes) => {
+      const { keys, found } = await walk(
+        all.map((one) => Buffer.from(one)),
+        { prefix, valueBytes, more: 10_000 },
+      );
+      expect(found.join(' ')).toBe(keys.filter((one) => one.toString('latin1').startsWith(prefix)).join(' '));
+    },
+  );
+  await fc.assert(property, { seed: 28, numRuns: 60 });
+});
+
+const scattered = (at: number) => (Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(36);
+
+test.each<[string, (at: number) => string]>([
+  ['numbers', (at) => `/jobs/${at}`],
+  ['one namespace', (at) => `/registry/events/shop/web-5d9c7-${scattered(at)}.17a9`],
+  ['many small namespaces', (at) => `/registry/pods/team-${at % 900}/web-${scattered(at)}`],
+  ['large namespaces', (at) => `/registry/pods/team-${at % 20}/a-long-name-of-a-deployment-${scattered(at)}`],
+  ['resources', (at) => `/registry/${['events', 'pods', 'secrets'][at % 3]}/${scattered(at % 40)}/${scattered(at)}`],
+])('100,000 keys (%s) cost etcd a few looks at each, not one for each page', async (_, name) => {
+  const all = Array.from({ length: 100_000 }, (__, at) => Buffer.from(name(at)));
+  const { found, requests, counted } = await walk(all);
+  expect(found).toHaveLength(all.length);
+  // To ask for the rest each time would take 200 looks.
+  expect(counted / all.length).toBeLessThan(10);
+  expect(requests).toBeLessThan(3000);
+});
