@@ -1,8 +1,10 @@
 import { openBenchLab, type Section } from './bench/bench-lab.ts';
 import { defrag } from './bench/defrag.ts';
+import { entries } from './bench/entries.ts';
 import { type Figure, figureTable } from './bench/figure.ts';
 import { firstFrame } from './bench/first-frame.ts';
 import { hang } from './bench/hang.ts';
+import { keys } from './bench/keys.ts';
 import { memory } from './bench/memory.ts';
 import { nodes } from './bench/nodes.ts';
 import { parse } from './bench/parse.ts';
@@ -29,6 +31,8 @@ const sections: Readonly<Record<string, Section>> = {
   writes,
   nodes,
   defrag,
+  keys,
+  entries,
 };
 const chosen = process.argv.slice(2);
 const unknown = chosen.filter((name) => !(name in sections));

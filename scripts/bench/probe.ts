@@ -94,13 +94,13 @@ function visible(output: string): string {
 }
 
 /** CPU time of the process, that of threads which have ended included, in steps of 10 ms. */
-function cpuMs(pid: number): number {
+export function cpuMs(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   const [user, system] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 14).map(Number);
   return ((user ?? Number.NaN) + (system ?? Number.NaN)) * 10;
 }
 
-function memoryOf(pid: number) {
+export function memoryOf(pid: number) {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const field = (name: string) => (Number(new RegExp(`^${name}:\\s*(\\d+) kB`, 'm').exec(status)?.[1]) * 1024) / 1e6;
   return { resident: field('VmRSS'), peak: field('VmHWM') };
