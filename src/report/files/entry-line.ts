@@ -12,9 +12,7 @@ export function entryLine({ index, term, kind, bytes, writes }: SingleEntry): Pr
   const [first, ...others] = writes;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
   const what =
-    first === undefined
-      ? kind
-      : `${first.end === undefined ? nameOf(first) : keysOf(first)}${leaseEndOf(first)}${more}`;
+    first === undefined ? kind : `${first.end === undefined ? nameOf(first) : keysOf(first)}${reasonOf(first)}${more}`;
   return line(
     `${index}`,
     `${term}`,
@@ -42,7 +40,7 @@ export function timedLines(entry: SingleEntry): PrintableText {
       write.branch === undefined ? write.kind : `${write.kind}?`,
       formatBytes(write.bytes),
       write.writer ?? user ?? '-',
-      `${keysOf(write)}${leaseEndOf(write)}${write.branch === 'else' ? ' (if the comparison failed)' : ''}${doubt}`,
+      `${keysOf(write)}${reasonOf(write)}${doubt}`,
     ]),
   );
   return cleanLines(lines.join(''));
@@ -70,8 +68,10 @@ function keysOf({ key, end }: SingleWrite): string {
   return isPrefix ? `all keys that begin with ${key}` : `all keys from ${key} up to ${end}`;
 }
 
-const leaseEndOf = ({ kind, lease }: SingleWrite): string =>
-  kind === 'delete' && lease !== undefined ? ` (its lease ${lease} ended)` : '';
+function reasonOf({ kind, lease, branch }: SingleWrite): string {
+  if (kind === 'delete' && lease !== undefined) return ` (its lease ${lease} ended)`;
+  return branch === 'else' ? ' (if the comparison failed)' : '';
+}
 
 function timedLine(cells: readonly string[]): PrintableText {
   const [time = '', within = '', index = '', kind = '', size = '', by = '', what = ''] = cells.map(clean);

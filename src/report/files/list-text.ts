@@ -3,7 +3,7 @@ import type { BucketEntry, BucketSum, ListedKey } from '../../model/files/key-li
 import { clean, cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
 
 /** How a list ended. */
-export type ListEnd = {
+type ListEnd = {
   readonly count: number;
   /** The last row, when more follow it. */
   readonly after?: string | undefined;
