@@ -28,8 +28,7 @@ export function entriesCommand(): Command {
     .argument('<path>', 'a data directory, also of a running member, or its log')
     .option('-f, --follow', 'print entries as they are written; past ones only with a beginning such as --from')
     .option('-o, --output <format>', 'text, or json: an entry a line', oneOf(['text', 'json'])('--output'), 'text')
-    .addHelpText('after', more)
-    .optionsGroup('Which entries:');
+    .addHelpText('after', more);
   return runBy(addEntryFilters(command), async () => (await import('../run/entries.ts')).listEntries);
 }
 

@@ -13,6 +13,8 @@ Examples:
   etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd   which of them has the newest data?
   etcdoc inspect --follow /var/lib/etcd        every write of the cluster, as it comes
 
+The flags from --key on choose what --follow prints. For past entries use etcdoc entries.
+
 Nothing is written, no etcd is asked, and no value of a key is kept or printed. A database changes while a running etcd writes it: its
 numbers are not exact then. Take a snapshot (etcdoc snapshot FILE) and read that.
 
@@ -21,8 +23,6 @@ Exit codes:
   1  something is wrong with them
   2  wrong usage, or there are no such files
   3  not known: they could not be read, or a running etcd wrote to them meanwhile`;
-
-const filters = 'With --follow, as for etcdoc entries:';
 
 export function inspectCommand(): Command {
   const command = new Command('inspect')
@@ -39,22 +39,19 @@ export function inspectCommand(): Command {
     )
     .option('--color <when>', colorChoices.join(', '), oneOf(colorChoices)('--color'), 'auto')
     .addHelpText('after', more);
-  return addEntryFilters(command.optionsGroup(filters)).action(
-    async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
-      const [first = '', ...others] = paths;
-      if (flags.follow !== true) {
-        refuseFilters(command);
-        process.exitCode = await (await import('../run/inspect.ts')).inspectFiles(paths, flags);
-      } else if (others.length > 0) throw new UsageError('--follow', 'only one log can be followed', 'name one path');
-      else process.exitCode = await (await import('../run/entries.ts')).followEntries(first, flags);
-    },
-  );
+  return addEntryFilters(command).action(async (paths: readonly string[], flags: InspectFlags & EntriesFlags) => {
+    const [first = '', ...others] = paths;
+    if (flags.follow !== true) {
+      refuseFilters(command);
+      process.exitCode = await (await import('../run/inspect.ts')).inspectFiles(paths, flags);
+    } else if (others.length > 0) throw new UsageError('--follow', 'only one log can be followed', 'name one path');
+    else process.exitCode = await (await import('../run/entries.ts')).followEntries(first, flags);
+  });
 }
 
 function refuseFilters(command: Command): void {
-  const given = command.options.find(
-    (option) => option.helpGroupHeading === filters && command.getOptionValue(option.attributeName()) !== undefined,
-  );
+  const { options } = addEntryFilters(new Command());
+  const given = options.find((option) => command.getOptionValue(option.attributeName()) !== undefined);
   if (given !== undefined)
     throw new UsageError(given.long, 'it chooses entries', 'use etcdoc entries, or add --follow');
 }
