@@ -5,7 +5,7 @@ import { variableNames } from '../src/cli/options/read-settings.ts';
 import { type SettingKey, settings } from '../src/cli/options/settings.ts';
 import { createProgram } from '../src/cli/program.ts';
 import { diagnosticEntries } from '../src/diagnostics/diagnostics.ts';
-import { checkIds } from '../src/model/basics/check-id.ts';
+import { checkIds, limitId } from '../src/model/basics/check-id.ts';
 import { metricIds } from '../src/model/metrics/registry.ts';
 import { causeNames, chartIds } from '../src/model/view/cause.ts';
 import { paneIds } from '../src/model/view/view-options.ts';
@@ -26,6 +26,7 @@ const everyFlag = new Set([...commandFlags.values()].flatMap((flags) => [...flag
 const diagnosticIds: readonly string[] = diagnosticEntries.map(({ id }) => id);
 const ids = new Set<string>([
   ...checkIds,
+  ...metricIds.map(limitId),
   ...causeNames,
   ...chartIds,
   ...paneIds,

@@ -27,7 +27,7 @@ export type Release = { readonly version: string; readonly date: Date; readonly 
 /** The pages of docs/ that tell how etcdoc is used, not how it is built. */
 const pages = [
   ...['actions.md', 'checks.md', 'connecting.md', 'containers.md', 'daemon.md', 'kubernetes.md'],
-  ...['recording.md', 'screen.md'],
+  ...['keys.md', 'limits.md', 'maintenance.md', 'objects.md', 'recording.md', 'screen.md'],
 ];
 
 const root = join(import.meta.dirname, '../..');
