@@ -65,11 +65,18 @@ const punctuation = ',;:).';
 
 /** JSON and a line break. Every character that a terminal could obey is written as an escape; parsers read the same values. */
 export function jsonText(value: unknown, indent?: number): PrintableText {
-  const text = JSON.stringify(value, null, indent).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}]/gu, (character) =>
-    character === '\n' ? character : escapeUnits(character),
-  );
-  return `${text}\n` as PrintableText;
+  return cleanJson(`${JSON.stringify(value, null, indent)}\n`);
 }
+
+/** The same for a piece of a JSON document that is printed as it grows. */
+export function cleanJson(piece: string): PrintableText {
+  return piece.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}]/gu, (character) =>
+    character === '\n' ? character : escapeUnits(character),
+  ) as PrintableText;
+}
+
+/** Printable texts, one after the other. */
+export const joined = (texts: readonly PrintableText[]): PrintableText => texts.join('') as PrintableText;
 
 function escapeUnits(character: string): string {
   return Array.from(

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../model/basics/format.ts';
 import type { BucketEntry, BucketSum, ListedKey } from '../../model/files/key-list.ts';
-import { clean, cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
+import { clean, cleanJson, cleanLines, type PrintableText } from '../../text/clean.ts';
 
 /** How a list ended. */
 type ListEnd = {
@@ -69,12 +69,12 @@ export function listAsText<Row>(columns: readonly Column<Row>[]): ListFormat<Row
 
 /** One document: what is known before, the rows under `name` with a line each, and how the list ended. */
 export function listAsJson<Row>(known: Readonly<Record<string, unknown>>, name: string): ListFormat<Row> {
-  const inside = (fields: object) => jsonText(fields).slice(1, -2);
+  const inside = (fields: object) => JSON.stringify(fields).slice(1, -1);
   return {
-    head: `{${inside(known)},"${name}":[` as PrintableText,
+    head: cleanJson(`{${inside(known)},"${name}":[`),
     rows: (rows, before) =>
-      rows.map((row, at) => `${before + at === 0 ? '' : ','}\n${jsonText(row).trimEnd()}`).join('') as PrintableText,
+      cleanJson(rows.map((row, at) => `${before + at === 0 ? '' : ','}\n${JSON.stringify(row)}`).join('')),
     end: ({ count, after = null, problem = null, notes }) =>
-      `\n],${inside({ count, after, problem, notes })}}\n` as PrintableText,
+      cleanJson(`\n],${inside({ count, after, problem, notes })}}\n`),
   };
 }
