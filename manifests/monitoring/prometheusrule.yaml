@@ -309,7 +309,7 @@ spec:
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }})."
-            description: Look at the chart of that metric, and at what changed when it left your limit.
+            description: See on its chart when that began, and look at what changed then.
     - name: etcdoc-itself
       rules:
         - alert: EtcdocAbsent

@@ -48,7 +48,7 @@ test('the daemon takes a new metric at a reload, and alerts when its limit has b
   const name = cluster.members[0]?.name ?? '';
   const daemon = await startDaemon([...flagsWith('b.yaml', ''), '--interval', '0.5']);
   flagsWith('b.yaml', `${ownMetrics}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
-  daemon.hangUp();
+  daemon.signal('SIGHUP');
   const line = await daemon.until('the alert', (one) => is(one, 'limit-routines', name, 'firing'), 60_000);
   expect(line).toMatchObject({ metric: 'routines', for: 3, threshold: 1 });
   await pagesSay(daemon, 'limit-routines', name, true);

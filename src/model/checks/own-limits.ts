@@ -22,7 +22,7 @@ export const checksOfMetric = (metric: AnyMetricId): readonly CheckId[] =>
   [judgeOf(metric), isInRegistry(metric) ? betterChecks[metric] : undefined].filter((id) => id !== undefined);
 
 /** What to do about the finding of any such limit. */
-export const limitRemedy = 'Look at the chart of that metric, and at what changed when it left your limit.';
+export const limitRemedy = 'See on its chart when that began, and look at what changed then.';
 
 /** Where a bound is from that the configuration has set. */
 const ownSource = 'your own limit, in the configuration';

@@ -31,8 +31,12 @@ describe.each(
       (view) => foundIn(view).filter((found) => /p99 /.test(found)).length === 2,
       soon,
     );
-    expect(findingText(both, `wal-fsync-p99 ${follower.name}`)).toMatch(/^WAL fsync p99 \d+ ms > 128 ms$/);
-    expect(findingText(both, `backend-commit-p99 ${follower.name}`)).toMatch(/^backend commit p99 \d+ ms > 128 ms$/);
+    expect(findingText(both, `wal-fsync-p99 ${follower.name}`)).toMatch(
+      /^WAL fsync p99 \d+ ms > 128 ms \(your limit\)$/,
+    );
+    expect(findingText(both, `backend-commit-p99 ${follower.name}`)).toMatch(
+      /^backend commit p99 \d+ ms > 128 ms \(your limit\)$/,
+    );
     const { walFsyncP99 } = rowOf(both, follower.name).readings;
     expect(walFsyncP99.level).toBe('warning');
     expect(walFsyncP99.value).toBeGreaterThan(0.128);
