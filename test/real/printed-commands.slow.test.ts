@@ -34,6 +34,8 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   ['^etcdoc diagnose clients', { code: 3, stdout: expect.stringContaining('nothing listens on port 2379 here') }],
+  ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining('the data directory of etcd was not found') }],
+  ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining("no line of etcd's log was found") }],
   ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('no member could be reached') }],
   ['etcdoc discover', { code: 1, stdout: expect.stringContaining('nothing on this host looks like etcd') }],
 ];

@@ -194,7 +194,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
       expect(stdout).toContain('quorum 3/3 ok');
       const denied = await once();
-      expect(denied.code).toBe(3);
+      expect(denied.code).toBe(1);
       expect(denied.stdout.replace(/\s+/g, ' ')).toContain(`permission denied: /${data}/db/etcd/config: run as root`);
     } finally {
       await containerd.stop();
