@@ -85,6 +85,6 @@ test('a report stays on a terminal of 24 lines from its first word on, and a pip
     await terminal.close();
   }
   const { stdout } = await runProgram(args);
-  expect(stdout).toMatch(/^FINDINGS$/m);
+  expect(stdout).toMatch(/^THIS RELEASE OF ETCD$/m);
   expect(stdout).not.toContain('check -v tells everything');
 });
