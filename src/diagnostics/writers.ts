@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { everything } from '../collector/wire/grpc/key-ranges.ts';
 import type { Write } from '../collector/wire/write.ts';
 import { logBehind } from '../collector/write-log/connection-here.ts';
 import type { DataPlace } from '../collector/write-log/log-owner.ts';
@@ -20,7 +21,6 @@ import {
   progress,
   whileRunning,
 } from './diagnostic.ts';
-import { everything } from './keyspace/ranges.ts';
 
 /** For how long is looked, unless a longer window was asked for. */
 const usualSeconds = 10;

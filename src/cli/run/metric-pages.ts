@@ -1,8 +1,8 @@
-import type { WholePages } from '../../collector/poll/whole-pages.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
 import type { Session } from '../../loop/session.ts';
 import { familySeconds, type MetricPages, metricPagesOf } from '../../model/metrics/families.ts';
 import type { Monitor } from '../../model/monitor.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { Host } from '../../ui/host.ts';
 
 /** The families of the metrics pages for the screen: all of them while it looks at a live cluster, else those of the samples that are held. */
@@ -24,13 +24,15 @@ export function createMetricPages(
 
   async function follow(connection: Connection, signal: AbortSignal, changed: () => void): Promise<void> {
     const read = (await import('../../collector/poll/whole-pages.ts')).openWholePages(connection, signal);
-    let samples: readonly WholePages['sample'][] = [];
+    let samples: readonly ClusterSample[] = [];
     while (!signal.aborted) {
       const newest = monitor.sampleAt(monitor.newest);
       if (newest && newest.mono !== samples.at(-1)?.mono) {
         const { sample, declared, partly } = await read(newest);
         if (signal.aborted) return;
-        samples = [...samples.filter(({ mono }, at) => isNeeded(mono, at, samples.length, sample.mono)), sample];
+        const recent = samples.filter(({ mono }) => sample.mono - mono <= familySeconds * 1000);
+        // A rate needs two, however long the interval is.
+        samples = [...(recent.length > 0 ? recent : samples.slice(-1)), sample];
         live = metricPagesOf(samples, declared, partly);
         changed();
       } else await nextSample(session, signal);
@@ -56,10 +58,6 @@ export function createMetricPages(
     },
   };
 }
-
-/** The last sample before this one stays whatever its age: a rate needs two. */
-const isNeeded = (mono: number, at: number, count: number, now: number): boolean =>
-  at === count - 1 || now - mono <= familySeconds * 1000;
 
 function nextSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

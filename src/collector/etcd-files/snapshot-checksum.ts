@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
 /** A snapshot ends in the SHA-256 of all that stands before it. */
-export const checksumBytes = 32;
+const checksumBytes = 32;
 
 /** Whether a file of this size ends in a checksum: databases are made of whole sectors. */
 export const hasChecksum = (fileBytes: number): boolean => fileBytes % 512 === checksumBytes;
@@ -33,3 +33,7 @@ export function createTrailingChecksum() {
     }),
   };
 }
+
+/** The bytes of the database in a file of this length, which may be a snapshot. */
+export const databaseBytes = (fileBytes: number): number =>
+  hasChecksum(fileBytes) ? fileBytes - checksumBytes : fileBytes;

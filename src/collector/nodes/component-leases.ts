@@ -2,7 +2,8 @@ import type { ComponentKind, ComponentLease } from '../../model/sample/control-p
 import { shorten } from '../../text/shorten.ts';
 import { type LeaseState, leaseStateOf } from '../etcd-files/control-plane-objects.ts';
 import { textOf } from '../etcd-files/fields.ts';
-import { keysFrom, nameInKey, type ReadValues } from './node-keys.ts';
+import { below } from '../wire/grpc/key-ranges.ts';
+import { nameInKey, type ReadValues } from './node-keys.ts';
 
 /** One read of the leases. */
 export type StoredLeases = {
@@ -46,10 +47,10 @@ export async function readLeases(
   };
 
   const system = `${prefix}/leases/kube-system`;
-  await readKind('apiserver', { ...keysFrom(`${system}/apiserver-`), limit: mostApiServers });
+  await readKind('apiserver', { ...below(`${system}/apiserver-`), limit: mostApiServers });
   if (leases.size === 0) {
     // Before Kubernetes 1.27, and where Leases are encrypted: each API server writes a key with its address, which ends soon after it.
-    const { kvs } = await read({ ...keysFrom(`${prefix}/masterleases/`), limit: mostApiServers, want: 'keys' });
+    const { kvs } = await read({ ...below(`${prefix}/masterleases/`), limit: mostApiServers, want: 'keys' });
     for (const { key, modRevision } of kvs.slice(0, mostApiServers)) {
       const host = shorten(nameInKey(textOf(key)));
       keep(textOf(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });

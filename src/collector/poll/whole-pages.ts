@@ -8,7 +8,7 @@ import { openTlsStore } from '../wire/tls-store.ts';
 import { metricsPageUrl } from './given-metrics.ts';
 
 /** A sample in which the members have all families of their pages, but for those of `partly`, which keep what they had. */
-export type WholePages = {
+type WholePages = {
   readonly sample: ClusterSample;
   readonly declared: Declarations;
   readonly partly: readonly string[];

@@ -1,6 +1,7 @@
 import { keyText } from '../../collector/etcd-files/key-text.ts';
 import type { KeyValue } from '../../collector/wire/grpc/answers.ts';
 import type { EtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
+import { after as behindAll, everything } from '../../collector/wire/grpc/key-ranges.ts';
 import { isDenied } from '../../collector/wire/grpc/rpc-error-text.ts';
 import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
 import { createKeyTable } from '../../inspect/keys/key-table.ts';
@@ -11,7 +12,6 @@ import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { anyMember } from '../any-member.ts';
 import { progress } from '../diagnostic.ts';
-import { after as behindAll, everything } from '../keyspace/ranges.ts';
 import { createPace } from './pace.ts';
 import { type AskPage, walkRange } from './walk-range.ts';
 

@@ -1,6 +1,6 @@
 import { EtcdError } from '../../collector/wire/etcd-error.ts';
+import { after, everything, isSame } from '../../collector/wire/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
-import { after, everything, isSame } from '../keyspace/ranges.ts';
 
 type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
 

@@ -1,8 +1,8 @@
 import { textOf } from '../../collector/etcd-files/fields.ts';
 import { binaryKeys, placeOf } from '../../collector/etcd-files/key-place.ts';
 import type { EtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
+import { after, below, bytesOf, everything, isSame } from '../../collector/wire/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
-import { after, below, bytesOf, everything, isSame } from './ranges.ts';
 
 /** Keys that belong together: a resource of Kubernetes, or the keys of another program that begin the same way. */
 export type KeyGroup = {

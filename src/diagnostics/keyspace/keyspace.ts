@@ -1,4 +1,5 @@
 import { textOf } from '../../collector/etcd-files/fields.ts';
+import { below } from '../../collector/wire/grpc/key-ranges.ts';
 import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../model/basics/format.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { answerWithin } from '../../system/deadline.ts';
@@ -9,7 +10,6 @@ import type { EarlierKeys, Written } from './earlier.ts';
 import { type AskKeys, findGroups, type KeyGroup, registry } from './find-groups.ts';
 import { judgeLargest } from './largest.ts';
 import { type GroupSize, measureGroup, type NamespaceCount } from './measure-groups.ts';
-import { below } from './ranges.ts';
 
 /** As many groups are measured, those with most keys first, and the first of them counted by namespace. */
 const mostMeasured = 80;

@@ -1,9 +1,9 @@
 import { textOf } from '../../collector/etcd-files/fields.ts';
+import { after, below, everything } from '../../collector/wire/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { estimate, type Sampled } from './estimate.ts';
 import type { AskKeys, KeyGroup } from './find-groups.ts';
-import { after, below, everything } from './ranges.ts';
 
 /** A part of a group: the objects of one namespace. */
 export type NamespaceCount = { readonly namespace: string; readonly count: number };

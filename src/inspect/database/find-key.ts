@@ -1,6 +1,6 @@
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { keyOfRevision, readRevision } from '../../collector/etcd-files/database-entries.ts';
-import { checksumBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { openRegular } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 
@@ -11,7 +11,7 @@ import { runInSlices } from '../../system/slices.ts';
 export async function findKey(path: string, wanted: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
   using file = openRegular(path);
   const { handle, bytes } = file;
-  const bolt = readBoltFile(handle, hasChecksum(bytes) ? bytes - checksumBytes : bytes);
+  const bolt = readBoltFile(handle, databaseBytes(bytes));
   if (bolt === undefined) throw new Error(`${path} is no database of etcd`);
   const key = Buffer.from(wanted);
   let found: Uint8Array | undefined;

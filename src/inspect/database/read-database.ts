@@ -8,7 +8,7 @@ import {
   readMember,
   readMetaEntry,
 } from '../../collector/etcd-files/database-entries.ts';
-import { checksumBytes, createTrailingChecksum, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { createTrailingChecksum, databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import type { Checksum, Database } from '../../model/files/database.ts';
 import { openRegular } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
@@ -24,7 +24,7 @@ export async function readDatabase(
 ): Promise<Database | undefined> {
   using file = openRegular(path);
   const { handle, bytes: fileBytes } = file;
-  const content = hasChecksum(fileBytes) ? fileBytes - checksumBytes : fileBytes;
+  const content = databaseBytes(fileBytes);
   const bolt = readBoltFile(handle, content);
   if (bolt === undefined) return undefined;
   let checksum: Checksum = 'none';

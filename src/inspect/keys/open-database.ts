@@ -1,7 +1,7 @@
 import { closeSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
-import { checksumBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { openRegular } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import { otherFile } from '../other-file.ts';
@@ -17,7 +17,7 @@ export function databaseIn(path: string): string | undefined {
 export function openDatabase(path: string) {
   const { handle, bytes } = openRegular(path);
   const close = () => closeSync(handle);
-  const bolt = readBoltFile(handle, hasChecksum(bytes) ? bytes - checksumBytes : bytes);
+  const bolt = readBoltFile(handle, databaseBytes(bytes));
   if (bolt === undefined) {
     close();
     throw new UsageError(path, otherFile(path) ?? 'it is no database of etcd, or its beginning is broken');

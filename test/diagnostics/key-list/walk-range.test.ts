@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
+import { below, everything } from '../../../src/collector/wire/grpc/key-ranges.ts';
 import { type AskPage, walkRange } from '../../../src/diagnostics/key-list/walk-range.ts';
-import { below, everything } from '../../../src/diagnostics/keyspace/ranges.ts';
 
 type Found = { readonly key: Uint8Array; readonly value: Uint8Array };
 

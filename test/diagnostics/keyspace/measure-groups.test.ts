@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { below } from '../../../src/collector/wire/grpc/key-ranges.ts';
 import type { AskKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
 import { measureGroup } from '../../../src/diagnostics/keyspace/measure-groups.ts';
-import { below } from '../../../src/diagnostics/keyspace/ranges.ts';
 
 const prefix = '/registry/pods/';
 type Stored = { readonly key: Buffer; readonly valueBytes: number };

@@ -1,4 +1,4 @@
-import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
+import type { KeyRange } from './rpcs.ts';
 
 /** The key of a single zero byte: as the end of a range it means that there is none, as its beginning the first key of all. */
 export const everything = Uint8Array.of(0);
