@@ -2,9 +2,10 @@ import { formatBytes, formatDuration, formatRatio } from '../../model/basics/for
 import { hasNoQuota, type Reading } from '../../model/basics/reading.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { severitySign } from '../../model/basics/severity-words.ts';
+import { checksOfMetric } from '../../model/checks/own-limits.ts';
 import { readingOf } from '../../model/metrics/own-metrics.ts';
 import { type MetricEntry, type MetricId, registry } from '../../model/metrics/registry.ts';
-import { boundsOf } from '../../model/metrics/thresholds.ts';
+import { boundsOf, exceededBound } from '../../model/metrics/thresholds.ts';
 import { isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
@@ -108,7 +109,8 @@ const spanSeconds = 240;
 /** The last minutes of a metric in the member's row: its height is the value, its colour the state that the member was in. */
 export function sparkSpans(props: PaneProps, member: MemberView, metric: MetricId, columns: number): readonly Span[] {
   const { view, look } = props;
-  const { critical, warning = critical } = boundsOf(view, metric) ?? {};
+  const bounds = boundsOf(view, metric) ?? {};
+  const { critical, warning = critical } = bounds;
   const secondsPerColumn = columnSeconds(columns, spanSeconds, view.intervalSeconds);
   const trend = props.trend({ metric, memberId: member.id, columns, secondsPerColumn });
   const first = trend.values.length - columns;
@@ -116,13 +118,18 @@ export function sparkSpans(props: PaneProps, member: MemberView, metric: MetricI
   if (!warning || (values.every((value) => value === undefined) && !trend.failed.includes(true)))
     return [cutSpan(unknownWords(member.readings[metric].unknown) ?? '', columns, 'dim')];
   const times = troubledTimes(view, member, metric);
+  // Where the configuration holds alerts back, they do not tell when the member was slow.
+  const isHeldBack = checksOfMetric(metric).some((check) => view.waits?.[check]);
+  const toneOfValue = (value = 0): Tone => (isHeldBack && exceededBound(value, bounds)?.severity) || 'calm';
   const runs: { text: string; tone: Tone }[] = [];
   for (let column = 0; column < columns; column++) {
     const failed = trend.failed[first + column] === true;
     const from = trend.startAt + (first + column) * secondsPerColumn * 1000;
     const inTrouble = times.find(({ since, until }) => since < from + secondsPerColumn * 1000 && until >= from);
     const text = failed ? failedGlyph : glyphOf(values[column], warning, look);
-    const tone = failed ? failedTone(view, member, from, secondsPerColumn) : (inTrouble?.tone ?? 'calm');
+    const tone = failed
+      ? failedTone(view, member, from, secondsPerColumn)
+      : (inTrouble?.tone ?? toneOfValue(values[column]));
     const run = runs.at(-1);
     // A blank has no colour of its own: it never splits a run.
     if (run && (text === gapGlyph || run.tone === tone)) run.text += text;

@@ -104,3 +104,10 @@ test.each([
   const props = stage({ view: slowDisk({ intervalSeconds: interval }) });
   expect(sparkColumn(props, 'walFsyncP99', columns, 1).head[0]?.text.trimEnd()).toBe(expected);
 });
+
+test('while the configuration holds its alert back, what is beyond the bound is not drawn as well', () => {
+  const tones = (waits: ClusterView['waits']) =>
+    sparkOf({ ...slowDisk({ alerts: [] }), waits }, [0.001, 0.02]).map(({ tone }) => tone);
+  expect(tones(undefined)).toEqual(['calm']);
+  expect(tones({ 'wal-fsync-p99': 600 })).toEqual(['calm', 'warning']);
+});
