@@ -33,7 +33,9 @@ export function leaderChanges(changes: readonly Change<ReportedLeader>[]): Leade
   const leaders = knownLeaders(changes);
   return leaders.slice(1).flatMap((to, at) => {
     const from = leaders[at];
-    return from && (from.value.id !== to.value.id || termRose(from, to)) ? [{ from, to }] : [];
+    if (from === undefined) return [];
+    const isElectedAgain = termRose(from, to) && !hasTermOf(leaders[at - 1], from);
+    return from.value.id !== to.value.id || isElectedAgain ? [{ from, to }] : [];
   });
 }
 
@@ -60,6 +62,11 @@ function knownLeaders(changes: readonly Change<ReportedLeader>[]): KnownLeader[]
 
 function termRose(from: KnownLeader, to: KnownLeader): boolean {
   return from.value.term !== undefined && to.value.term !== undefined && to.value.term > from.value.term;
+}
+
+/** Status can name a new leader before its term. No term has two leaders: the next rise then belongs to the same election. */
+function hasTermOf(former: KnownLeader | undefined, { value }: KnownLeader): boolean {
+  return former !== undefined && former.value.id !== value.id && former.value.term === value.term;
 }
 
 /** While no member could be asked, there is no span. */

@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { viewOf } from '../checks/check-findings.ts';
+import { idOf, threeAt } from '../samples.ts';
+
+/** How many changes are counted when all members report these leaders and terms, one after the other. */
+function changesOf(...reports: readonly (readonly [leader: string, term: bigint])[]): number {
+  const samples = reports.map(([leader, term], at) => {
+    const plan = { status: { leaderId: idOf(leader), term } };
+    return threeAt(2 * at, { a: plan, b: plan, c: plan });
+  });
+  return viewOf(samples).leader.changes;
+}
+
+test('a new leader whose term is told a sample later is one change', () => {
+  expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n])).toBe(1);
+});
+
+test('a leader that is elected again is a change of its own', () => {
+  expect(changesOf(['a', 2n], ['b', 3n], ['b', 4n])).toBe(2);
+  expect(changesOf(['a', 2n], ['b', 2n], ['b', 3n], ['b', 4n])).toBe(2);
+});
