@@ -31,9 +31,10 @@ export type DiskActivity = {
 
 const sectorBytes = 512;
 
-/** The counters of all block devices, by name. */
-export function readDisks(host: HostFiles): ReadonlyMap<string, Counters> {
-  const lines = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
+/** The counters of all block devices, by name; or of one: a node with many volumes has hundreds. */
+export function readDisks(host: HostFiles, only?: string): ReadonlyMap<string, Counters> {
+  const all = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
+  const lines = only === undefined ? all : all.filter((line) => line.includes(` ${only} `));
   return new Map(
     lines.map((line) => {
       const [, , name = '', ...rest] = line.trim().split(/\s+/);

@@ -1,5 +1,5 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs';
-import { join } from 'node:path';
+import { rememberRecent } from '../../model/basics/get-or-create.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 
 /** The files of the host whose `/proc` has its processes: a host root can be mounted without it. */
@@ -11,11 +11,12 @@ export function hostWithProcesses(root: string): HostFiles {
 /** The same for `/proc` and `/sys` alone, of which each poll reads dozens of small files: all through one buffer. */
 export function openKernelFiles(root = '/'): HostFiles {
   const host = hostWithProcesses(root);
+  const below = host.root === '/' ? '' : host.root;
   const buffer = Buffer.allocUnsafe(16 * 1024);
   const text = (path: string): string | undefined => {
     let file: number | undefined;
     try {
-      file = openSync(join(host.root, path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
+      file = openSync(below + path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
       let read = '';
       for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
         read += buffer.toString('utf8', 0, count);
@@ -43,10 +44,12 @@ export function countOf(word: string | undefined): number | undefined {
 
 /** The number behind a name at the start of a line: `pswpin 12`. One with `kB` behind it is given in bytes. */
 export function namedCount(text: string | undefined, name: string): number | undefined {
-  const [, word, unit] = new RegExp(`^${name}:?[ \\t]+(\\S+)( kB)?`, 'm').exec(text ?? '') ?? [];
+  const [, word, unit] = lineOf(name).exec(text ?? '') ?? [];
   const count = countOf(word);
   return count !== undefined && unit !== undefined ? count * 1024 : count;
 }
+
+const lineOf = rememberRecent((name: string) => new RegExp(`^${name}:?[ \\t]+(\\S+)( kB)?`, 'm'), 32);
 
 /** Undefined when one of them is, or there is none. */
 export function sumOf(counts: readonly (number | undefined)[]): number | undefined {

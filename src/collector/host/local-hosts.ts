@@ -7,16 +7,18 @@ import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
 import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
 import { etcdProcesses, type RunsHere, runsHere } from './member-process.ts';
-import { type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
+import { limitFileOf, type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
 
 /** What is known of one run of a member, which its start tells from the others. */
 type Run = {
   readonly startedAt: number;
   here: RunsHere | undefined;
   disk?: MemberDisk | undefined;
-  /** When its files were last measured, monotonic ms, and what came of it. */
-  measured?: { readonly mono: number; readonly space: HostNumbers };
+  measured?: Measured;
 };
+
+/** What changes slowly, and when it was looked at, monotonic ms. */
+type Measured = { readonly mono: number; readonly space: HostNumbers; readonly limitFile: string | undefined };
 
 const measureEverySeconds = 10;
 
@@ -39,27 +41,29 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     await Promise.all(looks);
   };
 
-  const diskNumbers = (run: Run, id: string, { mono, intervalSeconds }: ClusterSample): HostNumbers => {
-    if (isDue(mono, run.measured?.mono, measureEverySeconds, intervalSeconds)) {
-      const pid = run.here?.process?.pid;
-      run.disk ??= (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? diskOfPlace(placeIn(connection), id);
-      run.measured = { mono, space: run.disk ? spaceNumbers(run.disk) : {} };
-    }
-    return { ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
+  const measure = (run: Run, id: string, mono: number): Measured => {
+    const pid = run.here?.process?.pid;
+    run.disk ??= (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? diskOfPlace(placeIn(connection), id);
+    const limitFile = pid === undefined ? undefined : limitFileOf(host, pid);
+    return { mono, space: run.disk ? spaceNumbers(run.disk) : {}, limitFile };
   };
 
   const hostOf = ({ id }: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
     const run = runs.get(id);
     if (run?.here === undefined) return undefined;
     const known = run.here.process;
-    if (known === undefined) return { ...machine, ...diskNumbers(run, id, sample) };
-    const now = processStat(host, known.pid);
-    if (now?.startTicks !== known.startTicks) {
+    const now = known && processStat(host, known.pid);
+    if (now?.startTicks !== known?.startTicks) {
       run.here = undefined;
       return undefined;
     }
-    const etcdStartSeconds = now.startTicks / ticksPerSecond;
-    return { ...machine, etcdStartSeconds, ...processNumbers(host, now), ...diskNumbers(run, id, sample) };
+    if (isDue(sample.mono, run.measured?.mono, measureEverySeconds, sample.intervalSeconds))
+      run.measured = measure(run, id, sample.mono);
+    const own = now && {
+      etcdStartSeconds: now.startTicks / ticksPerSecond,
+      ...processNumbers(host, now, { limitFile: run.measured?.limitFile, swapUsedBytes: machine.swapUsedBytes }),
+    };
+    return { ...machine, ...own, ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
   };
 
   return async (sample: ClusterSample): Promise<ClusterSample> => {

@@ -47,7 +47,7 @@ function deviceAt(host: HostFiles, pid: number | 'self', path: string): string |
 
 /** What the device of the log has done. */
 export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumbers {
-  const disk = device === undefined ? undefined : readDisks(host).get(device);
+  const disk = device === undefined ? undefined : readDisks(host, device).get(device);
   if (disk === undefined) return {};
   return {
     diskRequests: disk.reads + disk.writes,

@@ -22,28 +22,31 @@ export function processStat(host: HostFiles, pid: number): ProcessStat | undefin
 }
 
 /** What keeps a process from running: other processes, its CPU limit, and memory that has to be read from a disk. */
-export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessStat): HostNumbers {
+export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessStat, around: Surroundings): HostNumbers {
   const threads = host
     .list(`/proc/${pid}/task`)
     .flatMap((id) => host.text(`/proc/${pid}/task/${id}/schedstat`) ?? [])
-    .map((line) => line.trim().split(' ').map(countOf));
+    .map((line) => line.trim().split(' '));
   // A kernel that does not count this writes zeros.
-  const etcdTurns = sumOf(threads.map(([, , turns]) => turns)) || undefined;
-  const waitedNs = etcdTurns && sumOf(threads.map(([, waited]) => waited));
+  const etcdTurns = sumOf(threads.map((words) => countOf(words[2]))) || undefined;
+  const waitedNs = etcdTurns && sumOf(threads.map((words) => countOf(words[1])));
   return {
     etcdWaitSeconds: divided(waitedNs, 1e9),
     etcdTurns,
-    etcdThrottles: throttlesOf(host, pid),
+    etcdThrottles: around.limitFile === undefined ? undefined : namedCount(host.text(around.limitFile), 'nr_throttled'),
     etcdMajorFaults: majorFaults,
-    etcdSwappedBytes: namedCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
+    etcdSwappedBytes: around.swapUsedBytes === 0 ? 0 : namedCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
   };
 }
 
-function throttlesOf(host: HostFiles, pid: number): number | undefined {
+/** What is known already, and spares reading. */
+type Surroundings = { readonly limitFile: string | undefined; readonly swapUsedBytes: number | undefined };
+
+/** The file that counts how often a process has reached its CPU limit. */
+export function limitFileOf(host: HostFiles, pid: number): string | undefined {
   const groups = host.text(`/proc/${pid}/cgroup`) ?? '';
   const first = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
   const group = first === undefined ? /^0::(.*)$/m.exec(groups)?.[1] : `/cpu${first}`;
   // So the kernel names a group outside of those that we can see.
-  if (group === undefined || group.includes('/..')) return undefined;
-  return namedCount(host.text(`/sys/fs/cgroup${group}/cpu.stat`), 'nr_throttled');
+  return group === undefined || group.includes('/..') ? undefined : `/sys/fs/cgroup${group}/cpu.stat`;
 }

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
 import { machineNumbers } from '../../../src/collector/host/machine-numbers.ts';
-import { processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
+import { limitFileOf, processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
 import { host as recordedHost } from '../../../src/collector/recording/recorded-surroundings.ts';
 import { sampleOf } from '../../model/samples.ts';
 
@@ -97,6 +97,11 @@ test('what a kernel does not count is unknown, not zero', async () => {
   expect([host?.etcdWaitSeconds, host?.etcdThrottles, host?.swappedPages]).toEqual([undefined, undefined, undefined]);
 });
 
+test('on a host that has nothing in swap, etcd has nothing there', async () => {
+  const { hostOf } = hostWith({ 'proc/meminfo': 'SwapTotal: 100 kB\nSwapFree: 100 kB\n', 'proc/70/status': '' });
+  expect(await hostOf('a', started)).toMatchObject({ swapUsedBytes: 0, etcdSwappedBytes: 0 });
+});
+
 test('whatever the files hold, the numbers can be recorded', () => {
   const damage = fc.tuple(
     fc.nat(80),
@@ -110,7 +115,8 @@ test('whatever the files hold, the numbers can be recorded', () => {
     };
     const host = { ...openHost('/none'), text, list: () => ['70', '71'] };
     const stat = processStat(host, 70);
-    const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat)) };
+    const around = { limitFile: limitFileOf(host, 70), swapUsedBytes: 1 };
+    const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat, around)) };
     expect(recordedHost.safeParse(numbers).error).toBeUndefined();
   });
   fc.assert(property, { seed: 28, numRuns: 500 });
