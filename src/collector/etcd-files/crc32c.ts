@@ -9,32 +9,29 @@ for (let byte = 0; byte < 256; byte += 1) {
   table[byte] = rest;
 }
 for (let at = 256; at < table.length; at += 1) {
-  const before = remainder(0, at - 256);
-  table[at] = remainder(0, before & 255) ^ (before >>> 8);
-}
-
-/** The remainder of a byte that so many others follow. */
-function remainder(followers: number, byte: number): number {
-  return table[followers * 256 + byte] ?? 0;
+  const before = table[at - 256] ?? 0;
+  table[at] = (table[before & 255] ?? 0) ^ (before >>> 8);
 }
 
 /** The CRC-32C of what `before` stands for followed by `bytes`: etcd's log carries it on from record to record. */
 export function crc32c(bytes: Uint8Array, before = 0): number {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let rest = ~before;
   let at = 0;
-  const byte = (offset: number) => bytes[at + offset] ?? 0;
+  // Written out: until the engine has compiled this loop, a helper for each byte costs more than all the rest.
   for (; at + 8 <= bytes.length; at += 8) {
-    const low = rest ^ (byte(0) | (byte(1) << 8) | (byte(2) << 16) | (byte(3) << 24));
+    const low = rest ^ words.getInt32(at, true);
+    const high = words.getInt32(at + 4, true);
     rest =
-      remainder(7, low & 255) ^
-      remainder(6, (low >>> 8) & 255) ^
-      remainder(5, (low >>> 16) & 255) ^
-      remainder(4, low >>> 24) ^
-      remainder(3, byte(4)) ^
-      remainder(2, byte(5)) ^
-      remainder(1, byte(6)) ^
-      remainder(0, byte(7));
+      (table[7 * 256 + (low & 255)] ?? 0) ^
+      (table[6 * 256 + ((low >>> 8) & 255)] ?? 0) ^
+      (table[5 * 256 + ((low >>> 16) & 255)] ?? 0) ^
+      (table[4 * 256 + (low >>> 24)] ?? 0) ^
+      (table[3 * 256 + (high & 255)] ?? 0) ^
+      (table[2 * 256 + ((high >>> 8) & 255)] ?? 0) ^
+      (table[256 + ((high >>> 16) & 255)] ?? 0) ^
+      (table[high >>> 24] ?? 0);
   }
-  for (; at < bytes.length; at += 1) rest = remainder(0, (rest ^ byte(0)) & 255) ^ (rest >>> 8);
+  for (; at < bytes.length; at += 1) rest = (table[(rest ^ (bytes[at] ?? 0)) & 255] ?? 0) ^ (rest >>> 8);
   return ~rest >>> 0;
 }

@@ -9,6 +9,8 @@ export type SeriesLine = {
   valueStart: number;
   end: number;
   cut: boolean;
+  /** Whether it is known to have the expected key. */
+  fits: boolean;
 };
 
 /** Whether the page ends within a line, as after a connection that closed early. */
@@ -33,11 +35,22 @@ export function* findSeries(
   wanted: ReadonlySet<string>,
   expected?: Expectation | undefined,
 ): Generator<SeriesLine, void> {
-  const line: SeriesLine = { family: '', start: 0, nameEnd: 0, keyEnd: 0, valueStart: 0, end: 0, cut: false };
+  const line: SeriesLine = {
+    family: '',
+    start: 0,
+    nameEnd: 0,
+    keyEnd: 0,
+    valueStart: 0,
+    end: 0,
+    cut: false,
+    fits: false,
+  };
+  let named = '';
   let at = 0;
   while (at < page.length) {
     if (page[at] === hash) {
-      const declared = declaredFamily(page, at);
+      const declared = declaredFamily(page, at, named);
+      named = declared ?? named;
       if (declared !== undefined && !wanted.has(declared)) {
         const next = page.indexOf(comment, at);
         if (next < 0) return;
@@ -50,7 +63,8 @@ export function* findSeries(
     }
     const newlineAt = page.indexOf(newline, at);
     const stop = newlineAt < 0 ? page.length : newlineAt;
-    if (isExpected(page, at, stop, expected?.key, line) || isSeries(page, at, stop, line, wanted, expected)) {
+    line.fits = isExpected(page, at, stop, expected?.key, line);
+    if (line.fits || isSeries(page, at, stop, line, wanted, expected)) {
       line.cut = newlineAt < 0;
       yield line;
     }
@@ -67,9 +81,10 @@ const brace = 123;
 const maxLine = 64 * 1024;
 const suffixes = ['', '_bucket', '_count', '_sum'];
 
-/** The family that a `# HELP` or `# TYPE` line is about; undefined for any other comment. */
-function declaredFamily(page: Buffer, at: number): string | undefined {
+/** The family that a `# HELP` or `# TYPE` line is about; undefined for any other comment. Every second one is that of the line before. */
+function declaredFamily(page: Buffer, at: number, before: string): string | undefined {
   if (!hasTextAt(page, '# HELP ', at) && !hasTextAt(page, '# TYPE ', at)) return undefined;
+  if (hasTextAt(page, before, at + 7) && !isNameCharacter(page[at + 7 + before.length])) return before;
   let end = at + 7;
   while (isNameCharacter(page[end])) end += 1;
   return textBetween(page, at + 7, end);
@@ -108,9 +123,10 @@ function isSeries(
 
 /** Whether the line is the expected key, one blank and a value. The key was wanted in the page before, so it is wanted now. */
 function isExpected(page: Buffer, start: number, stop: number, key: string | undefined, line: SeriesLine): boolean {
-  if (key === undefined || !hasTextAt(page, key, start)) return false;
+  if (key === undefined) return false;
   const keyEnd = start + key.length;
-  if (page[keyEnd] !== space || isBlank(page[keyEnd + 1])) return false;
+  // Neighbours begin alike: their length tells them apart sooner than their text.
+  if (page[keyEnd] !== space || isBlank(page[keyEnd + 1]) || !hasTextAt(page, key, start)) return false;
   if (isBlank(page[stop - 1]) || stop - start > maxLine) return false;
   line.start = start;
   line.keyEnd = keyEnd;

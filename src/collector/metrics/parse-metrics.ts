@@ -28,7 +28,7 @@ function readSameSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Sha
   const expected: Expectation = { key: keys[0], zeros: sparseFamily };
   for (const line of findSeries(page, wanted, expected)) {
     const { key } = expected;
-    if (key !== undefined && line.keyEnd - line.start === key.length && hasTextAt(page, key, line.start)) {
+    if (line.fits || (line.keyEnd - line.start === key?.length && hasTextAt(page, key, line.start))) {
       values[filled] = valueIn(page, line);
       filled += 1;
       expected.key = keys[filled];
@@ -107,15 +107,28 @@ function codeOf(key: string): string {
 
 /** The number of a line, NaN when it is not finite. A timestamp or an exemplar after it is ignored. */
 function valueIn(page: Buffer, { valueStart, end, start }: SeriesLine): number {
-  if (end - valueStart === 1) {
-    const digit = (page[valueStart] ?? 0) - 48;
-    if (digit >= 0 && digit <= 9) return digit;
-  }
+  const count = countIn(page, valueStart, end);
+  if (count !== undefined) return count;
   const text = textBetween(page, valueStart, end);
   const match = number.exec(text);
   if (match === null) throw new EtcdError('parse', `not a metrics line: ${shorten(textBetween(page, start, end))}`);
   const value = Number(match[1]);
   return Math.abs(value) <= largestValue ? value : Number.NaN;
+}
+
+/** So many digits make a number that is exact. */
+const mostDigits = 15;
+
+/** Most values are digits alone, and need no text to be made of them. */
+function countIn(page: Buffer, start: number, end: number): number | undefined {
+  if (end <= start || end - start > mostDigits) return undefined;
+  let count = 0;
+  for (let at = start; at < end; at += 1) {
+    const digit = (page[at] ?? 0) - 48;
+    if (digit < 0 || digit > 9) return undefined;
+    count = count * 10 + digit;
+  }
+  return count;
 }
 
 const number =

@@ -13,6 +13,11 @@ const entries = (set: MetricSet) => set.shape.keys.map((key, index) => [key, set
 describe('pages that are read', () => {
   const cases: [name: string, page: string, expected: (readonly [string, number])[]][] = [
     ['plain', '# TYPE etcd_a gauge\netcd_a 1\n', [['etcd_a', 1]]],
+    [
+      'a family whose name begins with that of the one before',
+      '# TYPE etcd_ gauge\netcd_ 1\n# TYPE etcd_a gauge\netcd_a 2\n# TYPE etcd_ab gauge\netcd_ab 3\n',
+      [['etcd_a', 2]],
+    ],
     ['no comments at all', 'go_x 1\netcd_a 2\nother 3\n', [['etcd_a', 2]]],
     ['CRLF', '# TYPE etcd_a gauge\r\netcd_a{b="c"} 1.5\r\n', [['etcd_a{b="c"}', 1.5]]],
     [
@@ -249,4 +254,11 @@ describe('a page of long lines', () => {
       ['process_x', 1],
     ]);
   });
+});
+
+test('digits are read as the number that they are, however many (property)', () => {
+  const property = fc.property(fc.stringMatching(/^[0-9]{1,25}$/, { size: 'max' }), (digits) => {
+    expect(entries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
+  });
+  fc.assert(property, { seed: 28, numRuns: 500 });
 });
