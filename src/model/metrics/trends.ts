@@ -38,16 +38,22 @@ type ColumnSpan = {
   readonly windowSeconds: number;
 };
 
+/** More than a screen shows of one member: were there room for fewer, each would be forgotten just before it is asked for again. */
+const trendsOfMember = 16;
+
 /** Returns a function that computes a trend up to a moment. It remembers the columns that can no longer change. */
 export function createTrends(ownMetrics?: OwnMetrics) {
   const memory = new Map<string, Map<number, KnownColumn>>();
 
-  function columnsOf({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, run: number) {
-    const key = `${run} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
+  function columnsOf(
+    { metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest,
+    moment: Moment | undefined,
+  ) {
+    const key = `${moment?.forwardFrom} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
     const known = memory.get(key) ?? new Map<number, KnownColumn>();
     memory.delete(key);
     memory.set(key, known);
-    dropOldest(memory, 64);
+    dropOldest(memory, trendsOfMember * Math.max(4, moment?.sample.members.length ?? 0));
     dropOldest(known, 4 * columns);
     return known;
   }
@@ -58,7 +64,7 @@ export function createTrends(ownMetrics?: OwnMetrics) {
     const recipe = usual.kind === 'roundTrip' ? { ...usual, to: peerId } : usual;
     const width = secondsPerColumn * 1000;
     const current = Math.floor((moment?.at ?? 0) / width);
-    const known = columnsOf(request, moment?.forwardFrom ?? -1);
+    const known = columnsOf(request, moment);
     const drawn: Column[] = [];
     let end = moment?.sampleNumber ?? -1;
     for (let back = 0; back < columns; back++) {

@@ -1,10 +1,11 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { Moment } from '../../../src/model/history/moment.ts';
+import { metricIds } from '../../../src/model/metrics/registry.ts';
 import { createTrends } from '../../../src/model/metrics/trends.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { beginning, idOf, pageAfter, threeAt } from '../samples.ts';
+import { beginning, idOf, pageAfter, sampleOf, threeAt } from '../samples.ts';
 
 const monitorOf = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });
@@ -135,4 +136,21 @@ test('a column that cannot change any more is computed once, also when the oldes
   expect(history.oldest).toBeGreaterThan(100);
   // The last second of a column costs as much as ever; the first one finds the columns before it.
   expect(Math.max(...costs.slice(100))).toBe(Math.max(...costs.slice(10, 18)));
+});
+
+test('the past columns of all trends of a screen are kept, however many members it has', () => {
+  const ids = [...'abcdefghijklmno'];
+  const members = Object.fromEntries(ids.map((id) => [id, {}]));
+  const history = createHistory();
+  const moment = Array.from({ length: 30 }, (_, seconds) => history.push(sampleOf({ seconds, members }))).at(-1);
+  const asked = vi.spyOn(Moment.prototype, 'member');
+  onTestFinished(() => asked.mockRestore());
+  const trendOf = createTrends();
+  const [first = 0, second = 0] = [1, 2].map(() => {
+    asked.mockClear();
+    for (const id of ids)
+      for (const metric of metricIds.slice(0, 8)) trendOf({ ...ask, memberId: idOf(id), metric }, moment, 60);
+    return asked.mock.calls.length;
+  });
+  expect(second).toBeLessThan(first / 2);
 });
