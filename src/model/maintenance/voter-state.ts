@@ -1,4 +1,5 @@
 import { formatDuration, formatValue, namesOf } from '../basics/format.ts';
+import { getOrCreate } from '../basics/get-or-create.ts';
 import { activeLinks } from '../causes/evidence.ts';
 import { isLearner, refusesAll, seesLeader } from '../sample/access.ts';
 import { isOn } from '../view/alarms.ts';
@@ -184,4 +185,10 @@ const areCutOff = (one: MemberView, other: MemberView, { silentPairs = [] }: Clu
   hasNoConnection(other, one) ||
   silentPairs.some(({ from, to }) => (from === one.id && to === other.id) || (from === other.id && to === one.id));
 
-const hasNoConnection = ({ sample }: MemberView, { id }: MemberView): boolean => activeLinks(sample, id) === 0;
+/** The answer for each member asks about all pairs of the others. */
+const withoutConnection = new WeakMap<MemberView, Map<string, boolean>>();
+
+function hasNoConnection(member: MemberView, { id }: MemberView): boolean {
+  const known = getOrCreate(withoutConnection, member, () => new Map<string, boolean>());
+  return getOrCreate(known, id, () => activeLinks(member.sample, id) === 0);
+}

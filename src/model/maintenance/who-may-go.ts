@@ -1,11 +1,17 @@
 import { formatDuration, namesOf } from '../basics/format.ts';
+import { rememberRecent } from '../basics/get-or-create.ts';
 import type { ClusterView } from '../view/view.ts';
 import { canDrain } from './can-drain.ts';
 import type { Drain } from './drain.ts';
 import { isVoter } from './voter-state.ts';
 
 /** `canDrain` of all voters in two sentences: "cp-1 or cp-3 may go down in 13s: cp-2 is only just back. cp-1 leads: move that." */
-export function whoMayGo(view: ClusterView): string {
+export const whoMayGo = (view: ClusterView): string => sentencesOf(view);
+
+/** Each frame asks several times, and every key press makes a frame. */
+const sentencesOf = rememberRecent(whoMayGoIn, 1);
+
+function whoMayGoIn(view: ClusterView): string {
   const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
   const drains = canDrain(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
   const names = (some: readonly Drain[]) => (some.length === drains.length ? 'Any one' : namesOf(some, 'or'));

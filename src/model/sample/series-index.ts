@@ -56,7 +56,7 @@ export function keyIndex(shape: Shape, key: string): number | undefined {
 const indexes = new WeakMap<Shape, Map<string, Int32Array>>();
 const histograms = new WeakMap<Shape, Map<string, HistogramIndex | undefined>>();
 const keys = new WeakMap<Shape, Map<string, number>>();
-const whereKeys = new WeakMap<Where, string>();
+const listKeys = new WeakMap<object, string>();
 
 function remembered<T>(memory: WeakMap<Shape, Map<string, T>>, shape: Shape, key: string, make: () => T): T {
   return getOrCreate(
@@ -66,5 +66,15 @@ function remembered<T>(memory: WeakMap<Shape, Map<string, T>>, shape: Shape, key
   );
 }
 
-const whereKey = (where: Where | undefined): string =>
-  where ? getOrCreate(whereKeys, where, () => JSON.stringify(where)) : '';
+/** Lists stand in recipes and stay. A condition on one peer is made anew for each question: to remember it would cost more than the answer. */
+function whereKey(where: Where = {}): string {
+  let key = '';
+  for (const label in where) {
+    const wanted = where[label];
+    key +=
+      typeof wanted === 'object'
+        ? ` ${label} in ${getOrCreate(listKeys, wanted, () => JSON.stringify(wanted))}`
+        : ` ${label} ${wanted?.length} ${wanted}`;
+  }
+  return key;
+}

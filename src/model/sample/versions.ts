@@ -1,3 +1,4 @@
+import { rememberRecent } from '../basics/get-or-create.ts';
 import type { ClusterSample, MemberSample } from './sample.ts';
 
 /** A member's etcd version, from its Status or else its metrics page. */
@@ -39,9 +40,12 @@ export function minorsApart(a: string, b: string): number | undefined {
 /** "3.5" for "3.5.16"; a text that is no version is returned as it is. */
 export const minorOf = (version: string): string => numbersOf(version).slice(0, 2).join('.') || version;
 
-function numbersOf(version: string): number[] {
-  return (/^v?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? '').split('.').filter(Boolean).map(Number);
-}
+/** At each sample every member's version is compared with those of all advisories. */
+const numbersOf = rememberRecent(
+  (version: string): readonly number[] =>
+    (/^v?(\d+(?:\.\d+)*)/.exec(version)?.[1] ?? '').split('.').filter(Boolean).map(Number),
+  256,
+);
 
 function labelValue(member: MemberSample, family: string, label: string): string | undefined {
   const set = member.metrics?.set;

@@ -17,18 +17,21 @@ export function loadChart(props: PaneProps): Line[] {
   const { view, look } = props;
   const { high, wide } = chartRoom(props);
   const seconds = columnSeconds(wide, chartSeconds, view.intervalSeconds);
-  const columnsOf = (metric: MetricId, join: (values: readonly number[]) => number): Values => {
-    const trends = view.members.map(({ id }) =>
-      props.trend({ metric, memberId: id, columns: wide, secondsPerColumn: seconds }),
-    );
-    return Array.from({ length: wide }, (_, column) => {
-      const known = trends.flatMap(({ values }) => values[values.length - wide + column] ?? []);
-      return known.length === 0 ? undefined : join(known);
-    });
+  const columnsOf = (metric: MetricId, join: (one: number, other: number) => number): Values => {
+    const all = new Array<number | undefined>(wide).fill(undefined);
+    for (const { id } of view.members) {
+      const { values } = props.trend({ metric, memberId: id, columns: wide, secondsPerColumn: seconds });
+      for (let column = 0; column < wide; column++) {
+        const value = values[values.length - wide + column];
+        const before = all[column];
+        if (value !== undefined) all[column] = before === undefined ? value : join(before, value);
+      }
+    }
+    return all;
   };
   // Each member counts the reads that it served; every member applies all writes.
-  const reads = columnsOf('rangesPerSecond', (values) => values.reduce((sum, value) => sum + value, 0));
-  const writes = columnsOf('writesPerSecond', (values) => Math.max(...values));
+  const reads = columnsOf('rangesPerSecond', (one, other) => one + other);
+  const writes = columnsOf('writesPerSecond', Math.max);
   const upper = Math.ceil(high / 2);
   const lower = high - upper;
   const [above, below] = [areaAxis(reads, 10), areaAxis(writes, 10)];

@@ -1,6 +1,6 @@
 import type { Level, Severity } from '../../model/basics/severity.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { clean, cleanAscii, type PrintableText } from '../../text/clean.ts';
+import { clean, cleanAscii, joined, type PrintableText } from '../../text/clean.ts';
 import { fit, width, wrapText } from '../../text/width.ts';
 import type { Line, Look, Span, Tone } from '../pane.ts';
 
@@ -80,7 +80,7 @@ export function twoBlocks(
 function append(line: Span[], next: Span): void {
   const last = line.at(-1);
   if (next.text === '') return;
-  if (last?.tone === next.tone) line[line.length - 1] = span(last.text + next.text, last.tone);
+  if (last?.tone === next.tone) line[line.length - 1] = { text: joined([last.text, next.text]), tone: last.tone };
   else line.push(next);
 }
 
