@@ -33,8 +33,12 @@ export function openBenchLab(): BenchLab {
 
 /** The flags that lead `etcdoc top` to a cluster, as on the node of its first member. */
 export function flagsFor(cluster: LabCluster): string[] {
-  const { tls, members } = cluster;
-  const dataDir = members[0] === undefined ? [] : ['--data-dir', members[0].dataDir];
+  const [first] = cluster.members;
+  return [...connectionFlags(cluster), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
+}
+
+/** Those of them that etcdctl takes too. */
+export function connectionFlags({ tls, endpoints }: LabCluster): string[] {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-  return ['--endpoints', cluster.endpoints[0] ?? '', ...files, ...dataDir];
+  return ['--endpoints', endpoints[0] ?? '', ...files];
 }

@@ -3,7 +3,7 @@ import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { moveLeader } from '../../test/lab/leadership.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { flagsFor } from './bench-lab.ts';
+import { connectionFlags } from './bench-lab.ts';
 import type { Figure } from './figure.ts';
 import { executable, timeOf } from './program.ts';
 
@@ -16,7 +16,7 @@ const longestMs = 60_000;
 /** How long writes wait while a whole cluster is defragmented: by etcdctl, and by etcdoc, in turns. */
 export async function* defrag(): AsyncGenerator<Figure> {
   const cluster = await startCluster({ members: 3, version: '3.5', quotaBytes: 8 * 2 ** 30 });
-  const flags = flagsFor(cluster).slice(0, 2);
+  const flags = connectionFlags(cluster);
   const tools = {
     etcdctl: () => timeOf('etcdctl', ['defrag', '--cluster', '--command-timeout=10m', ...flags], { ETCDCTL_API: '3' }),
     etcdoc: () => timeOf(executable, ['defrag', '--cluster', '--compaction=false', ...flags]),

@@ -1,15 +1,20 @@
+import { execFileSync } from 'node:child_process';
 import { pause, resume } from '../../test/lab/faults.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
+import { type BenchLab, connectionFlags } from './bench-lab.ts';
 import { type Figure, ratio } from './figure.ts';
 import { executable, inTurns, timeOf } from './program.ts';
 
 /** One look at a cluster of three over mutual TLS, beside what etcdctl takes for the state of its members; then with one of them frozen. */
 export async function* quick(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
-  const flags = flagsFor(cluster);
+  const flags = connectionFlags(cluster);
   const etcdctl = 'etcdctl endpoint status --cluster';
+  const status = ['endpoint', 'status', '--cluster', ...flags];
+  const env = { ETCDCTL_API: '3' };
+  // Throws when etcdctl refuses them: how fast it does that is nothing to compare with.
+  execFileSync('etcdctl', status, { env: { PATH: process.env.PATH, ...env } });
   const looks = {
-    etcdctl: () => timeOf('etcdctl', ['endpoint', 'status', '--cluster', ...flags], { ETCDCTL_API: '3' }),
+    etcdctl: () => timeOf('etcdctl', status, env),
     check: () => timeOf(executable, ['check', '--quick', ...flags]),
     line: () => timeOf(executable, ['top', '--quick', ...flags]),
   };
