@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -86,4 +87,11 @@ test('from a database file the newest revision is shown, and nothing of a Secret
   expect(ofSecret.stdout).toContain('shop');
   expect(ofSecret.stdout).not.toContain(planted);
   expect((await show('/registry/pods/shop/gone', '--file', file)).stdout).toContain('there is no key');
+  expect((await show(podKey, '--file', member.dataDir)).stdout).toContain('kind: Pod');
+
+  // Only its first two pages are left, which say where all others are.
+  truncateSync(file, 8192);
+  const ofDamaged = await show(podKey, '--file', file);
+  expect(ofDamaged.stdout.replace(/\s+/g, ' ')).toMatch(/the key was not found, but .* is damaged/);
+  expect(ofDamaged.code).toBe(3);
 });

@@ -22,7 +22,7 @@ export function diagnoseCommand(): Command {
     .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
     .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
     .option('-w, --window <seconds>', 'time to watch before, for rates', seconds(0.5)('--window'), 1)
-    .option('--file <file>', 'object is read from this snapshot or database, and not from etcd')
+    .option('--file <file>', 'object is read from this snapshot, database or data directory, and not from etcd')
     .option('--show-value', 'object shows all of it, as kubectl does; a Secret never')
     .option('--encode', 'object takes a file of YAML or JSON, or -, and writes its stored form to standard output')
     .option(

@@ -46,8 +46,8 @@ export async function listDiagnostics({ output }: DiagnoseFlags): Promise<void> 
 
 /** Looks at the cluster for a moment, then runs each diagnostic after the other; each prints as it ends. A signal cancels them. */
 export async function diagnose(wanted: readonly WantedDiagnostic[], flags: DiagnoseFlags): Promise<number> {
-  const { logFile, file } = flags;
-  if (file !== undefined) checkReadable({ value: file, from: '--file' });
+  const { logFile } = flags;
+  const file = flags.file === undefined ? undefined : await fileFor(wanted, flags.file);
   if (logFile !== undefined && logFile !== '-') checkReadable({ value: logFile, from: '--log-file' }, true);
   if (flags.backups !== undefined)
     checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory in which the snapshots are');
@@ -55,7 +55,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
   const { plan, thresholds } = await readConnection(flags);
   return untilSignal(async (cancelled) => {
     const connection = await connectionOf(plan)();
-    const chosen = wanted.map((one) => diagnosticFor(one, { showValue: flags.showValue === true, file: flags.file }));
+    const chosen = wanted.map((one) => diagnosticFor(one, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
     progress.show('looking at the cluster ...');
     const { view, problem } = await untilAborted(
@@ -99,6 +99,14 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     if (flags.output === 'json') await print(diagnosticJson(results, Date.now(), exitCode));
     return exitCode;
   });
+}
+
+/** With the key `-` the file holds what etcdctl printed; else it is a database. */
+async function fileFor(wanted: readonly WantedDiagnostic[], path: string): Promise<string> {
+  if (!wanted.some(({ argument }) => argument === '-'))
+    return (await import('../options/database-flag.ts')).databaseOf(path);
+  checkReadable({ value: path, from: '--file' });
+  return path;
 }
 
 async function earlierKeys(file: string) {

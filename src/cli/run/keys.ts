@@ -2,15 +2,14 @@ import { prefixesOf } from '../../collector/etcd-files/key-place.ts';
 import { keyBytes, keyText } from '../../collector/etcd-files/key-text.ts';
 import { bucketsIn, entriesIn } from '../../inspect/keys/buckets.ts';
 import { keysInFile } from '../../inspect/keys/keys-in-file.ts';
-import { databaseIn, openDatabase } from '../../inspect/keys/open-database.ts';
+import { openDatabase } from '../../inspect/keys/open-database.ts';
 import type { WantedKeys } from '../../inspect/keys/wanted-keys.ts';
 import { formatBytes, formatInteger, joinNames } from '../../model/basics/format.ts';
 import type { KeyOrder } from '../../model/basics/key-order.ts';
 import type { BucketEntry, BucketSum, KeyList, ListedKey } from '../../model/files/key-list.ts';
 import { listAsJson, listAsText, listColumns } from '../../report/files/list-text.ts';
-import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
-import { checkReadable, readAdvice } from '../options/readable-files.ts';
+import { databaseOf } from '../options/database-flag.ts';
 import { printList } from './print-list.ts';
 import { openProgress } from './progress.ts';
 
@@ -89,21 +88,4 @@ async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
     isJson ? listAsJson({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries') : listAsText(listColumns.bucket),
     flags,
   );
-}
-
-function databaseOf(path: string): string {
-  let file: string | undefined;
-  try {
-    file = databaseIn(path);
-  } catch (error) {
-    throw new UsageError('--file', `cannot read ${path}`, readAdvice((error as NodeJS.ErrnoException).code));
-  }
-  if (file === undefined)
-    throw new UsageError(
-      '--file',
-      `there is no database in ${path}`,
-      'name a snapshot, a database or a data directory',
-    );
-  checkReadable({ value: file, from: '--file' });
-  return file;
 }

@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { keyValue, readMessage } from '../../collector/wire/grpc/answers.ts';
-import { findKey } from '../../inspect/database/find-key.ts';
+import { findKey } from '../../inspect/keys/find-key.ts';
 import type { StoredKey } from './stored-key.ts';
 
 /** ★ Where objects are read from: etcd, standard input, a file. Gives none when there is no such key. */

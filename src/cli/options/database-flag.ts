@@ -1,0 +1,21 @@
+import { databaseIn } from '../../inspect/keys/open-database.ts';
+import { UsageError } from '../../text/errors.ts';
+import { checkReadable, readAdvice } from './readable-files.ts';
+
+/** The database that `--file` means: a snapshot, a database, or the one in a data directory. */
+export function databaseOf(path: string): string {
+  let file: string | undefined;
+  try {
+    file = databaseIn(path);
+  } catch (error) {
+    throw new UsageError('--file', `cannot read ${path}`, readAdvice((error as NodeJS.ErrnoException).code));
+  }
+  if (file === undefined)
+    throw new UsageError(
+      '--file',
+      `there is no database in ${path}`,
+      'name a snapshot, a database or a data directory',
+    );
+  checkReadable({ value: file, from: '--file' });
+  return file;
+}
