@@ -9,8 +9,8 @@ export type Forward = Listening & {
   readonly forget: () => void;
 };
 
-/** Forwards TCP to the host and port of `endpoint`. */
-export async function forward(endpoint: string): Promise<Forward> {
+/** Forwards TCP to the host and port of `endpoint`; a new connection carries nothing for its first `slowMs`. */
+export async function forward(endpoint: string, slowMs = 0): Promise<Forward> {
   let target = new URL(endpoint);
   let end = new AbortController();
   let forgetting = new AbortController();
@@ -22,7 +22,9 @@ export async function forward(endpoint: string): Promise<Forward> {
     };
     end.signal.addEventListener('abort', drop);
     for (const socket of [dialled, onward]) socket.on('error', drop).on('close', drop);
-    dialled.pipe(onward).pipe(dialled);
+    const carry = () => dialled.pipe(onward).pipe(dialled);
+    if (slowMs === 0) carry();
+    else setTimeout(carry, slowMs);
     forgetting.signal.addEventListener('abort', () => {
       for (const socket of [dialled, onward]) socket.unpipe().resume();
     });

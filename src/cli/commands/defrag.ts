@@ -16,6 +16,14 @@ Exit codes:
   2  wrong usage or configuration
   3  no member answers`;
 
+const withoutEffect = [
+  '-w, --write-out <format>',
+  '--debug [yes]',
+  '--hex [yes]',
+  '--max-recv-bytes <bytes>',
+  '--max-request-bytes <bytes>',
+];
+
 export function defragCommand(): Command {
   const command = new Command('defrag')
     .description('give unused space of the databases back to the disks')
@@ -27,7 +35,7 @@ export function defragCommand(): Command {
   const srv = optionOf('--discovery-srv');
   if (srv !== undefined) Object.assign(srv, { short: '-d', flags: `-d, ${srv.flags}` });
   Object.assign(optionOf('--insecure-skip-tls-verify') ?? {}, { optional: true });
-  for (const flag of ['-w, --write-out <format>', '--debug [yes]', '--hex [yes]'])
+  for (const flag of withoutEffect)
     command.addOption(new Option(flag, 'of etcdctl; it changes nothing here').hideHelp());
   return runBy(command, async () => (await import('../run/defrag.ts')).defrag);
 }

@@ -1,5 +1,5 @@
 import { membersAt } from '../../actions/members-at.ts';
-import type { Connection } from '../../collector/wire/connection.ts';
+import { type Connection, extraDialMs } from '../../collector/wire/connection.ts';
 import { whyNotContinued } from '../../model/actions/continue-on-error.ts';
 import { planDefragmentation } from '../../model/actions/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../model/actions/defrag-rule.ts';
@@ -26,7 +26,8 @@ export async function defrag(given: DefragCommandFlags): Promise<number> {
   const rule = readRule(settings.defragRule);
   const { plan } = await readConnection(withScheme(flags, settings), defragVariables);
   const found = await connectionOf(plan)();
-  const connection = connectionFor(found, settings);
+  const isSecureOnly = plan.srv !== undefined && !settings.insecureDiscovery;
+  const connection = connectionFor(isSecureOnly ? withTlsOnly(found) : found, settings);
   const due = rule && { rule, quotaBytes: settings.etcdStorageQuotaBytes };
   const disarm = settings.autoDisalarm
     ? { below: settings.disalarmThreshold, quotaBytes: settings.etcdStorageQuotaBytes }
@@ -84,13 +85,22 @@ function withScheme(flags: DefragCommandFlags, { insecureTransport }: DefragSett
   return { ...flags, endpoints: secure.join() };
 }
 
+/** Without the endpoints of SRV records that have no TLS. */
+export function withTlsOnly<Found extends Pick<Connection, 'endpoints'>>(found: Found): Found {
+  const endpoints = found.endpoints.filter((one) => one.startsWith('https:'));
+  if (endpoints.length > 0) return { ...found, endpoints };
+  throw new UsageError(
+    '--insecure-discovery=false',
+    'the domain has no SRV record with TLS',
+    'add one for _etcd-client-ssl._tcp, or give --endpoints',
+  );
+}
+
 function connectionFor(connection: Connection, settings: DefragSettings): Connection {
-  const endpoints = connection.endpoints.filter((one) => settings.insecureDiscovery || one.startsWith('https:'));
   return {
     ...connection,
     // What may be long is the defragmentation; whoever does not answer Status is not there.
-    commandTimeoutMs: Math.min(connection.commandTimeoutMs, quickMs),
-    endpoints: endpoints.length > 0 ? endpoints : connection.endpoints,
+    commandTimeoutMs: Math.min(connection.commandTimeoutMs, quickMs) + extraDialMs(connection),
     expand: connection.expand && !settings.skipHealthcheckClusterEndpoints,
   };
 }

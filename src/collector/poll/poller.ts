@@ -47,7 +47,7 @@ export type Poller = Source & {
 };
 
 /** On a busy machine a healthy member may need so long to answer. */
-const usualLeastDeadlineMs = 1500;
+export const usualLeastDeadlineMs = 1500;
 
 /**
  * A poller for a cluster. Throws an EtcdError when an endpoint or a TLS file cannot be used. It connects when it is iterated.

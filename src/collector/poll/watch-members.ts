@@ -1,7 +1,7 @@
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { Connection } from '../wire/connection.ts';
-import { createPoller } from './poller.ts';
+import { type Connection, extraDialMs } from '../wire/connection.ts';
+import { createPoller, usualLeastDeadlineMs } from './poller.ts';
 
 type WatchOptions = {
   readonly windowSeconds: number;
@@ -14,7 +14,8 @@ export type MemberWatch = ReturnType<typeof watchMembers>;
 
 /** The members as they are, once a second, for work that has to see what it does to them. */
 export function watchMembers(connection: Connection, { windowSeconds, bounds, signal }: WatchOptions) {
-  const poller = createPoller(connection, { intervalSeconds: 1 });
+  const leastDeadlineMs = usualLeastDeadlineMs + extraDialMs(connection);
+  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: bounds } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });

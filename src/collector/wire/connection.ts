@@ -49,3 +49,10 @@ export type TlsFiles = {
   readonly key?: string | undefined;
   readonly insecureSkipVerify: boolean;
 };
+
+/** What etcdctl gives a connection unless it is told otherwise. */
+const usualDialMs = 2000;
+
+/** How much more time than that a person has given it: a first answer may take so much longer. */
+export const extraDialMs = ({ dialTimeoutMs }: Pick<Connection, 'dialTimeoutMs'>): number =>
+  Math.max(0, dialTimeoutMs - usualDialMs);

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { chooseCommand } from '../../../src/cli/arguments.ts';
 import { momentOrAge, parseSeconds, seconds } from '../../../src/cli/options/parsers.ts';
 import { endpointsFromSrv } from '../../../src/cli/options/srv-records.ts';
+import { withTlsOnly } from '../../../src/cli/run/defrag.ts';
 import { parseDuration } from '../../../src/text/duration.ts';
 
 describe('the command', () => {
@@ -96,6 +97,11 @@ describe('SRV records', () => {
     });
     expect(urls).toEqual(['https://a.example.org:2379', 'http://b:2379']);
     expect(asked).toEqual(['_etcd-client-ssl-prod._tcp.example.org', '_etcd-client-prod._tcp.example.org']);
+  });
+
+  test('without TLS are never used with --insecure-discovery=false, also where there are no others', () => {
+    expect(withTlsOnly({ endpoints: ['https://a:2379', 'http://b:2379'] }).endpoints).toEqual(['https://a:2379']);
+    expect(() => withTlsOnly({ endpoints: ['http://b:2379'] })).toThrow('the domain has no SRV record with TLS');
   });
 
   test('that are absent or never come are said', async () => {

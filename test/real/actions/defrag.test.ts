@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
+import { forward } from '../../lab/forward.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
@@ -23,6 +24,16 @@ test('a dry run shows the plan and changes nothing, not even the raft index', as
   expect(stdout).toMatch(/^Plan: defragment 3 members.*\n( {2}\d\. .*\n(?: {5}.*\n)*){5}/);
   expect(stdout).toMatch(/Nothing was changed \(--dry-run\)\.\n$/);
   expect([...(await program.told()).values()].map(({ raftIndex }) => raftIndex)).toEqual(before);
+});
+
+test('a connection that is slow to be made has the time that --dial-timeout gives it', async () => {
+  const slow = await forward(cluster.endpoints[0] ?? '', 2000);
+  onTestFinished(slow.close);
+  const flags = ['--endpoints', `https://127.0.0.1:${slow.port}`, '--dial-timeout', '20s', '--max-recv-bytes', '1'];
+  const { stdout } = await program.run(['defrag', '--cluster', '--dry-run', ...flags], {
+    env: { ETCDCTL_ENDPOINTS: '' },
+  });
+  expect(stdout).toMatch(/^Plan: defragment 3 members/);
 });
 
 test('without a terminal the command is enough: it compacts, makes every file smaller, and the leader comes last, while clients write', async () => {
