@@ -1,6 +1,7 @@
 import { isLoopback } from '../basics/loopback.ts';
 import { hostIn } from '../commands/endpoint.ts';
 import { isVoter } from '../maintenance/voter-state.ts';
+import { isOn } from '../view/alarms.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { cautionsFor, defragSeconds } from './defrag-cautions.ts';
 import { named, whyNotNow } from './members.ts';
@@ -67,6 +68,10 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
     cautions: cautionsFor(view, able, request, disk),
     confirm: isOne ? confirmMember(only) : confirmCluster(view),
     adapt: inTurn,
+    next: (now, isDone) =>
+      isDone && isOn(now, 'NOSPACE')
+        ? { where: 'the alarm NOSPACE is still on, and writes are refused until it is ended', command: 'etcdoc disarm' }
+        : undefined,
   };
 }
 

@@ -57,7 +57,7 @@ function whyNoRoom(view: ClusterView): NoPlan | undefined {
   if (full.length === 0) return undefined;
   return refused(`${full.join('; ')}: the alarm would soon be back`, {
     where: 'make room first',
-    command: 'etcdoc defrag --cluster',
+    command: 'etcdoc rescue nospace',
   });
 }
 

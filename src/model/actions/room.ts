@@ -55,7 +55,7 @@ export const isHere = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterView):
 export function missingHere(member: MemberView, view: ClusterView, disk: DiskHere | undefined): string | undefined {
   const copy = member.readings.dbInUseBytes.value;
   if (disk === undefined || copy === undefined || !isHere(member, view) || copy <= disk.freeBytes) return undefined;
-  return `${member.label} has no room for a defragmentation: the copy of its data takes ${formatBytes(copy)}, and its disk has ${formatBytes(Math.max(0, disk.freeBytes))} for it`;
+  return `${member.label} has no room for a defragmentation: the copy of its data takes ${formatBytes(copy)}, and its disk can spare ${formatBytes(Math.max(0, disk.freeBytes))}`;
 }
 
 /** "900M, 300M in use". */

@@ -115,7 +115,7 @@ describe('a defragmentation', () => {
     const plan = (freeMebi: number, members?: DefragRequest['members'], compaction = false) =>
       planDefragmentation(here, { ...usual, members, compaction }, { freeBytes: freeMebi * mebi });
     const missing =
-      'm2 has no room for a defragmentation: the copy of its data takes 300M, and its disk has 100M for it';
+      'm2 has no room for a defragmentation: the copy of its data takes 300M, and its disk can spare 100M';
     expect(plan(400)).toMatchObject({ cautions: expect.arrayContaining([expect.stringMatching(/^m1 and m3 need /)]) });
     expect(plan(100)).toMatchObject({ cautions: expect.arrayContaining([`${missing}. Free room there first.`]) });
     const alone = { ids: [follower.id], problems: [] };

@@ -49,7 +49,9 @@ test('a full database is cleared in one command: the alarm ends and clients writ
 
 test('etcd-defrag --auto-disalarm does so, too, and without it the alarm stays until it is ended', async () => {
   await fillWithRevisions();
-  expect((await program.run(['defrag', '--cluster'])).code).toBe(0);
+  const alone = await program.run(['defrag', '--cluster']);
+  expect(alone.code).toBe(0);
+  expect(alone.stdout.replace(/\s+/g, ' ')).toMatch(/the alarm NOSPACE is still on.*etcdoc disarm/);
   expect(await alarms()).toContain('NOSPACE');
   const ended = await program.run(['disarm', '--yes']);
   expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is over; writes work: /);
@@ -57,6 +59,7 @@ test('etcd-defrag --auto-disalarm does so, too, and without it the alarm stays u
   await fillWithRevisions();
   const { code, stdout } = await program.run(['defrag', '--cluster', '--auto-disalarm']);
   expect(code, stdout).toBe(0);
+  expect(stdout).not.toContain('still on');
   expect(await alarms()).toBe('');
 });
 
