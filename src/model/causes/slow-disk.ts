@@ -1,7 +1,9 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatSeconds, namesOf } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
+import { registry } from '../metrics/registry.ts';
 import type { Confidence } from '../view/cause.ts';
+import type { Finding } from '../view/finding.ts';
 import { otherVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, type PossibleCause, slowLeader, slowRequests } from './cause-row.ts';
@@ -68,9 +70,13 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     about: member,
     confidence: confidenceOf(member, fsync, commit),
     severity: isFewWrites(member) ? 'info' : undefined,
-    headline: `${member.label} has a slow disk.`,
-    effect: slowDiskEffect(context, member),
-    dont: dontDrain(context, member),
+    ...(isOnlyBeyondOwnLimit(support)
+      ? ownLimitWords(`The disk of ${member.label} is`)
+      : {
+          headline: `${member.label} has a slow disk.`,
+          effect: slowDiskEffect(context, member),
+          dont: dontDrain(context, member),
+        }),
     support,
     ownConsequences: memberConsequences,
     consequences: leads || ledRecently(context, member) ? slowLeader : [],
@@ -96,6 +102,18 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
   };
 }
 
+/** Whether the disks are as fast as etcd needs them, and only the configuration wants more. */
+const isOnlyBeyondOwnLimit = (support: readonly Finding[]): boolean =>
+  support.every(({ check, value = 0, isOwnLimit }) => {
+    const usual = registry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'].levels?.warning ?? 0;
+    return isOwnLimit === true && value <= usual;
+  });
+
+const ownLimitWords = (disksAre: string) => ({
+  headline: `${disksAre} slower than your limit allows.`,
+  effect: 'Reads and writes work.',
+});
+
 /** With fewer than five writes the p99 is just the slowest of them. */
 function isFewWrites({ readings }: MemberView): boolean {
   const { observations } = readings.walFsyncP99;
@@ -110,12 +128,18 @@ function confidenceOf(member: MemberView, fsync: boolean, commit: boolean): Conf
 
 function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
   const worst = highestReading(slow, 'walFsyncP99');
+  const support = findingsOf(context, diskChecks);
+  const disksAre = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
   return {
     confidence: 'medium',
-    headline: `${slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`} slow at once.`,
-    effect: 'Reads and writes work, but every write waits.',
-    dont: 'take a voter down until this is over',
-    support: findingsOf(context, diskChecks),
+    ...(isOnlyBeyondOwnLimit(support)
+      ? ownLimitWords(disksAre)
+      : {
+          headline: `${disksAre} slow at once.`,
+          effect: 'Reads and writes work, but every write waits.',
+          dont: 'take a voter down until this is over',
+        }),
+    support,
     consequences: [...memberConsequences, ...slowLeader],
     evidence: [
       ...slow.map(

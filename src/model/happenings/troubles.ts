@@ -1,3 +1,4 @@
+import { waitOf } from '../alerts/alert-delay.ts';
 import { hasFinding } from '../alerts/alerts.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import { missingMember } from '../causes/cause-row.ts';
@@ -130,7 +131,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
       for (const alert of active) if (hasFinding(alert, view)) placeAlert(alert, now, writing);
       for (const cause of view.causes) {
         const isTold = rebootOf(cause, now) || (cause.cause === 'runaway-writer' && writing);
-        if (cause.severity !== 'info' && !isTold) threadFor(topicOf(cause), view.at);
+        if (cause.severity !== 'info' && !isTold && !isHeldBack(cause, view)) threadFor(topicOf(cause), view.at);
       }
       const loud = active.filter(({ finding }) => finding.severity !== 'info');
       inForce = Map.groupBy(loud, ({ key }) => places.get(key)?.thread);
@@ -153,6 +154,12 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     },
     alertsOf: (thread) => inForce.get(thread) ?? [],
   };
+}
+
+/** Whether the configuration makes all its alerts wait: it is told when the first of them comes. */
+function isHeldBack({ explains }: Cause, view: Now['view']): boolean {
+  const loud = explains.filter(({ severity }) => severity !== 'info');
+  return loud.length > 0 && loud.every((finding) => waitOf(finding, view) > 0);
 }
 
 /** Its reboot and the outage of the cluster are then one thing. */

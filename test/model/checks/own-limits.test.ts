@@ -76,8 +76,11 @@ describe('a bound of the configuration', () => {
       { text: expect.stringContaining('(your limit)'), source: expect.stringContaining('your own') },
     ]);
     expect(causes[0]?.why[0]).toContain('(your limit)');
+    expect(causes[0]?.headline).toBe('The disk of b is slower than your limit allows.');
     const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
-    const [usual] = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }')).findings;
+    const worse = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }'));
+    const [usual] = worse.findings;
+    expect(worse.causes[0]?.headline).toBe('b has a slow disk.');
     expect([usual?.severity, usual?.isOwnLimit]).toEqual(['critical', undefined]);
   });
 
@@ -122,6 +125,17 @@ describe('for:', () => {
     expect(Object.keys(usual)).toEqual(expect.arrayContaining(['member-down', 'quorum-margin']));
     const later = Object.fromEntries(Object.entries(usual).map(([check]) => [check, 20 + 120]));
     expect(await raised(samples, 'screen', waiting)).toEqual(later);
+  });
+
+  test('keeps a cause out of what happened until its alert comes', async () => {
+    const slow = onB(100, (at) => ({
+      etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: 50 * at, Infinity: 0 },
+    }));
+    const { views, lines } = await watch(slow, 'screen', limits('walFsyncP99: { for: 1m }'));
+    const caused = views.find(({ causes }) => causes.length > 0);
+    const told = views.find(({ happenings }) => happenings?.some(({ kind }) => kind === 'trouble'));
+    expect(told?.at).toBe(lines[0]?.at);
+    expect((told?.at ?? 0) - (caused?.at ?? 0)).toBe(60_000);
   });
 
   test('on member-down does not hold back a lost quorum', async () => {
