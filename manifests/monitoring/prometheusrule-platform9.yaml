@@ -24,8 +24,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "etcd: members modulo 2 {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
-            description: "Add a member, so that the number of voters is odd. Or remove one: that which is gone for good, if there is one, else only while all answer."
+            summary: "etcd: an even number of members give metrics; the remainder by 2 is {{ $value | humanize }}{{ with $labels.instance }} on {{ . }}{{ end }}."
+            description: If a member is down, bring it back, and add none meanwhile. Only if all answer, add or remove one, so that the number of voters is odd.
         - alert: EtcdNoLeader
           expr: etcd_server_has_leader{job=~".*etcd.*"} offset 5m == 0
           for: 1m

@@ -1,5 +1,5 @@
 import type { Unit } from '../../src/model/basics/format.ts';
-import { type Rule, type RuleSet, remedyFor, titleAndUnitOf } from '../../src/model/rules/rule.ts';
+import { type Rule, type RuleSet, remedyOf, titleAndUnitOf } from '../../src/model/rules/rule.ts';
 import { promqlOf, span } from './promql.ts';
 import { type AlertingRule, prometheusRule } from './rule-object.ts';
 
@@ -17,7 +17,7 @@ function ruleOf(rule: Rule): AlertingRule {
     labels: { severity: rule.severity },
     annotations: {
       summary: `etcd: ${title} {{ $value | ${humanized[unit]} }}{{ with $labels.instance }} on {{ . }}{{ end }}.`,
-      description: remedyFor(rule.check),
+      description: remedyOf(rule),
     },
   };
 }

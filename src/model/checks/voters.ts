@@ -26,7 +26,7 @@ export const evenMembersCheck: Check = {
       text: two
         ? '2 voters: the loss of either stops all writes, so they are worse than one'
         : `${voters} voters survive no more failures than ${voters - 1}`,
-      remedy: remedies['even-members'],
+      remedy: remedies[voters > 7 ? 'too-many-members' : 'even-members'],
       source: 'etcd FAQ: why an odd number of members',
     };
   },

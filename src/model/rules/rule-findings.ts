@@ -7,7 +7,7 @@ import type { ClusterSample } from '../sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import { evaluateExpression } from './evaluate-expression.ts';
 import { type Expression, isReadable, lookbackOf, lookbackSeconds } from './expression.ts';
-import { type Rule, type RuleSet, remedyFor, titleAndUnitOf } from './rule.ts';
+import { type Rule, type RuleSet, remedyOf, titleAndUnitOf } from './rule.ts';
 import { toScrape } from './sample-as-scrape.ts';
 import { createSeriesStore, labelsKey, type SeriesStore } from './series-store.ts';
 
@@ -67,7 +67,7 @@ function findingOf(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
         ? ` for ${formatDuration(held)}`
         : `; pending for ${formatDuration(held)} of ${formatDuration(rule.forSeconds)}`,
     ].join(''),
-    remedy: remedyFor(rule.check),
+    remedy: remedyOf(rule),
     source: `${set.title} ${rule.alert}`,
   };
 }

@@ -17,6 +17,8 @@ export type Rule = {
   /** What the value of the expression is, where it is not the check's metric, and its unit, where that is not a count. */
   readonly valueText?: string | undefined;
   readonly unit?: Unit | undefined;
+  /** Where that of the check does not fit. */
+  readonly remedy?: string | undefined;
 };
 
 /** A rule set; `id` is its name on the command line. */
@@ -38,6 +40,8 @@ const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
 /** What to do about a rule that reports the same fault as `check`. */
 export const remedyFor = (check: CheckId): string =>
   ruleRemedies[check] ?? metricOf(check)?.check?.remedy ?? 'Look at the members it names.';
+
+export const remedyOf = ({ remedy, check }: Rule): string => remedy ?? remedyFor(check);
 
 /** What the value of a rule is, and its unit. */
 export function titleAndUnitOf({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {

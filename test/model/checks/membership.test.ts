@@ -11,6 +11,7 @@ describe('the number of voters', () => {
       { severity: 'info', text: '4 voters survive no more failures than 3' },
     ]);
     expect(findingsBy('even-members', [threeAt(0, { c: 'gone' })])).toMatchObject([{ severity: 'warning', value: 2 }]);
+    expect(findingsBy('even-members', [threeAt(0, more('defgh'))])[0]?.remedy).toMatch(/^Remove/);
     expect(findingsBy('even-members', [threeAt(0)])).toEqual([]);
     expect(findingsBy('even-members', [threeAt(0, { d: { learner: true } })])).toEqual([]);
   });
