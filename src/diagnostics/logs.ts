@@ -17,7 +17,7 @@ export const logs: Diagnostic = {
   title: "What etcd's own log says",
   effect: 'read',
   needs: 'host',
-  help: 'Reads the newest part of the log of the etcd of this host, by default of the last day; how its process has ended; and slow requests in the log of the API server. It asks etcd nothing.',
+  help: 'Reads the newest part of the log of the etcd of this host, by default of the last day; how its process has ended; and slow requests in the log of the API server. It works also when etcd does not answer.',
   async *run(context) {
     const evidence = yield* readEvidence(context);
     return evidence && conclude(evidence, context);
@@ -55,10 +55,11 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
     );
   const { verdict, summary } = verdictOn(rows, read);
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const rowNotes = ({ pattern, example, last }: Row): readonly string[] => {
+  const rowNotes = ({ pattern, severity, example, last }: Row): readonly string[] => {
     const told = `${pattern.title}: ${pattern.means}`;
     if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
-    if (pattern !== otherError) return [`${told} Example: ${exampleText(example, view)}${seenThen(view, last)}`];
+    const seen = severity === 'info' ? '' : seenThen(view, last);
+    if (pattern !== otherError) return [`${told}${seen} Example: ${exampleText(example, view)}`];
     const each = errors
       .slice(0, mostErrors)
       .map((one) => `error, ${timesText(one.count)}: ${exampleText(one.example, view)}`);

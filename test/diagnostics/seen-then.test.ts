@@ -12,6 +12,7 @@ const view = {
   events: [
     event(25, 'OK', 'fsync p99 is well again', 'cp-1'),
     event(20, 'INFO', 'leader changed: cp-1 -> cp-2'),
+    { ...event(1, 'INFO', 'no member is known on the node cp-4'), alertKey: 'node-roles cluster' },
     event(-10, 'WARN', 'fsync p99 93 ms > 10 ms', 'cp-1'),
     event(-12, 'INFO', 'etcdoc started: 3 members'),
   ],

@@ -69,7 +69,7 @@ const forms: readonly {
     ),
   },
   // The journal has time and level for itself, so that 3.3 and older write the message alone.
-  { sign: /^(?<before>(?=\d|[A-Z][a-z]{2} [ \d]\d )(?:(?!: ).)*?\betcd(?:\[\d+\])?: )(?<message>.*)$/ },
+  { sign: /^(?<before>(?=\d|[A-Z][a-z]{2} [ \d]\d )(?:(?!: ).)*?\betcd2?(?:\[\d+\])?: )(?<message>.*)$/ },
 ];
 
 function readNamed({ groups = {} }: RegExpExecArray): LogLine {

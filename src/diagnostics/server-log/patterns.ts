@@ -166,7 +166,7 @@ export const patterns: readonly LogPattern[] = [
     says: /lost leader \w+ at term/i,
     severity: 'warning',
     means:
-      'No heartbeat came from the leader for the election timeout. Until the next one is elected nothing is written.',
+      'The leader has handed over, or no heartbeat came from it for the election timeout. Until the next one is elected nothing is written.',
   },
   {
     id: 'lost-quorum',

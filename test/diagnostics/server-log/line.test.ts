@@ -39,6 +39,7 @@ test('a long line is whole also where Docker has it as a text', () => {
 test.each([
   ['of 3.3', `2026-12-22 07:19:19.631000 W | ${older}`, new Date(2026, 11, 22, 7, 19, 19, 631).getTime(), 'warning'],
   ['of 3.3 in a container', `2026-12-22T07:19:19.631Z stderr F 2026-12-22 08:19:19.630000 W | ${older}`, at, 'warning'],
+  ['of a service called etcd2', `1797923959.631 cp-1 etcd2[812]: ${older}`, at, 'unknown'],
   ['of 3.3 in the journal', `1797923959.631 cp-1 etcd[812]: ${older}`, at, 'unknown'],
 ])('a line %s', (_, line, time, level) => {
   expect(readLine(line)).toEqual({ at: time, level, message: older, fields: {} });
