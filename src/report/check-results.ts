@@ -61,7 +61,8 @@ const noAnswer = ({ id }: Check, text = 'no member answers'): UnmeasuredCheck =>
 
 /** Whether a check compares a metric with a bound, and none is set. */
 function hasNoBound({ metric }: Check, view: ClusterView): boolean {
-  if (metric === undefined) return false;
+  // A rule set brings its own.
+  if (metric === undefined || view.rules !== undefined) return false;
   const entry = metricOf(view, metric);
   return entry.check !== undefined && entry.levels === undefined && view.bounds?.[metric] === undefined;
 }

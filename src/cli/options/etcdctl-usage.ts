@@ -11,6 +11,8 @@ const commands: Readonly<Record<string, string>> = {
   watch: 'etcdoc entries --follow --prefix PREFIX DATA-DIRECTORY, on the host of a member',
 };
 
+const leftToEtcdctl = ['put', 'del', 'txn', 'lease', 'lock', 'elect', 'user', 'role', 'auth'];
+
 const notNeeded = 'leave it out';
 
 /** ★ Flags of etcdctl that etcdoc does not take, and what to do instead. */
@@ -32,8 +34,10 @@ const flags: Readonly<Record<string, string>> = {
 const formats = ['simple', 'table', 'fields', 'json', 'protobuf'];
 
 /** The command to use for a word that is none. */
-export const commandInstead = (word: string): string | undefined =>
-  Object.hasOwn(commands, word) ? `use ${commands[word]}` : undefined;
+export function commandInstead(word: string): string | undefined {
+  if (leftToEtcdctl.includes(word)) return `etcdoc changes no data and no rights, use etcdctl ${word}`;
+  return Object.hasOwn(commands, word) ? `use ${commands[word]}` : undefined;
+}
 
 /** What to do about a flag that does not exist. */
 export const flagInstead = (flag: string): string | undefined => (Object.hasOwn(flags, flag) ? flags[flag] : undefined);

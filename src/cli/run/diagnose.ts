@@ -8,6 +8,7 @@ import type { Ask } from '../../model/basics/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/basics/diagnostic.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { type FailOn, judgeLevels } from '../../model/summary/verdict.ts';
+import { whyNoMember } from '../../model/view/no-member.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { diagnosticJson, diagnosticList, diagnosticListJson, diagnosticText } from '../../report/diagnostic-report.ts';
 import { untilAborted } from '../../system/deadline.ts';
@@ -131,8 +132,7 @@ async function look(
   try {
     const view = await measure(feed, options);
     if (view !== undefined && view.members.length > 0) return { view };
-    const why = view?.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-    return { problem: `no member could be reached: ${why || connection.endpoints.join(', ')}` };
+    return { problem: whyNoMember(view, connection.endpoints) };
   } catch (error) {
     // A certificate that cannot be used does not keep the files of the host from being read.
     if (!hostOnly) throw error;

@@ -3,6 +3,7 @@ import { keysInCluster } from '../../diagnostics/key-list/keys-in-cluster.ts';
 import { quickFeed } from '../../loop/feed.ts';
 import { measure } from '../../loop/measure.ts';
 import type { KeyList } from '../../model/files/key-list.ts';
+import { whyNoMember } from '../../model/view/no-member.ts';
 import { closing } from '../../system/closing.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
@@ -21,10 +22,7 @@ export async function withKeysOfCluster<Result>(
     quickFeed(async () => connection),
     once,
   );
-  if (view === undefined || view.members.length === 0) {
-    const why = view?.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-    throw new Error(`no member could be reached: ${why || endpoints.join(', ')}`);
-  }
+  if (view === undefined || view.members.length === 0) throw new Error(whyNoMember(view, endpoints));
   using clients = closing(createMemberClients(view, connection));
   return await use(await keysInCluster({ view, client: clients.client, deadlineMs }, wanted, counted));
 }

@@ -45,7 +45,7 @@ export const runawayWriter: CauseRow = {
       support,
       consequences: [...loadChecks, 'growth-forecast'],
       evidence: [
-        writer && `${usual ?? 'less'} was usual before`,
+        writer && usual !== undefined && `${usual} was usual before`,
         writer && keysText(writer, repeats),
         leader && quotaText(leader),
         detail(rate && rateText(rate, formatPerSecond, ' revisions')),

@@ -66,7 +66,11 @@ function versions({ clusterVersion, storageVersion }: Database): string[] {
 /** What matters of a file that one may restore from. */
 function copyRows(database: Database): Row[] {
   return [
-    ['checksum', ...checksumTexts[database.checksum]],
+    // Of a file that was cut the checksum is gone too: no advice must lead past that.
+    [
+      'checksum',
+      ...(database.checksum === 'none' && database.faults.count > 0 ? ['none'] : checksumTexts[database.checksum]),
+    ],
     ['hash', database.hash.toString(16).padStart(8, '0'), ...totalKeys(database)],
   ];
 }

@@ -25,6 +25,7 @@ const writes = Array.from({ length: 60 }, (_, at) => ({
 const database = boltBytes({ ...usualBuckets, key: keyBucket(writes) });
 file('backup.db', Buffer.concat([database, createHash('sha256').update(database).digest()]));
 file('copied.db', database);
+file('cut.db', database.subarray(0, 8192));
 file('backup.db.gz', gzipSync(database));
 file('state.db', `SQLite format 3\0${' '.repeat(9999)}`);
 file('empty.db', '');
@@ -131,6 +132,11 @@ describe('the report', () => {
 });
 
 describe('what is no good file', () => {
+  test('that was cut gets no advice to skip its checksum', async () => {
+    const { stdout } = await inspect('cut.db');
+    expect(stdout).toMatch(/^DAMAGED.*checksum +none\n/s);
+  });
+
   test.each([
     ['empty.db', 1, 'DAMAGED  The file is empty: empty.db.'],
     ['notes.txt', 1, 'DAMAGED  This is no database of etcd, or its beginning is broken: notes.txt.'],

@@ -89,6 +89,7 @@ test('of damaged files the rest is listed, and said not to be whole', async () =
 
 test.each([
   ['get /registry --prefix --keys-only', 'unknown command get: use etcdoc keys PREFIX for the names'],
+  ['put a b', 'unknown command put: etcdoc changes no data and no rights, use etcdctl put'],
   ['keys /registry --keys-only', 'leave it out, etcdoc keys PREFIX prints names only'],
   ['keys -w table', "unknown option '-w': the format is -o here"],
   ['check -w table', '-w is the window here, the format is -o\n'],

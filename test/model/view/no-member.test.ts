@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import type { ErrorKind } from '../../../src/model/sample/sample.ts';
+import { whyNoMember } from '../../../src/model/view/no-member.ts';
+import { healthyView } from '../views.ts';
+
+const whyWith = (...kinds: ErrorKind[]) =>
+  whyNoMember(
+    { ...healthyView(), endpoints: kinds.map((kind) => ({ endpoint: 'a', error: { kind, text: kind } })) },
+    [],
+  );
+
+test('who refuses the password has been reached', () => {
+  expect(whyWith('auth')).toBe('no member lets this user in: a: auth');
+  expect(whyWith('refused')).toBe('no member could be reached: a: refused');
+});
+
+test('without a sample the endpoints are named', () => {
+  expect(whyNoMember(undefined, ['a', 'b'])).toBe('no member could be reached: a, b');
+});
