@@ -101,8 +101,11 @@ test('top on one host shows the disks of all three by their daemons, and says so
     expect(own.get(name)?.readings.putsPerSecond?.value).toBeGreaterThan(0);
   }
 
-  await until('the hosts of all three', (members) =>
-    members.every(({ readings }) => typeof readings.cpuWaitSeconds?.value === 'number'),
+  // The third daemon knows no name of its member. All three processes are on this machine and may have started in the same tick: it cannot tell which is its own.
+  await until('the hosts of all three, and the processes of two', (members) =>
+    members.every(
+      ({ name, readings }) => typeof readings[name === 'cp-3' ? 'hostCpuRatio' : 'cpuWaitSeconds']?.value === 'number',
+    ),
   );
 
   const terminal = openTerminal(command(), args('top', '-d', '1'), { columns: 105, rows: 60, env });
