@@ -102,3 +102,6 @@ export const namesOf = (members: readonly { readonly label: string }[], last?: '
     members.map(({ label }) => label),
     last,
   );
+
+/** "once", "3 times". */
+export const howOften = (count: number): string => (count === 1 ? 'once' : `${formatInteger(count)} times`);

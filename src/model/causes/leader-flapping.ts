@@ -1,5 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { formatDuration, formatInteger } from '../basics/format.ts';
+import { formatDuration, formatInteger, howOften } from '../basics/format.ts';
 import { secondsSinceRestart } from '../history/member-state.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { metricContextAt } from '../metrics/evaluation.ts';
@@ -38,11 +38,10 @@ export const leaderFlapping: CauseRow = {
     // An unknown heartbeat counter does not prove that no heartbeat was late.
     const unexplained =
       reasons.length === 0 && view.members.every((member) => lateHeartbeatsOf(context, member) !== undefined);
-    const changes = support[0]?.value ?? 0;
     return {
       confidence: withoutMetrics.length > 0 || unexplained ? 'low' : 'medium',
       headline: unexplained
-        ? `The leader changed ${changes === 1 ? 'once' : `${formatInteger(changes)} times`}, and nothing seen explains an election.`
+        ? `The leader changed ${howOften(support[0]?.value ?? 0)}, and nothing seen explains an election.`
         : 'The leader changes again and again.',
       effect: 'Reads and writes work, but for a moment at each change.',
       dont: unexplained ? undefined : 'restart the leader: that is one more election',

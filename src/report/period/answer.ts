@@ -1,8 +1,8 @@
-import { formatDuration, joinNames, namesOf } from '../../model/basics/format.ts';
+import { formatDuration, howOften, joinNames, namesOf } from '../../model/basics/format.ts';
 import { type Severity, worstFirst } from '../../model/basics/severity.ts';
 import type { MemberPeriod } from '../../model/summary/period/member-period.ts';
 import type { Period } from '../../model/summary/period/period.ts';
-import { counted, howOften, totalOf } from './words.ts';
+import { counted, totalOf } from './words.ts';
 
 /** The whole period in one sentence. */
 export function answerOf(period: Period): string {

@@ -1,5 +1,5 @@
 import { clockTime } from '../../model/basics/clock.ts';
-import { formatDuration, formatSeconds, joinNames } from '../../model/basics/format.ts';
+import { formatDuration, formatSeconds, howOften, joinNames } from '../../model/basics/format.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
 import { registry } from '../../model/metrics/registry.ts';
 import type { KeptHappening } from '../../model/summary/period/kept-happenings.ts';
@@ -8,7 +8,7 @@ import type { Availability, Period } from '../../model/summary/period/period.ts'
 import { answerOf, severityOf } from './answer.ts';
 import type { Content, Row, Section } from './content.ts';
 import { losses } from './losses.ts';
-import { counted, dayOf, howOften, lengthOf, listOf, timeIn, totalOf } from './words.ts';
+import { counted, dayOf, lengthOf, listOf, timeIn, totalOf } from './words.ts';
 
 /** What a report says, in every format. `source` names where the samples are from. */
 export function contentOf(period: Period, source: string): Content {

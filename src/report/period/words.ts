@@ -16,9 +16,6 @@ export function timeIn({ from, to }: Period, at: number): string {
 export const counted = (count: number, noun: string): string =>
   `${formatInteger(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-/** "once", "3 times". */
-export const howOften = (count: number): string => (count === 1 ? 'once' : counted(count, 'time'));
-
 const duration = (seconds: number, isCut: boolean): string =>
   isCut ? `at least ${seconds === 0 ? 'one sample' : formatDuration(seconds)}` : formatDuration(seconds);
 
