@@ -4,7 +4,8 @@ import { keepDataInMemory } from './data-in-memory.ts';
 import { buildIfOlder } from './fresh-build.ts';
 import { type GalleryOptions, galleryOptions } from './gallery/options.ts';
 import { type Played, playState } from './gallery/play-state.ts';
-import { type StateName, states } from './gallery/states.ts';
+import type { State } from './gallery/state.ts';
+import { states } from './gallery/states.ts';
 import { type Result, timesPage } from './gallery/times.ts';
 import { screenOf, screenSvg } from './picture-svg.ts';
 import { say, step } from './steps.ts';
@@ -18,8 +19,8 @@ const options = optionsOrEnd();
 await buildIfOlder();
 mkdirSync(options.directory, { recursive: true });
 const results: Result[] = [];
-for (const name of options.names) {
-  results.push(await play(name, options));
+for (const [name, state] of Object.entries(states).filter(([one]) => options.names.includes(one))) {
+  results.push(await play(name, state, options));
   // After each state: who ends it early has the times so far.
   writeFileSync(join(options.directory, 'times.md'), timesPage(results));
 }
@@ -27,8 +28,12 @@ const failed = results.filter(({ failure }) => failure !== undefined);
 say(`wrote ${join(options.directory, 'times.md')}`);
 process.exit(failed.length > 0 ? 1 : 0);
 
-async function play(name: StateName, { sizes, directory, runs, calmSeconds, ground }: GalleryOptions): Promise<Result> {
-  const { words } = states[name];
+async function play(
+  name: string,
+  state: State,
+  { sizes, directory, runs, calmSeconds, ground }: GalleryOptions,
+): Promise<Result> {
+  const { words } = state;
   const plays: Played[] = [];
   try {
     for (let run = 1; run <= runs; run += 1) {
@@ -39,7 +44,7 @@ async function play(name: StateName, { sizes, directory, runs, calmSeconds, grou
       };
       // The first run makes the pictures, the others repeat the times.
       const playing = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw };
-      plays.push(await step(`${name}, run ${run} of ${runs}: ${words}`, () => playState(states[name], playing)));
+      plays.push(await step(`${name}, run ${run} of ${runs}: ${words}`, () => playState(state, playing)));
     }
     return { name, words, plays };
   } catch (error) {

@@ -32,13 +32,16 @@ export function openBenchLab(): BenchLab {
 }
 
 /** The flags that lead `etcdoc top` to a cluster, as on the node of its first member. */
-export function flagsFor(cluster: LabCluster): string[] {
+export function flagsFor(cluster: LabCluster, given?: readonly string[]): string[] {
   const [first] = cluster.members;
-  return [...connectionFlags(cluster), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
+  return [...connectionFlags(cluster, given), ...(first === undefined ? [] : ['--data-dir', first.dataDir])];
 }
 
 /** Those of them that etcdctl takes too. */
-export function connectionFlags({ tls, endpoints }: LabCluster): string[] {
+export function connectionFlags(
+  { tls, endpoints }: LabCluster,
+  given: readonly string[] = endpoints.slice(0, 1),
+): string[] {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-  return ['--endpoints', endpoints[0] ?? '', ...files];
+  return ['--endpoints', given.join(), ...files];
 }

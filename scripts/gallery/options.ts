@@ -1,10 +1,10 @@
 import { parseArgs } from 'node:util';
 import type { Look } from '../picture/canvas.ts';
 import type { Size } from '../picture/top.ts';
-import { type StateName, states } from './states.ts';
+import { states } from './states.ts';
 
 export type GalleryOptions = {
-  readonly names: readonly StateName[];
+  readonly names: readonly string[];
   readonly sizes: readonly Size[];
   readonly directory: string;
   readonly runs: number;
@@ -26,7 +26,7 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
     },
   });
   if (values.out === undefined) throw new Error('--out DIR says where the pictures go');
-  const all = Object.keys(states) as StateName[];
+  const all = Object.keys(states);
   const unknown = positionals.filter((name) => !all.some((one) => one === name));
   if (unknown.length > 0) throw new Error(`no such state: ${unknown.join(', ')}; there are ${all.join(', ')}`);
   return {

@@ -7,8 +7,9 @@ import type { Terminal } from '../../test/terminal/terminal.ts';
 import { flagsFor } from '../bench/bench-lab.ts';
 import type { Look } from '../picture/canvas.ts';
 import { closeTop, openTop, type Size } from '../picture/top.ts';
-import { heldSince, type Said, watchHeadline } from './headline.ts';
-import { healthy, type State } from './states.ts';
+import { type HeadlineWatch, heldSince, type Said, watchHeadline } from './headline.ts';
+import type { Fault, State } from './state.ts';
+import { healthy } from './states.ts';
 
 /** Seconds within which the headline must be true, and from the end of the fault to the second picture. */
 const patienceSeconds = 60;
@@ -45,7 +46,18 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
   const cluster = await startCluster({ members: 3, version: '3.5', names, ...state.cluster });
   const load = startLoad(cluster, { putsPerSecond: 15, rangesPerSecond: 40, ...state.load, seconds: 3_600 });
   const kubernetes = state.load === undefined ? startKubernetesLoad(cluster) : undefined;
-  const open = (size: Size) => ({ size, terminal: openTop(flagsFor(cluster), size, ground) });
+  let fault: Fault | undefined;
+  try {
+    if (state.isFound) fault = await state.begin(cluster);
+  } catch (error) {
+    void load.stop();
+    void kubernetes?.stop();
+    await cluster.stop();
+    throw error;
+  }
+  const opened = performance.now();
+  const flags = flagsFor(cluster, fault?.endpoints);
+  const open = (size: Size) => ({ size, terminal: openTop(flags, size, ground, fault?.env) });
   const watched = open(watchedSize);
   const pictured = sizes.map((size) => (isSame(size, watchedSize) ? watched : open(size)));
   const watch = watchHeadline(watched.terminal);
@@ -56,13 +68,10 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     }
   };
   try {
-    const isWell = await watch.since(0, healthy, patienceSeconds * 1000);
-    if (isWell === undefined) throw new Error(`never HEALTHY before the fault, but: ${watch.said.at(-1)?.headline}`);
-    await sleep(calmSeconds * 1000);
-    await anyMoment();
-    const began = performance.now();
-    const fault = await state.begin(cluster);
-    const there = performance.now();
+    if (!state.isFound) await staysCalm(watch, calmSeconds);
+    const began = state.isFound ? opened : performance.now();
+    fault ??= await state.begin(cluster);
+    const there = state.isFound ? opened : performance.now();
     const namedAt = await watch.since(began, fault.headline, patienceSeconds * 1000);
     await sleep(evidenceSeconds * 1000);
     await drawAll('during');
@@ -89,8 +98,16 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     // Calls under way end with the members, each at its own deadline at the latest.
     void load.stop();
     void kubernetes?.stop();
+    await fault?.close?.();
     await cluster.stop();
   }
+}
+
+async function staysCalm(watch: HeadlineWatch, seconds: number): Promise<void> {
+  const isWell = await watch.since(0, healthy, patienceSeconds * 1000);
+  if (isWell === undefined) throw new Error(`never HEALTHY before the fault, but: ${watch.said.at(-1)?.headline}`);
+  await sleep(seconds * 1000);
+  await anyMoment();
 }
 
 const isSame = (one: Size, other: Size) => one.columns === other.columns && one.rows === other.rows;

@@ -1,38 +1,19 @@
 import { kill9, pause, restart, resume, terminate } from '../../test/lab/faults.ts';
 import { runawayWriting, startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
-import type { LoadOptions } from '../../test/lab/load.ts';
 import { type LabMember, untilReady } from '../../test/lab/member.ts';
 import { addLearner, promote } from '../../test/lab/membership.ts';
-import type { ClusterOptions } from '../../test/lab/options.ts';
 import { fillQuota, recoverQuota } from '../../test/lab/quota.ts';
 import { slowDisk } from '../../test/lab/slow-disk.ts';
 import { sleep } from '../../test/lab/wait.ts';
-
-/** A state of a cluster that line 1 of the screen has to tell. */
-export type State = {
-  readonly words: string;
-  /** Three members of 3.5 without TLS, but for this. */
-  readonly cluster?: ClusterOptions;
-  /** 20 writes and 40 reads a second, but for this. */
-  readonly load?: Omit<LoadOptions, 'seconds'>;
-  /** Makes the fault; it is there when this resolves. */
-  readonly begin: (cluster: LabCluster) => Promise<Fault>;
-};
-
-type Fault = {
-  /** What the headline must contain while it lasts, the badge's word included. */
-  readonly headline: RegExp;
-  /** Ends it; it is over when this resolves. */
-  readonly heal: () => Promise<void>;
-};
+import { troubles } from '../troubles/troubles.ts';
+import type { State } from './state.ts';
 
 export const healthy = /^HEALTHY /;
 const nothing: State['begin'] = async () => ({ headline: healthy, heal: async () => {} });
 
 /** ★ The states, in the order in which they are played. */
-export const states = {
+export const states: Readonly<Record<string, State>> = {
   idle: { words: 'nobody reads or writes', load: { putsPerSecond: 0, rangesPerSecond: 0 }, begin: nothing },
   busy: {
     words: '150 writes and 300 reads a second',
@@ -158,9 +139,8 @@ export const states = {
       return { headline: naming('AT RISK', ...lost), heal };
     },
   },
-} as const satisfies Readonly<Record<string, State>>;
-
-export type StateName = keyof typeof states;
+  ...troubles,
+};
 
 /** The badge, and each of these members by its name. */
 function naming(badge: string, ...members: readonly LabMember[]): RegExp {

@@ -1,5 +1,6 @@
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
+import { troubles } from '../troubles/troubles.ts';
 
 /** What etcdoc is to say of an incident: the cause it names first, or none above info. */
 export type Expected = {
@@ -43,6 +44,13 @@ export const expected: readonly Expected[] = [
   { name: 'expiring-certificate', cause: 'certificate' },
   { name: 'foreign-endpoint', cause: 'cluster-mismatch' },
   { name: 'clock-drift', cause: 'clock-drift' },
+  ...Object.entries(troubles).map(([name, { cause, also, calm, thresholds }]) => ({
+    name,
+    cause,
+    also,
+    calm,
+    thresholds,
+  })),
   { name: 'idle' },
   { name: 'busy' },
   { name: 'rolling-restart' },

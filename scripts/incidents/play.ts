@@ -18,6 +18,8 @@ export type Play = {
   readonly judgedLater?: boolean | undefined;
   /** Done before anybody looks; gives further endpoints. */
   readonly prepare?: ((stage: PlayStage) => Promise<readonly string[]>) | undefined;
+  /** The same; gives all endpoints. */
+  readonly endpoints?: ((stage: PlayStage) => Promise<readonly string[]>) | undefined;
   /** Metrics pages to read before those of the members. */
   readonly pages?: ((stage: PlayStage) => Promise<readonly string[]>) | undefined;
   /** The incident itself. */

@@ -3,6 +3,7 @@ import { data } from './data.ts';
 import { faults } from './faults.ts';
 import { partitions } from './partitions.ts';
 import type { Play } from './play.ts';
+import { reported } from './reported.ts';
 import { stalls } from './stalls.ts';
 import { trust } from './trust.ts';
 
@@ -13,5 +14,6 @@ export const plays: Readonly<Record<string, Play>> = {
   ...stalls,
   ...data,
   ...trust,
+  ...reported,
   ...calm,
 };

@@ -44,11 +44,13 @@ export async function runIncident(expected: Expected, play: Play, target: string
   );
   try {
     const more = (await play.prepare?.(stage)) ?? [];
+    const endpoints = (await play.endpoints?.(stage)) ?? [...cluster.endpoints, ...more];
     const metricsUrls = (await play.pages?.(stage)) ?? [];
     const { tls } = cluster;
     const poller = createPoller(
       {
-        endpoints: [...cluster.endpoints, ...more],
+        endpoints,
+        endpointsGiven: play.endpoints !== undefined,
         tls: { ...tls, insecureSkipVerify: false },
         dialTimeoutMs: 2_000,
         commandTimeoutMs: 5_000,
@@ -65,7 +67,7 @@ export async function runIncident(expected: Expected, play: Play, target: string
     const reading = (async () => {
       for await (const sample of poller) {
         recorder.write(sample);
-        members = sample.members.length;
+        members = sample.members.length + sample.endpoints.length;
         if (ending) continue;
         if (play.judgedLater) later.push(sample);
         else watched.take(sample);

@@ -6,7 +6,12 @@ import type { Look } from './canvas.ts';
 export type Size = { readonly columns: number; readonly rows: number };
 
 /** The program that was built, on a terminal of its own, as one sees it who has set nothing. */
-export function openTop(args: readonly string[], { columns, rows }: Size, ground: Look['ground']): Terminal {
+export function openTop(
+  args: readonly string[],
+  { columns, rows }: Size,
+  ground: Look['ground'],
+  variables: Readonly<Record<string, string>> = {},
+): Terminal {
   const env = {
     HOME: '/nonexistent',
     XDG_CONFIG_HOME: '/nonexistent',
@@ -14,6 +19,7 @@ export function openTop(args: readonly string[], { columns, rows }: Size, ground
     TZ: 'UTC',
     // Sixteen colours follow the terminal's own palette; of more, the program chooses those that suit a dark ground.
     TERM: ground === 'light' ? 'xterm' : 'xterm-256color',
+    ...variables,
   };
   return openTerminal(process.execPath, [programFile, 'top', ...args], { columns, rows, env });
 }

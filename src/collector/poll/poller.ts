@@ -20,6 +20,7 @@ import { createMemberHosts } from './member-hosts.ts';
 import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
 import { createMetricsOnly } from './metrics-source.ts';
+import { createPeerPorts } from './peer-ports.ts';
 import { createPollRounds, type RoundLimits } from './poll-rounds.ts';
 
 export type PollerOptions = {
@@ -80,6 +81,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   );
   const content = createClusterContent(connection, !statusOnly);
   const withHosts = createMemberHosts(connection, peerDaemons);
+  const withPeerPorts = createPeerPorts(connection, closing.signal);
   const clients = new Map<string, EtcdClient>();
   const polls = new Map<string, MemberPoll>();
   /** The keys of the clients that were used for the present sample. */
@@ -197,7 +199,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     else cluster.decide();
     // Last, so that no answer of a member is timed while the log is read.
     return {
-      ...(await content.add(await withHosts(sample), answering)),
+      ...(await content.add(await withHosts(await withPeerPorts(sample)), answering)),
       ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
     };
   };
@@ -210,7 +212,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     // Without endpoints only the metrics pages can fail.
     const failed = endpoints.length > 0 ? failures : givenMetrics.failed();
     const read = { certificates: certificates.ends(), members, endpoints: failed };
-    return withHosts({ at, mono, intervalSeconds, ...read, ...notices() });
+    return withHosts(await withPeerPorts({ at, mono, intervalSeconds, ...read, ...notices() }));
   };
 
   const notices = (more: readonly string[] = []): Pick<ClusterSample, 'notices'> => {

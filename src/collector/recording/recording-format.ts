@@ -4,6 +4,7 @@ import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
 import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
+import { peerPort } from './recorded-peer-port.ts';
 import { controlPlane, host, memberNode } from './recorded-surroundings.ts';
 
 const shape = z.int().min(0).max(1e6);
@@ -67,6 +68,7 @@ const member = z.object({
   metricsError: error.optional(),
   linearizable: linearizable.optional(),
   servingCertNotAfter: time.optional(),
+  peerPort: peerPort.optional(),
   host: host.optional(),
   node: memberNode.optional(),
   nodeProblem: text.optional(),
@@ -84,6 +86,7 @@ const endpoint = z.object({
   endpoint: text,
   error,
   cluster: otherCluster.optional(),
+  peerPort: peerPort.optional(),
 } satisfies FieldsOf<samples.EndpointSample>);
 const certificate = z.object({ what: text, notAfter: time } satisfies FieldsOf<samples.CertificateSample>);
 const writeCount = { puts: bytes, deletes: bytes, bytes } satisfies FieldsOf<written.WriteCount>;

@@ -60,6 +60,12 @@ export const checkIds = [
   'stale',
   'planned-reboot',
   'nodes-cordoned',
+  'address-unknown',
+  'peer-certificate',
+  'requests-refused',
+  'lease-leak',
+  'leader-lost',
+  'disk-space',
 ] as const;
 
 /** The check of a limit that the configuration sets on a metric: `limit-watchers`. */

@@ -1,3 +1,4 @@
+import { addressUnknown } from './address-unknown.ts';
 import { busyHost } from './busy-host.ts';
 import type { CauseRow } from './cause-row.ts';
 import { certificate } from './certificate.ts';
@@ -5,18 +6,27 @@ import { clockDrift } from './clock-drift.ts';
 import { clusterMismatch } from './cluster-mismatch.ts';
 import { dataDiffers } from './data-differs.ts';
 import { fragmentation, noCompaction, quotaExhausted, quotaSoon } from './database-size.ts';
+import { endpointsUnlisted } from './endpoints-unlisted.ts';
 import { entriesNotStored } from './entries-not-stored.ts';
 import { leaderFlapping } from './leader-flapping.ts';
+import { learnerNotPromoted } from './learner-not-promoted.ts';
 import { learnerStalled } from './learner-stalled.ts';
+import { leaseLeak } from './lease-leak.ts';
 import { memberDown, memberHung, restart } from './member-down.ts';
+import { memberStarting } from './member-starting.ts';
+import { neverStarted } from './never-started.ts';
 import { noAnswer } from './no-answer.ts';
 import { nodesCordoned, plannedReboot } from './node-maintenance.ts';
 import { overload } from './overload.ts';
 import { partition } from './partition.ts';
+import { peerCertificate } from './peer-certificate.ts';
+import { proxySet } from './proxy-set.ts';
 import { quorumLost } from './quorum-lost.ts';
+import { requestsRefused } from './requests-refused.ts';
 import { runawayWriter } from './runaway-writer.ts';
 import { slowDisk } from './slow-disk.ts';
 import { slowNetwork } from './slow-network.ts';
+import { timeoutsDiffer } from './timeouts-differ.ts';
 import { clientsGone, readBurst, writeBurst } from './unusual-load.ts';
 import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
 
@@ -26,10 +36,14 @@ import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
  */
 export const causes: readonly CauseRow[] = [
   certificate,
+  peerCertificate,
+  memberStarting,
   noAnswer,
+  addressUnknown,
   quorumLost,
   nodesCordoned,
   plannedReboot,
+  timeoutsDiffer,
   partition,
   entriesNotStored,
   memberHung,
@@ -44,11 +58,17 @@ export const causes: readonly CauseRow[] = [
   learnerStalled,
   overload,
   leaderFlapping,
+  leaseLeak,
   quotaSoon,
   runawayWriter,
   noCompaction,
   fragmentation,
   clusterMismatch,
+  endpointsUnlisted,
+  neverStarted,
+  learnerNotPromoted,
+  requestsRefused,
+  proxySet,
   clockDrift,
   writeBurst,
   readBurst,

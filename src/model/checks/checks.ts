@@ -1,22 +1,29 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
 import { accessDeniedCheck } from './access-denied.ts';
+import { addressUnknownCheck } from './address-unknown.ts';
 import { alarmCorruptCheck, alarmNospaceCheck, alarmUnknownCheck } from './alarms.ts';
 import type { Check } from './check.ts';
 import { clockSkewCheck } from './clock-skew.ts';
 import { compactionCheck, fragmentationCheck, growthCheck } from './database-size.ts';
+import { diskSpaceCheck } from './disk-space.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './endpoints.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
+import { leaderLostCheck } from './leader-lost.ts';
+import { leaseLeakCheck } from './lease-leak.ts';
 import { linearizableReadCheck } from './linearizable-read.ts';
-import { memberDownCheck, memberRestartedCheck, memberUnstartedCheck, metricsUnavailableCheck } from './members.ts';
+import { memberUnstartedCheck } from './member-unstarted.ts';
+import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members.ts';
 import { levelChecks } from './metric-levels.ts';
 import { nodeRolesCheck } from './node-roles.ts';
 import { nodesCordonedCheck } from './nodes-cordoned.ts';
+import { peerCertificateCheck } from './peer-certificate.ts';
 import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
 import { plannedRebootCheck } from './planned-reboot.ts';
 import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
+import { requestsRefusedCheck } from './requests-refused.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './versions.ts';
@@ -33,10 +40,12 @@ export const checks: readonly Check[] = [
   nothingCommittedCheck,
   noNewEntryCheck,
   leaderChangesCheck,
+  leaderLostCheck,
   splitViewCheck,
   nodesCordonedCheck,
   plannedRebootCheck,
   memberDownCheck,
+  addressUnknownCheck,
   memberUnstartedCheck,
   memberRestartedCheck,
   metricsUnavailableCheck,
@@ -49,6 +58,7 @@ export const checks: readonly Check[] = [
   alarmUnknownCheck,
   fragmentationCheck,
   growthCheck,
+  diskSpaceCheck,
   compactionCheck,
   ...levelChecks,
   peerDisconnectedCheck,
@@ -60,12 +70,15 @@ export const checks: readonly Check[] = [
   learnerStuckCheck,
   writeLoadCheck,
   unusualWritesCheck,
+  leaseLeakCheck,
+  requestsRefusedCheck,
   versionSkewCheck,
   downgradeEnabledCheck,
   versionAdvisoryCheck,
   clusterMismatchCheck,
   unlistedEndpointCheck,
   certExpiryCheck,
+  peerCertificateCheck,
   clockSkewCheck,
   nodeRolesCheck,
   largeQuotaCheck,

@@ -1,13 +1,9 @@
 import { formatDuration } from '../basics/format.ts';
 import { unknownReasons } from '../basics/reading.ts';
-import { type Step, saidBefore } from '../basics/step.ts';
 import { isJoining, lastRestart, secondsSinceRestart } from '../history/member-state.ts';
 import { isLearner, metricsNotAsked, notAsked, refusesStatus } from '../sample/access.ts';
-import type { Facts } from '../view/derive-view.ts';
 import { recentRestartSeconds, whyHung } from '../view/health.ts';
-import type { MemberView } from '../view/view.ts';
-import { type Check, type CheckContext, remedies, unmeasuredMembers, unmeasuredReadings } from './check.ts';
-import { runsElsewhere } from './other-clusters.ts';
+import { type Check, remedies, unmeasuredMembers, unmeasuredReadings } from './check.ts';
 
 export const memberDownCheck: Check = {
   id: 'member-down',
@@ -26,6 +22,13 @@ export const memberDownCheck: Check = {
       };
     // It is up; access-denied tells what is not known of it.
     if (refusesStatus(sample)) return undefined;
+    if (health === 'STARTING')
+      return {
+        severity: !isLearner(sample) ? 'critical' : isJoining(moment, member.id) ? 'info' : 'warning',
+        text: member.trouble ?? 'waits for its peers',
+        remedy: 'Look at its way to its peers and at the peer certificates; do not stop another voter now.',
+        source: 'etcd serves no client before it has found its cluster',
+      };
     const isHung = health === 'HUNG';
     // Without a member list only the metrics page was ever asked.
     const shown = (facts.clusterId === undefined && sample.metricsError) || sample.statusError;
@@ -49,34 +52,6 @@ export const memberDownCheck: Check = {
   },
   cleared: (_, seconds) => `reachable again after ${formatDuration(seconds)}`,
 };
-
-export const memberUnstartedCheck: Check = {
-  id: 'member-unstarted',
-  title: 'member never started',
-  reads: 'member list',
-  forSeconds: 60,
-  ofMember: (member, { etcdctl }, facts) => {
-    // Where it runs as another cluster, cluster-mismatch says it.
-    if (member.role !== 'unstarted' || runsElsewhere(facts, member)) return undefined;
-    return {
-      severity: 'warning',
-      text: `was added with the peer URL ${member.sample.peerUrls.join(', ')}, but has never started; ${isLearner(member.sample) ? 'meanwhile etcd takes no other learner' : 'it counts as a voter already'}`,
-      remedy: unstartedRemedy(facts, member, etcdctl),
-      source: 'etcd runtime reconfiguration guide',
-    };
-  },
-  unknown: (facts, member) => member !== undefined && runsElsewhere(facts, member),
-  cleared: () => 'is no longer an unstarted member',
-};
-
-/** A member that takes the data of the others for the first time has no name yet, either. */
-function unstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
-  const start = 'Start etcd there, with --initial-cluster-state existing.';
-  const leader = members.find(({ role }) => role === 'leader');
-  return leader === undefined
-    ? start
-    : saidBefore(`${start} Only if no etcd is to run there, remove the member`, etcdctl(leader, 'member remove', id));
-}
 
 export const memberRestartedCheck: Check = {
   id: 'member-restarted',

@@ -34,6 +34,7 @@ const passingSeconds = 30;
 const absences = [
   { holds: ({ role }) => role === 'unstarted', text: () => 'has never started', passes: never },
   { holds: ({ health }) => health === 'DEFRAG', text: () => 'is being defragmented', passes: always },
+  { holds: ({ health }) => health === 'STARTING', text: () => 'waits for its peers', passes: mayComeBack },
   { holds: ({ health }) => health === 'HUNG', text: () => 'hangs', passes: mayComeBack },
   { holds: ({ access }) => access === 'down', text: () => 'does not answer', passes: mayComeBack },
   {

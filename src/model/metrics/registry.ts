@@ -43,6 +43,7 @@ const identityFamilies = [
   'etcd_debugging_server_alarms',
   'etcd_network_active_peers',
   'etcd_network_known_peers',
+  'etcd_network_disconnected_peers_total',
   'etcd_network_peer_sent_failures_total',
   'etcd_server_snapshot_apply_in_progress_total',
   'etcd_network_snapshot_receive_inflights_total',

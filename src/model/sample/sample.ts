@@ -2,6 +2,7 @@ import type { ControlPlaneSample } from './control-plane-sample.ts';
 import type { HostSample } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
+import type { PeerPortSample } from './peer-port-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
 /** The most members of one cluster that are polled. */
@@ -96,6 +97,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** When the certificate that the member shows to clients ends, ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
+  /** Its peer port; asked only while something is wrong with the member. */
+  readonly peerPort?: PeerPortSample | undefined;
   /** Its host, where that is this one, or a daemon there tells of it. */
   readonly host?: HostSample | undefined;
   /** Its node, as it was last read; also while the member is down. */
@@ -118,6 +121,8 @@ export type EndpointSample = {
   readonly error: SampleError;
   /** The other cluster that answers there. */
   readonly cluster?: OtherCluster | undefined;
+  /** The peer port beside an endpoint that is silent. */
+  readonly peerPort?: PeerPortSample | undefined;
 };
 
 /** Another cluster, by what it says of itself, with the name and the peer URLs of the member that said it. */

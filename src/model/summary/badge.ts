@@ -17,9 +17,11 @@ export const badgeWords = [
   'NO ANSWER',
   'NO WRITES',
   'AT RISK',
+  'UNHEALTHY',
   'DEGRADED',
   'UNKNOWN',
   'MAINTENANCE',
+  'NOTICE',
   'HEALTHY',
 ] as const;
 
@@ -57,6 +59,8 @@ export const healthy: Badge = { word: 'HEALTHY', level: 'ok' };
 
 const missingMembers = [
   'nodes-cordoned',
+  'peer-certificate',
+  'member-starting',
   'member-down',
   'member-hung',
   'partition',
@@ -65,6 +69,8 @@ const missingMembers = [
   'restart',
   'planned-reboot',
 ] as const;
+/** ★ Causes that are information, as etcd is well, and that a person has to mend all the same. */
+const noticed: readonly CauseId[] = ['requests-refused', 'learner-not-promoted', 'proxy-set'];
 const withoutLeader = {
   works: 'Only stale reads work.',
   fails: { what: 'Writes and consistent reads fail', since: 'no-leader' },
@@ -80,7 +86,7 @@ const badges: readonly BadgeRow[] = [
     level: 'critical',
     // Who refuses our user has answered.
     holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
-    explainedBy: ['no-answer', 'certificate', 'endpoint-down', 'stale'],
+    explainedBy: ['peer-certificate', 'member-starting', 'no-answer', 'certificate', 'endpoint-down', 'stale'],
     headline: () => 'No member answers.',
     works: 'Whether etcd works is not known from here.',
   },
@@ -89,7 +95,7 @@ const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'no quorum',
     holds: ({ quorum }) => quorum.state === 'lost',
-    explainedBy: ['quorum-lost', 'partition', 'certificate'],
+    explainedBy: ['quorum-lost', 'partition', 'certificate', 'peer-certificate', 'member-starting'],
     headline: ({ quorum: { healthy: well, needed } }) =>
       `Quorum is lost: ${well} voters are well, ${needed} are needed.`,
     ...withoutLeader,
@@ -185,9 +191,17 @@ const badges: readonly BadgeRow[] = [
     works: 'Reads and writes work.',
   },
   {
+    word: 'UNHEALTHY',
+    level: 'critical',
+    holds: (view) => judge(view).verdict === 'unhealthy',
+    explainedBy: [],
+    headline: () => 'Something is not as it should be.',
+    works: 'Reads and writes work.',
+  },
+  {
     word: 'DEGRADED',
     level: 'warning',
-    holds: (view) => ['unhealthy', 'degraded'].includes(judge(view).verdict),
+    holds: (view) => judge(view).verdict === 'degraded',
     explainedBy: [],
     headline: () => 'Something is not as it should be.',
     works: 'Reads and writes work.',
@@ -207,6 +221,14 @@ const badges: readonly BadgeRow[] = [
     explainedBy: ['access-denied'],
     headline: () => 'Too few voters could be asked: whether there is a quorum is not known.',
     works: '',
+  },
+  {
+    word: 'NOTICE',
+    level: 'unknown',
+    holds: ({ causes }) => causes.some(({ cause }) => noticed.includes(cause)),
+    explainedBy: noticed,
+    headline: () => 'The cluster is well, and somebody has something to do.',
+    works: 'The cluster itself is well.',
   },
 ];
 

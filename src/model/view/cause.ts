@@ -35,6 +35,16 @@ export const causeIds = [
   'planned-reboot',
   'nodes-cordoned',
   'busy-host',
+  'address-unknown',
+  'member-starting',
+  'peer-certificate',
+  'requests-refused',
+  'lease-leak',
+  'timeouts-differ',
+  'learner-not-promoted',
+  'never-started',
+  'endpoints-unlisted',
+  'proxy-set',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];

@@ -23,6 +23,7 @@ import { endedOutage } from './outage.ts';
 import { quorumOf } from './quorum.ts';
 import { waitedForElection } from './reboots.ts';
 import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
+import { whyStarting } from './starting.ts';
 import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
 import { writesOver, writesSeconds } from './writes.ts';
 
@@ -167,6 +168,7 @@ function memberViewOf(
     readings,
     alarms: own,
     secondsSinceRestart: secondsSinceRestart(moment, member.id),
+    starting: whyStarting(moment, member),
     apiAnswers: moment.sample.clusterId !== undefined,
     isPast: (check) => endedOutage(moment, check, member.id) !== undefined || waitedForElection(elections, check),
   });

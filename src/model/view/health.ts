@@ -26,6 +26,8 @@ type HealthFacts = {
   /** The member's own alarms. */
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
+  /** See `whyStarting`. */
+  readonly starting?: string | undefined;
   /** Whether the findings of a check may come from an outage that has ended, which says nothing of the present. */
   readonly isPast: (check: CheckId) => boolean;
   /** Whether any endpoint answers the API. When none does, that is a finding about the cluster, not about each member. */
@@ -41,7 +43,7 @@ type State = {
   readonly level: Level;
   readonly holds: (facts: HealthFacts) => boolean;
   /** Without it, the sentence says which part of the member did not answer. */
-  readonly text?: (member: MemberSample) => string;
+  readonly text?: (member: MemberSample, facts: HealthFacts) => string | undefined;
 };
 
 /** ★ The states of a member in the order in which they are looked for: the first one that holds is shown. */
@@ -66,6 +68,12 @@ const states: readonly State[] = [
     text: ({ statusError }) => `not asked: ${textOf(statusError)}`,
   },
   { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesAll(member) },
+  {
+    word: 'STARTING',
+    level: 'critical',
+    holds: ({ starting }) => starting !== undefined,
+    text: (_, { starting }) => starting,
+  },
   {
     word: 'HUNG',
     level: 'critical',
@@ -126,7 +134,7 @@ const states: readonly State[] = [
 export function healthOf(facts: HealthFacts): Pick<MemberView, 'health' | 'level' | 'trouble'> {
   const { member } = facts;
   const state = states.find(({ holds }) => holds(facts));
-  const trouble = state?.text?.(member) ?? missingPart(member);
+  const trouble = state?.text?.(member, facts) ?? missingPart(member);
   if (!state) return { health: 'ok', level: 'ok', trouble };
   const critical = levelsOf(facts).includes('critical');
   return { health: state.word, level: critical ? 'critical' : state.level, trouble };

@@ -36,7 +36,7 @@ export const hasNoLeader = ({ quorum, members }: Pick<ClusterView, 'quorum' | 'm
 
 /** Whether a member can be neither asked nor treated. One that is busy or sees no leader is there. */
 export const isAway = ({ access, role, health }: MemberView): boolean =>
-  access === 'down' || role === 'unstarted' || health === 'HUNG';
+  access === 'down' || role === 'unstarted' || health === 'HUNG' || health === 'STARTING';
 
 export const awayVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
   members.filter((member) => !isLearner(member.sample) && isAway(member));

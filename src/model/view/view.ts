@@ -129,6 +129,7 @@ export type Role = 'leader' | 'follower' | 'learner' | 'unstarted' | 'unknown';
 export type HealthWord =
   | 'DOWN'
   | 'HUNG'
+  | 'STARTING'
   | 'UNSTARTED'
   | 'CORRUPT'
   | 'NOSPACE'

@@ -78,6 +78,7 @@ const sample: EveryField<ClusterSample> = {
         podsLeft: 14,
         evictedAt: 1_759_999_998_000,
       },
+      peerPort: { at: 1 },
       nodePending: true,
       nodeProblem: 'the nodes are encrypted in etcd',
     },
@@ -86,6 +87,7 @@ const sample: EveryField<ClusterSample> = {
     {
       endpoint: 'https://10.0.0.12:2379',
       error,
+      peerPort: { at: 1 },
       cluster: { id: 'c1', voters: 3, revision: 9_007_199_254_740_993n, name: 'm1', peerUrls: ['https://m1:2380'] },
     },
   ],

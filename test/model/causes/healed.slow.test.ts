@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { expected } from '../../../scripts/incidents/expected.ts';
 import { healed } from '../../../scripts/incidents/play.ts';
+import { troubles } from '../../../scripts/troubles/troubles.ts';
 import { readSamples } from '../../../src/collector/recording/replay.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { saidAboveInfo, watch } from '../watch-recording.ts';
@@ -28,7 +29,7 @@ describe.each(expected)('when $name is over', (incident) => {
     const file = join(import.meta.dirname, `../../fixtures/incidents/${incident.name}.ndjson.gz`);
     for await (const sample of readSamples(file)) samples.push(sample);
     const over = samples.flatMap(({ marks = [] }) => marks).find(({ text }) => text === healed)?.at ?? Number.NaN;
-    const [seconds = settleSeconds] = longer[incident.name] ?? [];
+    const [seconds = settleSeconds] = longer[incident.name] ?? troubles[incident.name]?.lingers ?? [];
     const isQuiet = (at: number) => at >= over + seconds * 1000;
     expect(samples.filter(({ at }) => isQuiet(at)).length).toBeGreaterThanOrEqual(
       leastSamples / (samples[0]?.intervalSeconds ?? 1),

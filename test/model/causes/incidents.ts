@@ -11,6 +11,16 @@ import {
   sampleOf,
   writesOf,
 } from '../samples.ts';
+import { addressUnknown } from './troubles/address-unknown.ts';
+import { endpointsUnlisted } from './troubles/endpoints-unlisted.ts';
+import { learnerNotPromoted } from './troubles/learner-not-promoted.ts';
+import { leaseLeak } from './troubles/lease-leak.ts';
+import { memberStarting } from './troubles/member-starting.ts';
+import { neverStarted } from './troubles/never-started.ts';
+import { peerCertificate } from './troubles/peer-certificate.ts';
+import { proxySet } from './troubles/proxy-set.ts';
+import { requestsRefused } from './troubles/requests-refused.ts';
+import { timeoutsDiffer } from './troubles/timeouts-differ.ts';
 import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } from './views.ts';
 
 type Incident = readonly ClusterSample[];
@@ -87,6 +97,16 @@ const lateOn = (perSecond: HostNumbers, now: HostNumbers = {}): Incident =>
 
 /** ★ How each cause comes about in three members, in as many ways as it has steps to print. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
+  'address-unknown': addressUnknown,
+  'member-starting': memberStarting,
+  'peer-certificate': peerCertificate,
+  'requests-refused': requestsRefused,
+  'lease-leak': leaseLeak,
+  'timeouts-differ': timeoutsDiffer,
+  'learner-not-promoted': learnerNotPromoted,
+  'never-started': neverStarted,
+  'endpoints-unlisted': endpointsUnlisted,
+  'proxy-set': proxySet,
   'slow-disk': [
     incident(20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } })),
     incident(

@@ -1,0 +1,3 @@
+import type { Troubles } from './trouble.ts';
+
+export const starts: Troubles = {};

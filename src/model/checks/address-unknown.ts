@@ -1,0 +1,7 @@
+import type { Check } from './check.ts';
+
+export const addressUnknownCheck: Check = {
+  id: 'address-unknown',
+  title: 'address not known',
+  reads: '',
+};

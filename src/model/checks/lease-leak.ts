@@ -1,0 +1,7 @@
+import type { Check } from './check.ts';
+
+export const leaseLeakCheck: Check = {
+  id: 'lease-leak',
+  title: 'leases that nobody ends',
+  reads: '',
+};

@@ -1,0 +1,34 @@
+import { type Step, saidBefore } from '../basics/step.ts';
+import { isLearner } from '../sample/access.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { MemberView } from '../view/view.ts';
+import type { Check, CheckContext } from './check.ts';
+import { runsElsewhere } from './other-clusters.ts';
+
+export const memberUnstartedCheck: Check = {
+  id: 'member-unstarted',
+  title: 'member never started',
+  reads: 'member list',
+  forSeconds: 60,
+  ofMember: (member, { etcdctl }, facts) => {
+    // Where it runs as another cluster, cluster-mismatch says it.
+    if (member.role !== 'unstarted' || runsElsewhere(facts, member)) return undefined;
+    return {
+      severity: 'warning',
+      text: `was added with the peer URL ${member.sample.peerUrls.join(', ')}, but has never started; ${isLearner(member.sample) ? 'meanwhile etcd takes no other learner' : 'it counts as a voter already'}`,
+      remedy: unstartedRemedy(facts, member, etcdctl),
+      source: 'etcd runtime reconfiguration guide',
+    };
+  },
+  unknown: (facts, member) => member !== undefined && runsElsewhere(facts, member),
+  cleared: () => 'is no longer an unstarted member',
+};
+
+/** A member that takes the data of the others for the first time has no name yet, either. */
+function unstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
+  const start = 'Start etcd there, with --initial-cluster-state existing.';
+  const leader = members.find(({ role }) => role === 'leader');
+  return leader === undefined
+    ? start
+    : saidBefore(`${start} Only if no etcd is to run there, remove the member`, etcdctl(leader, 'member remove', id));
+}

@@ -1,0 +1,3 @@
+import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+
+export const learnerNotPromoted: readonly (readonly ClusterSample[])[] = [];
