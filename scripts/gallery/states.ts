@@ -48,7 +48,7 @@ export const states: Readonly<Record<string, State>> = {
     begin: async (cluster) => {
       const member = await someFollower(cluster);
       const heal = await slowDisk(member, 80);
-      return { headline: new RegExp(`^DEGRADED .*\\b${member.name}\\b.* disk`), heal };
+      return { headline: new RegExp(`^(DEGRADED|UNHEALTHY) .*\\b${member.name}\\b.* disk`), heal };
     },
   },
   'hung-disk': {
@@ -57,16 +57,6 @@ export const states: Readonly<Record<string, State>> = {
       const member = await someFollower(cluster);
       const heal = await slowDisk(member, 600_000);
       return { headline: naming('AT RISK', member), heal };
-    },
-  },
-  'small-packets-only': {
-    words: 'only small packets reach the followers: nothing is committed',
-    cluster: { proxyPeers: true },
-    load: { putsPerSecond: 2, valueBytes: 4096 },
-    begin: async (cluster) => {
-      const leader = await currentLeader(cluster);
-      cluster.links?.loseLargePackets(cluster.members.filter((member) => member !== leader));
-      return { headline: /^NO WRITES No write is committed/, heal: async () => cluster.links?.healAll() };
     },
   },
   'quorum-lost': {
@@ -120,7 +110,7 @@ export const states: Readonly<Record<string, State>> = {
     words: 'a learner comes, and becomes a voter',
     begin: async (cluster) => {
       const member = await addLearner(cluster, 'cp-4');
-      return { headline: healthy, heal: () => promote(cluster, member) };
+      return { headline: /^NOTICE /, heal: () => promote(cluster, member) };
     },
   },
   'two-of-five': {

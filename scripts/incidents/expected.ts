@@ -9,6 +9,8 @@ export type Expected = {
   readonly cause?: CauseId | undefined;
   /** Other causes that are true too. */
   readonly also?: readonly CauseId[] | undefined;
+  /** Causes that are true while it is made, and may stand first until then. */
+  readonly before?: readonly CauseId[] | undefined;
   /** Whether info is enough: an upgrade is nothing to be alarmed about. */
   readonly calm?: boolean | undefined;
   /** Bounds other than the usual ones, where waiting for those would take an hour. */
@@ -44,10 +46,11 @@ export const expected: readonly Expected[] = [
   { name: 'expiring-certificate', cause: 'certificate' },
   { name: 'foreign-endpoint', cause: 'cluster-mismatch' },
   { name: 'clock-drift', cause: 'clock-drift' },
-  ...Object.entries(troubles).map(([name, { cause, also, calm, thresholds }]) => ({
+  ...Object.entries(troubles).map(([name, { cause, also, before, calm, thresholds }]) => ({
     name,
     cause,
     also,
+    before,
     calm,
     thresholds,
   })),

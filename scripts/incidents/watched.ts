@@ -1,6 +1,6 @@
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import type { CauseId } from '../../src/model/view/cause.ts';
+import type { Cause, CauseId } from '../../src/model/view/cause.ts';
 import type { Expected } from './expected.ts';
 import { healing } from './play.ts';
 
@@ -15,7 +15,7 @@ export type Said = {
 
 /** Judges samples as they come, live or from a recording. */
 export function watchFor(expected: Expected) {
-  const { cause, also = [], calm, thresholds } = expected;
+  const { cause, also = [], before = [], calm, thresholds } = expected;
   const monitor = createMonitor({ windowSeconds: 20, thresholds });
   const alarms = new Set<CauseId>();
   let first: CauseId | undefined;
@@ -23,7 +23,8 @@ export function watchFor(expected: Expected) {
   return {
     take(sample: ClusterSample): void {
       const { causes, at } = monitor.push(sample);
-      const loud = causes.filter(({ severity }) => severity !== 'info');
+      const isTooEarly = (one: Cause) => namedAt === undefined && before.includes(one.cause);
+      const loud = causes.filter((one) => one.severity !== 'info' && !isTooEarly(one));
       const leading = (calm === true ? causes : loud)[0]?.cause;
       if (first === undefined || (calm === true && leading === cause)) first = leading;
       if (leading !== undefined && leading === cause) namedAt ??= at;

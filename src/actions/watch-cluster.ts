@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/wire/connection.ts';
-import { withOwnLabels, withoutMembers } from '../model/actions/members.ts';
+import { withoutMembers } from '../model/actions/members.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 
@@ -12,11 +12,11 @@ export function watchCluster(
   without: readonly NamedMember[] = [],
 ): MemberWatch {
   const watch = watchMembers(connection, { windowSeconds: 5, signal });
-  const labelled = async (coming: Promise<ClusterView | undefined>) => {
+  const narrowed = async (coming: Promise<ClusterView | undefined>) => {
     const view = await coming;
-    return view && withoutMembers(withOwnLabels(view), without);
+    return view && withoutMembers(view, without);
   };
-  return { ...watch, next: () => labelled(watch.next()), now: () => labelled(watch.now()) };
+  return { ...watch, next: () => narrowed(watch.next()), now: () => narrowed(watch.now()) };
 }
 
 /** One late answer, or an election, is no reason to give up. */

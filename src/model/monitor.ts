@@ -1,7 +1,9 @@
 import { type AlertDelay, waitOf } from './alerts/alert-delay.ts';
 import { createAlerts } from './alerts/alerts.ts';
 import { eventsOf } from './alerts/event-log.ts';
+import { heldFindings } from './alerts/held-findings.ts';
 import type { RulesOption } from './basics/rules-option.ts';
+import { worstFirst } from './basics/severity.ts';
 import { evaluateCauses, limitToFindingSeverity } from './causes/evaluate-causes.ts';
 import type { ChecksContext } from './checks/check.ts';
 import { evaluateChecks } from './checks/evaluate-checks.ts';
@@ -79,10 +81,15 @@ export function createMonitor(options: MonitorOptions): Monitor {
     const number = moment.sampleNumber;
     const facts = deriveFacts(moment, levelsOf, windowSeconds, thresholds?.ownMetrics);
     const commands = commandsFor(options.distribution, options.reach, facts);
-    const { findings, unmeasured } = detector.at(facts, { moment, levelsOf, etcdctl: commands.etcdctl });
     const alertsThen = alertLists.at(number)?.value ?? [];
     // Those of the sample before: the alerts of this one follow from its findings.
     const alertsBefore = alertLists.at(number - 1)?.value ?? [];
+    const { findings, unmeasured } = detector.at(facts, {
+      moment,
+      levelsOf,
+      alerts: alertsBefore,
+      etcdctl: commands.etcdctl,
+    });
     const found = evaluateCauses({ moment, view: facts, findings, alerts: alertsBefore, commands });
     const causes = rules === undefined ? found : limitToFindingSeverity(found);
     const past = { events: eventsUpTo(number), happenings: happeningLists.at(number)?.value };
@@ -185,7 +192,11 @@ function createDetector({ thresholds, rules = 'etcdoc', rulesStepSeconds }: Dete
   if (rules === 'etcdoc') {
     return {
       record: () => undefined,
-      at: (facts, context) => evaluateChecks(facts, context, thresholds),
+      at: (facts, context) => {
+        const { findings, unmeasured } = evaluateChecks(facts, context, thresholds);
+        const held = heldFindings(facts, findings, context.alerts ?? []);
+        return { findings: held.length === 0 ? findings : worstFirst([...findings, ...held]), unmeasured };
+      },
     };
   }
   const evaluateRules = createRuleEvaluator(ruleSetOf(rules), rulesStepSeconds);

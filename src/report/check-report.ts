@@ -4,6 +4,7 @@ import { canDrain } from '../model/maintenance/can-drain.ts';
 import type { Drain } from '../model/maintenance/drain.ts';
 import { metricOf, ownMetricIds, readingOf } from '../model/metrics/own-metrics.ts';
 import { type MetricEntry, metricIds } from '../model/metrics/registry.ts';
+import { labelOf } from '../model/sample/access.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
 import { unjudgedOf } from '../model/summary/unjudged.ts';
 import { judge } from '../model/summary/verdict.ts';
@@ -87,7 +88,7 @@ function clusterOf(view: ClusterView): CheckV1['cluster'] {
 function memberOf(member: MemberView, view: ClusterView): CheckV1['members'][number] {
   return {
     id: member.id,
-    name: member.label,
+    name: labelOf(member.sample),
     endpoint: member.sample.endpoint,
     peerUrls: member.sample.peerUrls,
     clientUrls: member.sample.clientUrls,

@@ -1,10 +1,12 @@
 import { waitOf } from '../model/alerts/alert-delay.ts';
+import { firstFew } from '../model/basics/first-few.ts';
+import { formatDuration } from '../model/basics/format.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Step } from '../model/basics/step.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
 import { waitText } from '../model/summary/problems.ts';
-import { unjudgedOf } from '../model/summary/unjudged.ts';
+import { tooYoungFor, unjudgedOf } from '../model/summary/unjudged.ts';
 import { type FailOn, judge } from '../model/summary/verdict.ts';
 import { type Cause, causeText, isExplained } from '../model/view/cause.ts';
 import type { Finding } from '../model/view/finding.ts';
@@ -70,10 +72,11 @@ function headline(
   return `${verdict.toUpperCase()}${by}${seen}: ${count('critical')} critical, ${count('warning')} warning, ${count('info')} info`;
 }
 
-/** What is wrong and what still works, in the words of the screen. */
+/** What is wrong and what still works, in the words of the screen; with its word for the state, where that says more than the verdict. */
 function sentences(view: ClusterView): string {
-  const { headline, effect, goOn } = diagnosisOf(view);
-  return paragraph(`${headline} ${effect}`) + (goOn ? paragraph(goOn.text, `${goOn.word}: `) : '');
+  const { badge, headline, effect, goOn } = diagnosisOf(view);
+  const state = badge.word === judge(view).verdict.toUpperCase() ? '' : `${badge.word}: `;
+  return paragraph(`${state}${headline} ${effect}`) + (goOn ? paragraph(goOn.text, `${goOn.word}: `) : '');
 }
 
 function section(title: string, text: string): string {
@@ -130,11 +133,18 @@ function findingText(finding: Finding, names: string, hasRemedy: boolean, hasSou
   ].join('');
 }
 
-/** For the first lines of a report: what looks bad, was not judged, and would be with another window. Mostly ''. */
-export const unjudgedText = (view: ClusterView): string =>
-  unjudgedOf(view)
-    .map(({ text, windowSeconds }) => paragraph(`Not judged: ${text}; check --window ${windowSeconds} tells.`))
-    .join('');
+/** For the first lines of a report: what looks bad and takes another window to judge, and what the look was too short for. */
+export function unjudgedText(view: ClusterView): string {
+  const suspicions = unjudgedOf(view).map(
+    ({ text, windowSeconds }) => `Not judged: ${text}; check --window ${windowSeconds} tells.`,
+  );
+  const young = tooYoungFor(view);
+  const look = formatDuration(Math.round(view.historySeconds));
+  const rest = young.length === 0 ? [] : [`Not judged in ${look}: ${firstFew(young, mostNamed)}.`];
+  return [...suspicions, ...rest].map((line) => paragraph(line)).join('');
+}
+
+const mostNamed = 5;
 
 /** The report of `check --quick`: the verdict, the cluster, a line per member, what is wrong, and what was not looked at. */
 export const quickText: Format = (view, { failOn, off, verbose }) => {

@@ -1,6 +1,7 @@
 import type { Reading } from '../model/basics/reading.ts';
 import { ownMetricIds } from '../model/metrics/own-metrics.ts';
 import { metricIds } from '../model/metrics/registry.ts';
+import { labelOf } from '../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';
 import { csvColumns } from './csv-columns.ts';
@@ -25,7 +26,7 @@ function rowOf(view: ClusterView, member: MemberView): (string | number | undefi
     new Date(view.at).toISOString(),
     view.clusterId,
     member.id,
-    member.label,
+    labelOf(member.sample),
     member.sample.endpoint,
     member.role,
     member.access,

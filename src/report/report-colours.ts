@@ -7,6 +7,7 @@ const tones: Readonly<Record<string, string>> = {
   HEALTHY: '1;32',
   UNKNOWN: '1;35',
   MAINTENANCE: '1;36',
+  NOTICE: '1;36',
   GO: '1;32',
   WAIT: '1;33',
   STOP: '1;31',

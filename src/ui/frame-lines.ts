@@ -23,7 +23,7 @@ export type FrameLines = {
 };
 
 export function frameLines(frame: Frame): FrameLines {
-  const { view, layout, look, columns, rows } = frame;
+  const { view, layout, columns, rows } = frame;
   if (layout.mode === 'line') return { above: block(statusLines(frame), rows, columns), below: [] };
   const footer = footerLine(frame);
   const blank: readonly Line[] = layout.gap === 1 ? [row(columns, [])] : [];
@@ -31,7 +31,7 @@ export function frameLines(frame: Frame): FrameLines {
     layout.whole === undefined ? [] : [...blank, ...wholeLines(frame, shown, layout.whole.rows)];
   if (!view || view.members.length === 0) {
     const under = whole(view ?? blankView);
-    const above = startLines(frame.host, view, look, columns, rows - 1 - under.length);
+    const above = startLines(frame, rows - 1 - under.length);
     return { above: [...above, ...under], below: [footer] };
   }
   const draw = (name: string, height: number, lines: (props: PaneProps) => readonly Line[]) =>

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { askedLines } from '../../src/ui/header/asked.ts';
 import type { FrameFacts } from '../../src/ui/header/freshness.ts';
 import { headerLines } from '../../src/ui/header/header.ts';
-import { startLines } from '../../src/ui/header/start.ts';
 import type { Line } from '../../src/ui/pane.ts';
 import { at, clusterView, memberView } from '../model/views.ts';
 import { frameAt, linesOf, plainLook as look } from './drawn.ts';
@@ -96,7 +96,7 @@ describe('before any member is known', () => {
   const start = { endpoints: ['https://10.0.0.11:2379'], mode: 'live' } as const;
 
   test('says whom it asks', () => {
-    const lines = startLines(start, undefined, look, 60, 8).map(textOf);
+    const lines = askedLines(start, undefined, look, 60, 8).map(textOf);
     expect(lines).toHaveLength(8);
     expect(lines[0]).toContain('connecting...');
     expect(lines[2]).toContain('https://10.0.0.11:2379');
@@ -106,13 +106,13 @@ describe('before any member is known', () => {
     const failed = clusterView([], {
       endpoints: [{ endpoint: 'https://10.0.0.11:2379', error: { kind: 'tls', text: 'unknown authority' } }],
     });
-    const text = startLines(start, failed, look, 100, 10).map(textOf).join('\n');
+    const text = askedLines(start, failed, look, 100, 10).map(textOf).join('\n');
     expect(text).toContain('! https://10.0.0.11:2379  unknown authority');
     expect(text).toContain('--cacert');
   });
 
   test('says what broke the loop itself', () => {
-    const text = startLines({ ...start, problem: 'the recording ends in the middle' }, undefined, look, 60, 10);
+    const text = askedLines({ ...start, problem: 'the recording ends in the middle' }, undefined, look, 60, 10);
     expect(text.map(textOf).join('\n')).toContain('the recording ends in the middle');
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { startLines } from '../../src/ui/header/start.ts';
+import { askedLines } from '../../src/ui/header/asked.ts';
 import { viewAfter } from '../model/causes/views.ts';
 import { pageAfter } from '../model/samples.ts';
 import { clusterView } from '../model/views.ts';
@@ -28,7 +28,7 @@ test('before any member is known the missing user is named, and the flag', () =>
   const error = { kind: 'auth', text: 'etcdserver: user name is empty' } as const;
   const endpoint = 'http://10.0.0.1:2379';
   const view = clusterView([], { clusterId: undefined, endpoints: [{ endpoint, error }] });
-  const lines = startLines({ endpoints: [endpoint], mode: 'live' }, view, plainLook, 100, 12);
+  const lines = askedLines({ endpoints: [endpoint], mode: 'live' }, view, plainLook, 100, 12);
   const text = textOf(lines).join('\n');
   expect(text).toContain('a user is needed here, and none was given');
   expect(text).toContain('--user root');

@@ -7,16 +7,6 @@ import { type NamedMember, type NoPlan, refused } from './plan.ts';
 
 export const named = ({ id, label }: NamedMember): NamedMember => ({ id, label });
 
-/** The same view, in which members of one name have the first digits of their ids beside it: `default:8e9e`. */
-export function withOwnLabels(view: ClusterView): ClusterView {
-  const isShared = ({ label }: MemberView) => view.members.filter((other) => other.label === label).length > 1;
-  if (!view.members.some(isShared)) return view;
-  const members = view.members.map((one) =>
-    isShared(one) ? { ...one, label: `${one.label}:${one.id.slice(0, 4)}` } : one,
-  );
-  return { ...view, members };
-}
-
 /** The cluster as it is for the other members. Its quorum stays that of all voters, and its alarms those of all members. */
 export function withoutMembers(view: ClusterView, without: readonly NamedMember[]): ClusterView {
   if (without.length === 0) return view;

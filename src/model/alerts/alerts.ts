@@ -7,6 +7,7 @@ import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type AlertDelay, holdSeconds } from './alert-delay.ts';
+import { createFirstLook } from './first-look.ts';
 
 /** A change of one alert in one sample. */
 export type AlertChange = {
@@ -42,6 +43,8 @@ type State = {
   /** The first sample of the finding, and the first one without it. */
   since: Time;
   goneSince?: Time | undefined;
+  readonly wasFound: boolean;
+  foundAt: number;
   /** Undefined until the finding has held long enough. */
   alert?: Alert | undefined;
   /** Of all values since the finding began, those before the alert included. */
@@ -56,6 +59,7 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
   const states = new Map<string, State>();
   let ended: readonly Ended[] = [];
   let list: readonly Alert[] = [];
+  const isFirstLook = createFirstLook();
   let last = { at: Number.NaN, mono: Number.NEGATIVE_INFINITY, ms: 0 };
 
   function timeOf(at: number, mono: number): Time {
@@ -69,14 +73,15 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     key: string,
     finding: Finding,
     facts: Facts,
-    now: Time,
+    now: Time & { readonly isFirstLook: boolean },
     ownWait?: OwnWait,
   ): AlertChange | undefined {
-    const state = states.get(key) ?? begin(finding, now);
+    const state = states.get(key) ?? begin(finding, now, now.isFirstLook);
     if (!state) return undefined;
     states.set(key, state);
     state.goneSince = undefined;
     state.finding = finding;
+    if (!finding.isHeld) state.foundAt = now.at;
     state.range = including(state.range, finding.value);
     let before = state.alert;
     if (before) state.alert = updated(before, state);
@@ -117,7 +122,8 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
 
   return {
     update(facts, findings, mono, ownWait) {
-      const now = timeOf(facts.at, mono);
+      const time = timeOf(facts.at, mono);
+      const now = { ...time, isFirstLook: isFirstLook(facts, findings, time.ms) };
       const changes: AlertChange[] = [];
       const had = states.size > 0;
       const present = new Set<string>();
@@ -149,9 +155,9 @@ export function hasFinding({ check, subject }: Alert, { findings }: Pick<Cluster
   return findings.some((finding) => finding.check === check && finding.subject === subject);
 }
 
-function begin(finding: Finding, since: Time): State | undefined {
+function begin(finding: Finding, since: Time, wasFound: boolean): State | undefined {
   const check = checkById(finding.check);
-  return check && { check, finding, since, range: {} };
+  return check && { check, finding, since, wasFound, foundAt: since.at, range: {} };
 }
 
 function including(range: Range, value: number | undefined): Range {
@@ -159,14 +165,14 @@ function including(range: Range, value: number | undefined): Range {
   return { min: Math.min(range.min ?? value, value), max: Math.max(range.max ?? value, value) };
 }
 
-function newAlert(key: string, { finding, since }: State, forSeconds: number): Alert {
+function newAlert(key: string, { finding, since, wasFound }: State, forSeconds: number): Alert {
   const { check, subject, subjectName, severity } = finding;
-  return { key, check, subject, subjectName, severity, raisedAt: since.at, forSeconds, flaps: 0, finding };
+  return { key, check, subject, subjectName, severity, raisedAt: since.at, wasFound, forSeconds, flaps: 0, finding };
 }
 
-function updated(alert: Alert, { finding, range }: State): Alert {
+function updated(alert: Alert, { finding, foundAt, range }: State): Alert {
   const severity = worseSeverity(alert.severity, finding.severity);
-  return { ...alert, ...range, goneAt: undefined, finding, subjectName: finding.subjectName, severity };
+  return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
 }
 
 function change(before: Alert | undefined, alert: Alert, { check, since }: State, at: Time): AlertChange | undefined {
@@ -198,5 +204,7 @@ export function changeOf(before: AlertState | undefined, now: AlertState): Alert
 export function clearedText(alert: Alert, seconds: number): string {
   if (alert.hasLeft) return 'is no member any more';
   const check = checkById(alert.check);
-  return check?.cleared?.(alert, seconds) ?? `${check?.title ?? alert.check}: over after ${formatDuration(seconds)}`;
+  const text =
+    check?.cleared?.(alert, seconds) ?? `${check?.title ?? alert.check}: over after ${formatDuration(seconds)}`;
+  return alert.wasFound && alert.flaps === 0 ? text.replace(/ after (?=\d)/, ' after at least ') : text;
 }

@@ -3,7 +3,8 @@ import { severityWords } from '../basics/severity-words.ts';
 import { causeNote } from '../causes/cause-words.ts';
 import { lastRestart } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
-import { isLearner, labelOf, unstarted } from '../sample/access.ts';
+import { isLearner, unstarted } from '../sample/access.ts';
+import { labelAmong } from '../sample/labels.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
@@ -64,8 +65,8 @@ function noticesOf({ at, notices = [] }: ClusterSample, before: ClusterSample | 
   ];
 }
 
-function memberLine({ at }: ClusterSample, member: MemberSample, text: string): EventEntry {
-  return { at, kind: 'INFO', subject: member.id, subjectName: labelOf(member), text };
+function memberLine({ at, members }: ClusterSample, member: MemberSample, text: string): EventEntry {
+  return { at, kind: 'INFO', subject: member.id, subjectName: labelAmong(members, member), text };
 }
 
 function membershipOf(sample: ClusterSample, before: ClusterSample): EventEntry[] {

@@ -2,7 +2,7 @@ import { firstFew } from '../basics/first-few.ts';
 import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { NodeSteps } from '../history/node-steps.ts';
-import { labelOf } from '../sample/access.ts';
+import { labelAmong } from '../sample/labels.ts';
 import type { EventEntry, NodeStep } from '../view/finding.ts';
 
 /** The lines that a moment adds to the event log about nodes of Kubernetes. */
@@ -28,7 +28,7 @@ function stepsOf(moment: Moment): EventEntry[] {
       at: moment.at,
       kind: 'INFO',
       subject: now.memberId,
-      subjectName: member && labelOf(member),
+      subjectName: member && labelAmong(moment.sample.members, member),
     } as const;
     return newSteps(now, before).map((step) => ({ ...about, text: stepTexts[step], step }));
   });

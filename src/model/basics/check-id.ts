@@ -66,6 +66,8 @@ export const checkIds = [
   'lease-leak',
   'leader-lost',
   'disk-space',
+  'went-back',
+  'same-name',
 ] as const;
 
 /** The check of a limit that the configuration sets on a metric: `limit-watchers`. */

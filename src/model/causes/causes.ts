@@ -24,11 +24,13 @@ import { proxySet } from './proxy-set.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { requestsRefused } from './requests-refused.ts';
 import { runawayWriter } from './runaway-writer.ts';
+import { sameName } from './same-name.ts';
 import { slowDisk } from './slow-disk.ts';
 import { slowNetwork } from './slow-network.ts';
 import { timeoutsDiffer } from './timeouts-differ.ts';
 import { clientsGone, readBurst, writeBurst } from './unusual-load.ts';
 import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
+import { wentBack } from './went-back.ts';
 
 /**
  * ★ The causes. Of two causes with equal severity the earlier one claims findings first, so a cause stands before
@@ -41,6 +43,7 @@ export const causes: readonly CauseRow[] = [
   noAnswer,
   addressUnknown,
   quorumLost,
+  wentBack,
   nodesCordoned,
   plannedReboot,
   timeoutsDiffer,
@@ -68,6 +71,7 @@ export const causes: readonly CauseRow[] = [
   neverStarted,
   learnerNotPromoted,
   requestsRefused,
+  sameName,
   proxySet,
   clockDrift,
   writeBurst,

@@ -1,7 +1,7 @@
 import { formatBytes, formatPerSecond, formatRatio } from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import { onHost } from '../basics/step.ts';
-import { isRepeating, isRunaway } from '../checks/unusual-writes.ts';
+import { isRepeating, runawayRate } from '../checks/unusual-writes.ts';
 import { rateOverTime, rateText } from '../history/rate-over-time.ts';
 import { mostObjects } from '../sample/writes-sample.ts';
 import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
@@ -22,9 +22,10 @@ export const runawayWriter: CauseRow = {
   find: (context) => {
     const load = findingsOf(context, ['write-load']);
     const support = [...load, ...findingsOf(context, ['unusual-writes'])];
-    const rate = rateOverTime(context.moment, revisionOf);
+    const runaway = runawayRate(context.moment, context.alerts);
+    const rate = runaway ?? rateOverTime(context.moment, revisionOf);
     const repeats = rate !== undefined && isRepeating(context.moment, rate);
-    const jumped = rate !== undefined && isRunaway(context.moment, rate);
+    const jumped = runaway !== undefined;
     if (!jumped && load.every(({ severity }) => severity === 'info')) return [];
     const leader = context.view.members.find(({ role }) => role === 'leader');
     const growth = highestReading(context.view.members, 'dbGrowthBytesPerSecond');
@@ -39,7 +40,7 @@ export const runawayWriter: CauseRow = {
       headline: writer
         ? `${writerText(writer)}: ${writerShare(writer)}.`
         : jumped
-          ? `Something writes ${formatPerSecond(rate.now)}; ${usual} was usual.`
+          ? `Something writes ${formatPerSecond(runaway.now)}; ${usual} was usual.`
           : `Writes come faster than ${load.some(({ isOwnLimit }) => isOwnLimit) ? 'your limit allows' : 'etcd is made for'}.`,
       effect: 'Reads and writes work. Every write makes the database grow.',
       support,

@@ -1,7 +1,7 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { clockTime } from '../basics/clock.ts';
 import { formatBytes, formatPerSecond, formatSeconds } from '../basics/format.ts';
-import { isRunaway } from '../checks/unusual-writes.ts';
+import { runawayRate } from '../checks/unusual-writes.ts';
 import { rateOverTime, rateText, secondsWhile } from '../history/rate-over-time.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
@@ -26,10 +26,7 @@ export const writeBurst: CauseRow = {
   id: 'write-burst',
   title: 'more writes than usual',
   reads: 'revisions per second now and before, walFsyncP99',
-  find: (context) => {
-    const rate = rateOverTime(context.moment, revisionOf);
-    return rate && isRunaway(context.moment, rate) ? [] : burst(context, formatPerSecond, 'writes');
-  },
+  find: (context) => (runawayRate(context.moment, context.alerts) ? [] : burst(context, formatPerSecond, 'writes')),
 };
 
 /** More data read than usual, for example by a client that lists everything again and again. */

@@ -62,6 +62,8 @@ export type Unmeasured = Omit<UnmeasuredCheck, 'check'>;
 export type CheckContext = {
   readonly moment: Moment;
   readonly levelsOf: LevelsOf;
+  /** Those of the sample before. */
+  readonly alerts?: readonly Alert[] | undefined;
   /** See `Commands`. */
   readonly etcdctl: Commands['etcdctl'];
   /** The bounds of this check, with the changes of the configuration. */

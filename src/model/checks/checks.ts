@@ -24,10 +24,12 @@ import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
 import { plannedRebootCheck } from './planned-reboot.ts';
 import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
 import { requestsRefusedCheck } from './requests-refused.ts';
+import { sameNameCheck } from './same-name.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './versions.ts';
 import { evenMembersCheck, learnerCheck, learnerStuckCheck, tooManyMembersCheck } from './voters.ts';
+import { wentBackCheck } from './went-back.ts';
 
 /** ★ The checks, in the order in which findings of equal severity are listed. */
 export const checks: readonly Check[] = [
@@ -37,6 +39,7 @@ export const checks: readonly Check[] = [
   quorumLostCheck,
   quorumMarginCheck,
   noLeaderCheck,
+  wentBackCheck,
   nothingCommittedCheck,
   noNewEntryCheck,
   leaderChangesCheck,
@@ -52,6 +55,7 @@ export const checks: readonly Check[] = [
   defragInFlightCheck,
   evenMembersCheck,
   tooManyMembersCheck,
+  sameNameCheck,
   clientUrlCheck,
   alarmNospaceCheck,
   alarmCorruptCheck,

@@ -3,6 +3,7 @@ import type { Moment } from '../history/moment.ts';
 import { type RateOverTime, rateOverTime, secondsToCompare, secondsWhile } from '../history/rate-over-time.ts';
 import { total } from '../sample/series-index.ts';
 import type { Facts } from '../view/derive-view.ts';
+import type { Alert } from '../view/finding.ts';
 import { mainWriter, writerText } from '../view/main-writer.ts';
 import { revisionOf } from '../view/revision.ts';
 import { type Check, unmeasuredCluster, unmeasuredWithoutApi } from './check.ts';
@@ -26,9 +27,9 @@ export const unusualWritesCheck: Check = {
   reads: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
   outlastsWindow: true,
   clearSeconds: 10,
-  evaluate: (_, { moment }) => {
-    const rate = rateOverTime(moment, revisionOf);
-    if (rate === undefined || !isRunaway(moment, rate)) return [];
+  evaluate: (_, { moment, alerts = [] }) => {
+    const rate = runawayRate(moment, alerts);
+    if (rate === undefined) return [];
     const [now, usual] = [formatPerSecond(rate.now), formatPerSecond(rate.usual)];
     const writer = mainWriter(moment);
     const toSame = isRepeating(moment, rate) ? ' to the same keys' : '';
@@ -55,8 +56,30 @@ export const unusualWritesCheck: Check = {
   cleared: ({ max = 0 }) => `writes are as usual again (max ${formatPerSecond(max)})`,
 };
 
+/** After this long nothing is left of the time before: the rate has become the usual one. */
+const longestMs = 900_000;
+
+/**
+ * The rate of writes, while a client runs away; `alerts` are those of the sample before. Once that is found it goes on until the writes are fewer,
+ * whatever else a sample shows or lacks.
+ */
+export function runawayRate(moment: Moment, alerts: readonly Alert[]): RateOverTime | undefined {
+  const rate = rateOverTime(moment, revisionOf);
+  if (rate === undefined || isRunaway(moment, rate)) return rate;
+  const known = alerts.find(
+    ({ check, goneAt, clearedAt }) => check === 'unusual-writes' && goneAt === undefined && clearedAt === undefined,
+  );
+  const bound = known?.finding.threshold;
+  if (known === undefined || bound === undefined || moment.at - known.raisedAt > longestMs) return undefined;
+  const stillFast = Math.max(bound, repeatingPerSecond, (known.finding.value ?? 0) * leastShare);
+  return rate.now >= stillFast ? { ...rate, usual: bound / runawayFactor } : undefined;
+}
+
+/** A rate that falls below this share of that of the sample before is about to end. */
+const leastShare = 0.9;
+
 /** Whether writes come so much faster than usual that one client must be the reason. */
-export const isRunaway = (moment: Moment, rate: RateOverTime): boolean =>
+const isRunaway = (moment: Moment, rate: RateOverTime): boolean =>
   rate.now >= runawayFactor * rate.usual && (rate.now >= fastWritesPerSecond || isRepeating(moment, rate));
 
 /** Whether the same keys are written again and again: the number of keys stays the same, and none is deleted. */

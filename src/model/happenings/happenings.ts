@@ -48,7 +48,7 @@ export function createHappenings(): (now: Now) => readonly Happening[] {
   };
 }
 
-const compared = ['kind', 'at', 'endedAt', 'severity', 'events'] as const;
+const compared = ['kind', 'at', 'wasFound', 'endedAt', 'severity', 'events'] as const;
 
 const isSame = (happening: Happening, thread: Thread, alertKeys: readonly string[]): boolean =>
   compared.every((field) => happening[field] === thread[field]) &&

@@ -15,6 +15,7 @@ export type Thread = {
   readonly topic: string;
   kind: Happening['kind'];
   at: number;
+  wasFound?: boolean | undefined;
   endedAt: number | undefined;
   severity: Severity;
   words: Words;

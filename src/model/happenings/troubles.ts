@@ -93,6 +93,7 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
     const since = isExplainedLate ? before.at : before || alert.flaps > 0 || isQuiet ? at : alert.raisedAt;
     places.set(alert.key, { thread, at: since, severity });
     if (thread.kind === 'trouble') thread.at = Math.min(thread.at, since);
+    if (thread.kind === 'trouble' && alert.wasFound && alert.raisedAt <= thread.at) thread.wasFound = true;
     if (isExplainedLate) moveEvents(alert.key, before.thread, thread);
   }
 
@@ -131,7 +132,9 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
       for (const alert of active) if (hasFinding(alert, view)) placeAlert(alert, now, writing);
       for (const cause of view.causes) {
         const isTold = rebootOf(cause, now) || (cause.cause === 'runaway-writer' && writing);
-        if (cause.severity !== 'info' && !isTold && !isHeldBack(cause, view)) threadFor(topicOf(cause), view.at);
+        if (cause.severity === 'info' || isTold || isHeldBack(cause, view)) continue;
+        const thread = threadFor(topicOf(cause), view.at);
+        if (now.moment.sampleNumber === 0) thread.wasFound = true;
       }
       const loud = active.filter(({ finding }) => finding.severity !== 'info');
       inForce = Map.groupBy(loud, ({ key }) => places.get(key)?.thread);

@@ -6,6 +6,7 @@ import { createCommitWatch } from './log-progress.ts';
 import { createNodeSteps, type NodeSteps } from './node-steps.ts';
 import { readAt, restartedBetween } from './process-start.ts';
 import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
+import { createWentBackWatch, type WentBack } from './went-back.ts';
 import { type WritesState, writesStateIn } from './writes-pause.ts';
 
 /** What can only be seen over several samples, and is kept as changes. */
@@ -16,6 +17,8 @@ export type ClusterValues = {
   /** Since when (wall ms) the leader has proposals in hand and commits nothing; undefined while it commits. */
   readonly commitsNothing: number | undefined;
   readonly writes: WritesState;
+  /** What the cluster has lost lately of what it held. */
+  readonly wentBack: WentBack | undefined;
   /** Whether every member that was ever started answered. */
   readonly allAnswered: boolean;
   readonly anyAnswered: boolean;
@@ -45,12 +48,14 @@ export function createClusterChanges(): ClusterChanges {
     quorumSeesLeader: createValueChanges(),
     commitsNothing: createValueChanges(),
     writes: createValueChanges(),
+    wentBack: createValueChanges(),
     allAnswered: createValueChanges(),
     anyAnswered: createValueChanges(),
     cordoned: createValueChanges(),
     nodeSteps: createValueChanges(),
   };
   const commitsNothingSince = createCommitWatch();
+  const wentBackIn = createWentBackWatch();
   const cordonedAfter = createCordonedNodes();
   const stepsAfter = createNodeSteps();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
@@ -66,6 +71,7 @@ export function createClusterChanges(): ClusterChanges {
       if (gapFrom !== undefined)
         cluster.writes.record({ sampleNumber: when.sampleNumber, mono: when.mono, at: gapFrom }, 'unknown');
       cluster.writes.record(when, writesStateIn(sample, stuckSince !== undefined));
+      cluster.wentBack.record(when, wentBackIn(sample));
       const started = sample.members.filter((member) => !unstarted(member));
       cluster.allAnswered.record(when, started.length > 0 && !started.some(tellsNothing));
       cluster.anyAnswered.record(when, sample.members.some(answered));

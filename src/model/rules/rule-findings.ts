@@ -1,7 +1,7 @@
 import { formatDuration, formatValue } from '../basics/format.ts';
 import { compareSeverity } from '../basics/severity.ts';
 import { needsHistory } from '../checks/check.ts';
-import { labelOf } from '../sample/access.ts';
+import { labelAmong } from '../sample/labels.ts';
 import type { Labels } from '../sample/metric-set.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
@@ -55,7 +55,7 @@ function findingOf(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
     severity: state === 'pending' ? 'info' : rule.severity === 'critical' ? 'critical' : 'warning',
     subjectType: member ? 'member' : 'cluster',
     subject: member?.id ?? 'cluster',
-    subjectName: member ? labelOf(member) : 'cluster',
+    subjectName: member ? labelAmong(sample.members, member) : 'cluster',
     value,
     threshold,
     unit,

@@ -1,4 +1,5 @@
-import { labelOf, seesLeader } from './access.ts';
+import { seesLeader } from './access.ts';
+import { labelAmong } from './labels.ts';
 import type { ClusterSample } from './sample.ts';
 import { total } from './series-index.ts';
 
@@ -25,7 +26,7 @@ export function reportedLeader(sample: ClusterSample): ReportedLeader {
   const own = sample.members.find(
     ({ status, metrics }) => !status && metrics && (total(metrics.set, 'etcd_server_is_leader') ?? 0) > 0,
   );
-  if (own) return { state: 'leader', id: own.id, name: labelOf(own) };
+  if (own) return { state: 'leader', id: own.id, name: labelAmong(sample.members, own) };
   const seen = sample.members.some((member) => seesLeader(member));
   return asked && !seen ? { state: 'none' } : { state: 'unknown' };
 }
@@ -36,5 +37,5 @@ export function sameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
 }
 
 function nameOf(sample: ClusterSample, id: string): string {
-  return labelOf(sample.members.find((member) => member.id === id) ?? { id, name: '' });
+  return labelAmong(sample.members, sample.members.find((member) => member.id === id) ?? { id, name: '' });
 }

@@ -1,7 +1,5 @@
 import { capitalised } from '../basics/capitalised.ts';
 import type { CheckId } from '../basics/check-id.ts';
-import { clockTime } from '../basics/clock.ts';
-import { formatDuration } from '../basics/format.ts';
 import type { Level } from '../basics/severity.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
 import { runningMaintenance } from '../maintenance/progress.ts';
@@ -58,6 +56,7 @@ export const rowFor = (view: ClusterView): BadgeRow | undefined => badges.find((
 export const healthy: Badge = { word: 'HEALTHY', level: 'ok' };
 
 const missingMembers = [
+  'went-back',
   'nodes-cordoned',
   'peer-certificate',
   'member-starting',
@@ -70,7 +69,7 @@ const missingMembers = [
   'planned-reboot',
 ] as const;
 /** ★ Causes that are information, as etcd is well, and that a person has to mend all the same. */
-const noticed: readonly CauseId[] = ['requests-refused', 'learner-not-promoted', 'proxy-set'];
+const noticed: readonly CauseId[] = ['went-back', 'requests-refused', 'learner-not-promoted', 'same-name', 'proxy-set'];
 const withoutLeader = {
   works: 'Only stale reads work.',
   fails: { what: 'Writes and consistent reads fail', since: 'no-leader' },
@@ -192,9 +191,10 @@ const badges: readonly BadgeRow[] = [
   },
   {
     word: 'UNHEALTHY',
-    level: 'critical',
+    // Red is for what clients feel.
+    level: 'warning',
     holds: (view) => judge(view).verdict === 'unhealthy',
-    explainedBy: [],
+    explainedBy: ['went-back'],
     headline: () => 'Something is not as it should be.',
     works: 'Reads and writes work.',
   },
@@ -231,17 +231,6 @@ const badges: readonly BadgeRow[] = [
     works: 'The cluster itself is well.',
   },
 ];
-
-/** "Writes fail since 14:01:20 (51s). Reads and deletes still work." */
-export function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
-  const { fails } = row;
-  const works = typeof row.works === 'string' ? row.works : row.works(view);
-  if (fails === undefined) return works;
-  const since = view.alerts.find(({ check, clearedAt }) => check === fails.since && clearedAt === undefined)?.raisedAt;
-  const when =
-    since === undefined ? '' : ` since ${clockTime(since)} (${formatDuration(Math.round((view.at - since) / 1000))})`;
-  return `${fails.what}${when}. ${works}`.trimEnd();
-}
 
 function isWellButForReboot(view: ClusterView): boolean {
   const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');

@@ -7,8 +7,9 @@ import { labelById } from '../sample/access.ts';
 import type { AnyChart, CauseId } from '../view/cause.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { BadgeRow } from './badge.ts';
-import { type Badge, effectOf, healthy, rowFor } from './badge.ts';
-import { type Problem, problemsOf } from './problems.ts';
+import { type Badge, healthy, rowFor } from './badge.ts';
+import { effectOf } from './effect.ts';
+import { type Problem, problemsOf, withoutTrifles } from './problems.ts';
 
 /** What a screen and a report say first: the state, what is wrong, what still works, why, and what to do. */
 export type Diagnosis = {
@@ -55,12 +56,14 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
 
 /** The last step asks nothing of `canDrain`, and must not be green while quorum or writes are in doubt. */
 const heldBack = (goOn: GoOn, { word }: Badge): GoOn =>
-  goOn.word === 'GO' && word !== 'DEGRADED' ? { word: 'STOP', text: 'Mend this first.' } : goOn;
+  goOn.word === 'GO' && !withQuorumAndWrites.has(word) ? { word: 'STOP', text: 'Mend this first.' } : goOn;
+
+const withQuorumAndWrites: ReadonlySet<Badge['word']> = new Set(['UNHEALTHY', 'DEGRADED', 'NOTICE'] as const);
 
 function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
   const { word, level, why } = row;
   const badge: Badge = { word, level, why };
-  const problems = problemsOf(view, row.explainedBy);
+  const problems = withoutTrifles(problemsOf(view, row.explainedBy));
   const first = problems.find(({ id }) => row.explainedBy.includes(id)) ?? problems[0];
   // Several members that do not answer are told in one sentence.
   const silent = first && silences.has(first.id) ? problems.filter(({ id }) => silences.has(id)) : [];
@@ -98,6 +101,9 @@ const told: ReadonlySet<CauseId> = new Set([
 /** "All 3 members answer, any one of them may fail." */
 function calmHeadline({ members, quorum, clusterId }: ClusterView): string {
   if (clusterId === undefined) return 'Nothing is wrong in what the metrics pages tell.';
+  const silent = members.filter(({ access }) => access === 'down');
+  if (silent.length > 0)
+    return `The voters answer; ${nameList(silent)} ${silent.length === 1 ? 'does' : 'do'} not yet.`;
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );

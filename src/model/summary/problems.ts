@@ -2,6 +2,7 @@ import { capitalised } from '../basics/capitalised.ts';
 import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
 import { formatDuration } from '../basics/format.ts';
 import { type Severity, worseSeverity, worstFirst } from '../basics/severity.ts';
+import { slowRequests } from '../causes/cause-row.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import { type AnyChart, type Cause, type CauseId, type ChartId, isExplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -28,6 +29,16 @@ export function problemsOf(view: ClusterView, orInfo: readonly string[] = []): P
       .filter((finding) => finding.severity !== 'info' && !isTold(finding))
       .map((finding) => problemOf(finding, view)),
   ]);
+}
+
+/** Requests are slow or fail for a while whatever else is wrong. */
+const symptoms: ReadonlySet<string> = new Set([...slowRequests, 'linearizable-read', 'heartbeat-failures']);
+
+/** Where more is known, a warning of such a symptom is left out, and a critical one stands last. */
+export function withoutTrifles(problems: readonly Problem[]): readonly Problem[] {
+  const telling = problems.filter(({ id }) => !symptoms.has(id));
+  if (telling.every(({ severity }) => severity === 'info')) return problems;
+  return [...telling, ...problems.filter(({ id, severity }) => symptoms.has(id) && severity === 'critical')];
 }
 
 /** A cause that is not sure yet is as severe as the finding that it is named for, where nothing else accounts for that. */

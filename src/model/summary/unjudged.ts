@@ -1,5 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatSeconds } from '../basics/format.ts';
+import { checkById } from '../checks/own-limits.ts';
 import { judgedWithinSeconds } from '../metrics/evaluate-round-trip.ts';
 import { boundsOf } from '../metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -18,6 +19,12 @@ export const unjudgedOf = (view: ClusterView): readonly Unjudged[] =>
     const text = view.unmeasured?.some(({ check }) => check === suspicion.check) ? textOf(view) : undefined;
     return text === undefined ? [] : [{ ...suspicion, text }];
   });
+
+/** The titles of the checks that would be made with more history. */
+export function tooYoungFor({ unmeasured = [] }: ClusterView): readonly string[] {
+  const ids = new Set(unmeasured.flatMap(({ check, secondsLeft }) => (secondsLeft === undefined ? [] : check)));
+  return [...ids].map((id) => checkById(id)?.title ?? id);
+}
 
 /** Etcd writes a round trip down every half a minute. Until then a read through the leader tells, which waits for two at most. */
 function slowNetwork(view: ClusterView): string | undefined {

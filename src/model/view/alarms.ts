@@ -1,5 +1,6 @@
-import { labelById, labelOf } from '../sample/access.ts';
+import { labelById } from '../sample/access.ts';
 import { alarmName, alarmsIn, alarmsInText, type KnownAlarm, noMember } from '../sample/alarms.ts';
+import { labelAmong } from '../sample/labels.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { compareVersions } from '../sample/versions.ts';
 import { compareNames } from './member-order.ts';
@@ -49,6 +50,6 @@ export const alarmsOf = (sample: ClusterSample): Alarm[] =>
     .map((alarm) => {
       const { memberId } = alarm;
       const member = sample.members.find(({ id }) => id === memberId) ?? { id: memberId, name: '' };
-      return { ...alarm, memberName: memberId === noMember ? '' : labelOf(member) };
+      return { ...alarm, memberName: memberId === noMember ? '' : labelAmong(sample.members, member) };
     })
     .sort((a, b) => compareNames(a.memberName, b.memberName));

@@ -45,6 +45,8 @@ export const causeIds = [
   'never-started',
   'endpoints-unlisted',
   'proxy-set',
+  'went-back',
+  'same-name',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];

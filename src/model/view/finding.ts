@@ -16,6 +16,8 @@ export type Finding = {
   readonly threshold?: number | undefined;
   /** Whether that bound is one of the configuration. */
   readonly isOwnLimit?: true | undefined;
+  /** Whether it is that of a sample before, as this one cannot measure it. */
+  readonly isHeld?: true | undefined;
   readonly unit?: Unit | undefined;
   /** One sentence without the subject's name in front: "WAL fsync p99 38 ms > 10 ms". */
   readonly text: string;
@@ -45,6 +47,10 @@ export type Alert = {
   /** The worst severity it has reached. */
   readonly severity: Severity;
   readonly raisedAt: number;
+  /** Whether it may have begun before etcdoc looked: then it has lasted at least since `raisedAt`. */
+  readonly wasFound?: boolean | undefined;
+  /** When its finding was last measured. */
+  readonly foundAt?: number | undefined;
   /** How long its finding had to last before it became an alert. */
   readonly forSeconds?: number | undefined;
   readonly clearedAt?: number | undefined;

@@ -9,6 +9,8 @@ export type Happening = {
   readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
   /** Wall ms. What takes no time ends when it begins; what still goes on has no end. */
   readonly at: number;
+  /** Whether it may have begun before etcdoc looked. */
+  readonly wasFound?: boolean | undefined;
   readonly endedAt?: number | undefined;
   /** The worst that it has reached. */
   readonly severity: Severity;

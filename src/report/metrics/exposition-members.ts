@@ -1,12 +1,12 @@
 import { ownMetricIds, readingOf } from '../../model/metrics/own-metrics.ts';
 import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
-import { seesLeader } from '../../model/sample/access.ts';
+import { labelOf, seesLeader } from '../../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { type Family, gaugeFamily, states } from './exposition-family.ts';
 import { metricName } from './exposition-names.ts';
 
 /** The two labels of every series about a member; names are not unique, ids are. */
-const memberLabels = ({ label, id }: Pick<MemberView, 'label' | 'id'>) => ({ member: label, member_id: id });
+const memberLabels = ({ sample, id }: MemberView) => ({ member: labelOf(sample), member_id: id });
 
 /** Whether each member answered; also for members that have no other series because they do not. */
 export function upFamily(view: ClusterView, silent: boolean): Family {
@@ -83,7 +83,7 @@ function pairs(view: ClusterView, answering: readonly MemberView[]): Family {
     answering.flatMap((from) =>
       view.members.flatMap((to) => {
         const value = view.rtt[from.id]?.[to.id]?.value;
-        return [[{ ...memberLabels(from), peer: to.label, peer_id: to.id }, value] as const];
+        return [[{ ...memberLabels(from), peer: labelOf(to.sample), peer_id: to.id }, value] as const];
       }),
     ),
   );

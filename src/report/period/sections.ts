@@ -1,6 +1,7 @@
 import { clockTime } from '../../model/basics/clock.ts';
 import { formatDuration, formatSeconds, howOften, joinNames } from '../../model/basics/format.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
+import { lastedText } from '../../model/happenings/words.ts';
 import { registry } from '../../model/metrics/registry.ts';
 import type { KeptHappening } from '../../model/summary/period/kept-happenings.ts';
 import { latencyMetrics } from '../../model/summary/period/member-period.ts';
@@ -26,8 +27,8 @@ export function contentOf(period: Period, source: string): Content {
   };
 }
 
-function timeCells(period: Period, { at, endedAt }: KeptHappening): string[] {
-  const lasted = formatDuration(Math.max(0, (endedAt ?? period.to) - at) / 1000);
+function timeCells(period: Period, { at, endedAt, wasFound }: KeptHappening): string[] {
+  const lasted = lastedText(formatDuration(Math.max(0, (endedAt ?? period.to) - at) / 1000), wasFound);
   return [timeIn(period, at), endedAt === at ? '' : `${lasted}${endedAt === undefined ? ', not over' : ''}`];
 }
 

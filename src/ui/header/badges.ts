@@ -10,9 +10,12 @@ const leastForPadding = 72;
 const padded = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < leastForPadding ? 0 : badgeColumns)} `;
 
-/** The first badge: the state of the cluster. Blue is for what is done on purpose. */
+/** The first badge: the state of the cluster. Blue is for what is no trouble of etcd, and worth knowing. */
 export function stateBadge({ badge: { word, level }, goOn }: Diagnosis, columns: number): Span {
-  return span(padded(word, goOn ? columns : 0), word === 'MAINTENANCE' ? 'badge-planned' : `badge-${level}`);
+  return span(
+    padded(word, goOn ? columns : 0),
+    word === 'MAINTENANCE' || word === 'NOTICE' ? 'badge-planned' : `badge-${level}`,
+  );
 }
 
 const tones: Readonly<Record<GoOn['word'], Tone>> = { GO: 'badge-ok', WAIT: 'badge-warning', STOP: 'badge-critical' };

@@ -1,6 +1,7 @@
 import { hasFinding } from '../../model/alerts/alerts.ts';
 import { compareSeverity } from '../../model/basics/severity.ts';
 import { causeNote } from '../../model/causes/cause-words.ts';
+import { lastedText } from '../../model/happenings/words.ts';
 import type { Alert, EventEntry } from '../../model/view/finding.ts';
 import { inShortNames } from '../../model/view/short-view.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -98,7 +99,7 @@ function standsForActive(event: EventEntry, active: ReadonlyMap<string, Alert>):
 function alertEntry(alert: Alert, { view, state, look, now }: PaneProps): Entry {
   const { severity, text } = alert.finding;
   const holds = hasFinding(alert, view);
-  const lasted = duration(Math.round((now - alert.raisedAt) / 1000));
+  const lasted = lastedText(duration(Math.round((now - alert.raisedAt) / 1000)), alert.wasFound);
   const quiet = state.acknowledged.includes(alert.key) || !holds;
   return {
     at: alert.raisedAt,

@@ -1,4 +1,5 @@
 import { clockTime } from '../../model/basics/clock.ts';
+import { lastedText } from '../../model/happenings/words.ts';
 import type { Happening } from '../../model/view/happening.ts';
 import { width } from '../../text/width.ts';
 import type { Line, PaneProps, Span, Tone } from '../pane.ts';
@@ -8,11 +9,11 @@ import { cell, foreign, row, signOfSeverity, signSpan, span, widthOf } from './r
 
 /** One line that never wraps: when, a sign, as much as fits of what it was, and how long. `isExact` adds the seconds and "still". */
 export function happeningLine(happening: Happening, props: PaneProps, isExact: boolean): Line {
-  const { at, endedAt, kind } = happening;
+  const { at, endedAt, kind, wasFound } = happening;
   const { columns, look, now } = props;
   const tone = toneOf(happening, props);
   const lead = [span(`${clockTime(at).slice(0, isExact ? 8 : 5)} `, 'dim'), signOf(happening, tone, props)];
-  const lasted = duration(Math.max(0, Math.round(((endedAt ?? now) - at) / 1000)));
+  const lasted = lastedText(duration(Math.max(0, Math.round(((endedAt ?? now) - at) / 1000))), wasFound);
   const howLong = endedAt === at ? '' : ` ${lasted}${isExact && endedAt === undefined ? ', still' : ''}`;
   const room = Math.max(0, columns - widthOf(lead));
   const texts = textsOf(happening).map((text) => foreign(text, look));

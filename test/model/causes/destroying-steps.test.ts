@@ -67,7 +67,11 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Remove them with etcdctl del --prefix', 'the keys of etcdoc itself'],
   // A process
   ['kill and start it again only when the host is well', 'it hangs, and keeps its data'],
+  ['when you restore the next time, give etcdutl --bump-revision', 'it tells nobody to restore'],
+  ['--force-new-cluster must go before it starts again', warns],
+  ['See that --force-new-cluster is not set any more', warns],
   // No steps
+  ['the data is empty', noStep],
   ['remove a member or change a data directory before that is known', warns],
   ['restore nothing before that', warns],
   ['Delete no data and restore nothing before that is known', warns],

@@ -20,7 +20,9 @@ import { neverStarted } from './troubles/never-started.ts';
 import { peerCertificate } from './troubles/peer-certificate.ts';
 import { proxySet } from './troubles/proxy-set.ts';
 import { requestsRefused } from './troubles/requests-refused.ts';
+import { sameName } from './troubles/same-name.ts';
 import { timeoutsDiffer } from './troubles/timeouts-differ.ts';
+import { wentBack } from './troubles/went-back.ts';
 import { all, type MemberPlans, peersPage, rttPage, samplesUntil, slowPage } from './views.ts';
 
 type Incident = readonly ClusterSample[];
@@ -107,6 +109,8 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'never-started': neverStarted,
   'endpoints-unlisted': endpointsUnlisted,
   'proxy-set': proxySet,
+  'went-back': wentBack,
+  'same-name': sameName,
   'slow-disk': [
     incident(20, (at) => ({ a: { page: slowPage(at, 0.064, 0.128) } })),
     incident(

@@ -49,7 +49,7 @@ describe('a limit on a metric', () => {
       ['limit-cpuCores', true],
       ['limit-watchers', false],
     ]);
-    expect(events.map(({ text }) => text)).toContain('watchers is well again after 10 s (max 120)');
+    expect(events.map(({ text }) => text)).toContain('watchers is well again after at least 10 s (max 120)');
   });
 
   test('that cannot be measured has not passed', () => {

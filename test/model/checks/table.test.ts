@@ -9,6 +9,8 @@ import { every, viewOf } from './check-findings.ts';
 const withoutMetrics: readonly CheckId[] = [
   'member-down',
   'member-unstarted',
+  'went-back',
+  'same-name',
   'quorum-lost',
   'quorum-margin',
   'no-leader',

@@ -49,12 +49,8 @@ const withAlarms = (...errors: string[]): MemberPlan => ({ page: pageAfter(100),
 
 describe('while an alarm is on', () => {
   test.each([
-    [
-      'alarm:CORRUPT ',
-      'NO WRITES',
-      /^Writes and deletes fail since \S+ \(0s\)\. Reads work, and may differ from member to member\.$/,
-    ],
-    ['alarm:NOSPACE', 'NO WRITES', /^Writes fail since \S+ \(0s\)\. Reads and deletes still work\.$/],
+    ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, and may differ from member to member\.$/],
+    ['alarm:NOSPACE', 'NO WRITES', /^Writes fail\. Reads and deletes still work\.$/],
     ['alarm:3 ', 'AT RISK', /^Whether writes work is not known from here\.$/],
   ])('%s: nothing says that writes work', (error, badge, effect) => {
     const told = withAlarms(error);

@@ -63,7 +63,7 @@ test('a member that has just gone is told as that, also where two of five may fa
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))));
   const { badge, headline, others, dont } = diagnosisOf(monitor.latest ?? clusterView([]));
-  expect([badge.word, headline, others]).toEqual(['DEGRADED', 'e does not answer: a restart, or a failure.', []]);
+  expect([badge.word, headline, others]).toEqual(['UNHEALTHY', 'e does not answer: a restart, or a failure.', []]);
   expect(dont).toContain('take another voter down');
 });
 

@@ -7,7 +7,8 @@ import { evaluate } from '../../metrics/evaluate-recipe.ts';
 import { metricContextAt } from '../../metrics/evaluation.ts';
 import { partsOf } from '../../metrics/recipe.ts';
 import { type MetricId, registry } from '../../metrics/registry.ts';
-import { answered, isHidden, labelOf, unstarted } from '../../sample/access.ts';
+import { answered, isHidden, unstarted } from '../../sample/access.ts';
+import { labelAmong } from '../../sample/labels.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { createSpans, type Spans } from './spans.ts';
@@ -93,7 +94,7 @@ export function createMemberPeriod(id: string): MemberCounter {
       const member = moment.member(id);
       const state = member && stateOf(moment, member);
       away.add(moment, state && state === 'away');
-      if (member) label = labelOf(member);
+      if (member) label = labelAmong(moment.sample.members, member);
       if (!member || !state) return [];
       wasAsked = true;
       if (lastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;

@@ -1,0 +1,27 @@
+import { answered, tellsNothing } from '../sample/access.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { Finding } from '../view/finding.ts';
+
+/** The first samples show no rate, and nothing that has to last: when they look well, that says little. */
+const blindMs = 3000;
+/** What is found later has begun while we looked. */
+const longestMs = 15_000;
+
+/**
+ * Takes the samples one after the other, and tells whether what is found in one may have been so before we looked. While nobody answers nothing is
+ * seen: then the first look begins anew.
+ */
+export function createFirstLook(): (facts: Facts, findings: readonly Finding[], ms: number) => boolean {
+  let first: { readonly ms: number; readonly answering: number } | undefined;
+  let isOver = false;
+  return ({ members }, findings, ms) => {
+    const answering = members.filter(({ sample }) => answered(sample)).length;
+    first ??= { ms, answering };
+    // That a member went was seen.
+    isOver ||= answering < first.answering || ms - first.ms > longestMs;
+    const isOn = !isOver;
+    isOver ||= ms - first.ms >= blindMs && findings.every(({ severity }) => severity === 'info');
+    if (members.every(({ sample }) => tellsNothing(sample))) [first, isOver] = [undefined, false];
+    return isOn;
+  };
+}

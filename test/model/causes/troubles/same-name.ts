@@ -1,0 +1,8 @@
+import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+import { samplesUntil } from '../views.ts';
+
+/** The same samples, in which every member has the name that etcd gives without --name. */
+export const namedAlike = (samples: readonly ClusterSample[]): readonly ClusterSample[] =>
+  samples.map((sample) => ({ ...sample, members: sample.members.map((member) => ({ ...member, name: 'default' })) }));
+
+export const sameName: readonly (readonly ClusterSample[])[] = [namedAlike(samplesUntil(4, () => ({})))];

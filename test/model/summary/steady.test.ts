@@ -1,0 +1,95 @@
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { checkReport } from '../../../src/report/check-report.ts';
+import { checkText } from '../../../src/report/check-text.ts';
+import { incidents } from '../causes/incidents.ts';
+import { namedAlike } from '../causes/troubles/same-name.ts';
+import { all, samplesUntil, slowPage, viewAfter, viewOf } from '../causes/views.ts';
+import { idOf, pageAfter } from '../samples.ts';
+
+/** The words of line 1, each once for as long as it stood. */
+function wordsOf(samples: readonly ClusterSample[]): string[] {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const words = samples.map((sample) => diagnosisOf(monitor.push(sample)).badge.word);
+  return words.filter((word, at) => word !== words[at - 1]);
+}
+
+describe('what was found ends when it is over', () => {
+  test('a runaway writer', async () => {
+    const file = join(import.meta.dirname, '../../fixtures/writers/runaway-flaps.ndjson.gz');
+    const samples: ClusterSample[] = [];
+    for await (const sample of readSamples(file)) samples.push(sample);
+    expect(wordsOf(samples)).toEqual(['HEALTHY', 'DEGRADED', 'HEALTHY']);
+  });
+  const slowDisk = (isMissing: (at: number) => boolean) =>
+    samplesUntil(60, (at) => ({ b: { page: !isMissing(at) && slowPage(at, 0.016, 0.004) } }));
+  test('a slow disk whose metrics are missing for a moment', () => {
+    expect(wordsOf(slowDisk((at) => at === 30 || at === 32))).toEqual(['HEALTHY', 'DEGRADED']);
+  });
+  test('what cannot be measured for longer is not said to be so', () => {
+    expect(viewOf(slowDisk((at) => at >= 30)).findings.map(({ check }) => check)).toEqual(['metrics-unavailable']);
+  });
+});
+
+describe('since when', () => {
+  const full = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
+  const fullFrom = (from: number) =>
+    viewAfter(
+      30,
+      all((at) => ({ page: pageAfter(at), status: at >= from ? full : {} })),
+    );
+  const endOfAbsence = (from: number, to: number) =>
+    viewAfter(30, (at) => (at >= from && at < to ? { c: 'down' } : {})).events.find(
+      ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
+    )?.text;
+  test('is not known of what was so at the first look', () => {
+    expect(diagnosisOf(fullFrom(0)).effect).toMatch(/^Writes fail for at least 30s\. /);
+    expect(fullFrom(0).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBe(true);
+    expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
+  });
+  test('is known of what began later', () => {
+    expect(diagnosisOf(fullFrom(10)).effect).toMatch(/^Writes fail since \d\d:\d\d:10 \(20s\)\. /);
+    expect(fullFrom(10).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBeUndefined();
+    expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
+  });
+});
+
+test('a trifle does not stand beside a member that is down', () => {
+  const slow = (at: number) => ({ page: pageAfter(at, { etcd_server_heartbeat_send_failures_total: at * 0.15 }) });
+  const view = viewAfter(40, (at) => ({ a: slow(at), ...(at >= 10 && { c: 'down' }) }));
+  expect(view.findings).toContainEqual(expect.objectContaining({ check: 'heartbeat-failures', severity: 'warning' }));
+  expect(diagnosisOf(view)).toMatchObject({ headline: 'c is down.', others: [] });
+});
+
+test('check begins a line with the word of top, whatever the cause', () => {
+  for (const samples of Object.values(incidents).flat()) {
+    const view = viewOf(samples);
+    const { word } = diagnosisOf(view).badge;
+    expect(checkText(view, { failOn: 'critical' }).split('\n').slice(0, 3).join('\n')).toMatch(
+      new RegExp(`^${word}[:,]`, 'm'),
+    );
+  }
+});
+
+test('check says in its first lines what its look was too short for', () => {
+  const [, , third] = checkText(
+    viewAfter(4, () => ({})),
+    { failOn: 'critical' },
+  ).split('\n');
+  expect(third).toMatch(/^Not judged in 4s: .*unusual writes/);
+});
+
+test('members of one name are told apart for people, and keep their name for programs', () => {
+  const view = viewOf(namedAlike(samplesUntil(30, (at) => (at < 10 ? {} : { c: 'down' }))));
+  expect(diagnosisOf(view).headline).toBe(`default:${idOf('c')} is down.`);
+  expect(view.findings.map(({ text }) => text)).toContain('3 members are named default');
+  expect(checkReport(view, { failOn: 'critical' }).members.map(({ name }) => name)).toEqual([
+    'default',
+    'default',
+    'default',
+  ]);
+});
