@@ -1,6 +1,6 @@
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
-import { troubles } from '../troubles/troubles.ts';
+import { recordedTroubles } from '../troubles/troubles.ts';
 
 /** What etcdoc is to say of an incident: the cause it names first, or none above info. */
 export type Expected = {
@@ -46,7 +46,7 @@ export const expected: readonly Expected[] = [
   { name: 'expiring-certificate', cause: 'certificate' },
   { name: 'foreign-endpoint', cause: 'cluster-mismatch' },
   { name: 'clock-drift', cause: 'clock-drift' },
-  ...Object.entries(troubles).map(([name, { cause, also, before, calm, thresholds }]) => ({
+  ...recordedTroubles.map(([name, { cause, also, before, calm, thresholds }]) => ({
     name,
     cause,
     also,

@@ -1,10 +1,10 @@
 import type { Trouble } from '../troubles/trouble.ts';
-import { troubles } from '../troubles/troubles.ts';
+import { recordedTroubles } from '../troubles/troubles.ts';
 import type { Play, PlayStage } from './play.ts';
 
 /** The troubles that people have reported, as incidents. */
 export const reported: Readonly<Record<string, Play>> = Object.fromEntries(
-  Object.entries(troubles).map(([name, trouble]) => [name, playOf(trouble)]),
+  recordedTroubles.map(([name, trouble]) => [name, playOf(trouble)]),
 );
 
 function playOf({ cluster, load, isFound, begin, lingers }: Trouble): Play {

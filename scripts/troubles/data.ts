@@ -13,7 +13,7 @@ export const data: Troubles = {
   'large-packets-to-one': {
     words: 'only small packets reach one follower',
     reports: ['kubernetes/kubeadm#1353'],
-    cause: 'entries-not-stored',
+    sameAs: 'small-packets-only',
     ...largeWrites,
     begin: async (cluster) => {
       const member = await someFollower(cluster);
@@ -25,7 +25,7 @@ export const data: Troubles = {
   'large-packets-to-all': {
     words: 'only small packets reach the followers: nothing is committed',
     reports: ['hcloud-k8s/terraform-hcloud-kubernetes#450'],
-    cause: 'entries-not-stored',
+    sameAs: 'nothing-committed',
     ...largeWrites,
     begin: async (cluster) => {
       const leader = await currentLeader(cluster);
@@ -37,8 +37,8 @@ export const data: Troubles = {
     words: 'an older snapshot is restored, and then the newest one',
     reports: ['kubernetes/kubernetes#118501', 'etcd-io/etcd#16028'],
     cause: 'went-back',
-    // Nobody answers while it is restored.
-    before: ['no-answer', 'quorum-lost'],
+    // Nobody answers while it is restored, and then a cluster with another id does.
+    before: ['no-answer', 'quorum-lost', 'cluster-mismatch'],
     load: { putsPerSecond: 0, rangesPerSecond: 20 },
     begin: async (cluster) => {
       await putKeys(cluster, 'old', 20);

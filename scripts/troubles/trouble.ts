@@ -6,6 +6,8 @@ export type Trouble = State &
   Omit<Expected, 'name'> & {
     /** The public threads that tell of it: `etcd-io/etcd#2618`. */
     readonly reports: readonly string[];
+    /** The incident that is the same trouble, where there is one: it is not recorded twice. */
+    readonly sameAs?: string;
     /** Seconds after its end in which it may still be told, and why; 20 unless given. */
     readonly lingers?: readonly [seconds: number, why: string];
   };

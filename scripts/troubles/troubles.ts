@@ -9,3 +9,6 @@ import type { Troubles } from './trouble.ts';
 
 /** ★ The troubles, by their names in the gallery and among the incidents. */
 export const troubles: Troubles = { ...addresses, ...starts, ...ends, ...clients, ...membership, ...hosts, ...data };
+
+/** Those that are incidents of their own. */
+export const recordedTroubles = Object.entries(troubles).filter(([, { sameAs }]) => sameAs === undefined);

@@ -2,7 +2,6 @@ import type { CheckId } from '../basics/check-id.ts';
 import type { Moment } from '../history/moment.ts';
 import { seesLeader, votersOf } from '../sample/access.ts';
 import { alarmsIn, hasAlarm } from '../sample/alarms.ts';
-import type { ClusterSample } from '../sample/sample.ts';
 
 /** The windows of these checks: for so long they still contain what failed during an outage. */
 const windowSeconds = 60;
@@ -14,7 +13,7 @@ type EndedOutage = { readonly was: string; readonly seconds: number };
 const outages: readonly {
   readonly was: string;
   readonly checks: ReadonlySet<CheckId>;
-  readonly holds: (sample: ClusterSample, id: string) => boolean;
+  readonly holds: (then: Moment, id: string) => boolean;
 }[] = [
   {
     was: 'there was no leader',
@@ -22,20 +21,25 @@ const outages: readonly {
       ...(['grpc-failed', 'grpc-slow', 'slow-apply', 'slow-read-index', 'linearizable-read'] as const),
       ...(['proposals-failed', 'proposals-pending', 'heartbeat-failures', 'peer-disconnected'] as const),
     ]),
-    holds: (sample, id) => {
+    holds: ({ sample }, id) => {
       const { healthy, needed } = votersOf(sample);
       return healthy < needed || sample.members.some((member) => member.id === id && seesLeader(member) === false);
     },
   },
   {
+    was: 'nothing was committed',
+    checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed'] as const),
+    holds: (then) => then.changes('commitsNothing').at(-1)?.value !== undefined,
+  },
+  {
     was: 'the database was full',
     checks: new Set(['grpc-failed'] as const),
-    holds: (sample) => alarmsIn(sample).some(({ type }) => type === 'NOSPACE'),
+    holds: ({ sample }) => alarmsIn(sample).some(({ type }) => type === 'NOSPACE'),
   },
   {
     was: 'an alarm was on',
     checks: new Set(['grpc-failed'] as const),
-    holds: hasAlarm,
+    holds: ({ sample }) => hasAlarm(sample),
   },
   {
     was: 'it did not answer',
@@ -43,14 +47,14 @@ const outages: readonly {
       ...(['grpc-failed', 'grpc-slow', 'slow-apply', 'slow-read-index'] as const),
       ...(['proposals-failed', 'proposals-pending'] as const),
     ]),
-    holds: ({ members }, id) => members.some((member) => member.id === id && member.status === undefined),
+    holds: ({ sample }, id) => sample.members.some((member) => member.id === id && member.status === undefined),
   },
 ];
 
 /** The last outage from which a finding of this check may still come; undefined while the outage lasts. */
 export function endedOutage(moment: Moment, check: CheckId, id: string): EndedOutage | undefined {
   for (const { was, checks, holds } of outages) {
-    const last = checks.has(check) ? moment.last(({ sample }) => holds(sample, id), windowSeconds) : undefined;
+    const last = checks.has(check) ? moment.last((then) => holds(then, id), windowSeconds) : undefined;
     if (last && last !== moment) return { was, seconds: moment.secondsSince(last) };
   }
   return undefined;
