@@ -1,5 +1,4 @@
 import { formatInteger } from '../basics/format.ts';
-import { isLoopback } from '../basics/loopback.ts';
 import type { Optional, Step } from '../basics/step.ts';
 import {
   type ForeignCluster,
@@ -8,14 +7,15 @@ import {
   isThisClearlyMeant,
   sizeText,
 } from '../checks/other-clusters.ts';
-import { hostIn } from '../commands/endpoint.ts';
+import { isLearner } from '../sample/access.ts';
 import { neverWritten } from '../sample/meant-cluster.ts';
 import type { OtherCluster } from '../sample/sample.ts';
 import type { Finding } from '../view/finding.ts';
+import { awayVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, type PossibleCause } from './cause-row.ts';
 import { findingsOf, leaderOrVoter } from './evidence.ts';
-import { initialClusterFlag } from './initial-cluster.ts';
+import { addSteps, joinAnew, joinFlags } from './join-steps.ts';
 
 /** Endpoints that belong to another cluster. Which one is the wrong one is said only where that is beyond doubt. */
 export const clusterMismatch: CauseRow = {
@@ -64,21 +64,24 @@ function foreignEndpoint(
 ): PossibleCause {
   const isEmpty = isClear && says !== undefined && neverWritten(says);
   const voter = leaderOrVoter(context.view);
+  const isNamed = says?.name && !context.view.members.some(({ label }) => label === says.name);
+  // A voter that was added counts from that moment on.
+  const isWhatIsMissing = seat && !isLearner(seat.sample) && awayVoters(context.view).length === 1;
   return {
     about: { id: finding.subject, label: finding.subjectName },
     confidence: 'high',
     headline: seat
-      ? `${finding.subjectName} was added to this cluster, but runs as one of its own.`
+      ? `${isNamed ? says.name : finding.subjectName} was added, but runs as a cluster of its own.`
       : `${finding.subjectName} belongs to another cluster.`,
     dont: isClear ? 'change anything on the members of this cluster' : changeNothing,
     support: [finding],
-    // A voter that was added counts from that moment on.
-    consequences: seat && ['quorum-margin'],
+    consequences: isWhatIsMissing ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
     evidence: [
-      finding.text,
-      seat
-        ? 'it was started with --initial-cluster-state new'
-        : detail('a wrong endpoint in the list, or a member that was started as a cluster of its own by mistake'),
+      seat && 'it was started with --initial-cluster-state new',
+      says && `that cluster: ${sizeText(says)}`,
+      says ? detail(finding.text) : finding.text,
+      seat === undefined &&
+        detail('a wrong endpoint in the list, or a member that was started as a cluster of its own by mistake'),
     ],
     against: 'not down: it answers, with another cluster id',
     steps: [
@@ -147,37 +150,8 @@ function joinSteps(
   if (seat === undefined)
     return [`if it should be a member of this cluster: ${emptying}`, ...addSteps(context, name, peerUrls)];
   if (context.commands.addsMembers) return [emptying, joinAnew];
-  const members = context.view.members.map(({ id, sample }) => (id === seat.id ? { ...sample, name } : sample));
-  const flag = initialClusterFlag(members) ?? 'the --initial-cluster that member add has printed';
-  return [emptying, `start it again with --initial-cluster-state existing and ${flag}`];
+  return [emptying, `start it again with ${joinFlags(context, seat, name)}`];
 }
-
-const joinAnew = 'let its host join this cluster anew: the distribution adds the member itself';
-
-/** As a learner it cannot take the quorum away while it is not there yet. */
-function addSteps(context: CauseContext, name: string, peerUrls: readonly string[]): readonly Optional<Step>[] {
-  if (context.commands.addsMembers) return [joinAnew];
-  const voter = leaderOrVoter(context.view);
-  // Others would look for it on their own hosts.
-  const isLocal = peerUrls.some((url) => isLoopback(hostIn(url) ?? '')) && !isOnThisHost(context);
-  const isTaken = context.view.members.some(({ sample, access }) => sample.name === name && access !== 'down');
-  const urls = peerUrls.length === 0 || isLocal ? 'PEER_URL' : peerUrls.join(',');
-  return [
-    voter &&
-      context.commands.etcdctl(
-        voter,
-        'member add',
-        isTaken ? 'OTHER_NAME' : name || 'NAME',
-        '--learner',
-        `--peer-urls=${urls}`,
-      ),
-    'start it again with what this has printed, and promote it once it has caught up',
-  ];
-}
-
-/** Whether the peers of this cluster talk on one host, as on a host for tests. */
-const isOnThisHost = ({ view }: CauseContext): boolean =>
-  view.members.every(({ sample }) => sample.peerUrls.every((url) => isLoopback(hostIn(url) ?? '')));
 
 /** Who has written to a cluster may need it, whatever it was started for. */
 const keepsData = (says: OtherCluster | undefined): string =>

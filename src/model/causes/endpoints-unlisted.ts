@@ -1,8 +1,97 @@
-import type { CauseRow } from './cause-row.ts';
+import { type Optional, onHost, type Step } from '../basics/step.ts';
+import { areAllAwaited, namedEndpoints, unlistedEndpoints, unlistedText } from '../checks/unlisted-endpoints.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { endpointOf, hostIn } from '../commands/endpoint.ts';
+import type { EndpointSample } from '../sample/sample.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, type CauseRow, type Detailed, detail, type PossibleCause } from './cause-row.ts';
+import { findingsOf, leaderOrVoter } from './evidence.ts';
+import { addSteps } from './join-steps.ts';
 
+/** Endpoints that a person gave, and at which no member answers: the list is wrong, or the cluster has forgotten members. */
 export const endpointsUnlisted: CauseRow = {
   id: 'endpoints-unlisted',
   title: 'endpoints of no member',
-  reads: '',
-  find: () => [],
+  reads: 'the endpoints that were given, their errors, and the member list',
+  namedBy: ['unlisted-endpoint'],
+  find: (context) => {
+    const { view, moment } = context;
+    const support = findingsOf(context, ['unlisted-endpoint']);
+    const isAwaited = () => findingsOf(context, ['member-unstarted']).length > 0 && areAllAwaited(view, moment);
+    if (support.length === 0 || isAwaited()) return [];
+    const unlisted = unlistedEndpoints(view, moment);
+    const voter = leaderOrVoter(view);
+    // A name that does not resolve, or another program, is no sign of a member that has ended.
+    const mayHaveRun = unlisted.filter(({ error }) => ['refused', 'timeout', 'other'].includes(error.kind));
+    const told =
+      view.quorum.voters === 1 && voter?.role === 'leader' && mayHaveRun.length > 1
+        ? leftAlone(context, voter, unlisted)
+        : wrongList(context, voter, unlisted);
+    return { confidence: 'high', support, ...told };
+  },
 };
+
+type Told = Pick<PossibleCause, 'headline' | 'effect' | 'evidence' | 'steps' | 'dont'>;
+
+/** The cluster may be as it is meant to be. */
+function wrongList(
+  { view, commands }: CauseContext,
+  voter: MemberView | undefined,
+  unlisted: readonly EndpointSample[],
+): Told {
+  const own = view.members.flatMap((member) => (member.role === 'learner' ? [] : (endpointOf(member) ?? [])));
+  return {
+    headline: `${unlistedText(view, unlisted.length)}.`,
+    evidence: [
+      ...errorsOf(unlisted),
+      'the address may be wrong, or its member was removed from the member list',
+      detail('clients that have the same list lose time there, or fail'),
+    ],
+    steps: [
+      `correct the list, here and in the clients: the members are at ${own.join(',')}`,
+      voter && { ...commands.etcdctl(voter, 'member list'), remark: 'is a member missing?' },
+      'if one is missing: keep its data directory until it is certain that all data is here',
+    ],
+  };
+}
+
+/** One voter, where a person expects three or more. */
+function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly EndpointSample[]): Told {
+  const { view, commands } = context;
+  const { label } = voter;
+  const places = unlisted.map(({ endpoint }) => ({ label: hostIn(endpoint) ?? endpoint, sample: { endpoint } }));
+  const [first] = places;
+  return {
+    headline: `${label} is alone: ${unlistedText(view, unlisted.length)}.`,
+    effect: `Reads and writes work through ${label}. If it fails, etcd stops.`,
+    dont: 'delete the data of the others: they may have writes that it lacks',
+    evidence: [
+      `${label} may have been started with --force-new-cluster, or restored`,
+      ...errorsOf(unlisted),
+      'or the others were removed, and the list is old',
+    ],
+    steps: [
+      onHost(voter, "ps -o args= -C etcd | grep -o 'force-new-cluster.*' | head", 'or its unit, or config file'),
+      'take that flag out: at each start it makes the member forget all others',
+      commands.etcdoc('snapshot backup.db', undefined, voter),
+      first && detail(commands.logs(first)),
+      `only if ${label} has all data that is needed: move the data directories of the others aside, and add one after the other`,
+      ...addAgain(context, voter, first?.sample.endpoint ?? ''),
+    ],
+  };
+}
+
+/** On a host of its own a member has the peer port that the voter has. */
+function addAgain(context: CauseContext, voter: MemberView, endpoint: string): readonly Optional<Detailed<Step>>[] {
+  const [peerUrl = ''] = voter.sample.peerUrls;
+  const [own = '', host = ''] = [peerUrl, endpoint].map(hostIn);
+  const isPlain = own !== host && shellWord(host) === host && ![own, host].some((one) => one.includes(':'));
+  return addSteps(context, '', isPlain ? [peerUrl.replace(`//${own}`, `//${host}`)] : []).map(detail);
+}
+
+/** Most errors name the address themselves. */
+const errorsOf = (unlisted: readonly EndpointSample[]): readonly Optional<Detailed<string>>[] =>
+  unlisted.map(({ endpoint, error }, at) => {
+    const text = error.text.includes(endpoint.replace(/^\w+:\/\//, '')) ? error.text : `${endpoint}: ${error.text}`;
+    return at < namedEndpoints ? text : detail(text);
+  });

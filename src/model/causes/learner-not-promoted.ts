@@ -1,8 +1,49 @@
-import type { CauseRow } from './cause-row.ts';
+import { formatDuration } from '../basics/format.ts';
+import { startSeconds } from '../basics/longest-times.ts';
+import { forgottenSeconds } from '../checks/voters.ts';
+import { learnerWait } from '../history/learner-wait.ts';
+import { seesLeader } from '../sample/access.ts';
+import { type CauseRow, detail } from './cause-row.ts';
+import { findingsOf } from './evidence.ts';
+import { noOtherLearner } from './join-steps.ts';
 
+/** A distribution that adds members promotes them within this time. */
+const promotedSeconds = 60;
+
+/** A learner that has caught up, and that nobody makes a voter. */
 export const learnerNotPromoted: CauseRow = {
   id: 'learner-not-promoted',
   title: 'learner not promoted',
-  reads: '',
-  find: () => [],
+  reads: 'raft index of the learner over time, and its start time',
+  namedBy: ['learner'],
+  find: (context) => {
+    const { moment, view, commands } = context;
+    const leader = view.members.find(({ role }) => role === 'leader');
+    return view.members.flatMap((member) => {
+      if (member.role !== 'learner' || leader === undefined || !seesLeader(member.sample)) return [];
+      const support = findingsOf(context, ['learner'], member.id);
+      const { seconds, mayBeLonger } = learnerWait(moment, member.id, forgottenSeconds);
+      const isJoining = !mayBeLonger && seconds < (commands.addsMembers ? promotedSeconds : startSeconds);
+      if (support.length === 0 || isJoining) return [];
+      const { voters } = view.quorum;
+      const waited = seconds < startSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
+      return {
+        about: member,
+        confidence: 'high',
+        headline: `The learner ${member.label} has caught up, and is not promoted.`,
+        effect: `Reads and writes work, with ${voters} ${voters === 1 ? 'voter' : 'voters'} and not ${voters + 1}.`,
+        support,
+        evidence: [
+          `it has run as a learner${waited}: no vote, and it refuses most requests`,
+          commands.addsMembers && 'a distribution promotes the learners that it adds: its log says why it has not',
+          noOtherLearner,
+          detail(`its id is ${member.id}, its raft index ${member.sample.status?.raftIndex}`),
+        ],
+        steps: [
+          commands.etcdctl(leader, 'member promote', member.id),
+          voters === 1 && 'then add a third member: with two voters the loss of either stops all writes',
+        ],
+      };
+    });
+  },
 };

@@ -1,10 +1,10 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
+import { caughtUpEntries } from '../history/learner-wait.ts';
 import { trueForSeconds } from '../history/member-state.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
 
-/** A learner this far behind that has made no progress for this long does not catch up by itself. */
-const behindEntries = 100;
+/** A learner that is behind and has made no progress for this long does not catch up by itself. */
 const standstillSeconds = 15;
 
 /** While it receives a snapshot, its raft index stands still, too. */
@@ -25,7 +25,7 @@ export const learnerStalled: CauseRow = {
       if (member.role !== 'learner' || index === undefined) return [];
       const lag = member.readings.raftIndexLag.value ?? 0;
       const still = trueForSeconds(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;
-      if (!stuck && (lag <= behindEntries || still < standstillSeconds)) return [];
+      if (!stuck && (lag <= caughtUpEntries || still < standstillSeconds)) return [];
       const { disconnectedPeers } = peerConnectionsOf(context, member.id);
       const voter = leaderOrVoter(context.view);
       return {

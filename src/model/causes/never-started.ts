@@ -1,8 +1,80 @@
-import type { CauseRow } from './cause-row.ts';
+import { type Optional, type Step, saidBefore } from '../basics/step.ts';
+import { isJustAdded } from '../checks/member-unstarted.ts';
+import { areAllAwaited } from '../checks/unlisted-endpoints.ts';
+import { hostIn } from '../commands/endpoint.ts';
+import { isLearner } from '../sample/access.ts';
+import type { Finding } from '../view/finding.ts';
+import { awayVoters, hasNoLeader } from '../view/quorum.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, type CauseRow, detail, type PossibleCause, slowRequests } from './cause-row.ts';
+import { findingsOf, leaderOrVoter } from './evidence.ts';
+import { joinFlags, noOtherLearner } from './join-steps.ts';
 
+/** A member that stands in the member list, and has never joined. */
 export const neverStarted: CauseRow = {
   id: 'never-started',
   title: 'member never started',
-  reads: '',
-  find: () => [],
+  reads: 'member list',
+  namedBy: ['member-unstarted'],
+  find: (context) =>
+    findingsOf(context, ['member-unstarted']).flatMap((finding) => {
+      const member = context.view.members.find(({ id }) => id === finding.subject);
+      return member === undefined || finding.severity === 'info' ? [] : unstartedMember(context, member, finding);
+    }),
 };
+
+function unstartedMember(context: CauseContext, member: MemberView, finding: Finding): PossibleCause {
+  const { view, moment, commands } = context;
+  const { id, sample } = member;
+  const isVoter = !isLearner(sample);
+  const isWhatIsMissing = isVoter && awayVoters(view).every(({ role }) => role === 'unstarted');
+  const stopsWrites = isWhatIsMissing && hasNoLeader(view);
+  const isJoining = isJustAdded(moment, id) && !stopsWrites;
+  const { voters, needed } = view.quorum;
+  const host = { label: hostIn(sample.peerUrls[0] ?? '') ?? 'its host', sample };
+  return {
+    about: member,
+    confidence: 'high',
+    severity: isJoining ? 'info' : undefined,
+    headline: `${isVoter ? 'Voter' : 'Learner'} ${id} was added, ${isJoining ? 'and has not started yet' : 'but has never started'}.`,
+    dont: isVoter && !stopsWrites ? 'take another voter down' : undefined,
+    support: [finding],
+    consequences: [
+      ...(isWhatIsMissing ? (['quorum-margin', 'even-members'] as const) : []),
+      ...(stopsWrites ? (['quorum-lost', 'no-leader', 'linearizable-read', ...slowRequests] as const) : []),
+      ...(areAllAwaited(view, moment) ? (['unlisted-endpoint'] as const) : []),
+    ],
+    evidence: [
+      isVoter ? `it counts for the quorum already: ${needed} of ${voters} voters are needed` : noOtherLearner,
+      `its peer URL is ${sample.peerUrls.join(', ')}`,
+      hasNoLeader(view) && 'without a quorum no member can be removed',
+    ],
+    steps: [
+      commands.addsMembers
+        ? `on ${host.label}: let the host finish joining; the distribution starts etcd itself`
+        : `start etcd there with --name NAME, ${joinFlags(context, member, 'NAME')}`,
+      ...(stopsWrites ? newClusterSteps(context) : [removal(context, member)]),
+      detail(
+        commands.logs(host, 'if etcd runs there: it may copy the data, reach no peer, or be a cluster of its own'),
+      ),
+    ],
+  };
+}
+
+function removal({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
+  const leader = view.members.find(({ role }) => role === 'leader');
+  return leader && saidBefore('or, only if no etcd is to run there', commands.etcdctl(leader, 'member remove', id));
+}
+
+/** The only voter that has ever run has all data, and can go on alone. */
+function newClusterSteps({ view, commands }: CauseContext): readonly Optional<Step>[] {
+  const voter = leaderOrVoter(view);
+  const started = view.members.filter(({ role }) => role !== 'unstarted' && role !== 'learner');
+  if (voter === undefined || started.length > 1) return [];
+  return [
+    `only if no etcd can run at that URL: save the data, and let ${voter.label} go on alone`,
+    commands.etcdoc('snapshot backup.db', undefined, voter),
+    commands.newCluster(voter) ??
+      `start ${voter.label} once with --force-new-cluster, then take that flag out again: it keeps its data`,
+  ];
+}

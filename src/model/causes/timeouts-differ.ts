@@ -1,8 +1,53 @@
-import type { CauseRow } from './cause-row.ts';
+import { namesOf } from '../basics/format.ts';
+import { onHost } from '../basics/step.ts';
+import { seesLeader } from '../sample/access.ts';
+import { type CauseRow, detail } from './cause-row.ts';
+import { findingsOf, onlyOne } from './evidence.ts';
 
+/** `sort` ends well also where neither flag is given. */
+const showFlags = "ps -o args= -C etcd | grep -oE '(heartbeat|election)-\\w+.[0-9]+' | sort";
+
+/** Members that lose a leader which the others keep: they wait for a shorter time than there is between its heartbeats. */
 export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
-  reads: '',
-  find: () => [],
+  reads: 'leader changes that each member has counted, against the term and the counts of the others',
+  chart: 'round-trip',
+  namedBy: ['leader-lost'],
+  find: (context) => {
+    const support = findingsOf(context, ['leader-lost']);
+    const { members } = context.view;
+    const losing = members.filter(({ id }) => support.some(({ subject }) => subject === id));
+    const leader = members.find(({ role }) => role === 'leader');
+    if (losing.length === 0 || leader === undefined) return [];
+    const names = namesOf(losing);
+    const one = onlyOne(losing);
+    const isWithout = losing.some(({ sample }) => seesLeader(sample) === false);
+    return {
+      about: one,
+      confidence: 'medium',
+      headline: `${names} ${one ? 'alone keeps' : 'keep'} losing the leader: timeouts may differ.`,
+      effect: `Reads and writes work; those through ${names} wait at each loss.`,
+      support,
+      consequences: [
+        'leader-changes',
+        ...(isWithout ? (['quorum-margin', 'split-view'] as const) : []),
+        ...losing.flatMap(({ id }) => findingsOf(context, ['no-leader', 'proposals-failed', 'slow-read-index'], id)),
+      ],
+      evidence: [
+        ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
+        `the election timeout there may be shorter than the heartbeat interval of ${leader.label}`,
+        `or the network of ${names} loses packets`,
+      ],
+      against: `not an election: ${leader.label} goes on leading`,
+      steps: [
+        onHost('on each host', showFlags),
+        'give all members the same --heartbeat-interval and --election-timeout; restart one at a time',
+        detail(
+          'where ps shows neither: ETCD_HEARTBEAT_INTERVAL and ETCD_ELECTION_TIMEOUT, or the config file; unless set they are 100 and 1000',
+        ),
+        context.commands.etcdoc('diagnose network', 'if they are the same already'),
+      ],
+    };
+  },
 };

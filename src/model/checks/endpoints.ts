@@ -1,6 +1,5 @@
 import { firstFew } from '../basics/first-few.ts';
 import { formatDuration } from '../basics/format.ts';
-import type { ErrorKind } from '../sample/sample.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check, CheckFinding } from './check.ts';
@@ -11,9 +10,9 @@ import {
   isThisClearlyMeant,
   sizeText,
 } from './other-clusters.ts';
+import { namedEndpoints } from './unlisted-endpoints.ts';
 
-/** How many endpoints the text names. */
-const namedEndpoints = 3;
+export { unlistedEndpointCheck } from './unlisted-endpoints.ts';
 
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
@@ -69,34 +68,6 @@ function noMemberAnswers(members: readonly MemberView[]): CheckFinding | [] {
     source: 'Status and /metrics of all members',
   };
 }
-
-/** What keeps an endpoint from answering at all. Who refuses our certificate or password has answered, and other checks say so. */
-const silences: ReadonlySet<ErrorKind> = new Set(['refused', 'timeout', 'dns', 'reset', 'other']);
-
-/** Only of endpoints that a person gave: what etcdoc found by itself may be old. */
-export const unlistedEndpointCheck: Check = {
-  id: 'unlisted-endpoint',
-  title: 'silent endpoint of no member',
-  reads: 'the endpoints that were given, and the member list',
-  forSeconds: 10,
-  evaluate: ({ members, endpoints, given, quorum: { voters } }) => {
-    const silent = endpoints.filter(({ error }) => silences.has(error.kind));
-    // An endpoint may be another address of a member that is down: then it says nothing new.
-    const down = members.filter(({ access, role }) => access === 'down' && role !== 'unstarted');
-    if (given === undefined || members.length === 0 || silent.length <= down.length) return [];
-    const names = silent.map(({ endpoint }) => endpoint);
-    return {
-      // One voter can have several addresses. More silent ones than voters are members that this cluster has lost from its list.
-      severity: silent.length > voters ? 'critical' : 'warning',
-      value: silent.length,
-      text: `${silent.length} of ${given.length} given endpoints ${silent.length === 1 ? 'is' : 'are'} silent and of no member: ${firstFew(names, namedEndpoints)}`,
-      remedy:
-        'If a member ran there, it was removed, or this cluster was restored or started with --force-new-cluster and has forgotten it: keep its data directory until it is certain that all data is here. Else take the endpoint out of the list.',
-      source: 'member list',
-    };
-  },
-  cleared: () => 'each given endpoint answers again, or is no longer asked',
-};
 
 export const clusterMismatchCheck: Check = {
   id: 'cluster-mismatch',

@@ -1,7 +1,55 @@
+import { formatDuration, howOften } from '../basics/format.ts';
+import { newLeaderSeconds } from '../basics/longest-times.ts';
+import { isBeyondBound } from '../basics/severity.ts';
+import { type Losses, lossesSeen, lossesSinceStart, runsAsLong } from '../history/leader-losses.ts';
+import { secondsWithoutLeader } from '../history/member-state.ts';
+import type { Moment } from '../history/moment.ts';
+import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
+
+/** A member may lose its leader once at its start. So many losses in this time are a fault. */
+const manyLosses = 2;
+const countedSeconds = 300;
+/** Losses of which the time is not known are over when none was seen for this long. */
+const overSeconds = 150;
 
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'one member loses its leader',
-  reads: '',
+  reads: 'leader changes that each member has counted, the term, start times; without metrics the Status',
+  ofMember: (member, { moment }, { members }) => {
+    const leader = members.find(({ role }) => role === 'leader');
+    if (leader === undefined || member.role !== 'follower') return undefined;
+    const losses = lossesOf(moment, member, leader);
+    if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;
+    return {
+      severity: 'warning',
+      value: losses.count,
+      threshold: manyLosses,
+      unit: 'count',
+      text: `lost the leader ${howOften(losses.count)} in ${formatDuration(Math.round(losses.seconds))}, while the others kept it`,
+      remedy:
+        'Give all members the same --heartbeat-interval and --election-timeout. If they have, look at the network of this member.',
+      source: 'etcd tuning guide: both values are the same for all members',
+    };
+  },
+  unknown: (_, member) => member?.access === 'down',
+  cleared: () => 'keeps its leader again',
 };
+
+/** The losses that we saw, or those that the counters prove; undefined where they are few, or may be long over. */
+function lossesOf(moment: Moment, member: MemberView, leader: MemberView): Losses | undefined {
+  const seen = lossesSeen(moment, member.id, countedSeconds);
+  const ever = { count: lossesSinceStart(moment, member.sample), seconds: member.readings.uptimeSeconds.value ?? 0 };
+  const isOften = ever.count >= manyLosses * Math.max(1, ever.seconds / countedSeconds);
+  // A leader that was started since may have other flags by now.
+  const mayGoOn =
+    runsAsLong(leader.sample, member.sample) && (ever.seconds <= countedSeconds || seen.seconds < overSeconds);
+  if (isOften && ever.count > seen.count && (seen.count > 0 || mayGoOn)) return ever;
+  return seen.count >= manyLosses ? seen : undefined;
+}
+
+/** The leader sends its heartbeats late, or none has arrived for longer than any interval is. */
+const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
+  isBeyondBound(leader.readings.heartbeatFailuresPerSecond.level) ||
+  (secondsWithoutLeader(moment, id) ?? 0) > newLeaderSeconds;

@@ -1,4 +1,5 @@
 import { type Step, saidBefore } from '../basics/step.ts';
+import type { Moment } from '../history/moment.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
@@ -10,11 +11,12 @@ export const memberUnstartedCheck: Check = {
   title: 'member never started',
   reads: 'member list',
   forSeconds: 60,
-  ofMember: (member, { etcdctl }, facts) => {
+  ofMember: (member, { etcdctl, moment }, facts) => {
     // Where it runs as another cluster, cluster-mismatch says it.
     if (member.role !== 'unstarted' || runsElsewhere(facts, member)) return undefined;
+    const isHarmless = isLearner(member.sample) || facts.quorum.canLose > 0;
     return {
-      severity: 'warning',
+      severity: isHarmless && isJustAdded(moment, member.id) ? 'info' : 'warning',
       text: `was added with the peer URL ${member.sample.peerUrls.join(', ')}, but has never started; ${isLearner(member.sample) ? 'meanwhile etcd takes no other learner' : 'it counts as a voter already'}`,
       remedy: unstartedRemedy(facts, member, etcdctl),
       source: 'etcd runtime reconfiguration guide',
@@ -23,6 +25,14 @@ export const memberUnstartedCheck: Check = {
   unknown: (facts, member) => member !== undefined && runsElsewhere(facts, member),
   cleared: () => 'is no longer an unstarted member',
 };
+
+/** From `member add` until etcd runs there, when all goes well. */
+const joinSeconds = 30;
+
+/** Whether we saw the member being added a moment ago. Of one that was there at our first look nobody tells the age. */
+export const isJustAdded = (moment: Moment, id: string): boolean =>
+  moment.last((then) => then.sample.clusterId !== undefined && then.member(id) === undefined, joinSeconds) !==
+  undefined;
 
 /** A member that takes the data of the others for the first time has no name yet, either. */
 function unstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {

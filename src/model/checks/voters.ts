@@ -1,9 +1,9 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
 import { saidBefore } from '../basics/step.ts';
+import { caughtUpEntries, learnerWait } from '../history/learner-wait.ts';
 import type { Moment } from '../history/moment.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import { isLearner } from '../sample/access.ts';
-import { furthestStatus } from '../sample/furthest-status.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, remedies, unmeasuredMembers } from './check.ts';
@@ -60,19 +60,18 @@ function withoutMembers({ members }: Facts): boolean {
 
 /** K3s and RKE2 remove a learner that makes no progress for this long. */
 const stuckSeconds = 300;
-/** A learner that is at most this many entries behind has caught up. */
-const caughtUpEntries = 100;
+/** K3s and RKE2 promote a learner within seconds. After this long somebody has forgotten it, and counts on one voter more than there is. */
+export const forgottenSeconds = 300;
 
 export const learnerCheck: Check = {
   id: 'learner',
   title: 'learner',
-  reads: 'Status of the member, raftIndexLag',
+  reads: 'Status of the member, raftIndexLag, its start time',
   ofMember: (member, context, { members }) => {
     if (!isLearning(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
     const leader = members.find(({ role }) => role === 'leader');
-    // K3s and RKE2 promote it within seconds. After this long somebody has forgotten it, and counts on one voter more than there is.
-    const isForgotten = secondsCaughtUp(context.moment, member.id) >= stuckSeconds;
+    const isForgotten = learnerWait(context.moment, member.id, forgottenSeconds).seconds >= forgottenSeconds;
     return {
       severity: isForgotten ? 'warning' : 'info',
       value: lag,
@@ -132,16 +131,6 @@ function secondsWithoutProgress(moment: Moment, id: string, bound: number): numb
     const status = then.member(id)?.status;
     return status && status.raftIndex === index;
   }, 2 * bound);
-}
-
-/** For how many seconds a learner has been in step with the others, up to about the bound. */
-function secondsCaughtUp(moment: Moment, id: string): number {
-  return moment.secondsWhile((then) => {
-    const { learner, status } = then.member(id) ?? {};
-    const furthest = furthestStatus(then.sample, 'raftIndex');
-    if (learner !== true || !status || !furthest) return false;
-    return furthest.raftIndex - status.raftIndex <= caughtUpEntries;
-  }, stuckSeconds);
 }
 
 const isLearning = ({ role, sample }: MemberView): boolean => role === 'learner' && sample.status !== undefined;

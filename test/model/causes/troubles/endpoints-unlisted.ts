@@ -1,3 +1,23 @@
-import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+import type { ClusterSample, ErrorKind } from '../../../../src/model/sample/sample.ts';
+import type { SamplePlan } from '../../samples.ts';
+import { samplesUntil } from '../views.ts';
 
-export const endpointsUnlisted: readonly (readonly ClusterSample[])[] = [];
+/** These hosts were given beside that of a, and fail. */
+export function givenBeside(hosts: string, kind: ErrorKind = 'refused'): Partial<SamplePlan> {
+  const failing = [...hosts].map((host) => `https://${host}:2379`);
+  const endpoints = failing.map((endpoint) => ({ endpoint, error: { kind, text: kind } }));
+  return { endpoints, given: ['https://a:2379', ...failing] };
+}
+
+export const endpointsUnlisted: readonly (readonly ClusterSample[])[] = [
+  samplesUntil(
+    4,
+    () => ({}),
+    () => givenBeside('x'),
+  ),
+  samplesUntil(
+    4,
+    () => ({ b: 'gone', c: 'gone' }),
+    () => givenBeside('xy'),
+  ),
+];
