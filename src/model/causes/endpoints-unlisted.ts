@@ -71,7 +71,7 @@ function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly 
       'or the others were removed, and the list is old',
     ],
     steps: [
-      onHost(voter, "ps -o args= -C etcd | grep -o 'force-new-cluster.*' | head", 'or its unit, or config file'),
+      onHost(voter, 'ps -o args= -C etcd | grep -o force-new-cluster | sort', 'or in its config'),
       'take that flag out: at each start it makes the member forget all others',
       commands.etcdoc('snapshot backup.db', undefined, voter),
       first && detail(commands.logs(first)),

@@ -1,5 +1,4 @@
 import { formatDuration } from '../basics/format.ts';
-import { startSeconds } from '../basics/longest-times.ts';
 import { forgottenSeconds } from '../checks/voters.ts';
 import { learnerWait } from '../history/learner-wait.ts';
 import { seesLeader } from '../sample/access.ts';
@@ -7,8 +6,9 @@ import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 import { noOtherLearner } from './join-steps.ts';
 
-/** A distribution that adds members promotes them within this time. */
-const promotedSeconds = 60;
+/** Who adds a learner promotes it within this time; a distribution looks less often. */
+const joinSeconds = 10;
+const distributionSeconds = 60;
 
 /** A learner that has caught up, and that nobody makes a voter. */
 export const learnerNotPromoted: CauseRow = {
@@ -23,10 +23,10 @@ export const learnerNotPromoted: CauseRow = {
       if (member.role !== 'learner' || leader === undefined || !seesLeader(member.sample)) return [];
       const support = findingsOf(context, ['learner'], member.id);
       const { seconds, mayBeLonger } = learnerWait(moment, member.id, forgottenSeconds);
-      const isJoining = !mayBeLonger && seconds < (commands.addsMembers ? promotedSeconds : startSeconds);
+      const isJoining = !mayBeLonger && seconds < (commands.addsMembers ? distributionSeconds : joinSeconds);
       if (support.length === 0 || isJoining) return [];
       const { voters } = view.quorum;
-      const waited = seconds < startSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
+      const waited = seconds < joinSeconds ? '' : ` for at least ${formatDuration(Math.floor(seconds))}`;
       return {
         about: member,
         confidence: 'high',

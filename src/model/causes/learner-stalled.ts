@@ -21,7 +21,7 @@ export const learnerStalled: CauseRow = {
     context.view.members.flatMap((member) => {
       const index = member.sample.status?.raftIndex;
       const support = findingsOf(context, ['learner-stuck', 'learner'], member.id);
-      const stuck = support.some(({ severity }) => severity !== 'info');
+      const stuck = support.some(({ check }) => check === 'learner-stuck');
       if (member.role !== 'learner' || index === undefined) return [];
       const lag = member.readings.raftIndexLag.value ?? 0;
       const still = trueForSeconds(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;

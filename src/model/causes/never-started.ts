@@ -52,7 +52,7 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
     steps: [
       commands.addsMembers
         ? `on ${host.label}: let the host finish joining; the distribution starts etcd itself`
-        : `start etcd there with --name NAME, ${joinFlags(context, member, 'NAME')}`,
+        : `start etcd at that URL with --name NAME, ${joinFlags(context, member, 'NAME')}`,
       ...(stopsWrites ? newClusterSteps(context) : [removal(context, member)]),
       detail(
         commands.logs(host, 'if etcd runs there: it may copy the data, reach no peer, or be a cluster of its own'),

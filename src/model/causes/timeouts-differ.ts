@@ -46,7 +46,8 @@ export const timeoutsDiffer: CauseRow = {
         detail(
           'where ps shows neither: ETCD_HEARTBEAT_INTERVAL and ETCD_ELECTION_TIMEOUT, or the config file; unless set they are 100 and 1000',
         ),
-        context.commands.etcdoc('diagnose network', 'if they are the same already'),
+        `if they are the same already, look at the network of ${names}`,
+        detail(context.commands.etcdoc('diagnose network')),
       ],
     };
   },

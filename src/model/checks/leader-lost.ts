@@ -5,7 +5,7 @@ import { type Losses, lossesSeen, lossesSinceStart, runsAsLong } from '../histor
 import { secondsWithoutLeader } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
 import type { MemberView } from '../view/view.ts';
-import type { Check } from './check.ts';
+import { type Check, withoutMetrics } from './check.ts';
 
 /** A member may lose its leader once at its start. So many losses in this time are a fault. */
 const manyLosses = 2;
@@ -33,6 +33,8 @@ export const leaderLostCheck: Check = {
       source: 'etcd tuning guide: both values are the same for all members',
     };
   },
+  // The Status shows only the losses that a sample happens to meet.
+  unmeasured: withoutMetrics,
   unknown: (_, member) => member?.access === 'down',
   cleared: () => 'keeps its leader again',
 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EndpointSample, ErrorKind, OtherCluster } from '../../../src/model/sample/sample.ts';
+import type { EndpointSample, OtherCluster } from '../../../src/model/sample/sample.ts';
 import { idOf, type SamplePlan } from '../samples.ts';
 import { textsOf } from '../steps.ts';
 import { type MemberPlans, named, viewAfter } from './views.ts';
@@ -11,10 +11,6 @@ const foreign = (host: string, cluster: OtherCluster): EndpointSample => ({
     text: `https://${host}:2379 belongs to another cluster (${cluster.id}, this one is 7)`,
   },
   cluster: { name: host, peerUrls: [`https://${host}:2380`], ...cluster },
-});
-const silent = (host: string, kind: ErrorKind = 'refused'): EndpointSample => ({
-  endpoint: `https://${host}:2379`,
-  error: { kind, text: 'no answer' },
 });
 const given = ['a', 'b', 'c', 'd'].map((host) => `https://${host}:2379`);
 
@@ -40,7 +36,7 @@ test('a member that was added and runs as a cluster of its own is one finding, w
   expect(view.findings[0]?.text).toMatch(
     /: 1 voter, no key was ever written to it; \w+ was added for it and has never started$/,
   );
-  expect(cause?.headline).toBe('https://d:2379 was added to this cluster, but runs as one of its own.');
+  expect(cause?.headline).toBe('d was added, but runs as a cluster of its own.');
   expect(steps).toEqual([
     'stop the etcd at https://d:2379, and empty the data directory of that one: no key was ever written to it (revision 1)',
     'start it again with --initial-cluster-state existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=https://c:2380,d=https://d:2380',
@@ -97,18 +93,4 @@ test('a member that lost its data directory is one finding; it is removed only w
   expect(steps[2]).toMatch(new RegExp(`member remove ${idOf('c')}$`));
   const alone = saidOf([foreign('c', empty)], (at) => ({ ...lost(at), ...(at >= 10 && { b: 'down' as const }) }));
   expect(alone.all).not.toMatch(/member remove \w|empty the/);
-});
-
-test('given endpoints that are silent and of no member are a warning, unless as many members are down', () => {
-  const [finding] = saidOf([silent('x')]).view.findings;
-  expect(finding).toMatchObject({ check: 'unlisted-endpoint', severity: 'warning' });
-  expect(saidOf([silent('x'), silent('y', 'timeout')]).view.findings[0]?.text).toBe(
-    '2 of 4 given endpoints are silent and of no member: https://x:2379, https://y:2379',
-  );
-  const alone: MemberPlans = () => ({ b: 'gone', c: 'gone' });
-  expect(saidOf([silent('x')], alone).view.findings[0]).toMatchObject({ severity: 'warning' });
-  expect(saidOf([silent('x'), silent('y')], alone).view.findings[0]).toMatchObject({ severity: 'critical' });
-  expect(saidOf([silent('x')], () => ({}), { given: undefined }).findings).toEqual([]);
-  expect(saidOf([silent('x', 'tls')]).findings).not.toContain('unlisted-endpoint');
-  expect(saidOf([silent('x')], () => ({ c: 'down' })).findings).not.toContain('unlisted-endpoint');
 });

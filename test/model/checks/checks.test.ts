@@ -172,7 +172,7 @@ describe('progress', () => {
         'learner',
         run(count, (seconds) => ({
           a: { status: { raftIndex: 50_000n } },
-          d: { learner: true, status: { raftIndex: BigInt(index(seconds)) } },
+          d: { learner: true, page: false, status: { raftIndex: BigInt(index(seconds)) } },
         })),
       );
     expect(at((seconds) => seconds * 10)).toMatchObject([{ severity: 'info', text: 'learner, 50k entries behind' }]);

@@ -117,7 +117,7 @@ describe('split-view', () => {
 describe('learners', () => {
   const at = (index: (seconds: number) => number) => (seconds: number) => ({
     a: { status: { raftIndex: 50_000n }, page: pageAfter(seconds) },
-    d: { learner: true, status: { raftIndex: BigInt(index(seconds)) } },
+    d: { learner: true, page: false as const, status: { raftIndex: BigInt(index(seconds)) } },
   });
   test('stuck after five minutes without progress', () => {
     expect(

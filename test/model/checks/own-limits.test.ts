@@ -64,7 +64,7 @@ describe('a limit on a metric', () => {
   test('is told once where a check of its own tells it', () => {
     const samples = onB(20, (at) => ({ etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }));
     const { findings } = viewOf(samples, limits('leaderChanges: { warning: 2 }'));
-    expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
+    expect(findings.map(({ check }) => check)).toEqual(['leader-changes', 'leader-lost']);
   });
 });
 

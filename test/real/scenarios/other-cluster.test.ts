@@ -129,7 +129,7 @@ test.each(versions)(
     expect(loudFindings(view)).toEqual(['unlisted-endpoint cluster']);
     expect(view.findings.find(({ check }) => check === 'unlisted-endpoint')).toMatchObject({
       severity: 'critical',
-      text: expect.stringMatching(/^2 of 3 given endpoints are silent and of no member: http/),
+      text: expect.stringMatching(/^2 of 3 given endpoints lead to no member: http/),
     });
     const found = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
     expect(loudFindings(await found.untilView('the only member', ({ members }) => members.length === 1))).toEqual([]);

@@ -1,0 +1,135 @@
+import { describe, expect, test } from 'vitest';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { judge } from '../../../src/model/summary/verdict.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { beginning, idOf, type MemberPlan, type Page, pageAfter } from '../samples.ts';
+import { textsOf } from '../steps.ts';
+import { givenBeside } from './troubles/endpoints-unlisted.ts';
+import { added } from './troubles/never-started.ts';
+import { loud, type MemberPlans, viewAfter } from './views.ts';
+
+/** Line 1 of the screen. */
+function lineOf(view: ClusterView): string {
+  const { badge, headline } = diagnosisOf(view);
+  return `${badge.word} ${headline}`;
+}
+const healthy = /^HEALTHY /;
+const stepsOf = (view: ClusterView) => textsOf(diagnosisOf(view).do).join('\n');
+const startedAt = (seconds: number): Page => ({ process_start_time_seconds: beginning / 1000 + seconds });
+
+describe('a member that loses its leader', () => {
+  const told = 'DEGRADED c alone keeps losing the leader: timeouts may differ.';
+  const counted = (at: number, leaders: number, more: Page = {}): MemberPlan => ({
+    page: pageAfter(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
+  });
+  const twice: MemberPlans = (at) => ({ c: counted(at, at < 10 ? 1 : at < 20 ? 2 : 3) });
+
+  test('is told from the second loss on, between the losses too, until five minutes have had none', () => {
+    expect(lineOf(viewAfter(18, twice))).toMatch(healthy);
+    for (const seconds of [20, 100, 300]) expect(lineOf(viewAfter(seconds, twice))).toBe(told);
+    expect(lineOf(viewAfter(330, twice))).toMatch(healthy);
+  });
+  test('is told at the first look where its counter proves it, and not where the losses may be long ago', () => {
+    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4, startedAt(-60)) })))).toBe(told);
+    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 400) })))).toBe(told);
+    expect(lineOf(viewAfter(0, (at) => ({ c: counted(at, 4) })))).toMatch(healthy);
+    expect(lineOf(viewAfter(160, (at) => ({ c: counted(at, 400) })))).toMatch(healthy);
+  });
+  test('is not one that has run longer than the others, and has seen their elections', () => {
+    const status = { term: 5n };
+    const rolled: MemberPlans = (at) => ({
+      a: { ...counted(at, 1, startedAt(-30)), status },
+      b: { ...counted(at, 1, startedAt(-20)), status },
+      c: { ...counted(at, 4, startedAt(-60)), status },
+    });
+    expect(lineOf(viewAfter(10, rolled))).toMatch(healthy);
+  });
+  test('is not one whose connections have ended as often', () => {
+    const cut: MemberPlans = (at) => ({
+      c: counted(at, 1 + at / 2, { [`etcd_network_disconnected_peers_total{Remote="${idOf('a')}"}`]: at / 2 }),
+    });
+    expect(viewAfter(10, cut).findings.map(({ check }) => check)).not.toContain('leader-lost');
+  });
+  test('is seen in the Status where there are no metrics, and the headline stays during a loss', () => {
+    const view = viewAfter(30, (at) => ({ c: { page: false, status: at % 10 === 0 ? { leaderId: undefined } : {} } }));
+    expect(lineOf(view)).toBe(told.replace('DEGRADED', 'AT RISK'));
+  });
+});
+
+describe('a learner', () => {
+  const learner =
+    (started: number, status: MemberPlan['status'] = {}): MemberPlans =>
+    (at) => ({ d: { learner: true, status, page: pageAfter(at, startedAt(started)) } });
+  const told = 'The learner d has caught up, and is not promoted.';
+
+  test('that has caught up is a notice with the command, and after five minutes a warning, also at the first look', () => {
+    expect(lineOf(viewAfter(0, learner(-20)))).toBe(`NOTICE ${told}`);
+    expect(stepsOf(viewAfter(0, learner(-20)))).toMatch(new RegExp(`member promote ${idOf('d')}$`));
+    expect(lineOf(viewAfter(0, learner(-300)))).toBe(`DEGRADED ${told}`);
+  });
+  test('that has just started, or is behind, is none', () => {
+    expect(lineOf(viewAfter(4, learner(0)))).toMatch(healthy);
+    expect(lineOf(viewAfter(4, learner(-600, { raftIndex: 500n, appliedIndex: 500n })))).toMatch(healthy);
+  });
+  test('is left to a distribution for a minute', () => {
+    const onK3s = (started: number) => viewAfter(0, learner(started), undefined, { distribution: 'k3s' });
+    expect(lineOf(onK3s(-20))).toMatch(healthy);
+    expect(diagnosisOf(onK3s(-70)).why.join()).toContain('a distribution promotes the learners that it adds');
+  });
+});
+
+describe('a member that has never started', () => {
+  const addedAt10 =
+    (learner: boolean): MemberPlans =>
+    (at) =>
+      at < 10 ? {} : { d: { ...added, learner } };
+
+  test('is no trouble in the first half minute after it was added', () => {
+    expect(lineOf(viewAfter(30, addedAt10(true)))).toMatch(healthy);
+    expect(loud(viewAfter(30, addedAt10(false)))).toEqual([]);
+    expect(lineOf(viewAfter(30, addedAt10(false)))).toBe(
+      `AT RISK Voter ${idOf('d')} was added, and has not started yet.`,
+    );
+    expect(lineOf(viewAfter(42, addedAt10(true)))).toBe(
+      `DEGRADED Learner ${idOf('d')} was added, but has never started.`,
+    );
+  });
+  test('is told with the flags that start it and the command that removes it', () => {
+    const view = viewAfter(42, addedAt10(false));
+    expect(diagnosisOf(view).why[0]).toBe('it counts for the quorum already: 3 of 4 voters are needed');
+    expect(diagnosisOf(view).others).toEqual([]);
+    expect(stepsOf(view)).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
+    expect(stepsOf(view)).toMatch(new RegExp(`,NAME=https://d:2380\n.* member remove ${idOf('d')}$`));
+  });
+  test('accounts for the given endpoint on its host', () => {
+    const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));
+    expect(loud(view).map(({ cause }) => cause)).toEqual(['never-started']);
+    expect(judge(view).exitCode).toBe(1);
+  });
+});
+
+describe('a given endpoint that leads to no member', () => {
+  const well: MemberPlans = () => ({});
+
+  test.each(['refused', 'timeout', 'dns', 'reset', 'rpc', 'http', 'tls', 'other'] as const)(
+    'fails the check: %s',
+    (kind) => {
+      const view = viewAfter(0, well, () => givenBeside('x', kind));
+      expect(lineOf(view)).toBe('UNHEALTHY 1 of 2 given endpoints leads to no member.');
+      expect(judge(view).exitCode).toBe(1);
+    },
+  );
+  test('is nothing where etcdoc has found it by itself', () => {
+    expect(lineOf(viewAfter(0, well, () => ({ ...givenBeside('x'), given: undefined })))).toMatch(healthy);
+  });
+  test('may be another address of a member that is down, unless it failed before', () => {
+    const checksWhen = (downAt: number) =>
+      viewAfter(
+        6,
+        (at) => (at < downAt ? {} : { c: 'down' }),
+        () => givenBeside('x'),
+      ).findings.map(({ check }) => check);
+    expect(checksWhen(0)).not.toContain('unlisted-endpoint');
+    expect(checksWhen(4)).toContain('unlisted-endpoint');
+  });
+});

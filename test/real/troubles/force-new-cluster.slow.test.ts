@@ -1,0 +1,34 @@
+import { renameSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
+import { kill9 } from '../../lab/faults.ts';
+import { currentLeader } from '../../lab/leadership.ts';
+import { launchMember, untilReady } from '../../lab/member.ts';
+import { promote } from '../../lab/membership.ts';
+import { labOfFile, othersOf } from '../scenarios/lab.ts';
+import { isWell } from '../scenarios/view-words.ts';
+import { watch } from '../scenarios/watch.ts';
+import { commandWith, outputOf, untilCause } from './member-advice.ts';
+
+const lab = labOfFile();
+
+test('the members that a cluster has forgotten come back by the steps that are printed', async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.5' });
+  const forced = await currentLeader(cluster);
+  await forced.api.put('a', '1');
+  const others = othersOf(cluster, forced);
+  await Promise.all(others.map(kill9));
+  await forceNewCluster(cluster, forced);
+  const watched = lab.keep(watch(cluster, { connection: { endpointsGiven: true } }));
+  const cause = await untilCause(watched, 'endpoints-unlisted');
+  expect(cause.headline).toBe(`${forced.name} is alone: 2 of 3 given endpoints lead to no member.`);
+  for (const member of others) {
+    renameSync(member.dataDir, `${member.dataDir}.old`);
+    const add = commandWith(cause, 'member add').replace('NAME', member.name).replace('PEER_URL', member.peerUrl);
+    const [, initialCluster = ''] = /ETCD_INITIAL_CLUSTER="(.*)"/.exec(await outputOf(cluster, add)) ?? [];
+    await launchMember(member, { initialCluster, state: 'existing' });
+    await untilReady([member]);
+    await promote(cluster, member);
+  }
+  expect((await watched.untilView('three members', (view) => isWell(view, 3))).revision).toBe(2n);
+});

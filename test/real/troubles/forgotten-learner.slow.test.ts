@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { addLearner } from '../../lab/membership.ts';
+import { labOfFile } from '../scenarios/lab.ts';
+import { commandWith, outputOf, untilCause } from './member-advice.ts';
+
+const lab = labOfFile();
+
+test('a learner that has caught up becomes a voter by the command that is printed', async () => {
+  const cluster = await lab.cluster({ version: '3.5' });
+  const watched = await lab.watch(cluster);
+  await addLearner(cluster, 'late');
+  await outputOf(cluster, commandWith(await untilCause(watched, 'learner-not-promoted'), 'member promote'));
+  const view = await watched.untilView('two voters', ({ quorum }) => quorum.voters === 2);
+  expect(view.causes.map(({ cause }) => cause)).not.toContain('learner-not-promoted');
+});

@@ -1,0 +1,29 @@
+import { delimiter, dirname } from 'node:path';
+import type { Cause, CauseId } from '../../../src/model/view/cause.ts';
+import { etcdBinary } from '../../lab/binaries.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { eventually } from '../../lab/wait.ts';
+import { commandOf } from '../../model/steps.ts';
+import { runLine } from '../run-line.ts';
+import type { Watch } from '../scenarios/watch.ts';
+
+/** The cause, as soon as it is named. */
+export async function untilCause(watched: Watch, id: CauseId): Promise<Cause> {
+  const { causes } = await watched.untilView(id, (view) => view.causes.some(({ cause }) => cause === id));
+  return causes.find(({ cause }) => cause === id) as Cause;
+}
+
+/** The command of a cause that has these words. */
+export const commandWith = ({ next }: Cause, words: string): string =>
+  next.map(commandOf).find((command) => command?.includes(words)) ?? `no command with ${words}`;
+
+/** What a command prints once it succeeds: etcd refuses to change members until its peers have been connected for five seconds. */
+export async function outputOf({ options }: LabCluster, command: string): Promise<string> {
+  const { etcdctl } = await etcdBinary(options.version ?? '3.4');
+  const env = { PATH: [dirname(etcdctl), process.env.PATH].join(delimiter) };
+  const run = async () => {
+    const { code, stdout } = await runLine(command, env);
+    return code === 0 ? stdout : undefined;
+  };
+  return eventually(run, { what: command, timeoutMs: 30_000, everyMs: 500 });
+}

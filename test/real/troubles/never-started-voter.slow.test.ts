@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
+import { currentLeader } from '../../lab/leadership.ts';
+import { launchMember } from '../../lab/member.ts';
+import { addMember } from '../../lab/membership.ts';
+import { textsOf } from '../../model/steps.ts';
+import { labOfFile } from '../scenarios/lab.ts';
+import { isWell } from '../scenarios/view-words.ts';
+import { watch } from '../scenarios/watch.ts';
+import { untilCause } from './member-advice.ts';
+
+const lab = labOfFile();
+
+/** The only voter has lost its quorum to one that was added. */
+async function withoutQuorum() {
+  const cluster = await lab.cluster({ version: '3.5' });
+  const voter = await currentLeader(cluster);
+  await voter.api.put('a', '1');
+  const late = await addMember(cluster, 'late', { start: false });
+  const watched = lab.keep(watch(cluster, { connection: { endpoints: [voter.clientUrl] } }));
+  await watched.untilView('no quorum', ({ quorum }) => quorum.state === 'lost');
+  const steps = textsOf((await untilCause(watched, 'never-started')).do).join('\n');
+  return { cluster, voter, late, watched, steps };
+}
+
+test('the quorum is back when the voter is started with the flags that are printed', async () => {
+  const { late, watched, steps } = await withoutQuorum();
+  const [, initialCluster = ''] = /--initial-cluster-state existing and --initial-cluster (\S+)/.exec(steps) ?? [];
+  await launchMember(late, { initialCluster: initialCluster.replace('NAME', late.name), state: 'existing' });
+  await watched.untilView('both', ({ quorum }) => quorum.healthy === 2);
+});
+
+test('no removal is printed, and the voter that has run goes on alone with its data', async () => {
+  const { cluster, voter, watched, steps } = await withoutQuorum();
+  expect(steps).not.toContain('member remove');
+  expect(steps).toContain('start m1 once with --force-new-cluster');
+  await forceNewCluster(cluster, voter);
+  expect((await watched.untilView('one member', (view) => isWell(view, 1))).revision).toBe(2n);
+});
