@@ -34,7 +34,7 @@ export const learnerNotPromoted: CauseRow = {
         effect: `Reads and writes work, with ${voters} ${voters === 1 ? 'voter' : 'voters'} and not ${voters + 1}.`,
         support,
         evidence: [
-          `it has run as a learner${waited}: no vote, and it refuses most requests`,
+          `it has run as a learner${waited}, and has no vote`,
           commands.addsMembers && 'a distribution promotes the learners that it adds: its log says why it has not',
           noOtherLearner,
           detail(`its id is ${member.id}, its raft index ${member.sample.status?.raftIndex}`),

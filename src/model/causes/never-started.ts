@@ -1,6 +1,7 @@
 import { type Optional, type Step, saidBefore } from '../basics/step.ts';
 import { isJustAdded } from '../checks/member-unstarted.ts';
 import { areAllAwaited } from '../checks/unlisted-endpoints.ts';
+import { shellWord } from '../commands/command-line.ts';
 import { hostIn } from '../commands/endpoint.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Finding } from '../view/finding.ts';
@@ -31,6 +32,10 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
   const stopsWrites = isWhatIsMissing && hasNoLeader(view);
   const isJoining = isJustAdded(moment, id) && !stopsWrites;
   const { voters, needed } = view.quorum;
+  const urls = sample.peerUrls.join(',');
+  const flags =
+    !commands.addsMembers &&
+    `to start it: --name NAME, --initial-advertise-peer-urls ${shellWord(urls)}, ${joinFlags(context, member, 'NAME')}`;
   const host = { label: hostIn(sample.peerUrls[0] ?? '') ?? 'its host', sample };
   return {
     about: member,
@@ -46,14 +51,13 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
     ],
     evidence: [
       isVoter ? `it counts for the quorum already: ${needed} of ${voters} voters are needed` : noOtherLearner,
-      `its peer URL is ${sample.peerUrls.join(', ')}`,
       hasNoLeader(view) && 'without a quorum no member can be removed',
     ],
     steps: [
       commands.addsMembers
-        ? `on ${host.label}: let the host finish joining; the distribution starts etcd itself`
-        : `start etcd at that URL with --name NAME, ${joinFlags(context, member, 'NAME')}`,
-      ...(stopsWrites ? newClusterSteps(context) : [removal(context, member)]),
+        ? `let the host of its peer URL ${urls} finish joining`
+        : `start etcd with its peer URL ${urls}`,
+      ...(stopsWrites ? [flags, ...newClusterSteps(context)] : [removal(context, member), flags]),
       detail(
         commands.logs(host, 'if etcd runs there: it may copy the data, reach no peer, or be a cluster of its own'),
       ),

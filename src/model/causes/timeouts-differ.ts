@@ -7,6 +7,9 @@ import { findingsOf, onlyOne } from './evidence.ts';
 /** `sort` ends well also where neither flag is given. */
 const showFlags = "ps -o args= -C etcd | grep -oE '(heartbeat|election)-\\w+.[0-9]+' | sort";
 
+/** What is found of a member at each loss. Its restart would else be taken for the reason. */
+const ofLoss = ['no-leader', 'proposals-failed', 'slow-read-index', 'member-restarted'] as const;
+
 /** Members that lose a leader which the others keep: they wait for a shorter time than there is between its heartbeats. */
 export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
@@ -32,7 +35,7 @@ export const timeoutsDiffer: CauseRow = {
       consequences: [
         'leader-changes',
         ...(isWithout ? (['quorum-margin', 'split-view'] as const) : []),
-        ...losing.flatMap(({ id }) => findingsOf(context, ['no-leader', 'proposals-failed', 'slow-read-index'], id)),
+        ...losing.flatMap(({ id }) => findingsOf(context, ofLoss, id)),
       ],
       evidence: [
         ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),

@@ -50,6 +50,13 @@ describe('a member that loses its leader', () => {
     });
     expect(viewAfter(10, cut).findings.map(({ check }) => check)).not.toContain('leader-lost');
   });
+  test('stays the headline during a loss, also soon after a restart of the member', () => {
+    const restarted: MemberPlans = (at) =>
+      at < 10
+        ? {}
+        : { c: { ...counted(at, at / 2 - 4, startedAt(9)), status: at < 20 ? {} : { leaderId: undefined } } };
+    expect(lineOf(viewAfter(20, restarted))).toBe(told.replace('DEGRADED', 'AT RISK'));
+  });
   test('is seen in the Status where there are no metrics, and the headline stays during a loss', () => {
     const view = viewAfter(30, (at) => ({ c: { page: false, status: at % 10 === 0 ? { leaderId: undefined } : {} } }));
     expect(lineOf(view)).toBe(told.replace('DEGRADED', 'AT RISK'));
@@ -99,7 +106,8 @@ describe('a member that has never started', () => {
     expect(diagnosisOf(view).why[0]).toBe('it counts for the quorum already: 3 of 4 voters are needed');
     expect(diagnosisOf(view).others).toEqual([]);
     expect(stepsOf(view)).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
-    expect(stepsOf(view)).toMatch(new RegExp(`,NAME=https://d:2380\n.* member remove ${idOf('d')}$`));
+    expect(stepsOf(view)).toMatch(/^start etcd with its peer URL https:\/\/d:2380\n.*,NAME=https:\/\/d:2380$/s);
+    expect(stepsOf(view)).toContain(` member remove ${idOf('d')}\n`);
   });
   test('accounts for the given endpoint on its host', () => {
     const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));
