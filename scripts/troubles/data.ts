@@ -2,7 +2,7 @@ import { kill9, restart } from '../../test/lab/faults.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
 import type { LabMember } from '../../test/lab/member.ts';
-import { restoreSnapshot, saveSnapshot } from '../../test/lab/restore.ts';
+import { restoreSnapshot, saveSnapshot } from '../../test/lab/snapshots.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Troubles } from './trouble.ts';
 

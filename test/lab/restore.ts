@@ -1,44 +1,51 @@
 import { execFile } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
+import { renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { etcdBinary } from './binaries.ts';
-import { kill9, restart } from './faults.ts';
+import { kill9 } from './faults.ts';
 import type { LabCluster } from './lab-cluster.ts';
-import { currentLeader } from './leadership.ts';
-import { untilReady } from './member.ts';
+import { isRunning, type LabMember, launchMember, untilReady } from './member.ts';
+import { promote } from './membership.ts';
+import { eventually } from './wait.ts';
 
-const run = (program: string, args: readonly string[]) =>
-  promisify(execFile)(program, args, { env: { ETCDCTL_API: '3' } });
+const run = promisify(execFile);
 
-/** Saves a snapshot of a cluster without TLS, and gives its path. */
-export async function saveSnapshot(cluster: LabCluster, name: string): Promise<string> {
-  const { version, clientUrl } = await currentLeader(cluster);
-  const file = join(cluster.directory, name);
-  await run((await etcdBinary(version)).etcdctl, ['--endpoints', clientUrl, 'snapshot', 'save', file]);
-  return file;
+/** Makes a new cluster of one member and its own snapshot. For 3.5 and later, without TLS. */
+export async function restoreAlone(cluster: LabCluster, member: LabMember): Promise<void> {
+  const { etcdctl } = await etcdBinary(member.version);
+  const [file, restored] = [join(cluster.directory, 'backup.db'), `${member.dataDir}.restored`];
+  await run(etcdctl, ['--endpoints', member.clientUrl, 'snapshot', 'save', file]);
+  await run(join(dirname(etcdctl), 'etcdutl'), [
+    ...['snapshot', 'restore', file, '--data-dir', restored, '--name', member.name],
+    ...['--initial-cluster', `${member.name}=${member.peerUrl}`, '--initial-advertise-peer-urls', member.peerUrl],
+    ...['--bump-revision', '1000000000', '--mark-compacted'],
+  ]);
+  await startWith(member, restored);
 }
 
-/** Ends all members, and starts them with the data of a snapshot. `flags` are those of `snapshot restore`. */
-export async function restoreSnapshot(cluster: LabCluster, file: string, ...flags: readonly string[]): Promise<void> {
-  const { members } = cluster;
-  const all = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
-  await Promise.all(members.map(kill9));
-  for (const { name, peerUrl, dataDir, version } of members) {
-    const { etcdctl } = await etcdBinary(version);
-    const etcdutl = join(dirname(etcdctl), 'etcdutl');
-    const own = ['--name', name, '--data-dir', dataDir, '--initial-advertise-peer-urls', peerUrl];
-    rmSync(dataDir, { recursive: true });
-    await run(existsSync(etcdutl) ? etcdutl : etcdctl, [
-      'snapshot',
-      'restore',
-      file,
-      '--initial-cluster',
-      all,
-      ...own,
-      ...flags,
-    ]);
-  }
-  for (const member of members) await restart(cluster, member, { wait: false });
-  await untilReady(members);
+/** Starts a member again with this directory in the place of its data directory, which is renamed. */
+export async function startWith(member: LabMember, directory: string): Promise<void> {
+  await kill9(member);
+  renameSync(member.dataDir, `${member.dataDir}.old`);
+  renameSync(directory, member.dataDir);
+  await launchMember(member, { initialCluster: `${member.name}=${member.peerUrl}`, state: 'existing' });
+  await untilReady([member]);
+}
+
+/** Adds a member that has lost its data to those that run, as a learner first. */
+export async function joinAnew(cluster: LabCluster, member: LabMember): Promise<void> {
+  const [voter] = cluster.members.filter(isRunning);
+  // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
+  await eventually(() => voter?.api.memberAdd(member.peerUrl, true), { timeoutMs: 30_000, what: 'adding a member' });
+  await startAdded(cluster, member);
+}
+
+/** Starts a member that was added as a learner, and promotes it. */
+export async function startAdded(cluster: LabCluster, member: LabMember): Promise<void> {
+  const all = [...cluster.members.filter(isRunning), member];
+  const initialCluster = all.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
+  await launchMember(member, { initialCluster, state: 'existing' });
+  await untilReady([member]);
+  await promote(cluster, member);
 }

@@ -9,7 +9,8 @@ Examples:
   etcdoc env | source        fish
 
 The endpoints are all voters that answer, the leader last: etcdctl defrag takes them in this order. Run it again when a member has gone
-down or come back. A password is never printed: etcdctl takes it from ETCDCTL_PASSWORD, or asks.`;
+down or come back. A password is never printed: etcdctl takes it from ETCDCTL_PASSWORD, or asks.
+Where HTTPS_PROXY is set, the hosts of the members are added to NO_PROXY and no_proxy: etcdctl would ask them through the proxy.`;
 
 export function envCommand(): Command {
   const command = new Command('env')

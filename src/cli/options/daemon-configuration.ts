@@ -19,8 +19,8 @@ export async function readConfiguration(flags: ServeFlags): Promise<Configuratio
   const { plan, thresholds, config } = await readConnection(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = readServeSettings(flags, process.env, config);
-  // A command in an alert is run in another shell, without the daemon's variables for user and password.
-  const reach = { ...plan.reach, user: plan.user?.name };
+  // A command in an alert is run in another shell, without the daemon's variables for user, password and proxy.
+  const reach = { ...plan.reach, user: plan.user?.name, proxy: undefined };
   const connection = { ...plan, reach, daemons: otherDaemons(plan, settings) };
   const open = liveFeed(connectionOf(connection), settings.intervalSeconds);
   return { settings, plan: connection, open, thresholds, outputs };

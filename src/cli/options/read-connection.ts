@@ -1,4 +1,5 @@
 import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import { proxyIn } from '../../model/commands/proxy.ts';
 import { ownFamilies } from '../../model/metrics/own-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -39,7 +40,8 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
   };
   const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
   const discovered = await discoverUnlessGiven(settings);
-  const plan = planConnection(settings, discovered, flags.config);
+  const planned = planConnection(settings, discovered, flags.config);
+  const plan = { ...planned, reach: { ...planned.reach, proxy: proxyIn(process.env) } };
   return { plan: thresholds?.ownMetrics ? { ...plan, families: ownFamilies(thresholds) } : plan, thresholds, config };
 }
 

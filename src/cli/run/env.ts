@@ -11,7 +11,7 @@ import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { connectionOf, readPlan, withPassword } from '../options/read-connection.ts';
 import { print, printError } from '../process/standard-output.ts';
-import { callingShell, exportLines, shells } from './shell-exports.ts';
+import { callingShell, exportLines, noProxyLines, shells } from './shell-exports.ts';
 
 export type EnvFlags = ConnectionFlags & { readonly shell?: keyof typeof shells | undefined };
 
@@ -22,7 +22,7 @@ export async function printExports(flags: EnvFlags): Promise<number> {
   const connection = await connectionOf(plan.expand ? await withPassword(plan) : plan)();
   if (connection.endpoints.length === 0)
     throw new UsageError('env', 'there is no endpoint, and etcdctl reads no metrics', 'name one with --endpoints');
-  const { endpoints, problem } = await endpointsFor(connection);
+  const { endpoints, others = [], problem } = await endpointsFor(connection);
   if (problem !== undefined && plan.origin !== undefined && plan.distribution === undefined) {
     // Once exported, the default endpoint would keep etcdoc from looking for etcd, also as root.
     printError(`there is nothing to export, no etcd was found: ${problem}`);
@@ -31,14 +31,22 @@ export async function printExports(flags: EnvFlags): Promise<number> {
   if (problem !== undefined)
     printError(`no voter answers, the endpoints are those that were given or found: ${problem}`);
   const shell = shells[flags.shell ?? callingShell(await parentProgram(), process.env)];
-  const lines = exportLines(plan, endpoints, process.env, shell);
+  const lines = [
+    ...exportLines(plan, endpoints, process.env, shell),
+    ...noProxyLines([...endpoints, ...others], process.env, shell),
+  ];
   const isRead = process.stdout.isTTY !== true;
   const hint = `# to use them: ${shell.read(plan.reach.envFlags ? ` ${plan.reach.envFlags}` : '')}`;
   await print(cleanLines([...lines, ...(isRead ? [] : [hint])].map((line) => `${clean(line)}\n`).join('')));
   return 0;
 }
 
-type Endpoints = { readonly endpoints: readonly string[]; readonly problem?: string };
+type Endpoints = {
+  readonly endpoints: readonly string[];
+  /** Where else etcdctl may be sent: by --cluster, or by a command that names a member. */
+  readonly others?: readonly string[];
+  readonly problem?: string;
+};
 
 /** The endpoints of all voters that answer, the leader last; where none does those that were given or found, and why. */
 async function endpointsFor(connection: Connection): Promise<Endpoints> {
@@ -51,7 +59,11 @@ async function endpointsFor(connection: Connection): Promise<Endpoints> {
   const view: Partial<ClusterView> = (await lookAt(connection)) ?? {};
   const voters = leaderLast(view.members ?? []).flatMap((member) => endpointOf(member) ?? []);
   const allowed = voters.filter((endpoint) => whyNot(new URL(endpoint)) === undefined);
-  if (allowed.length > 0) return { endpoints: [...new Set(allowed)] };
+  const others = [
+    ...endpoints,
+    ...(view.members ?? []).flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls]),
+  ];
+  if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };
   const isLearner = view.members?.some(({ role }) => role === 'learner');
   const [failure = 'no answer in time'] = failuresIn(view);
   return { endpoints, problem: isLearner ? 'a learner does not tell who they are: name a voter' : failure };

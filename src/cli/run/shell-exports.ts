@@ -1,5 +1,6 @@
 import { shellWord } from '../../model/commands/command-line.ts';
 import { connectionValues, variableOf } from '../../model/commands/etcdctl.ts';
+import { proxiedHosts, proxyIn } from '../../model/commands/proxy.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import type { Environment } from '../process/environment.ts';
 
@@ -67,4 +68,15 @@ export function exportLines(
   if (user !== undefined && user.password === env.ETCDCTL_PASSWORD) kept.add('ETCDCTL_PASSWORD');
   const unset = connectionVariables.filter((name) => env[name] !== undefined && !set.has(name) && !kept.has(name));
   return [...[...set].map(([name, value]) => shell.set(name, value)), ...unset.map(shell.unset)];
+}
+
+/** The lines that let etcdctl go straight to these endpoints; none where it does. Programs differ in which of the two variables they read. */
+export function noProxyLines(endpoints: readonly string[], env: Environment, shell: Shell): readonly string[] {
+  const proxy = proxyIn(env);
+  const hosts = proxiedHosts(proxy, endpoints);
+  if (proxy === undefined || hosts.length === 0) return [];
+  return ['NO_PROXY', 'no_proxy'].map((name) => {
+    const kept = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());
+    return shell.set(name, [...new Set([...kept, ...hosts])].filter((entry) => entry !== '').join());
+  });
 }

@@ -1,8 +1,28 @@
+import { joinNames } from '../basics/format.ts';
+import { compareVersions } from '../sample/versions.ts';
 import type { CauseRow } from './cause-row.ts';
 
+/** The cluster answers etcdoc, which uses no proxy. etcdctl in the same shell does, and that looks like a cluster that is down. */
 export const proxySet: CauseRow = {
   id: 'proxy-set',
   title: 'proxy in the environment',
-  reads: '',
-  find: () => [],
+  reads: 'HTTPS_PROXY and NO_PROXY of the shell that started etcdoc, the endpoints of the members that answer',
+  find: ({ commands: { proxied, exports }, view: { versions } }) => {
+    if (proxied === undefined || exports === undefined) return [];
+    const { variable, hosts } = proxied;
+    // etcdctl 3.4 opens its connections by itself, and knows no proxy.
+    const isOld = versions[0] !== undefined && compareVersions(versions[0], '3.5.0') < 0;
+    return {
+      confidence: 'high',
+      severity: 'info',
+      headline: `etcdctl${isOld ? ' 3.5 and later' : ''} in this shell goes through a proxy${isOld ? '' : `: ${variable}`}.`,
+      effect: 'etcdoc goes straight, and gets its answers.',
+      support: [],
+      evidence: [
+        'unless the proxy reaches etcd, it ends with "context deadline exceeded"',
+        `${variable} is set, and NO_PROXY does not cover ${joinNames(hosts)}`,
+      ],
+      steps: [{ command: exports, remark: 'adds the members to NO_PROXY' }],
+    };
+  },
 };

@@ -26,6 +26,8 @@ import {
   type Setting,
   watchWords,
 } from './etcdctl.ts';
+import { exportsCommand, hostsBehindProxy } from './exports-command.ts';
+import { proxiedHosts } from './proxy.ts';
 
 /** The steps that call a program, as a distribution has it. */
 export type Commands = {
@@ -59,10 +61,16 @@ export type Commands = {
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** How the distribution makes a new cluster of one member and its data; undefined where etcd's own tool does it. */
-  readonly newCluster: (place: CommandPlace) => Step | undefined;
+  readonly newCluster: (left: CommandPlace) => OwnWay | undefined;
+  /** Whether etcdoc is told no endpoint, as it finds the member of the host on which it runs. */
+  readonly findsMember: boolean;
+  /** The hosts that etcdctl in this shell asks through a proxy, and the variable that makes it do so; undefined without any. */
+  readonly proxied: { readonly variable: string; readonly hosts: readonly string[] } | undefined;
   /** The command that gives a shell the exports; undefined where it has them, or no command needs them. */
   readonly exports: string | undefined;
 };
+
+type OwnWay = { readonly save: readonly CommandStep[] | undefined; readonly steps: readonly Step[] };
 
 /** What the commands have to know of the cluster. */
 export type Known = { readonly members: readonly MemberView[] } & Revisions;
@@ -77,6 +85,7 @@ export function commandsFor(
   const addressed = createAddressing(members);
   const voters = leaderLast(members);
   const leader = voters.at(-1) ?? nowhere;
+  const hosts = hostsBehindProxy(reach, members);
 
   /** etcdctl, asking these members one after the other. */
   function etcdctl(
@@ -90,7 +99,9 @@ export function commandsFor(
     const endpoints = [...new Set(places.flatMap((place) => endpointOf(place) ?? []))];
     const own = [...endpointSetting(shellWord(endpoints.join())), ...settings];
     if (row.etcdctl) return { command: `${row.etcdctl(own, first, reach)} ${words}` };
-    const variables = asVariables([...own, ...flagsWithPassword(reach, endpoints)]);
+    const past = proxiedHosts(reach.proxy, endpoints).join();
+    const straight = past === '' ? '' : `NO_PROXY=${shellWord(past)} `;
+    const variables = straight + asVariables([...own, ...flagsWithPassword(reach, endpoints)]);
     return {
       ...placeOf(first),
       command: `${askPassword(reach)}${`${variables} ${call}`.trimStart()} ${words}`,
@@ -190,8 +201,10 @@ export function commandsFor(
         : step,
     certificates: row.certificates,
     addsMembers: row.addsMembers,
-    newCluster: (place) =>
-      typeof row.newCluster === 'object' ? { ...row.newCluster, where: `on ${place.label}` } : row.newCluster,
+    newCluster: (left) =>
+      row.newCluster && { save: row.newCluster.save?.(left), steps: row.newCluster.steps(left, reach) },
+    findsMember: distribution !== undefined,
+    proxied: reach.proxy && hosts.length > 0 ? { variable: reach.proxy.variable, hosts } : undefined,
     exports: row.etcdctl === undefined && row.own === undefined ? exportsCommand(reach, members) : undefined,
   };
 }
@@ -215,23 +228,6 @@ function placeOf(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
   if (endpoint === endpointPlaceholder) return { remark: 'put in the client URL of the member for ENDPOINT' };
   const host = endpointOf(member) === undefined ? hostIn(endpoint) : undefined;
   return host === undefined || isLoopback(host) ? {} : { where: `on ${host}` };
-}
-
-/**
- * See `Commands`. etcdctl needs every voter that answers: it would leave the others out, and may not find the
- * leader. And it needs no other member: it waits for each.
- */
-function exportsCommand(reach: ConnectionSettings, members: readonly MemberView[]): string | undefined {
-  const { endpoints = [], envFlags = '', exportedEndpoints = 0 } = reach;
-  const voters = leaderLast(members);
-  if (exportedEndpoints > 0 && (voters.length === 0 || voters.length === exportedEndpoints)) return undefined;
-  const [known] = voters.flatMap((member) => endpointOf(member) ?? []);
-  const silent = members.flatMap((member) => (member.access === 'down' ? (endpointOf(member) ?? []) : []));
-  // Where those that etcdoc was told of are down, only a member that it found since can name the others.
-  const isLost = endpoints.length > 0 && endpoints.every((endpoint) => silent.includes(endpoint));
-  if (known === undefined || !isLost) return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
-  const settings = [...endpointSetting(shellWord(known)), ...connectionFlags(reach, [known])];
-  return `eval "$(${asVariables(settings)} etcdoc env)"`;
 }
 
 /**

@@ -1,9 +1,9 @@
-import { isLoopback } from '../basics/loopback.ts';
 import type { Step } from '../basics/step.ts';
 import { shellWord } from './command-line.ts';
 import type { BackupPlaces, Distribution, LogPlace } from './distribution.ts';
-import { type CommandPlace, hostIn } from './endpoint.ts';
+import { type CommandPlace, talosctl } from './endpoint.ts';
 import { asFlags, asVariables, type ConnectionSettings, type EtcdctlCommand, type Setting } from './etcdctl.ts';
+import { byItsGuide, clusterReset, k0sRecovery, openShiftRecovery, talosRecovery } from './new-cluster.ts';
 
 /** Where people put them, as no distribution says. */
 const usualBackups = [
@@ -73,10 +73,7 @@ const rancher = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution =
   },
   backups: { directories: [], beside: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
-  newCluster: {
-    command: `systemctl stop ${unit} && ${id} server --cluster-reset`,
-    remark: 'keeps the data of this server, forgets the others',
-  },
+  newCluster: clusterReset(id, unit),
   addsMembers: true,
   bringsEtcd: true,
 });
@@ -88,13 +85,6 @@ const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
 /** The member has the name of its node, and the name of the pod ends in it. Other names are not put into a command. */
 const nodeOf = ({ label }: CommandPlace) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
-/** A loopback address would lead to whatever node talosctl is set up for. */
-function talosctl({ sample }: CommandPlace, what: string): string {
-  const hosts = [sample.endpoint, ...(sample.peerUrls ?? [])].map(hostIn);
-  const host = hosts.find((one) => one !== undefined && !isLoopback(one)) ?? 'NODE';
-  return `talosctl -n ${shellWord(host)} ${what}`;
-}
-
 /** talosctl can move leadership away, but not to a chosen member, and it cannot compact. */
 function talosEtcd(member: CommandPlace, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
   if (command === 'member remove') return talosctl(member, `etcd remove-member ${shellWord(id)}`);
@@ -102,8 +92,6 @@ function talosEtcd(member: CommandPlace, command: EtcdctlCommand, [id = '']: rea
   if (command === 'member promote' || command === 'member add' || command === 'member update') return undefined;
   return talosctl(member, command === 'member list' ? 'etcd members' : `etcd ${command}`);
 }
-
-const byItsGuide = 'make a new cluster of it as the guide of the distribution for a lost quorum says';
 
 /** ★ One row for each distribution. */
 export const distributions = {
@@ -136,7 +124,7 @@ export const distributions = {
     // It writes to the directory in which it is called.
     backups: { directories: [...usualBackups, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'into this directory, with the keys of the certificates' }),
-    newCluster: byItsGuide,
+    newCluster: k0sRecovery,
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'k0s kubectl',
@@ -160,7 +148,7 @@ export const distributions = {
     snapshot: (place) => ({
       command: `oc debug node/${nodeOf(place)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
     }),
-    newCluster: byItsGuide,
+    newCluster: openShiftRecovery,
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'oc',
@@ -187,7 +175,7 @@ export const distributions = {
       directories: [],
       elsewhere: 'etcd-manager writes them to the backup store of the cluster, not to this host',
     },
-    newCluster: byItsGuide,
+    newCluster: byItsGuide('etcd-manager goes back to a backup of its store, which may be older'),
     addsMembers: true,
     bringsEtcd: true,
     lacksEtcdctl: true,
@@ -205,7 +193,7 @@ export const distributions = {
     },
     backups: { directories: [], elsewhere: 'talosctl writes them to the host on which it is called' },
     snapshot: (place) => ({ command: talosctl(place, 'etcd snapshot backup.db') }),
-    newCluster: byItsGuide,
+    newCluster: talosRecovery,
     addsMembers: true,
     bringsEtcd: true,
     lacksEtcdctl: true,
@@ -213,6 +201,7 @@ export const distributions = {
   },
   'k8s-snap': {
     ...service('Canonical Kubernetes', 'snap.k8s.etcd'),
+    newCluster: byItsGuide('k8sd keeps a database of its own, which has lost its quorum with the same nodes'),
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'k8s kubectl',

@@ -1,3 +1,4 @@
+import { isLoopback } from '../basics/loopback.ts';
 import { type CommandStep, onHost } from '../basics/step.ts';
 import type { MemberView } from '../view/view.ts';
 import { shellWord } from './command-line.ts';
@@ -46,9 +47,13 @@ export function portOf(url: string | undefined, usual: number): string {
 export const clientPortOf = ({ sample }: MemberView): string =>
   portOf(endpointOf({ sample }) ?? sample.clientUrls[0], 2379);
 
-/** The host in the peer URL of a member, for commands; the name of the member when there is no URL. */
-export const peerHostOf = ({ sample, label }: MemberView): string =>
-  shellWord(hostIn(sample.peerUrls[0] ?? '') ?? label);
+/** The host of a member for commands: that of its peer URL, else of an address at which it is asked. A name or an id is no host. */
+export function peerHostOf({ sample }: MemberView): string {
+  const [host = 'HOST'] = [...sample.peerUrls, sample.endpoint, ...sample.clientUrls].flatMap(
+    (url) => hostIn(url) ?? [],
+  );
+  return shellWord(host);
+}
 
 /** Tells whether large packets reach the host of a member: a tunnel whose MTU is too small lets only heartbeats through. */
 export const pingLarge = (from: Parameters<typeof onHost>[0], member: MemberView): CommandStep =>
@@ -57,3 +62,10 @@ export const pingLarge = (from: Parameters<typeof onHost>[0], member: MemberView
     `ping -c 3 -M do -s 1400 ${peerHostOf(member)}`,
     'no answer, but one with -s 1000: the MTU is too large',
   );
+
+/** Calls talosctl on the node of a member. A loopback address would lead to whatever node talosctl is set up for. */
+export function talosctl({ sample }: CommandPlace, what: string): string {
+  const hosts = [sample.endpoint, ...(sample.peerUrls ?? [])].map(hostIn);
+  const host = hosts.find((one) => one !== undefined && !isLoopback(one)) ?? 'NODE';
+  return `talosctl -n ${shellWord(host)} ${what}`;
+}

@@ -1,4 +1,5 @@
 import { shellWord } from './command-line.ts';
+import type { ShellProxy } from './proxy.ts';
 
 /**
  * The settings with which etcdoc reached the cluster, for commands that a person pastes. Files have absolute paths;
@@ -20,6 +21,8 @@ export type ConnectionSettings = {
   readonly envFlags?: string | undefined;
   /** How many endpoints the shell that started etcdoc has exported; 0 unless it has all that etcdctl needs. */
   readonly exportedEndpoints?: number | undefined;
+  /** The proxy of that shell. */
+  readonly proxy?: ShellProxy | undefined;
 };
 
 /** ★ The commands of etcdctl that steps recommend. A test runs each of them on a real cluster. */

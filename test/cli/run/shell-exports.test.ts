@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
-import { callingShell, exportLines, shells } from '../../../src/cli/run/shell-exports.ts';
+import { callingShell, exportLines, noProxyLines, shells } from '../../../src/cli/run/shell-exports.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -73,4 +73,23 @@ test.each([
   ['', undefined, 'sh'],
 ])('called by %j where SHELL is %s it writes for %s', (parent, SHELL, wanted) => {
   expect(callingShell(parent, { SHELL })).toBe(wanted);
+});
+
+test.each<[string, Variables, readonly string[]]>([
+  ['nothing without a proxy that etcdctl reads', { HTTP_PROXY: 'proxy:3128', NO_PROXY: 'a' }, []],
+  ['nothing when it is there', { HTTPS_PROXY: 'proxy:3128', NO_PROXY: '10.0.0.0/8' }, []],
+  ['the host', { https_proxy: 'proxy:3128' }, ['NO_PROXY=10.0.0.11', 'no_proxy=10.0.0.11']],
+  [
+    'it to the one list',
+    { https_proxy: 'proxy:3128', no_proxy: 'a, .b' },
+    ['NO_PROXY=a,.b,10.0.0.11', 'no_proxy=a,.b,10.0.0.11'],
+  ],
+  [
+    'it to each list',
+    { https_proxy: 'proxy:3128', NO_PROXY: 'a', no_proxy: 'b' },
+    ['NO_PROXY=a,10.0.0.11', 'no_proxy=b,10.0.0.11'],
+  ],
+])('to NO_PROXY it adds %s', (_, env, set) => {
+  const lines = noProxyLines([secure, 'https://127.0.0.1:2379'], env, shells.sh);
+  expect(lines).toEqual(set.map((one) => `export ${one};`));
 });

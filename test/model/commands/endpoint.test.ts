@@ -17,10 +17,17 @@ test.each([
   ['https://10.0.0.11:2380', '10.0.0.11'],
   ['https://[fd00::2]:2380', 'fd00::2'],
   ['https://cp-1', 'cp-1'],
-  [undefined, 'c'],
 ])('a command names the host of %s as ping takes it', (url, host) => {
   const [member] = viewOf([threeAt(0)]).members.filter(({ label }) => label === 'c');
   if (!member) throw new Error('no member c');
-  const peerUrls = url === undefined ? [] : [url];
-  expect(peerHostOf({ ...member, sample: { ...member.sample, peerUrls } })).toBe(host);
+  expect(peerHostOf({ ...member, sample: { ...member.sample, peerUrls: [url] } })).toBe(host);
+});
+
+test.each([
+  ['http://10.0.0.13:2381/metrics', '10.0.0.13'],
+  ['', 'HOST'],
+])('without a peer URL the host is that of %j, and never the name or the id', (endpoint, host) => {
+  const [member = expect.fail()] = viewOf([threeAt(0)]).members;
+  const sample = { ...member.sample, endpoint, peerUrls: [], clientUrls: [] };
+  expect(peerHostOf({ ...member, label: '333cde09', sample })).toBe(host);
 });

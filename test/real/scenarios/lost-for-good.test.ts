@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kill9 } from '../../lab/faults.ts';
 import { someFollower } from '../../lab/leadership.ts';
-import { launchMember, untilReady } from '../../lab/member.ts';
 import { messages } from '../../lab/protobuf.ts';
+import { startAdded, startWith } from '../../lab/restore.ts';
+import { eventually } from '../../lab/wait.ts';
 import { commandOf } from '../../model/steps.ts';
 import { programsInPath } from '../programs-in-path.ts';
 import { runLine } from '../run-line.ts';
@@ -37,12 +38,18 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
       const ended = await runLine(`cd ${cluster.directory}; ${command}`, { PATH: path, HOME: cluster.directory });
       expect(ended, ended.stderr).toMatchObject({ code: 0 });
     }
-    await kill9(left);
-    const again = { ...left, dataDir: join(cluster.directory, 'restored.etcd'), child: undefined };
-    cluster.members.push(again);
-    await launchMember(again, { initialCluster: `${left.name}=${left.peerUrl}`, state: 'existing' });
-    await untilReady([again]);
-    for (const key of keys) expect(messages(await again.api.range(key), 2)).toHaveLength(1);
-    await again.api.put('written/again', 'x');
+    const { revision } = await left.api.status();
+    await startWith(left, join(cluster.directory, 'restored.etcd'));
+    for (const key of keys) expect(messages(await left.api.range(key), 2)).toHaveLength(1);
+    await left.api.put('written/again', 'x');
+    const bump = commands.some((command) => command.includes('--bump-revision')) ? 1_000_000_000n : 0n;
+    expect((await left.api.status()).revision).toBeGreaterThan(revision + bump);
+
+    const add = steps.map(commandOf).find((command) => command?.includes(' member add ')) ?? expect.fail();
+    const next = cluster.members.find(({ peerUrl }) => add.endsWith(peerUrl)) ?? expect.fail();
+    const added = async () => (await runLine(add, { PATH: path })).stdout.includes('INITIAL_CLUSTER_STATE="existing"');
+    await eventually(added, { what: 'the first of the others added' });
+    await startAdded(cluster, next);
+    for (const key of keys) expect(messages(await next.api.range(key), 2)).toHaveLength(1);
   },
 );

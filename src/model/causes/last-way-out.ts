@@ -1,0 +1,99 @@
+import { formatInteger, joinNames, namesOf } from '../basics/format.ts';
+import { isGiven, type Optional, remarked, type Step } from '../basics/step.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { isLearner } from '../sample/access.ts';
+import { compareVersions } from '../sample/versions.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, type Detailed, detail } from './cause-row.ts';
+import { initialClusterFlag } from './initial-cluster.ts';
+
+type WayOut = {
+  /** Saves the data. That harms nothing, so it comes before all else. */
+  readonly save: readonly Optional<Detailed<Step>>[];
+  readonly newCluster: readonly Optional<Step>[];
+};
+
+/**
+ * The last way out of a lost quorum: a new cluster with the data of the voter that has most of it. It gives a snapshot without a quorum, too, so
+ * that nobody has to go back to an older one.
+ */
+export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): WayOut {
+  const { commands, view } = context;
+  const indexOf = ({ sample }: MemberView) => sample.status?.raftIndex ?? 0n;
+  const [best, ...others] = view.members
+    .filter(({ sample }) => !isLearner(sample) && sample.status !== undefined)
+    .sort((a, b) => Number(indexOf(b) - indexOf(a)));
+  if (best === undefined) return { save: [], newCluster: [] };
+  const { label } = best;
+  const revision = best.sample.status?.revision ?? 0n;
+  const lacks = highestRevision(context, gone) - revision;
+  const own = commands.newCluster(best);
+  // Of several it would take one that is nearly as far.
+  const snapshot = commands.etcdoc(`snapshot${others.length > 0 ? ' --no-expand' : ''} backup.db`, undefined, best);
+  // There etcdoc finds the member of the host on which it runs.
+  const placed = commands.findsMember ? { ...snapshot, where: `on ${label}` } : snapshot;
+  const has = lacks > 0n ? `all but the last ${formatInteger(lacks)} revisions` : 'all its data';
+  const silent = gone.filter(({ sample }) => sample.statusError?.kind !== 'refused').map((member) => member.label);
+  return {
+    save: [
+      `${label} still has ${has}: save that now${own?.save ? '' : ', with etcdoc snapshot'}`,
+      ...(own?.save ?? [remarked(placed, `up to revision ${formatInteger(revision)}; it needs no quorum`)]).map(detail),
+    ],
+    newCluster: [
+      silent.length > 0 &&
+        `find out on the hosts of ${joinNames(silent)} whether etcd runs there: what is silent from here may be a quorum that we do not see`,
+      `only if ${namesOf(gone)} cannot come back with ${gone.length === 1 ? 'its' : 'their'} data: make a new cluster of what ${label} has, and restore no older snapshot:`,
+      ...(own?.steps ?? restoreSteps(context, best, others, gone)),
+    ],
+  };
+}
+
+/** So long ago a member that is gone may have told its revision. */
+const rememberedSeconds = 900;
+
+function highestRevision({ moment }: CauseContext, gone: readonly MemberView[]): bigint {
+  const told = gone.map(({ id, ageSeconds = Number.POSITIVE_INFINITY }) => {
+    if (ageSeconds > rememberedSeconds) return 0n;
+    return moment.last((then) => then.member(id)?.status !== undefined)?.member(id)?.status?.revision ?? 0n;
+  });
+  return told.sort((a, b) => Number(b - a))[0] ?? 0n;
+}
+
+const newDirectory = 'restored.etcd';
+
+/** With etcd's own tools. They make a new directory: the data directory of the member stays as it is. */
+function restoreSteps(
+  { commands }: CauseContext,
+  best: MemberView,
+  others: readonly MemberView[],
+  gone: readonly MemberView[],
+): readonly Optional<Step>[] {
+  const { name, peerUrls, status } = best.sample;
+  const isAtLeast = (version: string) => compareVersions(status?.version ?? version, version) >= 0;
+  // Clients may have seen revisions that this member never got.
+  const bumps = isAtLeast(isAtLeast('3.5.0') ? '3.5.10' : '3.4.28');
+  const flags = [
+    `--data-dir ${newDirectory} --name ${shellWord(name)}`,
+    initialClusterFlag([{ name, peerUrls }]),
+    `--initial-advertise-peer-urls ${shellWord(peerUrls.join(','))}`,
+    bumps && '--bump-revision 1000000000 --mark-compacted',
+  ];
+  const [next] = [...others, ...gone].map(({ sample }) => sample);
+  const urls = `--peer-urls=${next?.peerUrls.join(',') || 'PEER_URL'}`;
+  return [
+    {
+      // etcdutl came with 3.5.
+      command: `${isAtLeast('3.5.0') ? 'etcdutl' : 'etcdctl'} snapshot restore backup.db ${flags.filter(isGiven).join(' ')}`,
+      remark: 'the old data directory stays as it is',
+    },
+    `stop etcd on ${namesOf([best, ...others])}. On ${best.label} rename its data directory, put ${newDirectory} in its place with the same owner, start it, and see that all is there`,
+    !bumps && 'restart its clients, such as kube-apiserver: their caches may be ahead of the data',
+    'then add the others anew, one at a time, and start none of them with its old data: they would be the old cluster again',
+    commands.addsMembers
+      ? 'join their hosts to the control plane as new ones: that adds them to etcd'
+      : remarked(
+          commands.etcdctl(best, 'member add', next?.name || 'NAME', '--learner', urls),
+          'start it with what this prints, --initial-cluster-state existing too; then etcdoc tells how to promote it',
+        ),
+  ];
+}

@@ -1,0 +1,44 @@
+import { execFile } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { etcdBinary } from './binaries.ts';
+import { kill9, restart } from './faults.ts';
+import type { LabCluster } from './lab-cluster.ts';
+import { currentLeader } from './leadership.ts';
+import { untilReady } from './member.ts';
+
+const run = (program: string, args: readonly string[]) =>
+  promisify(execFile)(program, args, { env: { ETCDCTL_API: '3' } });
+
+/** Saves a snapshot of a cluster without TLS, and gives its path. */
+export async function saveSnapshot(cluster: LabCluster, name: string): Promise<string> {
+  const { version, clientUrl } = await currentLeader(cluster);
+  const file = join(cluster.directory, name);
+  await run((await etcdBinary(version)).etcdctl, ['--endpoints', clientUrl, 'snapshot', 'save', file]);
+  return file;
+}
+
+/** Ends all members, and starts them with the data of a snapshot. `flags` are those of `snapshot restore`. */
+export async function restoreSnapshot(cluster: LabCluster, file: string, ...flags: readonly string[]): Promise<void> {
+  const { members } = cluster;
+  const all = members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join();
+  await Promise.all(members.map(kill9));
+  for (const { name, peerUrl, dataDir, version } of members) {
+    const { etcdctl } = await etcdBinary(version);
+    const etcdutl = join(dirname(etcdctl), 'etcdutl');
+    const own = ['--name', name, '--data-dir', dataDir, '--initial-advertise-peer-urls', peerUrl];
+    rmSync(dataDir, { recursive: true });
+    await run(existsSync(etcdutl) ? etcdutl : etcdctl, [
+      'snapshot',
+      'restore',
+      file,
+      '--initial-cluster',
+      all,
+      ...own,
+      ...flags,
+    ]);
+  }
+  for (const member of members) await restart(cluster, member, { wait: false });
+  await untilReady(members);
+}

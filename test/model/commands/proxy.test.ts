@@ -1,0 +1,72 @@
+import { describe, expect, test } from 'vitest';
+import { stepText } from '../../../src/model/basics/step.ts';
+import { commandsFor } from '../../../src/model/commands/commands.ts';
+import { proxiedHosts, proxyIn } from '../../../src/model/commands/proxy.ts';
+import type { MonitorOptions } from '../../../src/model/monitor.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { judge } from '../../../src/model/summary/verdict.ts';
+import { viewAfter } from '../causes/views.ts';
+
+const url = 'http://me:secret@proxy:3128';
+
+test.each([
+  ['https://10.0.0.11:2379', '', true],
+  ['http://0.0.0.0:2379', '', true],
+  ['http://127.0.0.2:2379', '', false],
+  ['http://localhost:2379', '', false],
+  ['http://[::1]:2379', '', false],
+  ['unix://etcd.sock:0', '', false],
+  ['https://10.0.0.11:2379', '*', false],
+  ['https://10.0.0.11:2379', 'a, 10.0.0.11', false],
+  ['https://10.0.0.11:2379', '10.0.0.1,10.0.0.*,0.11', true],
+  ['https://10.0.0.11:2379', '10.0.0.11:2379', false],
+  ['https://10.0.0.11:2379', '10.0.0.11:2380', true],
+  ['https://10.0.0.11:2379', '10.0.0.8/29', false],
+  ['https://10.0.0.11:2379', '10.0.0.0/29,::/0,10.0.0.0/99', true],
+  ['https://[fd00::2]:2379', 'FD00:0::2', false],
+  ['https://[fd00::2]:2379', '[fd00::2]:2379', false],
+  ['https://[fd00::2]:2379', 'fd00::/8', false],
+  ['https://[fd00::2]:2379', 'fd01::/16', true],
+  ['https://cp-1.example.org:2379', 'example.org', false],
+  ['https://cp-1.example.org:2379', '*.Example.org:2379', false],
+  ['https://cp-1.example.org:2379', 'ample.org,cp-1,10.0.0.0/8', true],
+  ['https://example.org:2379', '.example.org', true],
+])('%s with NO_PROXY=%s goes through the proxy: %s', (endpoint, NO_PROXY, isProxied) => {
+  expect(proxiedHosts(proxyIn({ https_proxy: url, NO_PROXY }), [endpoint])).toHaveLength(isProxied ? 1 : 0);
+});
+
+test('gRPC reads no other variable than that of HTTPS, and of two lists the one in capitals', () => {
+  expect(proxyIn({ HTTP_PROXY: url, ALL_PROXY: url, HTTPS_PROXY: '' })).toBeUndefined();
+  expect(proxyIn({ https_proxy: url, NO_PROXY: 'a', no_proxy: 'b' })).toEqual({
+    variable: 'https_proxy',
+    exceptions: 'a',
+  });
+});
+
+describe('in a shell with a proxy', () => {
+  const reach = { proxy: proxyIn({ HTTPS_PROXY: url, NO_PROXY: 'a' }), exportedEndpoints: 3 };
+  const viewWith = (options: Partial<MonitorOptions>) => viewAfter(4, () => ({}), undefined, options);
+
+  test('that is a notice with the way out, though the shell has the other exports', () => {
+    const view = viewWith({ reach });
+    const { badge, why, do: steps } = diagnosisOf(view);
+    expect([badge.word, judge(view, 'warning').exitCode]).toEqual(['NOTICE', 0]);
+    expect(why.join()).toMatch(/context deadline exceeded.*does not cover b and c/);
+    expect(steps.map(stepText)).toEqual(['eval "$(etcdoc env)" (adds the members to NO_PROXY)']);
+    expect(JSON.stringify(view.causes)).not.toContain('secret');
+  });
+
+  test('nothing is said where etcdctl runs in a pod', () => {
+    expect(viewWith({ reach, distribution: 'kubeadm' }).causes).toEqual([]);
+  });
+
+  test('a long command goes straight to the member that it asks', () => {
+    const view = viewWith({});
+    const commands = commandsFor(undefined, reach, view);
+    const [a, b] = view.members.map((member) => commands.etcdctl(member, 'member list').command);
+    expect([a, b]).toEqual([
+      'ETCDCTL_ENDPOINTS=https://a:2379 etcdctl member list',
+      'NO_PROXY=b ETCDCTL_ENDPOINTS=https://b:2379 etcdctl member list',
+    ]);
+  });
+});

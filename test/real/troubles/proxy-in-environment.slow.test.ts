@@ -1,0 +1,42 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
+import { startCluster } from '../../lab/cluster.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { freePort } from '../../lab/ports.ts';
+import { programsInPath } from '../programs-in-path.ts';
+import { runLine } from '../run-line.ts';
+
+let cluster: LabCluster;
+let env: Readonly<Record<string, string>>;
+beforeAll(async () => {
+  cluster = await startCluster({ version: '3.5' });
+  env = {
+    PATH: await programsInPath(cluster.directory, '3.5'),
+    HOME: cluster.directory,
+    ETCDOC_DAEMON_PORT: '0',
+    // Go asks no loopback address through a proxy, but this one, which leads to the same place.
+    ETCDCTL_ENDPOINTS: cluster.endpoints.join().replace('127.0.0.1', '0.0.0.0'),
+    https_proxy: `http://me:secret@127.0.0.1:${await freePort()}`,
+    no_proxy: '.example.org',
+  };
+});
+afterAll(() => cluster?.stop());
+
+const check = 'etcdoc check --quick -o json';
+const causesIn = (json: string) => (JSON.parse(json) as CheckV1).causes.filter(({ cause }) => cause === 'proxy-set');
+
+test('etcdctl fails behind the proxy, etcdoc says so, and after its step both are well', async () => {
+  const failed = await runLine('etcdctl --command-timeout=1s member list', env);
+  expect(failed.stderr).toContain('context deadline exceeded');
+  const { stdout } = await runLine(check, env);
+  expect(stdout).not.toContain('secret');
+  const [step = ''] = causesIn(stdout).map(({ next }) => next[0]?.replace(/ \([^(]*\)$/, ''));
+  const after = await runLine(`${step} && etcdctl member list >&2 && ${check}`, env);
+  expect(after.stderr).toContain('started');
+  expect(causesIn(after.stdout)).toEqual([]);
+});
+
+test('in fish, too, and what NO_PROXY had stays', async () => {
+  const line = 'etcdoc env --shell fish | source; etcdctl member list >&2; and echo $NO_PROXY $no_proxy';
+  expect(await runLine(line, env, 'fish')).toMatchObject({ stdout: '.example.org,0.0.0.0 .example.org,0.0.0.0\n' });
+});
