@@ -1,46 +1,35 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { createMonitor } from '../../src/model/monitor.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { CheckV1 } from '../../src/report/schema/check-v1.ts';
 import { programCommand } from '../cli/program.ts';
 import { connectionTo } from '../lab/connection-to.ts';
-import { kill9 } from '../lab/faults.ts';
+import { createCpuLimit } from '../lab/cpu-limit.ts';
 import { someFollower } from '../lab/leadership.ts';
 import { startLoad } from '../lab/load.ts';
 import { pollingOfFile } from './collector-polling.ts';
 
 const { clusterOf, polling, open } = pollingOfFile();
 
-/** A new control group with a hundredth of a processor; undefined where the machine lets us make none. */
-function limitedGroup(): string | undefined {
-  const isFirstVersion = existsSync('/sys/fs/cgroup/cpu/cpu.cfs_quota_us');
-  const group = `/sys/fs/cgroup${isFirstVersion ? '/cpu' : ''}/etcdoc-lab-${process.pid}`;
-  try {
-    mkdirSync(group);
-    writeFileSync(`${group}/${isFirstVersion ? 'cpu.cfs_quota_us' : 'cpu.max'}`, '1000');
-    return readFileSync(`${group}/cpu.stat`, 'utf8').includes('nr_throttled') ? group : undefined;
-  } catch {
-    if (existsSync(group)) rmdirSync(group);
-    return undefined;
-  }
-}
-
-test('of a member that its CPU limit stops, that is said', async ({ skip }) => {
-  const cluster = await clusterOf({ members: 3, version: '3.5' });
-  const follower = await someFollower(cluster);
-  const group = limitedGroup() ?? skip('no control group can be made');
-  open.push({ stop: () => kill9(follower).then(() => rmdirSync(group)) });
-  const { until } = polling(connectionTo(cluster), { intervalSeconds: 1 });
-  await until('its host', ({ members }) => members.every(({ host }) => host !== undefined));
-  writeFileSync(`${group}/cgroup.procs`, String(follower.pid));
-  open.push(startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
-  const monitor = createMonitor({ windowSeconds: 10 });
-  const isSaid = ({ subject, headline, why }: { subject: string; headline: string; why: readonly string[] }) =>
-    subject === follower.id && [headline, ...why].join().includes('has no time to run: its CPU limit stops it');
-  await until('the limit as the reason', (sample) => monitor.push(sample).causes.some(isSaid), 60_000);
-});
+test.for(['before', 'after'])(
+  'of a member that its CPU limit stops, that is said when we look since %s',
+  async (since, { skip }) => {
+    const cluster = await clusterOf({ members: 3, version: '3.5' });
+    const follower = await someFollower(cluster);
+    const limit = createCpuLimit(0.01) ?? skip('no control group can be made');
+    open.push({ stop: async () => limit.remove() }, startLoad(cluster, { putsPerSecond: 50, seconds: 60 }));
+    if (since === 'after') limit.putOn(follower);
+    const { until } = polling(connectionTo(cluster), { intervalSeconds: 1 });
+    await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
+    limit.putOn(follower);
+    const monitor = createMonitor({ windowSeconds: 10 });
+    const headline = `${follower.name} gets too little CPU time: the CPU limit is too low.`;
+    const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
+    await until('the limit as the reason', isSaid, 60_000);
+  },
+);
 
 const inPod = ['--pid', '--fork', '--mount-proc', '--kill-child'];
 

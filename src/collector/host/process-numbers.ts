@@ -42,11 +42,27 @@ export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessSta
 /** What is known already, and spares reading. */
 type Surroundings = { readonly limitFile: string | undefined; readonly swapUsedBytes: number | undefined };
 
-/** The file that counts how often a process has reached its CPU limit. */
+/** The file that counts how often a process has reached its CPU limit: of its control group, or of one above it with a smaller limit. */
 export function limitFileOf(host: HostFiles, pid: number): string | undefined {
   const groups = host.text(`/proc/${pid}/cgroup`) ?? '';
   const first = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
-  const group = first === undefined ? /^0::(.*)$/m.exec(groups)?.[1] : `/cpu${first}`;
+  const group = first ?? /^0::(.*)$/m.exec(groups)?.[1];
   // So the kernel names a group outside of those that we can see.
-  return group === undefined || group.includes('/..') ? undefined : `/sys/fs/cgroup${group}/cpu.stat`;
+  if (group === undefined || group.includes('/..')) return undefined;
+  const top = first === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
+  const names = group.split('/').filter((name) => name !== '');
+  const upwards = names.map((_, up) => [top, ...names.slice(0, names.length - up)].join('/'));
+  const limited = upwards.flatMap((directory) => {
+    const share = shareOf(host, directory, first !== undefined);
+    return share === undefined ? [] : { directory, share };
+  });
+  const [smallest] = limited.toSorted((a, b) => a.share - b.share);
+  return `${smallest?.directory ?? upwards[0] ?? top}/cpu.stat`;
+}
+
+/** How many processors a control group may use; undefined without a limit. */
+function shareOf(host: HostFiles, directory: string, isFirstVersion: boolean): number | undefined {
+  const files = isFirstVersion ? ['cpu.cfs_quota_us', 'cpu.cfs_period_us'] : ['cpu.max'];
+  const [quota, period] = files.flatMap((file) => host.text(`${directory}/${file}`)?.trim().split(' ')).map(countOf);
+  return quota !== undefined && period ? quota / period : undefined;
 }

@@ -1,30 +1,24 @@
 import { formatBytes, formatCount, formatRatio, formatSeconds } from '../basics/format.ts';
-import { onHost, type Step } from '../basics/step.ts';
+import { onHost } from '../basics/step.ts';
 import { evaluateHostRate } from '../metrics/evaluate-host.ts';
 import { metricContextAt } from '../metrics/evaluation.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext } from './cause-row.ts';
-
-/** What a host lacks. */
-type Shortage = {
-  readonly what: string;
-  readonly evidence: readonly string[];
-  readonly steps: readonly Step[];
-  /** Whether it accounts for the times that etcd measures of its disk. */
-  readonly looksLikeSlowDisk?: boolean;
-};
+import { accountsForDisk, leastWaitedSeconds, limitShortage } from './cpu-limit.ts';
+import type { Shortage } from './shortage.ts';
 
 /** What the kernel has measured of the process of a member: that it waits for memory, or for a processor. */
-export const measuredShortage = (context: CauseContext, member: MemberView): Shortage | undefined =>
-  swapsEtcd(member) ?? keepsEtcdWaiting(context, member);
+export function measuredShortage(context: CauseContext, member: MemberView): Shortage | undefined {
+  const limit = limitShortage(context.moment, member);
+  // The waits in the window are those at the limit, also when that is over.
+  if (limit?.endedSeconds !== undefined) return swapsEtcd(member);
+  const waits = keepsEtcdWaiting(context, member);
+  return swapsEtcd(member) ?? (limit && waits ? { ...limit, isSlight: false } : (limit ?? waits));
+}
 
 const least = {
   /** For each turn on a processor. Where there is more work than processors, but etcd gets its share, it is a few ms at most. */
   waitSeconds: 0.015,
-  /** All its waits in a second, so that a few turns of an idle or stopped process prove nothing. */
-  waitedSeconds: 0.2,
-  /** Of ten periods a second. */
-  throttlesPerSecond: 2.5,
   stolenRatio: 0.5,
   busyRatio: 0.95,
   /** 1 MiB with pages of the usual size. */
@@ -32,33 +26,23 @@ const least = {
   faultsPerSecond: 10,
 };
 
-/** The slowest of a hundred writes may wait for a processor so many times as long as the average turn. */
-const waitsInSlowestWrite = 20;
-/** A disk that takes longer for the average request, as the kernel measures it, is slow by itself. */
-const slowDiskSeconds = 0.01;
-
 function keepsEtcdWaiting({ moment, view }: CauseContext, member: MemberView): Shortage | undefined {
-  const { cpuWaitSeconds, cpuThrottledPerSecond, hostCpuRatio, walFsyncP99, hostDiskWaitSeconds } = member.readings;
-  const [wait, throttles] = [cpuWaitSeconds.value ?? 0, cpuThrottledPerSecond.value ?? 0];
+  const wait = member.readings.cpuWaitSeconds.value ?? 0;
   if (wait < least.waitSeconds) return undefined;
   const waited = evaluateHostRate('etcdWaitSeconds', metricContextAt(moment, member.sample, view.windowSeconds));
-  if ((waited.value ?? 0) < least.waitedSeconds) return undefined;
-  const waits = `each time it has work, it waits ${formatSeconds(wait)} for a processor`;
-  const looksLikeSlowDisk =
-    (walFsyncP99.value ?? 0) <= wait * waitsInSlowestWrite && (hostDiskWaitSeconds.value ?? 0) < slowDiskSeconds;
-  const busy = lacksProcessors(member, hostCpuRatio.value);
-  if (throttles < least.throttlesPerSecond) return { ...busy, evidence: [waits, ...busy.evidence], looksLikeSlowDisk };
+  if ((waited.value ?? 0) < leastWaitedSeconds) return undefined;
+  const busy = lacksProcessors(member, member.readings.hostCpuRatio.value);
   return {
-    what: 'its CPU limit stops it',
-    evidence: [waits, `its CPU limit stops it ${formatCount(throttles)} times a second`],
-    steps: ['take the CPU limit off etcd: resources.limits.cpu of its pod, or CPUQuota of its service'],
-    looksLikeSlowDisk,
+    ...busy,
+    evidence: [`each time ${member.label} has work, it waits ${formatSeconds(wait)} for a processor`, ...busy.evidence],
+    looksLikeSlowDisk: accountsForDisk(member, wait),
   };
 }
 
 function lacksProcessors(member: MemberView, busy: number | undefined): Shortage {
   return {
     what: 'the host is busy',
+    lacks: 'cpu',
     evidence: busy === undefined ? [] : [`the processors of the host work ${formatRatio(busy)} of the time`],
     steps: [
       onHost(member, 'top', 'who takes the processors'),
@@ -81,6 +65,7 @@ function lacksMemory(member: MemberView): Shortage | undefined {
   if (pages < least.swapPagesPerSecond) return undefined;
   return {
     what: 'the host swaps',
+    lacks: 'memory',
     evidence: [`the host moves ${formatCount(pages)} pages a second to and from swap`],
     steps: [
       onHost(member, 'top -o %MEM', 'who takes the memory'),
@@ -95,7 +80,8 @@ export function guessedShortage(member: MemberView): Shortage | undefined {
   const [stolen, busy] = [hostCpuStolenRatio.value ?? 0, hostCpuRatio.value ?? 0];
   if (stolen >= least.stolenRatio)
     return {
-      what: 'other virtual machines take its processors',
+      what: 'other virtual machines take it',
+      lacks: 'cpu',
       evidence: [`${formatRatio(stolen)} of the time of its processors is stolen`],
       steps: [
         onHost(member, 'top', 'st is the stolen time'),

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { stepText } from '../../../src/model/basics/step.ts';
 import type { HostNumbers } from '../../../src/model/sample/host-sample.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 import { checkText } from '../../../src/report/check-text.ts';
 import { hostAfter, type Page, pageAfter } from '../samples.ts';
-import { all, named, slowPage, viewAfter } from './views.ts';
+import { all, named, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
 
 const late = (at: number): Page => pageAfter(at, { etcd_server_slow_apply_total: at });
 const slowDisk = (at: number): Page => slowPage(at, 0.064, 0.128);
@@ -11,6 +12,7 @@ const slowDisk = (at: number): Page => slowPage(at, 0.064, 0.128);
 const viewWith = (page: (at: number) => Page, perSecond: HostNumbers, now: HostNumbers = {}) =>
   viewAfter(80, (at) => ({ b: { page: page(at), host: hostAfter(at, perSecond, now) } }));
 
+const silent = { status: false, page: false, error: 'timeout' } as const;
 const starved = { busySeconds: 2, etcdWaitSeconds: 4 };
 const unseen = { etcdWaitSeconds: undefined, etcdTurns: undefined };
 
@@ -45,13 +47,14 @@ describe('the numbers of a host', () => {
 
 describe('a busy host', () => {
   test('with a well etcd raises nothing', () => {
-    const view = viewWith(pageAfter, { ...starved, swappedPages: 9000 });
+    const host = (at: number) => hostAfter(at, { ...starved, swappedPages: 9000 });
+    const view = viewAfter(80, (at) => ({ b: { host: host(at), status: { rttSeconds: at === 78 ? 0.3 : 0.002 } } }));
     expect([view.causes, view.findings.filter(({ severity }) => severity !== 'info')]).toEqual([[], []]);
   });
 
   test.each([
     ['the host is busy', 'high', starved, {}, 'waits 40 ms for a processor', 'CPUWeight'],
-    ['its CPU limit stops it', 'high', { etcdWaitSeconds: 4, etcdThrottles: 9 }, {}, '9 times a second', 'CPUQuota'],
+    ['the CPU limit is too low', 'high', { etcdWaitSeconds: 4, etcdThrottles: 9 }, {}, '9 times a second', 'CPUQuota'],
     [
       'the host swaps',
       'high',
@@ -60,12 +63,13 @@ describe('a busy host', () => {
       '256M of etcd',
       'memory',
     ],
-    ['other virtual machines take its processors', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
+    ['other virtual machines take it', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
     ['the host is busy', 'medium', { ...unseen, busySeconds: 2 }, {}, 'work 100% of the time', 'top'],
   ])('explains a late member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
     const { causes } = viewWith(late, perSecond, now);
     expect(named(causes)).toEqual([`busy-host b ${confidence}`]);
-    expect(causes[0]?.headline).toBe(`etcd on b has no time to run: ${what}.`);
+    const lacks = what === 'the host swaps' ? 'etcd on b has no time to run' : 'b gets too little CPU time';
+    expect(causes[0]?.headline).toBe(`${lacks}: ${what}.`);
     expect(causes[0]?.why.join()).toContain(evidence);
     expect(causes[0]?.do.map(stepText).join()).toContain(step);
   });
@@ -92,9 +96,92 @@ describe('a busy host', () => {
     expect(first((at) => slowPage(at, 2.048, 2.048), starved)).toEqual(['slow-disk']);
   });
 
-  test('is the first reason of a member that hangs', () => {
-    const silent = { status: false, page: false, error: 'timeout' } as const;
-    const [cause] = viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: hostAfter(at, starved) } })).causes;
-    expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd has no time to run: the host is busy']);
+  test('is the first reason of a member that hangs in swap', () => {
+    const host = (at: number) => hostAfter(at, { swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 });
+    const [cause] = viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: host(at) } })).causes;
+    expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd has no time to run: the host swaps']);
+  });
+});
+
+describe('a CPU limit', () => {
+  /** A limit from second `from` to second `to`. Before it the member has so many turns that their average says nothing. */
+  const limited = (at: number, from: number, to = at) => {
+    const seconds = Math.max(0, Math.min(at, to) - from);
+    const counts = { etcdThrottles: 10 * seconds, etcdWaitSeconds: 2 * seconds, etcdTurns: 2000 * at - 1950 * seconds };
+    return hostAfter(at, {}, counts);
+  };
+  const headlines = ({ causes }: ClusterView) => causes.map(({ headline }) => headline);
+
+  test('is named within seconds, and once for all members', () => {
+    const view = viewAfter(
+      66,
+      all((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
+    );
+    expect(headlines(view)).toEqual(['All 3 members get too little CPU time: the CPU limit is too low.']);
+  });
+
+  test('tells a member that is silent for want of CPU time from one that is frozen', () => {
+    const first = (to?: number) =>
+      viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: limited(at, 20, to) } })).causes[0];
+    expect(first()).toMatchObject({ cause: 'busy-host', subjectName: 'b', severity: 'critical' });
+    expect(first(70)).toMatchObject({ cause: 'member-hung', subjectName: 'b' });
+  });
+
+  test('stands behind a member that is down', () => {
+    const view = viewAfter(80, (at) => ({
+      b: { page: late(at), host: limited(at, 20) },
+      ...(at > 20 && { c: 'down' }),
+    }));
+    expect(view.causes.map(({ cause }) => cause)).toEqual(['member-down', 'busy-host']);
+  });
+
+  test('that is over is told as over, and the round trips of then are no slow network', () => {
+    const page = (at: number) => rttPage(at, ['a', 'b', 'c'], 0.2);
+    const view = viewAfter(
+      100,
+      all((at) => ({ host: limited(at, 10, 70), page: page(at) })),
+    );
+    expect(headlines(view)).toEqual([expect.stringMatching(/^All 3 members got too little CPU time until 2\ds ago/)]);
+  });
+});
+
+describe('from another host', () => {
+  const uneven = (at: number) => [0.03, 0.44, 0.23, 0.64][(at / 2) % 4] ?? 0;
+  /** Status of b takes so long, and its metrics page so long or for ever. */
+  const causesWith = (status: (at: number) => number, pageSeconds: number, page: (at: number) => Page) => {
+    const samples = samplesUntil(80, (at) => ({
+      b: {
+        status: { rttSeconds: status(at) },
+        error: 'timeout',
+        page: (at < 20 || Number.isFinite(pageSeconds)) && page(at),
+      },
+    }));
+    const slowed = samples.map((sample) => ({
+      ...sample,
+      members: sample.members.map((one) =>
+        one.name === 'b' && one.metrics && Number.isFinite(pageSeconds)
+          ? { ...one, metrics: { ...one.metrics, seconds: pageSeconds } }
+          : one,
+      ),
+    }));
+    return viewOf(slowed).causes;
+  };
+
+  test('late and uneven answers of a member that is slow inside are probably too little CPU time', () => {
+    const [cause] = causesWith(uneven, 0.9, late);
+    expect(cause?.headline).toBe('b probably gets too little CPU time.');
+    expect(cause?.do.map(stepText)[0]).toMatch(/^on b: grep .*nr_throttled/);
+  });
+
+  test('without its metrics it may be the network as well', () => {
+    const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, pageAfter);
+    expect(cause?.headline).toBe('b answers late: too little CPU time, or a bad network.');
+  });
+
+  test('a long way, a network that loses packets and a slow disk keep their names', () => {
+    const names = (...given: Parameters<typeof causesWith>) => causesWith(...given).map(({ cause }) => cause);
+    expect(names((at) => (at === 0 ? 0.6 : 0.2), 0.9, late)).toEqual([]);
+    expect(names(uneven, 0.9, (at) => rttPage(at, ['a', 'c'], 0.2))).toEqual(['slow-network']);
+    expect(names(uneven, 0.9, slowDisk)).toEqual(['slow-disk']);
   });
 });
