@@ -48,4 +48,5 @@ export async function startAdded(cluster: LabCluster, member: LabMember): Promis
   await launchMember(member, { initialCluster, state: 'existing' });
   await untilReady([member]);
   await promote(cluster, member);
+  await eventually(async () => !(await member.api.status()).isLearner, { what: 'the learner knowing that it votes' });
 }

@@ -57,8 +57,9 @@ function shortOf(context: CauseContext, member: MemberView): Short | undefined {
   const hasSigns = findingsOf(context, signs, id).length + findingsOf(context, ['peer-rtt-p99']).length > 0;
   if (!isSlow && !hasSigns && !sample.host?.etcdThrottles) return undefined;
   const measured = measuredShortage(context, member) ?? limitShortage(moment, member);
-  const guessed = measured === undefined ? guessedShortage(member) : undefined;
-  const shortage = measured ?? guessed ?? inferredShortage(moment, member);
+  const inferred = measured === undefined ? inferredShortage(moment, member) : undefined;
+  const guessed = measured === undefined && !inferred?.needsNoFinding ? guessedShortage(member) : undefined;
+  const shortage = measured ?? guessed ?? inferred;
   if (shortage === undefined) return undefined;
   const ofDisk = findingsOf(context, diskChecks, id);
   if (ofDisk.length > 0 && !shortage.looksLikeSlowDisk) return undefined;
@@ -113,6 +114,7 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
   const successor = context.view.members.find(
     (one) => one.role === 'follower' && one.level === 'ok' && !members.includes(one),
   );
+  const ofOthers = new Set(group.flatMap((one) => one.shortage.evidence.slice(0, 1)));
   const mayMove = leads && !isOver && silent.length === 0 && context.view.alarms.length === 0;
   return {
     about: onlyOne(members),
@@ -121,12 +123,12 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
     severity: isOtherAway ? 'warning' : worst,
     headline: headlineOf(context, members, shortage),
     effect: isOver || silent.length > 0 ? undefined : effectOf(members, leads),
-    dont: silent.length > 0 ? 'restart it or take another voter down: it runs, but too seldom' : undefined,
+    dont: silent.length > 0 ? 'take a voter down: etcd is not frozen, it runs too seldom' : undefined,
     support,
     consequences,
     evidence: [
       ...shortage.evidence,
-      ...group.flatMap((one) => (one === first ? [] : detail(one.shortage.evidence[0]))),
+      ...[...ofOthers].filter((reason) => !shortage.evidence.includes(reason)).map(detail),
       ...support.map(({ subjectName, text }) => detail(members.length > 1 ? `${subjectName}: ${text}` : text)),
     ],
     against: support.some(({ check }) => diskChecks.includes(check))

@@ -93,7 +93,7 @@ function restoreSteps(
       ? 'join their hosts to the control plane as new ones: that adds them to etcd'
       : remarked(
           commands.etcdctl(best, 'member add', next?.name || 'NAME', '--learner', urls),
-          'start it with what this prints, --initial-cluster-state existing too; then etcdoc tells how to promote it',
+          'start it with what this prints, --initial-cluster-state existing too; promote it once it has caught up',
         ),
   ];
 }

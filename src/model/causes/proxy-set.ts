@@ -16,7 +16,7 @@ export const proxySet: CauseRow = {
       confidence: 'high',
       severity: 'info',
       headline: `etcdctl${isOld ? ' 3.5 and later' : ''} in this shell goes through a proxy${isOld ? '' : `: ${variable}`}.`,
-      effect: 'etcdoc goes straight, and gets its answers.',
+      effect: 'The members answer etcdoc, which goes straight to them.',
       support: [],
       evidence: [
         'unless the proxy reaches etcd, it ends with "context deadline exceeded"',
