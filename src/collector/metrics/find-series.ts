@@ -1,3 +1,4 @@
+import { singleSeries } from '../../model/metrics/registry.ts';
 import { EtcdError } from '../wire/etcd-error.ts';
 
 /** The place of one series in a page, as offsets. `family` is its name without suffix. A line is `cut` when the page ends within it. */
@@ -53,6 +54,7 @@ export function* findSeries(
       named = declared ?? named;
       if (declared !== undefined && !wanted.has(declared)) {
         const next = page.indexOf(comment, at);
+        if (findSingle(page, at, next, declared, wanted, line)) yield line;
         if (next < 0) return;
         at = next + 1;
         continue;
@@ -88,6 +90,26 @@ function declaredFamily(page: Buffer, at: number, before: string): string | unde
   let end = at + 7;
   while (isNameCharacter(page[end])) end += 1;
   return textBetween(page, at + 7, end);
+}
+
+/** Finds the one series that is wanted of a family, in its lines from `start` to the next comment. */
+function findSingle(
+  page: Buffer,
+  start: number,
+  next: number,
+  family: string,
+  wanted: ReadonlySet<string>,
+  line: SeriesLine,
+): boolean {
+  const key = singleSeries.get(family);
+  if (key === undefined || !wanted.has(key)) return false;
+  const before = page.subarray(0, next < 0 ? page.length : next).indexOf(`\n${key} `, start);
+  const stop = before < 0 ? -1 : page.indexOf(newline, before + 1);
+  if (stop < 0) return false;
+  line.family = key;
+  line.fits = false;
+  line.cut = false;
+  return findParts(page, before + 1, stop, line);
 }
 
 /** Finds key and value in the line from `start` to `stop`; false when the line is blank or no series. */

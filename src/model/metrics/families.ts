@@ -73,6 +73,8 @@ function familiesIn(shapes: readonly Shape[], declared: Declarations): readonly 
   const found = new Map<string, { readonly type: Family['type']; readonly series: Map<string, Labels> }>();
   for (const shape of shapes) {
     for (const [seriesName, series] of shape.families) {
+      // Of one histogram only the sum is read, which tells nothing by itself.
+      if (seriesName.endsWith('_sum') && !shape.families.has(seriesName.replace(/_sum$/, '_count'))) continue;
       const { name, type } = familyOf(seriesName, shape, declared);
       const family = getOrCreate(found, name, () => ({ type, series: new Map() }));
       for (const { labels: all } of series) {

@@ -53,8 +53,22 @@ const identityFamilies = [
   'etcd_debugging_lease_renewed_total',
 ];
 
-/** All families that are read, histograms by their base name; the parser skips the others. */
+/** Families that tell what becomes of the leases and watches of clients. */
+const clientFamilies = ['etcd_debugging_lease_revoked_total', 'etcd_debugging_mvcc_events_total'];
+
+/** Families of dozens of series of which only one is read, with the key of that one. */
+export const singleSeries: ReadonlyMap<string, string> = new Map([
+  ['etcd_debugging_lease_ttl_total', 'etcd_debugging_lease_ttl_total_sum'],
+  [
+    'grpc_server_msg_sent_total',
+    'grpc_server_msg_sent_total{grpc_method="LeaseKeepAlive",grpc_service="etcdserverpb.Lease",grpc_type="bidi_stream"}',
+  ],
+]);
+
+/** All families that are read, histograms by their base name, and the keys of single series; the parser skips the others. */
 export const wantedFamilies: ReadonlySet<string> = new Set([
   ...identityFamilies,
+  ...clientFamilies,
+  ...singleSeries.values(),
   ...metricIds.flatMap((id) => familiesOf(registry[id].recipe)),
 ]);

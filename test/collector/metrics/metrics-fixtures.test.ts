@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { singleSeries, wantedFamilies } from '../../../src/model/metrics/registry.ts';
 import { seriesOf } from '../../../src/model/sample/metric-set.ts';
 import { total } from '../../../src/model/sample/series-index.ts';
 import { histogramOf } from '../../model/histogram-of.ts';
@@ -13,7 +13,8 @@ function lineByLine(page: string): Map<string, number> {
     const match = /^([a-zA-Z_:][\w:]*)(\{.*\})? (\S+)$/.exec(line);
     if (match === null) continue;
     const [, name = '', labels = '', value] = match;
-    if (![name, name.replace(/_(bucket|sum|count)$/, '')].some((family) => wantedFamilies.has(family))) continue;
+    const names = [name, name.replace(/_(bucket|sum|count)$/, ''), `${name}${labels}`];
+    if (!names.some((family) => wantedFamilies.has(family))) continue;
     found.set(`${name}${labels}`, Number(value));
   }
   return found;
@@ -35,6 +36,11 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
       expect([key, set.values[index]]).toEqual([key, expected.get(key)]);
     const left = [...expected].filter(([key]) => !set.shape.keys.includes(key));
     expect(left.filter(([key, value]) => value !== 0 || !key.startsWith('grpc_server_handled_total'))).toEqual([]);
+  });
+
+  test('has one series of the families of which no more is read', () => {
+    for (const [family, key] of singleSeries)
+      expect(set.shape.keys.filter((one) => one.startsWith(family))).toEqual([key]);
   });
 
   test('keeps its shape when it comes again', () => {

@@ -4,7 +4,7 @@ import {
   openMemberPage,
   readMemberPage,
 } from '../../../src/collector/peer-daemons/member-page.ts';
-import { wantedFamilies } from '../../../src/model/metrics/registry.ts';
+import { singleSeries, wantedFamilies } from '../../../src/model/metrics/registry.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { clusterId, daemonSample, memberId, set } from './member-pages.ts';
 
@@ -90,7 +90,10 @@ describe('nothing secret is on the page', () => {
     expect(text).not.toMatch(/\/etc\/|10\.0\.0\.19|a note of a person|BEGIN|Bearer|password/);
     const families = (page.shapes as string[][]).flat().map((key) => key.replace(/\{.*/, ''));
     const wanted = families.filter(
-      (name) => wantedFamilies.has(name) || wantedFamilies.has(name.replace(/_(bucket|sum|count)$/, '')),
+      (name) =>
+        singleSeries.has(name) ||
+        wantedFamilies.has(name) ||
+        wantedFamilies.has(name.replace(/_(bucket|sum|count)$/, '')),
     );
     expect(wanted).toEqual(families);
     expect(Object.keys(page.samples[0]).sort()).toEqual([

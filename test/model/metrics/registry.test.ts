@@ -31,7 +31,9 @@ describe('the registry', () => {
       'etcd_server_quota_backend_bytes',
     ])
       expect(wantedFamilies).toContain(family);
-    expect([...wantedFamilies].filter((family) => /_(bucket|sum|count)$/.test(family))).toEqual([]);
+    expect([...wantedFamilies].filter((family) => /_(bucket|sum|count)$/.test(family))).toEqual([
+      'etcd_debugging_lease_ttl_total_sum',
+    ]);
   });
 });
 
