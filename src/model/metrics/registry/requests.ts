@@ -1,3 +1,4 @@
+import { handledCalls, refusedCalls } from '../../sample/client-errors.ts';
 import { first, gauge, indexRate, minutes, quantile, rate, ratio, shortWindow } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
@@ -119,5 +120,11 @@ export const requestMetrics = {
     unit: 'bytesPerSecond',
     recipe: rate('etcd_network_client_grpc_received_bytes_total', undefined, shortWindow),
     help: 'Bytes received from gRPC clients.',
+  },
+  refusedPerSecond: {
+    title: 'requests refused',
+    unit: 'perSecond',
+    recipe: rate(handledCalls, refusedCalls, shortWindow),
+    help: 'Requests that were refused for a fault of the client: too large, without a user, for a lease or a revision that is gone.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -1,3 +1,19 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+import { type Page, pageAfter } from '../../samples.ts';
+import { samplesUntil } from '../views.ts';
 
-export const requestsRefused: readonly (readonly ClusterSample[])[] = [];
+/** The counter of calls that ended with a code. */
+export const callsPage = (method: string, code: string, count: number): Page => ({
+  [`grpc_server_handled_total{grpc_code="${code}",grpc_method="${method}",grpc_type="unary"}`]: count,
+});
+
+const refusing = (...calls: readonly (readonly [method: string, code: string])[]): readonly ClusterSample[] =>
+  samplesUntil(20, (at) => ({
+    b: { page: pageAfter(at, Object.assign({}, ...calls.map(([method, code]) => callsPage(method, code, at * 7)))) },
+  }));
+
+export const requestsRefused: readonly (readonly ClusterSample[])[] = [
+  refusing(['Txn', 'InvalidArgument']),
+  refusing(['Authenticate', 'InvalidArgument'], ['Range', 'PermissionDenied'], ['Range', 'Unauthenticated']),
+  refusing(['Put', 'NotFound'], ['LeaseGrant', 'OutOfRange'], ['Range', 'OutOfRange']),
+];

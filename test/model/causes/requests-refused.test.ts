@@ -1,0 +1,101 @@
+import { describe, expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import { badgeOf } from '../../../src/model/summary/badge.ts';
+import { judge } from '../../../src/model/summary/verdict.ts';
+import { type Page, pageAfter, threeAt } from '../samples.ts';
+import { callsPage } from './troubles/requests-refused.ts';
+import { samplesUntil, viewOf } from './views.ts';
+
+type Course = (seconds: number) => Page;
+
+const plans = (course: Course) => (at: number) => ({ b: { page: pageAfter(at, course(at)) } });
+
+/** The seconds of two minutes in which line 1 says NOTICE. */
+function noticed(course: Course): number[] {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  return samplesUntil(120, plans(course)).flatMap((sample, at) =>
+    badgeOf(monitor.push(sample)).word === 'NOTICE' ? [2 * at] : [],
+  );
+}
+
+/** What a check of five seconds sees. */
+const checked = (course: Course) => viewOf([0, 5].map((at) => threeAt(at, plans(course)(at), { interval: 5 })));
+
+const every2 = (from: number, to: number) => Array.from({ length: (to - from) / 2 + 1 }, (_, at) => from + 2 * at);
+/** How many seconds of the time from `from` to `to` have passed. */
+const within = (at: number, from: number, to: number) => Math.max(0, Math.min(at, to) - from);
+const users = (revision: number) => ({ etcd_debugging_auth_revision: revision });
+
+describe('writes that are refused', () => {
+  test('are a notice within seconds, without a break, and soon no more', () => {
+    expect(noticed((at) => callsPage('Txn', 'InvalidArgument', 7 * within(at, 20, 80)))).toEqual(every2(24, 84));
+  });
+
+  test('stay one where a client tries only every ten seconds', () => {
+    const count = (at: number) => Math.floor(within(at, 10, 120) / 10);
+    expect(noticed((at) => callsPage('Put', 'InvalidArgument', count(at)))).toEqual(every2(40, 120));
+  });
+
+  test('are told by a check of five seconds with the words that clients get, and fail nothing', () => {
+    const view = checked((at) => ({ ...callsPage('Txn', 'InvalidArgument', 400 + 7 * at), ...users(1) }));
+    expect(view.causes[0]).toMatchObject({
+      headline: 'b refuses 7 writes/s: too large or too many operations.',
+      why: [
+        'clients get "etcdserver: request is too large"',
+        'or "etcdserver: too many operations in txn request"',
+        '35 calls of Txn in 5s, at b',
+      ],
+    });
+    expect(view.causes[0]?.do.join()).toMatch(/--max-request-bytes.*--max-txn-ops/);
+    expect(judge(view).exitCode).toBe(0);
+  });
+
+  test('may lack a user only where the cluster has users, and have too many operations only in a transaction', () => {
+    const said = (revision: number) =>
+      checked((at) => ({ ...callsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
+    expect([said(1), said(5)]).toEqual([
+      'b refuses 7 writes/s: too large.',
+      'b refuses 7 writes/s: no user or too large.',
+    ]);
+  });
+});
+
+const watches = (ended: number, open: number, events: number): Page => ({
+  ...callsPage('Watch', 'Canceled', ended),
+  etcd_debugging_mvcc_watcher_total: open,
+  etcd_debugging_mvcc_events_total: events,
+});
+const keepAlives = (answered: number, renewed: number): Page => ({
+  'grpc_server_msg_sent_total{grpc_method="LeaseKeepAlive"}': answered,
+  etcd_debugging_lease_renewed_total: renewed,
+});
+
+test.each<[string, Course, RegExp]>([
+  ['a token that is gone', (at) => callsPage('Range', 'Unauthenticated', 3 * at), /3 requests\/s: invalid auth token/],
+  ['a revision that is gone', (at) => callsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
+  ['keepalives of a lease that is gone', (at) => keepAlives(9 * at, 4 * at), /5 keepalives\/s: lease not found/],
+  ['watches that end at once', (at) => watches(9 * at, 3, 0), /^9 watches\/s end without an event/],
+])('a client that goes on with %s is a notice', (_, course, headline) => {
+  expect(checked(course).causes[0]?.headline).toMatch(headline);
+  expect(noticed(course)).toEqual(every2(4, 120));
+});
+
+test.each<[string, Course]>([
+  ['refusals of long ago', () => callsPage('Txn', 'InvalidArgument', 9000)],
+  ['one write that is too large', (at) => callsPage('Put', 'InvalidArgument', Number(at > 30))],
+  ['lists that a compaction breaks off', (at) => callsPage('Range', 'OutOfRange', 20 * within(at, 30, 36))],
+  ['a lease that is gone now and then', (at) => callsPage('LeaseRevoke', 'NotFound', Math.floor(at / 5))],
+  ["etcdoc's own polls without a user", (at) => callsPage('Status', 'InvalidArgument', 2 * at)],
+  ["etcdoc's own reads without a user", (at) => callsPage('Range', 'PermissionDenied', at && 3 + Math.floor(at / 10))],
+  [
+    'tokens that end and are renewed',
+    (at) => ({ ...callsPage('Range', 'Unauthenticated', 3 * at), ...callsPage('Authenticate', 'OK', 3 * at) }),
+  ],
+  ['keepalives that renew', (at) => keepAlives(300 * at + (at % 4) * 20, 300 * at)],
+  ['watches that end after their event, as those of locks', (at) => watches(20 * at, 3, 20 * at)],
+  ['watches that wait half a minute for an event', (at) => watches(40 * at, 1200, 0)],
+  ['the watches of an API server that stops', (at) => (at < 2 ? watches(0, 200, 0) : watches(200, 0, 0))],
+])('%s: no notice', (_, course) => {
+  expect(noticed(course)).toEqual([]);
+  expect(checked(course).causes).toEqual([]);
+});
