@@ -1,7 +1,10 @@
 import { formatBytes, formatInteger, formatSeconds } from '../model/basics/format.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { type Conclusion, type Diagnostic, type HostContext, progress } from './diagnostic.ts';
+import { countedRefusals } from './clients/counted-refusals.ts';
+import { createRefusalTally } from './clients/logged-refusals.ts';
+import { type Refusals, refusalNotes, refusedSummary } from './clients/refusal-words.ts';
+import { type Conclusion, type Diagnostic, type HostContext, type HostPlace, progress } from './diagnostic.ts';
 import { type ClientConnection, clientConnections } from './host/connections.ts';
 import { hostWithProcesses } from './host/processes.ts';
 import { nowLine } from './now-line.ts';
@@ -16,24 +19,28 @@ import type { LogLine } from './server-log/line.ts';
 import { endOf, isRecent, type LogRead, readingNotes, readServerLog, recentWords } from './server-log/read.ts';
 import { createTally, requestIn, type SlowRequests } from './server-log/request.ts';
 
-/** Who is connected to the etcd of this host, and whose requests are slow or heavy by etcd's own log. */
+/** Who is connected to the etcd of this host, whose requests are slow or heavy by etcd's own log, and what is refused. */
 export const clients: Diagnostic = {
   id: 'clients',
-  title: 'Who is connected, and who sends slow requests',
+  title: 'Who is connected, what is slow or refused',
   effect: 'read',
   needs: 'host',
-  help: 'Reads the connections to the client port from the kernel of this host, and slow requests from the logs of etcd and of the API server; asks etcd nothing.',
+  help: 'Reads the connections to the client port from the kernel of this host, and slow requests from the logs of etcd and of the API server. Shows what the members have refused; asks etcd nothing.',
   async *run(context) {
     const { place, signal } = context;
     yield progress(0, 1, 'looking who is connected');
-    const connections = await clientConnections(hostWithProcesses(place.root), place, signal);
+    const all = await clientConnections(hostWithProcesses(place.root), place, signal);
     if (signal.aborted) return undefined;
-    const processes = new Map(connections?.map(({ from, process }) => [`${from.address} ${from.port}`, process?.name]));
+    const connections = all?.filter((one) => !isGateway(one, place));
+    const nameAt = (one: ClientConnection) => (isGateway(one, place) ? '(by HTTP)' : one.process?.name);
+    const processes = new Map(all?.map((one) => [`${one.from.address} ${one.from.port}`, nameAt(one)]));
+    const refused = createRefusalTally();
     const byClient = createTally();
     // A line for each request to a member, and one for each that the member was slow to apply: they are not added up.
     const [served, applied] = [createTally(), createTally()];
     const apiServerLog = createApiServerLog(context);
     const take = (line: LogLine) => {
+      refused.take(line);
       const request = requestIn(line);
       if (request === undefined) return;
       const { from, method, resource = 'no key' } = request;
@@ -49,9 +56,14 @@ export const clients: Diagnostic = {
     const apiServer = yield* apiServerLog.finish();
     if (read === undefined || signal.aborted) return undefined;
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
-    return conclude({ connections, byClient: byClient.groups(), byResource, apiServer, read }, context);
+    const refusals = { counted: context.view ? countedRefusals(context.view) : [], logged: refused.groups() };
+    return conclude({ connections, byClient: byClient.groups(), byResource, apiServer, refusals, read }, context);
   },
 };
+
+/** etcd connects to itself, to pass on the requests that come as JSON. In K3s that process is the API server too, which is a client. */
+const isGateway = ({ process }: ClientConnection, { pid }: HostPlace): boolean =>
+  process?.name === 'etcd' && (pid === undefined || pid === process.pid);
 
 const clientName = (address: string, process: string | undefined) =>
   process === undefined ? address : `${address} ${process}`;
@@ -61,6 +73,7 @@ type Evidence = {
   readonly byClient: ReadonlyMap<string, SlowRequests>;
   readonly byResource: ReadonlyMap<string, SlowRequests>;
   readonly apiServer: ApiServerRead;
+  readonly refusals: Refusals;
   readonly read: LogRead;
 };
 
@@ -68,7 +81,7 @@ const mostRows = 30;
 const mostResources = 8;
 
 function conclude(
-  { connections, byClient, byResource, apiServer, read }: Evidence,
+  { connections, byClient, byResource, apiServer, refusals, read }: Evidence,
   { view, place, log }: HostContext,
 ): Conclusion {
   const known = Map.groupBy(connections ?? [], ({ from, process }) => clientName(from.address, process?.name));
@@ -84,6 +97,7 @@ function conclude(
     verdict: isSlowNow ? 'warning' : connections === undefined && read.lines === 0 ? 'unknown' : 'ok',
     summary: [
       connectedText(connections, known.size, ports),
+      ...[refusedSummary(refusals, view) ?? []].flat(),
       read.lines === 0 ? 'its log was not found' : slowText(byClient, byResource),
       ...apiServer.slow.slice(0, 1).map((most) => `slow in the API server is mostly ${nameOf(most)}`),
     ].join('; '),
@@ -107,6 +121,7 @@ function conclude(
       ...apiServerNotes(apiServer),
       isSlowNow &&
         `Slow requests stand in ${recentWords}. Large lists are made smaller by a limit, or by a watch in their place.`,
+      ...refusalNotes(refusals, view),
       ...readingNotes(read),
       nowLine(view),
     ],
@@ -115,6 +130,8 @@ function conclude(
       clients: rows.map(({ name, connections: count, slow }) => ({ name, connections: count, slow: slow ?? null })),
       resources: [...byResource].map(([name, slow]) => ({ name, ...slow })),
       apiServer: apiServerData(apiServer),
+      refused: refusals.counted,
+      refusedInLog: refusals.logged,
     },
   };
 }

@@ -38,7 +38,11 @@ export async function clientConnections(
     .map(({ local, remote }) => ({ from: remote, inode: established.get(`${name(remote)} ${name(local)}`)?.inode }))
     .filter(({ inode }) => inode !== closedInode);
   const owners = await ownersOf(host, new Set(served.flatMap(({ inode }) => inode ?? [])), signal);
+  // One that was closed while its process was looked for, as those of this program are, is no client any more.
+  const isUnowned = ({ inode }: (typeof served)[number]) => inode !== undefined && !owners.has(inode);
+  const stillOpen = new Set(served.some(isUnowned) ? socketsAround(host, ports, pid)?.map(({ inode }) => inode) : []);
   return served
+    .filter((one) => !isUnowned(one) || stillOpen.has(one.inode ?? ''))
     .map(({ from, inode }): ClientConnection => ({ from, process: owners.get(inode ?? '') }))
     .filter((one) => one.process?.pid !== process.pid);
 }

@@ -1,6 +1,7 @@
 import { textOf } from '../../collector/etcd-files/fields.ts';
 import { below } from '../../collector/wire/grpc/key-ranges.ts';
 import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } from '../../model/basics/format.ts';
+import { leasesHeld } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { answerWithin } from '../../system/deadline.ts';
 import { anyMember } from '../any-member.ts';
@@ -10,6 +11,7 @@ import type { EarlierKeys, Written } from './earlier.ts';
 import { type AskKeys, findGroups, type KeyGroup, registry } from './find-groups.ts';
 import { judgeLargest } from './largest.ts';
 import { type GroupSize, measureGroup, type NamespaceCount } from './measure-groups.ts';
+import { restText } from './rest.ts';
 
 /** As many groups are measured, those with most keys first, and the first of them counted by namespace. */
 const mostMeasured = 80;
@@ -123,6 +125,7 @@ function concludeKeyspace(
   const summary = earlier
     ? `${changeText(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
+  const leases = leasesHeld(view.members);
   const largest = judgeLargest(groups.flatMap(({ size }) => size?.largest ?? []));
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
@@ -132,9 +135,7 @@ function concludeKeyspace(
       isOther && 'Not compared: what was given is of another cluster.',
       earlier?.kind === 'recorded' && recordedText(earlier),
       ...largest.notes,
-      inUse !== undefined &&
-        inUse > 2 * bytes &&
-        `${formatBytes(inUse)} of the database are in use: what is not in these objects are older revisions of them, until they are compacted.`,
+      inUse !== undefined && inUse > 2 * bytes && restText(inUse, bytes, leases),
       `Asked of ${member.label}; bytes are estimates from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects, as a rule no further off than +- says.`,
     ],
     data: {
@@ -143,6 +144,7 @@ function concludeKeyspace(
       member: member.id,
       revision: view.revision?.toString() ?? null,
       keys: count,
+      leastLeases: leases ?? null,
       databaseBytes: databaseBytes ?? null,
       resources: groups.map(({ resource, count, size, namespaces }) => ({ resource, count, size, namespaces })),
       nearRequestLimit: largest.near,

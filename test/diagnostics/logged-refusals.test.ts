@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { createRefusalTally } from '../../src/diagnostics/clients/logged-refusals.ts';
+import { readLine } from '../../src/diagnostics/server-log/line.ts';
+
+const applied = (request: string, error: string) => ({ msg: 'failed to apply request', request, error });
+const put = 'put:<key:"/registry/pods/default/web" value_size:1 >';
+
+function refusalsIn(...lines: readonly object[]) {
+  const tally = createRefusalTally();
+  for (const line of lines.flatMap((one) => readLine(JSON.stringify({ level: 'warn', ...one })) ?? []))
+    tally.take(line);
+  return tally.groups();
+}
+
+test('refusals are summed up by error, user and resource, in the words that the client gets', () => {
+  const denied = applied(`header:<ID:1 username:"u" auth_revision:5 > ${put}`, 'auth: permission denied');
+  const login = {
+    msg: 'invalid authentication was requested',
+    user: 'v',
+    error: 'auth: authentication failed, invalid user ID or password',
+  };
+  expect(refusalsIn(login, denied, denied)).toEqual([
+    { message: 'etcdserver: permission denied', user: 'u', resource: 'pods', count: 2 },
+    { message: 'etcdserver: authentication failed, invalid user ID or password', user: 'v', count: 1 },
+  ]);
+});
+
+test('a token is not kept', () => {
+  expect(refusalsIn({ msg: 'invalid auth token', token: 'secret.1' })).toEqual([
+    { message: 'etcdserver: invalid auth token', count: 1 },
+  ]);
+});
+
+test('a lease that etcd revokes twice, and a full database, are no fault of a client', () => {
+  const twice = applied('header:<ID:1 > lease_revoke:<id:4d>', 'lease not found');
+  expect(refusalsIn(twice, applied(put, 'etcdserver: no space'))).toEqual([]);
+});

@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { runProgram } from '../../cli/program.ts';
+import { addUser } from '../../lab/auth.ts';
+import { testedHere } from '../../lab/binaries.ts';
+import { etcdApi } from '../../lab/etcd-api.ts';
+import { openChannel } from '../../lab/grpc.ts';
+import type { LabMember } from '../../lab/member.ts';
+import { encodeMessage } from '../../lab/protobuf.ts';
+import { memberAt, type Repeating, repeat, writeTooMuch } from '../../lab/troubled-clients.ts';
+import { eventually } from '../../lab/wait.ts';
+import { labOfFile } from '../scenarios/lab.ts';
+
+const lab = labOfFile();
+const versions = testedHere('3.4', '3.7');
+
+/** What a command prints of the cluster of this member, in one line. */
+async function printed({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
+  const { stdout } = await runProgram([...words, '--endpoints', clientUrl, '--daemon-port', '0']);
+  return stdout.replaceAll(/\s+/g, ' ');
+}
+
+/** Waits until a check has these words, and each error that the clients have got. */
+const untilChecked = (member: LabMember, clients: readonly Repeating[], words: readonly RegExp[], ...flags: string[]) =>
+  eventually(
+    async () => {
+      const said = await printed(member, 'check', ...flags);
+      for (const wanted of words) expect(said).toMatch(wanted);
+      for (const error of clients.flatMap(({ errors }) => [...errors])) expect(said).toContain(`"${error}"`);
+      return true;
+    },
+    { what: 'the refusals in a check', timeoutMs: 40_000 },
+  );
+
+function channelTo({ clientUrl }: LabMember) {
+  const channel = openChannel(clientUrl, undefined);
+  lab.keep({ stop: async () => channel.close() });
+  return channel;
+}
+
+test.each(versions)('etcd %s: what is too large or gone is told in the words that the clients get', async (version) => {
+  const member = memberAt(await lab.cluster({ version }), 0);
+  for (const value of 'abc') await member.api.put('key', value);
+  await member.api.compact(4n);
+  const channel = channelTo(member);
+  const oldRead = encodeMessage([
+    [1, 'key'],
+    [4, 2],
+  ]);
+  const oldWatch = encodeMessage([
+    [1, 'key'],
+    [3, 2],
+  ]);
+  const clients = [writeTooMuch(member), repeat(9, () => channel.call('etcdserverpb.KV/Range', oldRead))].map(lab.keep);
+  lab.keep(repeat(9, () => member.api.leaseKeepAlive(77n)));
+  const watches = channelTo(member);
+  lab.keep(
+    repeat(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
+  );
+
+  await untilChecked(member, clients, [
+    /writes\/s: too large or too many operations/,
+    /reads\/s: compacted revision/,
+    /keepalives\/s: lease not found/,
+    /watches\/s end without an event/,
+  ]);
+  expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
+});
+
+test.each(versions)("etcd %s: clients without the right user are told, and etcdoc's own calls not", async (version) => {
+  const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
+  const member = memberAt(cluster, 0);
+  await addUser(cluster, 'guest', 'secret');
+  expect(await printed(member, 'check')).not.toContain('[requests-refused');
+
+  const token = await member.api.authenticate('guest', 'secret');
+  const channel = channelTo(member);
+  const clients = [undefined, token, 'unknown.1'].map((one) =>
+    lab.keep(repeat(9, () => etcdApi(channel, () => one).put('/app/config/a', 'v'))),
+  );
+  await untilChecked(member, clients, [/no user/, /permission denied/, /invalid auth token/], '--user', 'root:secret');
+
+  const said = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
+  expect(said).toMatch(/has refused Put \d+ times: "etcdserver: permission denied"/);
+  expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", to the user guest, for \/app\/config\//);
+  expect(said).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
+  expect(said).not.toContain('unknown.1');
+  expect(said).not.toMatch(/127\.0\.0\.1 etcd /);
+});
