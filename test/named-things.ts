@@ -68,6 +68,7 @@ const otherFlags = new Set([
   ],
   ...['--peer-cert-file', '--quota-backend-bytes', '--metrics', '--experimental-'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
+  ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
   // what etcd had in earlier releases: --enable-v2 is read up to its digit
   ...['--enable-v', '--proxy', '--log-output', '--log-package-levels', '--logger'],
   // kube-apiserver

@@ -37,7 +37,7 @@ export function refusalNotes({ counted, logged }: Refusals, view: ClusterView | 
     counted.length > mostLines && `${counted.length - mostLines} more kinds of refusals stand in -o json.`,
     hasUsers &&
       counted.some(({ method }) => method === 'Range' || method === 'Authenticate') &&
-      'A few a minute may be those of etcdoc itself, where it has no user that may read.',
+      'A few a minute may come from etcdoc, where it has no user that may read.',
     ...logged.slice(0, mostLines).map(loggedText),
     counted.length + logged.length > 0 &&
       'etcd does not tell the address of a client that it refuses: look for these words in the logs of those that are connected.',
