@@ -17,7 +17,7 @@ export const leaseLeakCheck: Check = {
   evaluate: (facts, { moment, bounds: { warning = Infinity, critical = Infinity } }) => {
     const pile = pileOfLeases(facts, moment);
     const value = pile === undefined ? 0 : pile.granted - pile.ended;
-    if (pile === undefined || value < Math.min(warning, critical)) return leftOver(facts);
+    if (pile === undefined || value < Math.min(warning, critical)) return leftOver(facts, moment);
     return {
       severity: value >= critical ? 'critical' : 'warning',
       value,
@@ -40,12 +40,14 @@ export const leaseLeakCheck: Check = {
 /** So many long leases that have not ended are worth a word, also where nobody has seen them come. */
 const manyLeft = 5000;
 
-function leftOver({ members }: Facts): CheckFinding | [] {
+function leftOver({ members }: Facts, moment: Moment): CheckFinding | [] {
   const counter = leaseCounter(members);
   const all = leaseCountsOf(counter?.sample);
   if (counter === undefined || all === undefined || !pilesUp(all)) return [];
   const [value, liveSeconds] = [all.granted - all.ended, all.seconds / all.granted];
   if (value < manyLeft || liveSeconds <= shortLifeSeconds) return [];
+  // While more come, it is soon known whether that is a leak.
+  if (moment.before && growthBetween(moment.before, moment, counter.id)) return [];
   return {
     severity: 'info',
     value,
