@@ -84,4 +84,10 @@ export function metricsPageUrl(url: string): string {
   return parsed.href;
 }
 
+/** Where the metrics page of a member usually is that answers at this endpoint. */
+export const usualPagesAt = (endpoint: string): readonly string[] => [
+  metricsPageUrl(endpoint),
+  `http://${new URL(endpoint).hostname}:2381/metrics`,
+];
+
 const retryMs = 30_000;

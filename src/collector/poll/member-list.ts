@@ -38,11 +38,11 @@ export async function identifyEndpoints(endpoints: readonly string[], asking: As
 }
 
 /** Gets the member list from the first of `sources` that answers. */
-export async function refreshList(sources: readonly string[], { client, cluster, deadlineAt }: Asking): Promise<void> {
-  for (const endpoint of sources) {
+export async function refreshList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Asking): Promise<void> {
+  for (const source of sources) {
     if (!hasTime(deadlineAt)) return;
     try {
-      const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
+      const { from, members } = await source.memberList(timeLeft(deadlineAt));
       cluster.learnList(from.clusterId, members);
       if (from.clusterId === cluster.clusterId()) return;
     } catch {

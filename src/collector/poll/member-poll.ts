@@ -9,7 +9,7 @@ import type { EtcdClient, ListedMember } from '../wire/grpc/etcd-client.ts';
 import { isDenied } from '../wire/grpc/rpc-error-text.ts';
 import type { Answerer } from '../wire/grpc/sender.ts';
 import { hostsOf } from '../wire/member-addresses.ts';
-import { type GivenMetrics, metricsPageUrl } from './given-metrics.ts';
+import { type GivenMetrics, usualPagesAt } from './given-metrics.ts';
 import { createMetricsSource } from './metrics-source.ts';
 
 type PollRequest = {
@@ -116,8 +116,7 @@ export function createMemberPoll(context: MemberPollContext) {
       const asking = askStatus(request);
       const ownUrls = () => {
         const at = preferred ?? addresses[0];
-        const host = at === undefined ? undefined : new URL(at).hostname;
-        const derived = at === undefined ? [] : [metricsPageUrl(at), `http://${host}:2381/metrics`];
+        const derived = at === undefined ? [] : [...usualPagesAt(at)];
         // On this machine the page may be on loopback, even if the member answered at another address.
         const local = addresses.map((url) => new URL(url).hostname).filter(isLoopback);
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));

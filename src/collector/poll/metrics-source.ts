@@ -62,7 +62,7 @@ export function createMetricsSource(
       const sample = await readUrl(url, request, limitMs);
       const owner = serverIdOf(sample.set);
       if (owner !== undefined && owner !== request.id) {
-        throw new EtcdError('other', `the page is that of member ${owner}`);
+        throw new EtcdError('other', `${pageOfAnother} ${owner}`);
       }
       return sample;
     } catch (error) {
@@ -136,6 +136,9 @@ export function createMetricsSource(
     },
   };
 }
+
+/** How the error begins when a URL leads to another member. */
+export const pageOfAnother = 'the page is that of member';
 
 const pauseMs = 30_000;
 /** How long a daemon is used before the member's own URLs are tried again. */

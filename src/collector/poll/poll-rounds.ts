@@ -21,13 +21,14 @@ export function createPollRounds(ask: (member: ListedMember, deadlineAt: number)
       carried = true;
       return before;
     }
-    const asked = ask(member, deadlineAt)
+    const asked: Promise<MemberSample> = ask(member, deadlineAt)
       .then((sample) => {
+        if (open.get(member.id) !== asked) return sample;
         if (sample.statusError?.kind === 'timeout') late.set(member.id, sample);
         else late.delete(member.id);
         return sample;
       })
-      .finally(() => open.delete(member.id));
+      .finally(() => open.get(member.id) === asked && open.delete(member.id));
     open.set(member.id, asked);
     return asked;
   };
@@ -51,6 +52,11 @@ export function createPollRounds(ask: (member: ListedMember, deadlineAt: number)
       const was = carried;
       carried = false;
       return was;
+    },
+    /** The next round asks this member anew and waits for it, whatever became of its earlier polls. */
+    beginAnew: (id: string) => {
+      open.delete(id);
+      late.delete(id);
     },
     /** Forgets the members that are no longer known. */
     forget: (isKnown: (id: string) => boolean) => {

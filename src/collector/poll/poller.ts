@@ -1,11 +1,10 @@
-import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { wantedFamilies } from '../../model/metrics/registry.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
 import { createScraper } from '../metrics/scrape.ts';
 import { openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
-import { byUrlWithoutSecrets, endpointKey, parseEndpoint } from '../wire/endpoint.ts';
-import { createEtcdClient, type EtcdClient } from '../wire/grpc/etcd-client.ts';
+import { byUrlWithoutSecrets, parseEndpoint } from '../wire/endpoint.ts';
+import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { passwordRuleFor } from '../wire/grpc/password-rule.ts';
 import { createTokens } from '../wire/grpc/tokens.ts';
 import { openTlsStore } from '../wire/tls-store.ts';
@@ -18,10 +17,10 @@ import { createKnownCluster } from './known-cluster.ts';
 import { createLinearizableReads, type Reader } from './linearizable-reads.ts';
 import { createMemberHosts } from './member-hosts.ts';
 import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
-import { createMemberPoll, type MemberPoll } from './member-poll.ts';
+import { createMemberPolls } from './member-polls.ts';
 import { createMetricsOnly } from './metrics-source.ts';
 import { createPeerPorts } from './peer-ports.ts';
-import { createPollRounds, type RoundLimits } from './poll-rounds.ts';
+import { createUnknownAddresses } from './unknown-addresses.ts';
 
 export type PollerOptions = {
   readonly intervalSeconds: number;
@@ -61,16 +60,12 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const tls = openTlsStore(connection.tls);
   const closing = new AbortController();
   const tokens = createTokens(connection.user, passwordRuleFor(connection));
-  const metricsUrls = byUrlWithoutSecrets(statusOnly ? [] : connection.metricsUrls.map(metricsPageUrl));
-  const scraper = createScraper({
-    tls,
-    dialTimeoutMs,
-    wanted: new Set([...wantedFamilies, ...(connection.families ?? [])]),
-    urls: metricsUrls,
-    signal: closing.signal,
-  });
+  const metricsUrls = byUrlWithoutSecrets(connection.metricsUrls.map(metricsPageUrl));
+  const wanted = new Set([...wantedFamilies, ...(connection.families ?? [])]);
+  const openScraper = () => createScraper({ tls, dialTimeoutMs, wanted, urls: metricsUrls, signal: closing.signal });
+  const scraper = openScraper();
   const peerDaemons = statusOnly ? undefined : openPeerDaemons(connection, closing.signal);
-  const givenMetrics = createGivenMetrics([...metricsUrls.keys()], scraper);
+  const givenMetrics = createGivenMetrics(statusOnly ? [] : [...metricsUrls.keys()], scraper);
   const cluster = createKnownCluster(endpoints, connection.expand);
   const readMetricsOnly = createMetricsOnly(scraper);
   const certificates = watchCertificates(connection.certificateFiles ?? []);
@@ -82,11 +77,6 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const content = createClusterContent(connection, !statusOnly);
   const withHosts = createMemberHosts(connection, peerDaemons);
   const withPeerPorts = createPeerPorts(connection, closing.signal);
-  const clients = new Map<string, EtcdClient>();
-  const polls = new Map<string, MemberPoll>();
-  /** The keys of the clients that were used for the present sample. */
-  const used = new Set<string>();
-
   const clientContext = {
     dialTimeoutMs,
     tls,
@@ -97,58 +87,38 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     },
   };
 
-  const client = (endpoint: string): EtcdClient => {
-    const key = endpointKey(endpoint);
-    used.add(key);
-    return getOrCreate(clients, key, () => createEtcdClient(endpoint, clientContext));
-  };
+  const polls = createMemberPolls({
+    cluster,
+    given: endpoints,
+    clientContext,
+    openScraper,
+    scraper: statusOnly ? undefined : scraper,
+    givenMetrics,
+    peerDaemons,
+  });
+  const { client } = polls;
+  const readPages = statusOnly ? { scraper, urls: [...metricsUrls.keys()] } : undefined;
+  const withUnknownAddresses = createUnknownAddresses({ ...polls, readPages });
 
   const dropConnections = () => {
     scraper.drop();
     peerDaemons?.pages.drop();
-    for (const one of clients.values()) one.close();
+    polls.drop();
   };
 
-  const rounds = createPollRounds((member, deadlineAt) => {
-    const asked = { client, scraper: statusOnly ? undefined : scraper, givenMetrics, peerDaemons };
-    const one = getOrCreate(polls, member.id, () => createMemberPoll({ ...asked, learnAnswer: cluster.learnAnswer }));
-    return one.poll({ member, clusterId: cluster.clusterId() ?? '', addresses: cluster.addresses(member), deadlineAt });
-  });
-
-  const pollMembers = async (limits: RoundLimits, samples: Map<string, MemberSample>) => {
-    const members = cluster.members().filter(({ id }) => !samples.has(id));
-    for (const sample of await rounds.poll(members, limits)) samples.set(sample.id, sample);
-  };
-
-  /** Forgets members that are gone, and closes the clients that were not used for this sample. */
-  const closeUnused = () => {
-    const ids = new Set(cluster.members().map(({ id }) => id));
-    for (const id of polls.keys()) if (!ids.has(id)) polls.delete(id);
-    rounds.forget((id) => ids.has(id));
-    if (rounds.carriesOver()) return;
-    for (const [key, one] of clients) {
-      if (used.has(key)) continue;
-      one.close();
-      clients.delete(key);
-    }
-    used.clear();
-  };
-
-  const getsNoPassword = (endpoint: string) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
+  const getsNoPassword = ({ endpoint }: EtcdClient) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
 
   const listSources = () => {
-    const answering = cluster
-      .members()
-      .flatMap(({ id, learner }) => (learner ? [] : (polls.get(id)?.answeringAt() ?? [])));
+    const answering = readers().map((reader) => reader.client);
     // Newer servers give the list only to clients with a token.
     const inOrder = answering.toSorted((a, b) => Number(getsNoPassword(a)) - Number(getsNoPassword(b)));
-    return inOrder.length > 0 ? inOrder : endpoints;
+    return inOrder.length > 0 ? inOrder : endpoints.map(client);
   };
 
   const readers = (): Reader[] =>
     cluster.members().flatMap(({ id, learner }) => {
-      const endpoint = polls.get(id)?.answeringAt();
-      return learner || endpoint === undefined ? [] : [{ id, client: client(endpoint) }];
+      const answering = learner ? undefined : polls.clientOf(id);
+      return answering === undefined ? [] : [{ id, client: answering }];
     });
 
   const takeSample = async (intervalSeconds: number): Promise<ClusterSample> => {
@@ -172,24 +142,23 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     if (cluster.clusterId() === undefined) {
       await Promise.all([identified, findCluster(endpoints, asking)]);
       // However long finding the cluster took: a healthy member is not to be called hung for it.
-      await pollMembers({ ...limits, deadlineAt: performance.now() + usualMs }, samples);
+      await polls.poll({ ...limits, deadlineAt: performance.now() + usualMs }, samples);
       if (cluster.clusterId() === undefined) return sampleWithoutCluster(at, mono, intervalSeconds, deadlineAt);
     } else {
       await Promise.all([
         identifyEndpoints(cluster.withoutOwner(), asking),
         refreshList(listSources(), asking),
-        identified.then(() => pollMembers(limits, samples)),
+        identified.then(() => polls.poll(limits, samples)),
       ]);
       // Members that are new in the list.
-      await pollMembers(limits, samples);
+      await polls.poll(limits, samples);
     }
+    await polls.searchSharedAddresses(samples, usualMs);
+    const polled = await withUnknownAddresses(cluster.members().flatMap(({ id }) => samples.get(id) ?? []));
     const answering = readers();
     if (!statusOnly) linearizable.readIfDue(answering);
-    closeUnused();
-    const members = cluster.members().flatMap(({ id }): MemberSample[] => {
-      const sample = samples.get(id);
-      return sample === undefined ? [] : [{ ...sample, linearizable: linearizable.lastOf(id) }];
-    });
+    polls.closeUnused();
+    const members = polled.map((one): MemberSample => ({ ...one, linearizable: linearizable.lastOf(one.id) }));
     const unassigned = cluster.unassigned();
     const given = connection.endpointsGiven && unassigned.length > 0 ? endpoints : undefined;
     const known = { clusterId: cluster.clusterId(), reservation: linearizable.reservation() };

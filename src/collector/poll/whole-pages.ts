@@ -5,7 +5,7 @@ import { createScraper } from '../metrics/scrape.ts';
 import type { Connection } from '../wire/connection.ts';
 import { byUrlWithoutSecrets } from '../wire/endpoint.ts';
 import { openTlsStore } from '../wire/tls-store.ts';
-import { metricsPageUrl } from './given-metrics.ts';
+import { metricsPageUrl, serverIdOf } from './given-metrics.ts';
 
 /** A sample in which the members have all families of their pages, but for those of `partly`, which keep what they had. */
 type WholePages = {
@@ -26,6 +26,8 @@ export function openWholePages(connection: Connection, signal: AbortSignal) {
     // The page itself cannot be reached where a daemon passes it on.
     if (metrics === undefined || metrics.relay !== undefined) return undefined;
     const whole = await scraper.scrapeAll(metrics.from, commandTimeoutMs, shapes.get(id)).catch(() => undefined);
+    // An address that leads to several members may have given the page of another one.
+    if (whole && (serverIdOf(whole.set) ?? id) !== id) return undefined;
     if (whole) shapes.set(id, whole.set.shape);
     return whole && { declared: whole.declared, metrics: { ...metrics, set: whole.set, mono: performance.now() } };
   }

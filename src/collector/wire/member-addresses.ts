@@ -30,6 +30,13 @@ export function memberAddressesOf(member: ListedMember, known: KnownAddresses): 
   });
 }
 
+/** The addresses that follow from the member list for this member and for no other one, best first. */
+export function ownAddressesOf(member: ListedMember, all: readonly ListedMember[]): string[] {
+  const listed = (one: ListedMember) => memberAddressesOf(one, { given: [], owners: new Map(), ids: new Set() });
+  const ofOthers = new Set(all.flatMap((one) => (one.id === member.id ? [] : listed(one).map(endpointKey))));
+  return listed(member).filter((url) => !ofOthers.has(endpointKey(url)));
+}
+
 /** The hosts in all URLs of a member. */
 export function hostsOf(member: ListedMember, addresses: readonly string[]): ReadonlySet<string> {
   const urls = [...addresses, ...member.clientUrls, ...member.peerUrls];

@@ -1,8 +1,107 @@
-import type { CauseRow } from './cause-row.ts';
+import { joinNames, namesOf } from '../basics/format.ts';
+import { onHost } from '../basics/step.ts';
+import { type AddressTrouble, addressTroubleOf } from '../checks/address-unknown.ts';
+import { clientPortOf, hostIn, portOf } from '../commands/endpoint.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, type CauseRow, detail, type PossibleCause } from './cause-row.ts';
+import { findingsOf, peerConnectionsOf } from './evidence.ts';
 
+/** The member list does not lead from here to the members. That says nothing of how they are. */
 export const addressUnknown: CauseRow = {
   id: 'address-unknown',
   title: 'address not known',
-  reads: '',
-  find: () => [],
+  reads: 'the client URLs in the member list, who answers where, etcd_network_active_peers of those that answer',
+  namedBy: ['address-unknown'],
+  find: (context) => {
+    const support = findingsOf(context, ['address-unknown']);
+    const trouble = support.length === 0 ? undefined : addressTroubleOf(context.view.members);
+    if (trouble === undefined || isMeant(context, trouble)) return [];
+    const { text, unknown } = trouble;
+    const { evidence, steps } = adviceFor(trouble, context.view.members);
+    const [names, are] = [namesOf(unknown), unknown.length === 1 ? 'is' : 'are'];
+    const isWell = unknown.length === 0;
+    return {
+      confidence: 'high',
+      headline: `${text}.`,
+      effect:
+        isWell || context.view.leader.id === undefined
+          ? undefined
+          : `There is a quorum. How ${names} ${are} is not known from here.`,
+      dont: isWell ? undefined : `take a voter down while ${names} ${are} not known`,
+      support,
+      evidence: [...evidence, ...signsOfLife(context, unknown)],
+      steps,
+    };
+  },
 };
+
+/** K3s and RKE2 set the addresses themselves. They end the name of each member with eight hex digits. */
+const isMeant = ({ commands, view }: CauseContext, { kind, unknown }: AddressTrouble): boolean =>
+  kind === 'advertised' &&
+  unknown.length === 0 &&
+  (commands.addsMembers || view.members.every(({ sample }) => /-[0-9a-f]{8}$/.test(sample.name)));
+
+function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<PossibleCause, 'evidence' | 'steps'> {
+  const { unknown } = trouble;
+  const errors = unknown.map(({ label, sample }) => `${label}: ${sample.statusError?.text}`);
+  if (trouble.kind === 'advertised')
+    return {
+      evidence: ['a client that follows the member list ends on its own host', ...errors.map(detail)],
+      steps: [
+        ...trouble.members.map((member) => `on ${member.label}: set --advertise-client-urls=${ownUrlOf(member, all)}`),
+        'see that --listen-client-urls has that address; restart one member after the other',
+        unknown.length > 0 && 'until then give --endpoints with an address for each member',
+      ],
+    };
+  if (trouble.kind === 'shared')
+    return {
+      evidence: [
+        `their own addresses cannot be reached from here: ${joinNames(advertisedBy(trouble.members))}`,
+        'etcdoc keeps a connection to each; an action or etcdctl may reach another one than it means',
+        ...errors,
+      ],
+      steps: otherWays,
+    };
+  const [first] = unknown;
+  return {
+    evidence: errors.map((error, at) => (at === 0 ? error : detail(error))),
+    steps: [
+      ...otherWays,
+      first &&
+        onHost(
+          first,
+          `ss -ltn | grep ${clientPortOf(first)}`,
+          'if it should be reached: where it listens; then firewall rules',
+        ),
+    ],
+  };
+}
+
+const otherWays = [
+  'give --endpoints with an address for each member (a forwarded port each)',
+  'or run etcdoc on the host of a member, or in its pod',
+];
+
+const advertisedBy = (members: readonly MemberView[]): string[] => [
+  ...new Set(members.flatMap(({ sample }) => sample.clientUrls.slice(0, 1))),
+];
+
+/** The host of its peer URL with its client port. Of several members on one host the port is not known. */
+function ownUrlOf(member: MemberView, all: readonly MemberView[]): string {
+  const { clientUrls } = member.sample;
+  const hostOf = ({ sample }: MemberView) => hostIn(sample.peerUrls[0] ?? '') ?? 'ITS_HOST';
+  const host = hostOf(member);
+  const isAlone = all.every((other) => other === member || hostOf(other) !== host);
+  const scheme = clientUrls[0]?.startsWith('https') ? 'https' : 'http';
+  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${isAlone ? portOf(clientUrls[0], 2379) : 'ITS_PORT'}`;
+}
+
+/** Why these members are not taken for down. */
+function signsOfLife(context: CauseContext, unknown: readonly MemberView[]): string[] {
+  if (unknown.length === 0) return [];
+  const links = unknown.map(({ id }) => peerConnectionsOf(context, id).connectedPeers);
+  const peers = [...new Set(links.flat())];
+  if (links.some((connected) => connected.length === 0))
+    return [`whether the others are connected to ${namesOf(unknown)} is not known: that takes their metrics`];
+  return [`not down: ${joinNames(peers)} ${peers.length === 1 ? 'is' : 'are'} connected to ${namesOf(unknown)}`];
+}

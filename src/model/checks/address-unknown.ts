@@ -1,7 +1,60 @@
+import { joinNames, namesOf } from '../basics/format.ts';
+import { lacksAddress } from '../sample/access.ts';
+import type { MemberView } from '../view/view.ts';
+import { type SharedAddress, sharedAddressOf, wronglyAdvertised } from './advertised.ts';
 import type { Check } from './check.ts';
 
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'address not known',
-  reads: '',
+  reads: 'the client URLs in the member list, who answers where, etcd_network_active_peers of those that answer',
+  evaluate: ({ members }) => {
+    const trouble = addressTroubleOf(members);
+    if (trouble === undefined) return [];
+    const { kind, text, unknown } = trouble;
+    const rest = kind === 'unreachable' ? 'not known to be down' : `${namesOf(unknown)} cannot be asked from here`;
+    return {
+      severity: unknown.length > 0 ? 'warning' : 'info',
+      value: unknown.length,
+      unit: 'count',
+      text: unknown.length > 0 ? `${text}; ${rest}` : text,
+      remedy:
+        kind === 'advertised'
+          ? 'Set --advertise-client-urls of each member to an address of its own host, and restart one after the other.'
+          : 'Give --endpoints with an address for each member, or run etcdoc on the host of a member.',
+      source: 'the member list, and who answers at each address',
+    };
+  },
 };
+
+/** What is wrong with the addresses of a cluster, in one sentence. `unknown` are the members that cannot be asked because of it. */
+export type AddressTrouble = { readonly text: string; readonly unknown: readonly MemberView[] } & (
+  | { readonly kind: 'advertised'; readonly members: readonly MemberView[] }
+  | ({ readonly kind: 'shared' } & SharedAddress)
+  | { readonly kind: 'unreachable' }
+);
+
+export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble | undefined {
+  const unknown = members.filter(({ sample }) => lacksAddress(sample));
+  const wrong = wronglyAdvertised(members);
+  if (wrong.length > 0 && unknown.every((member) => wrong.includes(member)))
+    return { kind: 'advertised', text: advertisedText(wrong, members.length), members: wrong, unknown };
+  const shared = sharedAddressOf(members);
+  if (shared !== undefined)
+    return {
+      kind: 'shared',
+      text: `${shared.address} leads to ${namesOf(shared.members)} in turn`,
+      ...shared,
+      unknown,
+    };
+  if (unknown.length === 0) return undefined;
+  const where = unknown.length === 1 ? 'its address' : 'their addresses';
+  return { kind: 'unreachable', text: `${namesOf(unknown)} cannot be reached from here at ${where}`, unknown };
+}
+
+/** "m1, m2 and m3 all advertise http://localhost:2379". */
+function advertisedText(wrong: readonly MemberView[], size: number): string {
+  const urls = [...new Set(wrong.flatMap(({ sample }) => sample.clientUrls))];
+  const verb = wrong.length === 1 ? 'advertises' : wrong.length === size && size > 2 ? 'all advertise' : 'advertise';
+  return `${namesOf(wrong)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
+}

@@ -1,7 +1,7 @@
 import { formatDuration } from '../basics/format.ts';
 import { unknownReasons } from '../basics/reading.ts';
 import { isJoining, lastRestart, secondsSinceRestart } from '../history/member-state.ts';
-import { isLearner, metricsNotAsked, notAsked, refusesStatus } from '../sample/access.ts';
+import { isLearner, lacksAddress, metricsNotAsked, notAsked, refusesStatus } from '../sample/access.ts';
 import { recentRestartSeconds, whyHung } from '../view/health.ts';
 import { type Check, remedies, unmeasuredMembers, unmeasuredReadings } from './check.ts';
 
@@ -22,6 +22,8 @@ export const memberDownCheck: Check = {
       };
     // It is up; access-denied tells what is not known of it.
     if (refusesStatus(sample)) return undefined;
+    // address-unknown tells of it.
+    if (lacksAddress(sample)) return undefined;
     if (health === 'STARTING')
       return {
         severity: !isLearner(sample) ? 'critical' : isJoining(moment, member.id) ? 'info' : 'warning',

@@ -1,9 +1,10 @@
 import type { CheckId } from '../basics/check-id.ts';
+import { namesOf } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { type Commands, commandsFor } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
-import type { Access } from '../sample/access.ts';
+import { type Access, lacksAddress } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
 import { membersNamed } from '../view/member-order.ts';
@@ -76,7 +77,18 @@ function answerFor(view: ClusterView, member: MemberView, commands: Commands): V
     };
   const reserved = reservedText(view, member);
   if (reserved !== undefined) return say('no', reserved, [waitAndAsk], true);
-  return besideNodes(view, member, answerBeside(view, member, commands));
+  return answerWithUnknown(view, member) ?? besideNodes(view, member, answerBeside(view, member, commands));
+}
+
+/** The answer while voters cannot be asked from here; undefined when all can, or when too few would be left even with them. */
+function answerWithUnknown(view: ClusterView, member: MemberView): Verdict | undefined {
+  const voters = view.members.filter(isVoter);
+  const unknown = voters.filter(({ sample }) => lacksAddress(sample));
+  if (unknown.length === 0) return undefined;
+  const left = voters.filter((one) => one.id !== member.id && (unknown.includes(one) || !problemOf(one, view)));
+  if (left.length < view.quorum.needed && !unknown.includes(member)) return undefined;
+  const reason = `${namesOf(unknown)} cannot be asked from here`;
+  return say('unknown', reason, ['give --endpoints with an address for each member, and ask again']);
 }
 
 /** The answer for a voter while there is a quorum: it follows from the voters that would be left. */

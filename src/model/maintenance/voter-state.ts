@@ -1,7 +1,7 @@
 import { formatDuration, formatValue, namesOf } from '../basics/format.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { activeLinks } from '../causes/evidence.ts';
-import { isLearner, refusesAll, seesLeader } from '../sample/access.ts';
+import { isLearner, lacksAddress, refusesAll, seesLeader } from '../sample/access.ts';
 import { isOn } from '../view/alarms.ts';
 import { standsStill } from '../view/health.ts';
 import { isRebooting } from '../view/reboots.ts';
@@ -36,6 +36,7 @@ const absences = [
   { holds: ({ health }) => health === 'DEFRAG', text: () => 'is being defragmented', passes: always },
   { holds: ({ health }) => health === 'STARTING', text: () => 'waits for its peers', passes: mayComeBack },
   { holds: ({ health }) => health === 'HUNG', text: () => 'hangs', passes: mayComeBack },
+  { holds: ({ sample }) => lacksAddress(sample), text: () => 'cannot be asked from here', passes: never },
   { holds: ({ access }) => access === 'down', text: () => 'does not answer', passes: mayComeBack },
   {
     holds: ({ sample }) => refusesAll(sample),

@@ -32,9 +32,12 @@ export const metricsNotAsked = ({ metrics, metricsError }: MemberSample): boolea
 /** Whether etcdoc could not send its request, which says nothing about the member. */
 export const notAsked = (member: MemberSample): boolean => member.statusError?.kind === 'local';
 
+/** Whether no address is known that leads from here to the member, which says nothing about the member. */
+export const lacksAddress = (member: MemberSample): boolean => member.statusError?.kind === 'address';
+
 /** Whether it is our fault that nothing is known of the member: it says nothing about the member. */
 export const isHidden = (member: MemberSample): boolean =>
-  tellsNothing(member) && (notAsked(member) || refusesStatus(member));
+  tellsNothing(member) && (notAsked(member) || refusesStatus(member) || lacksAddress(member));
 
 /** Whether nobody tells which alarms are on, because etcd has users. Any Status tells all of them. */
 export const hidesAlarms = (members: readonly MemberSample[]): boolean =>

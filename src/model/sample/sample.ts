@@ -14,7 +14,10 @@ export type SampleError = {
   readonly text: string;
 };
 
-/** ★ Kinds of errors, as recordings and /metrics name them. `local`: etcdoc could not send its request. */
+/**
+ * ★ Kinds of errors, as recordings and /metrics name them. `local`: etcdoc could not send its request. `address`: no address is known that leads
+ * from here to the member, and nothing says that it is down.
+ */
 export const errorKinds = [
   'refused',
   'timeout',
@@ -29,6 +32,7 @@ export const errorKinds = [
   'cluster-mismatch',
   'unstarted',
   'local',
+  'address',
   'other',
 ] as const;
 

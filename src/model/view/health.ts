@@ -6,6 +6,7 @@ import { type MetricId, registry } from '../metrics/registry.ts';
 import {
   accessOf,
   isLearner,
+  lacksAddress,
   metricsNotAsked,
   notAsked,
   refusesAll,
@@ -68,6 +69,12 @@ const states: readonly State[] = [
     text: ({ statusError }) => `not asked: ${textOf(statusError)}`,
   },
   { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesAll(member) },
+  {
+    word: 'UNKNOWN',
+    level: 'unknown',
+    holds: ({ member }) => lacksAddress(member),
+    text: ({ statusError }) => `no known address leads to it from here: ${textOf(statusError)}`,
+  },
   {
     word: 'STARTING',
     level: 'critical',

@@ -1,6 +1,6 @@
 import type { Moment } from '../history/moment.ts';
 import type { Change } from '../history/value-changes.ts';
-import { votersOf } from '../sample/access.ts';
+import { lacksAddress, votersOf } from '../sample/access.ts';
 import type { ReportedLeader } from '../sample/reported-leader.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 
@@ -46,7 +46,9 @@ const downtimeMs = 60_000;
 export function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
   const voters = before && votersOf(before.sample);
-  if (voters && voters.answered < voters.needed) return true;
+  if (voters && voters.answered + voters.all.filter(lacksAddress).length < voters.needed) return true;
+  const former = moment.earlier(to.sampleNumber)?.member(from.value.id);
+  if (former && lacksAddress(former)) return false;
   const changes = moment.memberChanges(from.value.id, 'access');
   return changes.some(({ value, mono }, at) => {
     const until = changes[at + 1]?.mono ?? Number.POSITIVE_INFINITY;

@@ -1,7 +1,9 @@
 import { newLeaderSeconds } from '../basics/longest-times.ts';
 import type { Moment } from '../history/moment.ts';
-import { anySeesLeader, isHidden, isLearner, seesLeader, votersOf } from '../sample/access.ts';
+import { anySeesLeader, isHidden, isLearner, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
 import { standsStill } from './health.ts';
+import { termOf } from './revision.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
 /**
@@ -11,17 +13,29 @@ import type { ClusterView, MemberView, Quorum } from './view.ts';
  */
 export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum {
   const { all, answered, hidden, healthy: seeing, needed, hasLeader } = votersOf(moment.sample);
-  const healthy = seeing - members.filter((one) => seesLeader(one.sample) === true && standsStill(one)).length;
+  const stalled = members.filter((one) => seesLeader(one.sample) === true && standsStill(one)).length;
+  const healthy = seeing - stalled + (hasLeader ? all.filter((one) => isElecting(moment, one)).length : 0);
+  const unknown = all.filter(lacksAddress).length;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
   const settled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= newLeaderSeconds);
   const state = (): Quorum['state'] => {
     if (all.length === 0 || answered === 0) return 'unknown';
-    if (healthy >= needed) return 'ok';
+    if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';
     if (hasLeader) return settled ? 'ok' : 'unknown';
     if (moment.sample.clusterId === undefined || (answered < needed && answered + hidden >= needed)) return 'unknown';
     return answered < needed || settled ? 'lost' : 'unknown';
   };
-  return { state: state(), voters: all.length, healthy, needed, canLose: Math.max(0, healthy - needed) };
+  const canLose = Math.max(0, healthy - needed);
+  return { state: state(), voters: all.length, healthy, ...(unknown > 0 && { unknown }), needed, canLose };
+}
+
+/** Members are asked a moment apart: when the leader is moved, one may answer in the few milliseconds between the old leader and the new one. */
+function isElecting({ before, sample }: Moment, member: MemberSample): boolean {
+  if (before === undefined || seesLeader(member) !== false) return false;
+  const earlier = before.member(member.id);
+  return (
+    earlier !== undefined && seesLeader(earlier) === true && (termOf(sample) ?? 0n) > (termOf(before.sample) ?? 0n)
+  );
 }
 
 /** Whether it is our fault that nothing is known of any voter: then none of them is counted as well or as lost. */

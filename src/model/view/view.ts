@@ -94,6 +94,8 @@ export type Quorum = {
   readonly voters: number;
   /** Voters that answered this poll, see a leader and whose log does not stand still. */
   readonly healthy: number;
+  /** Voters to which no known address leads: they are neither healthy nor lost. */
+  readonly unknown?: number | undefined;
   readonly needed: number;
   /** How many more voters may fail before the quorum is lost. */
   readonly canLose: number;

@@ -1,0 +1,97 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import { newLeaderSeconds } from '../../model/basics/longest-times.ts';
+import { advertisesLoopback } from '../../model/checks/advertised.ts';
+import { answered } from '../../model/sample/access.ts';
+import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { type Clients, listMisleads, type PageSources, readAnyPage, worksWithSilent } from './address-proofs.ts';
+import { type Link, linkTo, pagesOf } from './peer-links.ts';
+
+type Context = Clients & {
+  readonly wasShared: (id: string) => boolean;
+  /** Given where the polls read no metrics: one page is then read when a member is silent. */
+  readonly readPages: PageSources | undefined;
+};
+
+/** What is remembered of a member since its last answer. */
+type Silence = {
+  /** Where and when (monotonic ms) it gave that answer; undefined when it has never answered. */
+  readonly last?: { readonly endpoint: string; readonly mono: number };
+  /** The first error after it. */
+  endedBy?: SampleError | undefined;
+  /** Whether it was shown that its addresses are the reason. */
+  isShown?: boolean;
+  triedMono?: number;
+};
+
+/** What could not be shown is tried again after so long. */
+const againMs = 10_000;
+
+/**
+ * Tells members to which no known address leads from those that are down, and gives them the error `address`. One that its peers have lost is
+ * down, wherever it is. While all members answer, nothing is asked.
+ */
+export function createUnknownAddresses(context: Context) {
+  const silences = new Map<string, Silence>();
+
+  /** Shows once that the addresses are the reason; that holds until the member answers. */
+  const tryToShow = async (member: MemberSample, members: readonly MemberSample[], works: () => Promise<boolean>) => {
+    const silence = getOrCreate(silences, member.id, (): Silence => ({}));
+    silence.endedBy ??= member.statusError;
+    const now = performance.now();
+    if (silence.isShown || isRecent(silence) || now - (silence.triedMono ?? -againMs) < againMs) return;
+    silence.triedMono = now;
+    const proofs = [works(), ...(silence.last ? [] : [listMisleads(member, members, context)])];
+    silence.isShown = (await Promise.all(proofs)).includes(true);
+  };
+
+  const errorOf = (member: MemberSample, error: SampleError, link: Link, members: readonly MemberSample[]) => {
+    const silence = silences.get(member.id) ?? {};
+    const { last, endedBy = error, isShown } = silence;
+    const hasMoved =
+      context.wasShared(member.id) || members.some((one) => one.status && one.endpoint === last?.endpoint);
+    if (link === 'lost') return isShown || hasMoved ? lostByPeers : error;
+    // The connection that led to it fell silent: that says more than what its other addresses do.
+    if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return isShown ? unknown(error) : endedBy;
+    const isClosed = closed.has(error.kind) && !isRecent(silence);
+    return isShown || (link === 'connected' && (hasMoved || isClosed)) ? unknown(error) : error;
+  };
+
+  return async (members: readonly MemberSample[]): Promise<readonly MemberSample[]> => {
+    for (const id of silences.keys()) if (!members.some((one) => one.id === id)) silences.delete(id);
+    const mono = performance.now();
+    for (const { id, endpoint } of members.filter(answered)) silences.set(id, { last: { endpoint, mono } });
+    const silent = members.filter(mayLackAddress);
+    if (silent.length === 0) return members;
+    let works: Promise<boolean> | undefined;
+    const worksOnce = () => {
+      works ??= worksWithSilent(members, context);
+      return works;
+    };
+    const [pages] = await Promise.all([
+      context.readPages ? readAnyPage(members, context.readPages) : pagesOf(members),
+      ...silent.map((member) => tryToShow(member, members, worksOnce)),
+    ]);
+    return members.map((member) =>
+      member.statusError && silent.includes(member)
+        ? { ...member, statusError: errorOf(member, member.statusError, linkTo(member.id, pages), members) }
+        : member,
+    );
+  };
+}
+
+/** Errors that a frozen process does not bring about. */
+const closed: ReadonlySet<ErrorKind> = new Set(['refused', 'dns']);
+const ofTheWay: ReadonlySet<ErrorKind | undefined> = new Set([...closed, 'timeout', 'reset', 'other'] as const);
+
+/** A certificate need not be valid for an address that was a guess. */
+const mayLackAddress = (member: MemberSample): boolean =>
+  !answered(member) &&
+  (ofTheWay.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
+
+/** Whether it answered so lately that the others may not have noticed its end. */
+const isRecent = ({ last }: Silence): boolean =>
+  last !== undefined && performance.now() - last.mono < newLeaderSeconds * 1000;
+
+const unknown = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
+
+const lostByPeers: SampleError = { kind: 'other', text: 'the members that answer have no connection to it' };
