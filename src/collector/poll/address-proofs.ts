@@ -3,6 +3,7 @@ import { isLearner, seesLeader, tellsNothing } from '../../model/sample/access.t
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import type { Scraper } from '../metrics/scrape.ts';
+import { againWhenClosed } from '../wire/another-try.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { isDenied } from '../wire/grpc/rpc-error-text.ts';
@@ -54,7 +55,7 @@ export async function listMisleads(
 export function readAnyPage(members: readonly MemberSample[], { scraper, urls }: PageSources): Promise<MetricSet[]> {
   const usual = members.flatMap(({ status, endpoint }) => (status === undefined ? [] : usualPagesAt(endpoint)));
   const reads = [...new Set([...urls, ...usual])].map(async (url) => {
-    const { set } = await scraper.scrape(url, withinMs);
+    const { set } = await againWhenClosed(() => scraper.scrape(url, withinMs));
     if (!members.some(({ id, status }) => status && id === serverIdOf(set))) throw new Error('another member');
     return [set];
   });

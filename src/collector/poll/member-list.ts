@@ -1,4 +1,5 @@
 import { endsWithin, hasTime, timeLeft } from '../../system/deadline.ts';
+import { againWhenClosed } from '../wire/another-try.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -55,7 +56,7 @@ export async function refreshList(sources: readonly EtcdClient[], { cluster, dea
 async function identify(endpoint: string, asking: Asking): Promise<boolean> {
   const { client, cluster, deadlineAt } = asking;
   try {
-    const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
+    const { from, members } = await againWhenClosed(() => client(endpoint).memberList(timeLeft(deadlineAt)));
     // That of this cluster comes from a member that is polled: one that was removed may still answer, with an old list.
     if (from.clusterId !== cluster.clusterId()) cluster.learnList(from.clusterId, members);
     cluster.learnAnswer(endpoint, from);

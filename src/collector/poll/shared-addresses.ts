@@ -52,10 +52,10 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
       for (const { id } of opened) seen.add(id);
       if (seen.size > 1) shared.add(endpoint);
       for (const { id, client } of opened) {
-        const isKept = shared.has(endpoint) && wanted.has(id) && !kept.has(id);
-        if (!isKept) client.close();
-        else found.push(id);
-        if (isKept) kept.set(id, client);
+        if (shared.has(endpoint) && wanted.has(id) && !kept.has(id)) {
+          kept.set(id, client);
+          found.push(id);
+        } else client.close();
       }
       if (!shared.has(endpoint) || opened.length === 0) break;
     }
@@ -67,7 +67,9 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
     if (kept.has(member.id) || unstarted(member)) return false;
     if (answers(member))
       return member.metricsError?.text.includes(`${member.endpoint}/metrics: ${pageOfAnother}`) === true;
-    return linkTo(member.id, pagesOf(members)) !== 'lost';
+    // Where others answer at their own addresses, this one will too when it is back.
+    const isListGood = members.some((one) => answers(one) && !given.includes(endpointKey(one.endpoint)));
+    return (!isListGood || wasKept.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
   };
 
   const release = (id: string) => {

@@ -1,5 +1,6 @@
 import { timeLeft } from '../../system/deadline.ts';
 import type { Scraper } from '../metrics/scrape.ts';
+import { againWhenClosed } from '../wire/another-try.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import { serverIdOf } from './given-metrics.ts';
 
@@ -22,10 +23,12 @@ export function createSharedPages(openScraper: () => Scraper) {
       const until = performance.now() + withinMs;
       for (let tries = 1; ; tries += 1) {
         const scraper = kept.get(id) ?? openScraper();
-        const page = await scraper.scrape(url, timeLeft(until), shape).catch((error: unknown) => {
-          scraper.drop();
-          throw error;
-        });
+        const page = await againWhenClosed(() => scraper.scrape(url, timeLeft(until), shape)).catch(
+          (error: unknown) => {
+            scraper.drop();
+            throw error;
+          },
+        );
         const owner = serverIdOf(page.set) ?? id;
         if (owner !== id && kept.get(id) === scraper) kept.delete(id);
         keep(scraper, owner);

@@ -52,7 +52,7 @@ export function createUnknownAddresses(context: Context) {
     if (link === 'lost') return isShown || hasMoved ? lostByPeers : error;
     // The connection that led to it fell silent: that says more than what its other addresses do.
     if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return isShown ? unknown(error) : endedBy;
-    const isClosed = closed.has(error.kind) && !isRecent(silence);
+    const isClosed = isRefused(error) && !isRecent(silence);
     return isShown || (link === 'connected' && (hasMoved || isClosed)) ? unknown(error) : error;
   };
 
@@ -79,9 +79,10 @@ export function createUnknownAddresses(context: Context) {
   };
 }
 
-/** Errors that a frozen process does not bring about. */
-const closed: ReadonlySet<ErrorKind> = new Set(['refused', 'dns']);
-const ofTheWay: ReadonlySet<ErrorKind | undefined> = new Set([...closed, 'timeout', 'reset', 'other'] as const);
+/** Its host is there, and it is not frozen. Peers may still count as connected one that is frozen, or whose host has lost power. */
+const isRefused = ({ text }: SampleError): boolean => text.startsWith('connection refused');
+
+const ofTheWay: ReadonlySet<ErrorKind | undefined> = new Set(['refused', 'dns', 'timeout', 'reset', 'other'] as const);
 
 /** A certificate need not be valid for an address that was a guess. */
 const mayLackAddress = (member: MemberSample): boolean =>

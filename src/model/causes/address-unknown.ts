@@ -26,7 +26,7 @@ export const addressUnknown: CauseRow = {
       effect:
         isWell || context.view.leader.id === undefined
           ? undefined
-          : `There is a quorum. How ${names} ${are} is not known from here.`,
+          : `There is a quorum. The health of ${names} is not known from here.`,
       dont: isWell ? undefined : `take a voter down while ${names} ${are} not known`,
       support,
       evidence: [...evidence, ...signsOfLife(context, unknown)],
@@ -46,7 +46,7 @@ function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<Po
   const errors = unknown.map(({ label, sample }) => `${label}: ${sample.statusError?.text}`);
   if (trouble.kind === 'advertised')
     return {
-      evidence: ['a client that follows the member list ends on its own host', ...errors.map(detail)],
+      evidence: ['a client that follows the member list connects to its own host', ...errors.map(detail)],
       steps: [
         ...trouble.members.map((member) => `on ${member.label}: set --advertise-client-urls=${ownUrlOf(member, all)}`),
         'see that --listen-client-urls has that address; restart one member after the other',
@@ -56,8 +56,9 @@ function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<Po
   if (trouble.kind === 'shared')
     return {
       evidence: [
-        `their own addresses cannot be reached from here: ${joinNames(advertisedBy(trouble.members))}`,
-        'etcdoc keeps a connection to each; an action or etcdctl may reach another one than it means',
+        'no address in the member list leads from here to one of them alone',
+        detail(`they advertise ${joinNames(advertisedBy(trouble.members))}`),
+        'a connection to each is kept here; etcdctl may reach any of them',
         ...errors,
       ],
       steps: otherWays,
@@ -79,7 +80,8 @@ function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<Po
 
 const otherWays = [
   'give --endpoints with an address for each member (a forwarded port each)',
-  'or run etcdoc on the host of a member, or in its pod',
+  'or look from the host of a member, or from its pod',
+  'or set --advertise-client-urls of each member to an address that leads to it from here',
 ];
 
 const advertisedBy = (members: readonly MemberView[]): string[] => [
@@ -97,11 +99,14 @@ function ownUrlOf(member: MemberView, all: readonly MemberView[]): string {
 }
 
 /** Why these members are not taken for down. */
-function signsOfLife(context: CauseContext, unknown: readonly MemberView[]): string[] {
+function signsOfLife(context: CauseContext, unknown: readonly MemberView[]): PossibleCause['evidence'] {
   if (unknown.length === 0) return [];
   const links = unknown.map(({ id }) => peerConnectionsOf(context, id).connectedPeers);
   const peers = [...new Set(links.flat())];
   if (links.some((connected) => connected.length === 0))
-    return [`whether the others are connected to ${namesOf(unknown)} is not known: that takes their metrics`];
-  return [`not down: ${joinNames(peers)} ${peers.length === 1 ? 'is' : 'are'} connected to ${namesOf(unknown)}`];
+    return [`nothing says that ${namesOf(unknown)} ${unknown.length === 1 ? 'is' : 'are'} down`];
+  return [
+    `${joinNames(peers)} ${peers.length === 1 ? 'is' : 'are'} connected to ${namesOf(unknown)}`,
+    detail('a member that is frozen may still count as connected'),
+  ];
 }

@@ -12,7 +12,7 @@ export const addressUnknownCheck: Check = {
     const trouble = addressTroubleOf(members);
     if (trouble === undefined) return [];
     const { kind, text, unknown } = trouble;
-    const rest = kind === 'unreachable' ? 'not known to be down' : `${namesOf(unknown)} cannot be asked from here`;
+    const rest = kind === 'unreachable' ? 'health not known' : `${namesOf(unknown)} cannot be asked from here`;
     return {
       severity: unknown.length > 0 ? 'warning' : 'info',
       value: unknown.length,
@@ -21,7 +21,7 @@ export const addressUnknownCheck: Check = {
       remedy:
         kind === 'advertised'
           ? 'Set --advertise-client-urls of each member to an address of its own host, and restart one after the other.'
-          : 'Give --endpoints with an address for each member, or run etcdoc on the host of a member.',
+          : 'Give --endpoints with an address for each member, or look from the host of a member.',
       source: 'the member list, and who answers at each address',
     };
   },

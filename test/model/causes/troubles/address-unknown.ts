@@ -1,3 +1,22 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
+import type { MemberPlan } from '../../samples.ts';
+import { peersPage, samplesUntil } from '../views.ts';
 
-export const addressUnknown: readonly (readonly ClusterSample[])[] = [];
+/** Only a answers, and is connected to the others. */
+export function onlyOneAnswers(plan: MemberPlan = {}): ClusterSample[] {
+  const unknown: MemberPlan = { ...plan, status: false, page: false, error: 'address' };
+  return samplesUntil(20, (at) => ({ a: { ...plan, page: peersPage(at, { b: 1, c: 1 }) }, b: unknown, c: unknown }));
+}
+
+export const onLocalhost: MemberPlan = { clientUrls: ['https://localhost:2379'] };
+
+const behindOneAddress = samplesUntil(20, () => ({})).map((sample) => ({
+  ...sample,
+  members: sample.members.map((member) => ({ ...member, endpoint: 'https://etcd:2379' })),
+}));
+
+export const addressUnknown: readonly (readonly ClusterSample[])[] = [
+  onlyOneAnswers(onLocalhost),
+  onlyOneAnswers(),
+  behindOneAddress,
+];

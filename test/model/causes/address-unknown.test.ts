@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { idOf, type MemberPlan } from '../samples.ts';
+import { onLocalhost, onlyOneAnswers } from './troubles/address-unknown.ts';
+import { loud, viewAfter, viewOf } from './views.ts';
+
+test('members without a known address are unknown, with one warning that names the flag of each', () => {
+  const view = viewOf(onlyOneAnswers(onLocalhost));
+  expect(view.members.map(({ health }) => health)).toEqual(['ok', 'UNKNOWN', 'UNKNOWN']);
+  expect(view.quorum).toMatchObject({ state: 'ok', healthy: 1, unknown: 2 });
+  expect(view.findings.filter(({ severity }) => severity !== 'info')).toMatchObject([
+    { check: 'address-unknown', severity: 'warning' },
+  ]);
+  expect(loud(view)).toMatchObject([{ headline: 'a, b and c all advertise https://localhost:2379.' }]);
+  expect(view.causes[0]?.do).toContain('on b: set --advertise-client-urls=https://b:2379');
+});
+
+test('no voter may go down while one is not known, not even that one', () => {
+  const view = viewAfter(120, () => ({ c: { status: false, page: false, error: 'address' } }));
+  expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
+});
+
+test('members that are found all the same are information, and on K3s and RKE2 no cause', () => {
+  const named = (ending: string) =>
+    viewAfter(4, () => Object.fromEntries([...'abc'].map((one) => [one, { ...onLocalhost, name: one + ending }])));
+  expect(named('').causes).toMatchObject([{ cause: 'address-unknown', severity: 'info' }]);
+  expect(named('-0a1b2c3d').causes).toEqual([]);
+  expect(named('-0a1b2c3d').findings).toContainEqual(
+    expect.objectContaining({ check: 'address-unknown', severity: 'info' }),
+  );
+});
+
+test('voters that are asked in the middle of a leader move count for that one sample', () => {
+  const between: MemberPlan = { status: { leaderId: undefined, term: 3n, errors: ['etcdserver: no leader'] } };
+  const margin = (seconds: number) =>
+    viewAfter(seconds, (at) =>
+      at < 10 ? {} : { a: between, b: between, c: { status: { leaderId: idOf('c'), term: 3n } } },
+    )
+      .findings.filter(({ check }) => check === 'quorum-margin')
+      .map(({ severity }) => severity);
+  expect([margin(10), margin(12)]).toEqual([[], ['critical']]);
+});

@@ -1,0 +1,120 @@
+import { createServer } from 'node:net';
+import { expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { advertise, balance, closedUrl } from '../../lab/addresses.ts';
+import { connectionTo } from '../../lab/connection-to.ts';
+import { kill9, pause, restart, resume } from '../../lab/faults.ts';
+import { forward } from '../../lab/forward.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { someFollower } from '../../lab/leadership.ts';
+import { type Listening, listen } from '../../lab/listen.ts';
+import type { LabMember } from '../../lab/member.ts';
+import { pollingOfFile } from '../collector-polling.ts';
+
+const { clusterOf, polling, open } = pollingOfFile();
+
+async function opened<T extends Listening>(opening: Promise<T>): Promise<T> {
+  const one = await opening;
+  open.push({ stop: one.close });
+  return one;
+}
+
+/** Watches a cluster through one endpoint; `statusOnly` as `check --quick` does. */
+function watch(cluster: LabCluster, endpoint: string, statusOnly = false) {
+  const { until, samples } = polling(connectionTo(cluster, { endpoints: [endpoint] }), {
+    intervalSeconds: 0.5,
+    statusOnly,
+  });
+  const monitor = createMonitor({ windowSeconds: 5 });
+  const views: ClusterView[] = [];
+  const when = async (holds: (view: ClusterView) => boolean): Promise<ClusterView> => {
+    let found: ClusterView | undefined;
+    await until(holds.toString(), (sample) => {
+      while (views.length <= samples.indexOf(sample)) views.push(monitor.push(samples[views.length] ?? sample));
+      found = views.at(-1);
+      return found !== undefined && holds(found);
+    });
+    return found ?? expect.fail('a view was found');
+  };
+  return { when, next: () => when(() => true) };
+}
+
+const healthOf = ({ members }: ClusterView, { id }: LabMember) => members.find((one) => one.id === id)?.health;
+const unknownIn = ({ members }: ClusterView) => members.filter(({ health }) => health === 'UNKNOWN').length;
+const critical = ({ findings }: ClusterView) => findings.filter(({ severity }) => severity === 'critical');
+const causeIn = ({ causes }: ClusterView) => causes.find(({ cause }) => cause === 'address-unknown');
+const areAllRead = ({ members }: ClusterView) => members.every(({ access }) => access === 'full');
+
+test('behind a load balancer each member has its row; one that ends is down, and one that freezes hangs', async () => {
+  const cluster = await clusterOf({ members: 3, tls: 'mtls' });
+  await advertise(cluster, closedUrl);
+  const { url } = await opened(balance(cluster.endpoints));
+  const quick = await watch(cluster, url, true).next();
+  expect(quick.quorum).toMatchObject({ state: 'ok', healthy: 3 });
+  const { when } = watch(cluster, url);
+  expect(causeIn(await when(areAllRead))).toMatchObject({
+    severity: 'info',
+    headline: expect.stringMatching(/ leads to .+, .+ and .+ in turn\.$/),
+  });
+
+  const member = await someFollower(cluster);
+  await kill9(member);
+  await when((view) => healthOf(view, member) === 'DOWN');
+  expect(healthOf(await watch(cluster, url, true).next(), member)).toBe('DOWN');
+  await restart(cluster, member);
+  await when(areAllRead);
+
+  const frozen = await someFollower(cluster);
+  pause(frozen);
+  await when((view) => healthOf(view, frozen) === 'HUNG');
+  resume(frozen);
+  await when(areAllRead);
+});
+
+test('a load balancer is no finding where the members answer at their own addresses', async () => {
+  const cluster = await clusterOf({ members: 3 });
+  const { url } = await opened(balance(cluster.endpoints));
+  expect(causeIn(await watch(cluster, url).when(areAllRead))).toBeUndefined();
+});
+
+test.each([
+  ['refuse', closedUrl],
+  ['are silent', async () => (await opened(listen(createServer()))).url],
+  ['are 0.0.0.0', undefined],
+])('a port that is forwarded to one member, while the advertised addresses %s', async (_, urlOf) => {
+  const cluster = await clusterOf({ members: 3 });
+  const [first, , third] = cluster.members;
+  if (!first || !third) throw new Error('there are three members');
+  await advertise(cluster, urlOf ?? (() => first.clientUrl.replace('127.0.0.1', '0.0.0.0')));
+  const { url } = await opened(forward(first.clientUrl));
+  const top = watch(cluster, url);
+  for (const view of await Promise.all([top.next(), watch(cluster, url, true).next()])) {
+    expect([unknownIn(view), critical(view), view.quorum.state]).toEqual([2, [], 'ok']);
+    expect(causeIn(view)?.severity).toBe('warning');
+  }
+  await kill9(third);
+  expect(unknownIn(await top.when((view) => healthOf(view, third) === 'DOWN'))).toBe(1);
+  expect(healthOf(await watch(cluster, url, true).next(), third)).toBe('DOWN');
+});
+
+test('two members that are frozen are not taken for unknown', async () => {
+  const cluster = await clusterOf({ members: 3, version: '3.5' });
+  const [first, ...others] = cluster.members;
+  for (const member of others) pause(member);
+  const view = await watch(cluster, first?.clientUrl ?? '').next();
+  for (const member of others) resume(member);
+  expect(others.map((member) => healthOf(view, member))).toEqual(['HUNG', 'HUNG']);
+});
+
+test('the advertised URLs that are advised end the finding', async () => {
+  const cluster = await clusterOf({ members: 3, advertise: 'loopback' });
+  const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
+  const cause = causeIn(await when(areAllRead));
+  expect(cause?.severity).toBe('info');
+  const steps = cause?.do.filter((step) => typeof step === 'string') ?? [];
+  await advertise(cluster, ({ name }) => steps.find((step) => step.startsWith(`on ${name}: `))?.split('=')[1] ?? '');
+  const advertisesOwn = ({ members }: ClusterView) =>
+    members.every(({ sample }) => cluster.endpoints.includes(sample.clientUrls.join()));
+  expect(causeIn(await when((view) => areAllRead(view) && advertisesOwn(view)))).toBeUndefined();
+});
