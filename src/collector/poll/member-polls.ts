@@ -81,7 +81,7 @@ export function createMemberPolls(context: MemberPollsContext) {
     /** Looks for silent members behind the given addresses, and polls those that it finds once more. */
     searchSharedAddresses: async (samples: Map<string, MemberSample>, withinMs: number): Promise<void> => {
       const polled = [...samples.values()];
-      for (const id of shared.releaseSilent(polled)) beginAnew(id);
+      for (const id of shared.releaseUseless(polled)) beginAnew(id);
       const found = await shared.search(polled, cluster.clusterId());
       for (const id of found) {
         beginAnew(id);

@@ -13,6 +13,8 @@ const atOnce = 6;
 /** A load balancer that chooses by chance misses one of three members in 24 connections once in 17,000 times. */
 const mostRounds = 4;
 const searchMs = 1_000;
+/** How often a member with a kept connection is tried at its own address. */
+const ownAgainMs = 10_000;
 /** The pause between searches while the same members are missing: where an address is known to lead to several members, and where none is. */
 const pauseMs = { shared: 5_000, single: 60_000 };
 
@@ -25,6 +27,9 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
   const shared = new Set<string>();
   /** For each member that has answered: whether it did so last over a kept connection. */
   const wasKept = new Map<string, boolean>();
+  /** Members with a kept connection that have answered at their own address since. */
+  const atOwnAddress = new Set<string>();
+  let ownTriedMono = performance.now();
   let last = { missing: new Set<string>(), mono: Number.NEGATIVE_INFINITY };
 
   /** A new connection and who answers there. From then on its calls go to that member or fail. */
@@ -72,6 +77,18 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
     return (!isListGood || wasKept.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
   };
 
+  /** Nobody waits for this: an address without an answer must not delay a sample. */
+  const tryOwnAddresses = (member: MemberSample, members: readonly MemberSample[]) => {
+    for (const address of ownAddressesOf(member, members).filter((url) => !shared.has(endpointKey(url)))) {
+      const client = createEtcdClient(address, { ...context, onLost: undefined });
+      void client
+        .memberList(searchMs)
+        .then(({ from }) => from.memberId === member.id && atOwnAddress.add(member.id))
+        .catch(() => undefined)
+        .finally(client.close);
+    }
+  };
+
   const release = (id: string) => {
     kept.get(id)?.close();
     kept.delete(id);
@@ -82,12 +99,17 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
     clientOf: (id: string): EtcdClient | undefined => kept.get(id),
     /** Whether the last answer of this member came through an address that leads to several. */
     wasShared: (id: string): boolean => wasKept.get(id) === true,
-    /** Closes the connections of members that have not answered, and returns their ids. */
-    releaseSilent: (members: readonly MemberSample[]): string[] => {
+    /** Closes the connections of members that have not answered or can be asked at their own address now, and returns their ids. */
+    releaseUseless: (members: readonly MemberSample[]): string[] => {
       for (const { id } of members.filter(answers)) wasKept.set(id, kept.has(id));
-      const silent = members.filter((one) => kept.has(one.id) && !answers(one)).map(({ id }) => id);
-      for (const id of silent) release(id);
-      return silent;
+      const useless = members.filter((one) => kept.has(one.id) && (!answers(one) || atOwnAddress.has(one.id)));
+      atOwnAddress.clear();
+      for (const { id } of useless) release(id);
+      if (performance.now() - ownTriedMono >= ownAgainMs) {
+        ownTriedMono = performance.now();
+        for (const member of members) if (kept.has(member.id)) tryOwnAddresses(member, members);
+      }
+      return useless.map(({ id }) => id);
     },
     /** Returns the ids of the members for which a connection is kept from now on. Opens none while all members answer. */
     search: async (members: readonly MemberSample[], clusterId: string | undefined): Promise<string[]> => {

@@ -17,7 +17,7 @@ export const addressUnknown: CauseRow = {
     const trouble = support.length === 0 ? undefined : addressTroubleOf(context.view.members);
     if (trouble === undefined || isMeant(context, trouble)) return [];
     const { text, unknown } = trouble;
-    const { evidence, steps } = adviceFor(trouble, context.view.members);
+    const { evidence, steps, dont } = adviceFor(trouble, context.view.members);
     const [names, are] = [namesOf(unknown), unknown.length === 1 ? 'is' : 'are'];
     const isWell = unknown.length === 0;
     return {
@@ -27,7 +27,7 @@ export const addressUnknown: CauseRow = {
         isWell || context.view.leader.id === undefined
           ? undefined
           : `There is a quorum. The health of ${names} is not known from here.`,
-      dont: isWell ? undefined : `take a voter down while ${names} ${are} not known`,
+      dont: dont ?? (isWell ? undefined : `take a voter down while ${names} ${are} not known`),
       support,
       evidence: [...evidence, ...signsOfLife(context, unknown)],
       steps,
@@ -41,7 +41,10 @@ const isMeant = ({ commands, view }: CauseContext, { kind, unknown }: AddressTro
   unknown.length === 0 &&
   (commands.addsMembers || view.members.every(({ sample }) => /-[0-9a-f]{8}$/.test(sample.name)));
 
-function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<PossibleCause, 'evidence' | 'steps'> {
+function adviceFor(
+  trouble: AddressTrouble,
+  all: readonly MemberView[],
+): Pick<PossibleCause, 'evidence' | 'steps' | 'dont'> {
   const { unknown } = trouble;
   const errors = unknown.map(({ label, sample }) => `${label}: ${sample.statusError?.text}`);
   if (trouble.kind === 'advertised')
@@ -49,9 +52,10 @@ function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<Po
       evidence: ['a client that follows the member list connects to its own host', ...errors.map(detail)],
       steps: [
         ...trouble.members.map((member) => `on ${member.label}: set --advertise-client-urls=${ownUrlOf(member, all)}`),
-        'see that --listen-client-urls has that address; restart one member after the other',
+        'see that --listen-client-urls has that address, and restart the member',
         unknown.length > 0 && 'until then give --endpoints with an address for each member',
       ],
+      dont: 'restart the next member before the last one is back',
     };
   if (trouble.kind === 'shared')
     return {
@@ -81,7 +85,7 @@ function adviceFor(trouble: AddressTrouble, all: readonly MemberView[]): Pick<Po
 const otherWays = [
   'give --endpoints with an address for each member (a forwarded port each)',
   'or look from the host of a member, or from its pod',
-  'or set --advertise-client-urls of each member to an address that leads to it from here',
+  'or set --advertise-client-urls to addresses that work from here',
 ];
 
 const advertisedBy = (members: readonly MemberView[]): string[] => [

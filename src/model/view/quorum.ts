@@ -14,7 +14,9 @@ import type { ClusterView, MemberView, Quorum } from './view.ts';
 export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum {
   const { all, answered, hidden, healthy: seeing, needed, hasLeader } = votersOf(moment.sample);
   const stalled = members.filter((one) => seesLeader(one.sample) === true && standsStill(one)).length;
-  const healthy = seeing - stalled + (hasLeader ? all.filter((one) => isElecting(moment, one)).length : 0);
+  // Where a quorum sees the leader, one that does not may as well be cut off.
+  const electing = hasLeader && seeing < needed ? all.filter((one) => isElecting(moment, one)).length : 0;
+  const healthy = seeing - stalled + electing;
   const unknown = all.filter(lacksAddress).length;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
   const settled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= newLeaderSeconds);

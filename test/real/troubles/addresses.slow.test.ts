@@ -70,6 +70,9 @@ test('behind a load balancer each member has its row; one that ends is down, and
   await when((view) => healthOf(view, frozen) === 'HUNG');
   resume(frozen);
   await when(areAllRead);
+
+  await advertise(cluster, ({ clientUrl }) => clientUrl);
+  await when((view) => areAllRead(view) && causeIn(view) === undefined);
 });
 
 test('a load balancer is no finding where the members answer at their own addresses', async () => {
