@@ -26,6 +26,8 @@ type MemberPollContext = {
   readonly client: (endpoint: string) => EtcdClient;
   /** Undefined reads no metrics: a sample then has neither metrics nor an error about them. */
   readonly scraper: Scraper | undefined;
+  /** See `createMetricsSource`. */
+  readonly metricsPauseMs?: number | undefined;
   readonly givenMetrics: GivenMetrics;
   readonly peerDaemons?: PeerDaemonAccess | undefined;
   /** Called with the member that answered at an endpoint, also when another one was expected. */
@@ -36,7 +38,7 @@ type MemberPollContext = {
 export function createMemberPoll(context: MemberPollContext) {
   const { client, scraper, givenMetrics, peerDaemons, learnAnswer } = context;
   const daemon = peerDaemons && createPeerMetrics(peerDaemons.pages);
-  const source = scraper && createMetricsSource(scraper, daemon);
+  const source = scraper && createMetricsSource(scraper, daemon, context.metricsPauseMs);
   /** The endpoint that worked last; kept for some failures. */
   let preferred: string | undefined;
   let failures = 0;

@@ -24,6 +24,9 @@ type MemberPollsContext = {
   readonly peerDaemons: PeerDaemonAccess | undefined;
 };
 
+/** Behind a shared address a page takes several connections, so that a failure says less than elsewhere. */
+const sharedPauseMs = 5_000;
+
 /** The polls of all members, and the connections over which they go. */
 export function createMemberPolls(context: MemberPollsContext) {
   const { cluster, given, clientContext, scraper, givenMetrics, peerDaemons } = context;
@@ -45,6 +48,7 @@ export function createMemberPolls(context: MemberPollsContext) {
     return createMemberPoll({
       client: kept === undefined ? client : () => kept,
       scraper: scraper && (kept === undefined ? scraper : pages.scraperOf(id, kept.endpoint, scraper)),
+      metricsPauseMs: kept && sharedPauseMs,
       givenMetrics,
       peerDaemons,
       learnAnswer: cluster.learnAnswer,

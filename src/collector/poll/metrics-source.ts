@@ -29,10 +29,11 @@ export type MetricsSource = { readonly read: (request: MetricsRequest) => Promis
 
 type FailedUrl = { readonly url: string; readonly error: SampleError };
 
-/** When no URL works, all of them are tried again every 30 seconds. */
+/** When no URL works, all of them are tried again after `pauseMs`. */
 export function createMetricsSource(
   scraper: Pick<Scraper, 'scrape'>,
   daemon?: Pick<PeerMetrics, 'read'>,
+  pauseMs = 30_000,
 ): MetricsSource {
   /** The URL that worked last. */
   let current: string | undefined;
@@ -140,7 +141,6 @@ export function createMetricsSource(
 /** How the error begins when a URL leads to another member. */
 export const pageOfAnother = 'the page is that of member';
 
-const pauseMs = 30_000;
 /** How long a daemon is used before the member's own URLs are tried again. */
 const retryOwnMs = 300_000;
 /** After so many timeouts in a row a URL counts as unreachable. */
