@@ -10,7 +10,8 @@ import { readMetric, withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
 import { silentPairs } from '../metrics/silent-links.ts';
 import type { LevelsOf } from '../metrics/thresholds.ts';
-import { accessOf, answered, isLearner, labelOf, tellsNothing, unstarted } from '../sample/access.ts';
+import { accessOf, answered, isLearner, tellsNothing, unstarted } from '../sample/access.ts';
+import { labelAmong } from '../sample/labels.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { clusterVersionOf, versionOf, versionsOf } from '../sample/versions.ts';
@@ -174,7 +175,7 @@ function memberViewOf(
   });
   return {
     id: member.id,
-    label: labelOf(member),
+    label: labelAmong(moment.sample.members, member),
     role: roleOf(member, leaderId),
     ...health,
     access: accessOf(member),
