@@ -80,7 +80,7 @@ function clusterOf(view: ClusterView): CheckV1['cluster'] {
     voters: listed ? view.quorum.voters : null,
     reachable: view.members.filter((member) => member.access !== 'down').length,
     quorum: listed ? view.quorum.needed : null,
-    canLose: listed && !isQuorumHidden(view) ? view.quorum.canLose : null,
+    canLose: listed && !isQuorumHidden(view) && view.quorum.unknown === undefined ? view.quorum.canLose : null,
     alarms: view.alarms.map(({ type, memberId, memberName }) => ({ type, member: memberId, name: memberName })),
   };
 }

@@ -36,7 +36,7 @@ export function clusterLines(view: ClusterView): string {
       ? ['member list unknown']
       : isQuorumHidden(view)
         ? [`quorum ?/${quorum.voters} unknown`]
-        : [`quorum ${quorum.healthy}/${quorum.voters} ${quorum.state}`, `can lose ${quorum.canLose}`]),
+        : [`quorum ${quorum.healthy}/${quorum.voters} ${quorum.state}`, marginOf(quorum)]),
     `leader ${leader.name ?? leader.id ?? (hasNoLeader(view) ? 'none' : 'not known')}`,
     `term ${view.term ?? '-'}`,
     `revision ${view.revision ?? '-'}`,
@@ -52,3 +52,6 @@ export function clusterLines(view: ClusterView): string {
 export function stamp(at: number): string {
   return new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 }
+
+const marginOf = ({ unknown, canLose }: ClusterView['quorum']): string =>
+  unknown === undefined ? `can lose ${canLose}` : `${unknown} not known`;

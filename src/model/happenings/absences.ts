@@ -76,7 +76,7 @@ const noAbsence = (wasFound: boolean): Absence => ({
 const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'member-down' && subjectType === 'member';
 
 function record(absence: Absence, { events }: Thread, down: readonly string[], now: Now): void {
-  absence.lostQuorum ||= now.view.quorum.healthy < now.view.quorum.needed;
+  absence.lostQuorum ||= now.view.quorum.healthy + (now.view.quorum.unknown ?? 0) < now.view.quorum.needed;
   for (const name of down) absence.names.add(name);
   for (const { cause } of now.view.causes) if (absenceCauses.has(cause)) absence.causes.add(cause);
   for (const { about, subject = '', subjectName = '' } of now.events.filter((event) => events.includes(event))) {

@@ -74,7 +74,7 @@ function giveUp({ thread, name, steps }: Maintenance, { view, moment }: Now): vo
 function advance(one: Maintenance, steps: NodeSteps, { view, moment }: Now): void {
   const { thread } = one;
   one.steps = steps;
-  one.lostQuorum ||= isDown(steps) && view.quorum.healthy < view.quorum.needed;
+  one.lostQuorum ||= isDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
   if (steps.backAt === view.at && steps.downAt !== undefined) {
     one.pauseSeconds = steps.foundDown ? undefined : pauseSince(steps.downAt, moment);
     one.leader = view.leader.name;

@@ -69,7 +69,14 @@ const missingMembers = [
   'planned-reboot',
 ] as const;
 /** ★ Causes that are information, as etcd is well, and that a person has to mend all the same. */
-const noticed: readonly CauseId[] = ['went-back', 'requests-refused', 'learner-not-promoted', 'same-name', 'proxy-set'];
+const noticed: readonly CauseId[] = [
+  'went-back',
+  'address-unknown',
+  'requests-refused',
+  'learner-not-promoted',
+  'same-name',
+  'proxy-set',
+];
 const withoutLeader = {
   works: 'Only stale reads work.',
   fails: { what: 'Writes and consistent reads fail', since: 'no-leader' },
@@ -175,7 +182,7 @@ const badges: readonly BadgeRow[] = [
     word: 'AT RISK',
     level: 'warning',
     // A cluster of one voter can never lose one.
-    holds: ({ quorum: { canLose, healthy: well, voters, needed } }) => canLose === 0 && well < voters && well >= needed,
+    holds: ({ quorum: { healthy: well, unknown = 0, voters, needed } }) => well + unknown === needed && needed < voters,
     explainedBy: missingMembers,
     headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are well.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',

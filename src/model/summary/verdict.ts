@@ -41,7 +41,8 @@ const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== 
 
 /** Whether enough voters could be asked, or the missing ones failed by themselves and not because of our own system. */
 const couldAskEnough = ({ quorum, members }: ClusterView): boolean =>
-  quorum.healthy >= quorum.needed || !members.some(({ sample }) => isHidden(sample));
+  (quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
+  !members.some(({ sample }) => isHidden(sample));
 
 /** With an alarm on, a cluster with a leader and fast disks refuses every write. */
 const tellsAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));

@@ -1,6 +1,6 @@
 import { ownMetricIds, readingOf } from '../../model/metrics/own-metrics.ts';
 import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
-import { labelOf, seesLeader } from '../../model/sample/access.ts';
+import { labelOf, lacksAddress, seesLeader } from '../../model/sample/access.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { type Family, gaugeFamily, states } from './exposition-family.ts';
 import { metricName } from './exposition-names.ts';
@@ -13,7 +13,10 @@ export function upFamily(view: ClusterView, silent: boolean): Family {
   return gaugeFamily(
     'etcdoc_up',
     'Whether the member answered the last poll of etcdoc, by gRPC or with its metrics.',
-    view.members.map((member) => [memberLabels(member), !silent && member.access !== 'down']),
+    view.members.map((member) => [
+      memberLabels(member),
+      lacksAddress(member.sample) && !silent ? undefined : !silent && member.access !== 'down',
+    ]),
   );
 }
 

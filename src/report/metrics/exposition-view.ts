@@ -35,12 +35,16 @@ function clusterFamilies(view: ClusterView): readonly Family[] {
     ]),
     one('etcdoc_cluster_members', 'Members of the cluster.', listed ? view.members.length : undefined),
     one('etcdoc_quorum_voters', 'Members with a vote.', listed ? quorum.voters : undefined),
-    one('etcdoc_quorum_healthy_voters', 'Voters that answer and see a leader.', asked ? quorum.healthy : undefined),
+    one(
+      'etcdoc_quorum_healthy_voters',
+      'Voters that answer and see a leader.',
+      asked && quorum.unknown === undefined ? quorum.healthy : undefined,
+    ),
     one('etcdoc_quorum_needed_voters', 'Voters that a quorum needs.', listed ? quorum.needed : undefined),
     one(
       'etcdoc_quorum_can_lose_voters',
       'Voters that may still fail before the quorum is lost.',
-      asked ? quorum.canLose : undefined,
+      asked && quorum.unknown === undefined ? quorum.canLose : undefined,
     ),
     gaugeFamily(
       'etcdoc_quorum_state',

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../model/basics/format.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { type Maintenance, runningMaintenance } from '../../model/maintenance/progress.ts';
-import { refusesAll } from '../../model/sample/access.ts';
+import { lacksAddress, refusesAll } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
 import { isRebooting, stepsOf } from '../../model/view/reboots.ts';
 import type { MemberView } from '../../model/view/view.ts';
@@ -144,7 +144,7 @@ function noteOf({ health, access, role, sample, trouble }: MemberView): string |
   if (health === 'DEFRAG') return 'is being defragmented';
   if (refusesAll(sample)) return trouble;
   if (access !== 'down') return undefined;
-  if (health === 'UNKNOWN') return 'was not asked';
+  if (health === 'UNKNOWN') return lacksAddress(sample) ? 'its address is not known' : 'was not asked';
   const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no answer' };
   return errors[kind] ?? text;
 }

@@ -8,6 +8,7 @@ import { every, viewOf } from './check-findings.ts';
 /** Checks that Status, the member list or the history of answers is enough for. */
 const withoutMetrics: readonly CheckId[] = [
   'member-down',
+  'address-unknown',
   'member-unstarted',
   'went-back',
   'same-name',
