@@ -1,7 +1,90 @@
-import type { ClusterSample } from '../../model/sample/sample.ts';
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import type { PeerPortSample } from '../../model/sample/peer-port-sample.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { withoutTlsHint } from '../wire/error-text.ts';
 import type { ConnectionHere } from '../write-log/connection-here.ts';
+import { comparedQuestions, type PeerQuestion, peerQuestions } from './peer-questions.ts';
 
-/** Adds to a sample what the peer ports of its members show. */
-export function createPeerPorts(_connection: ConnectionHere, _closing: AbortSignal) {
-  return async (polled: ClusterSample): Promise<ClusterSample> => polled;
+/** A question for as long as its reason lasts. Times are monotonic ms. */
+type Open = { readonly since: number; dueAt: number; isAsked?: boolean; port?: PeerPortSample | undefined };
+
+/** What a restart or an election brings is over before a port is asked for it. */
+const firstAfterMs = { silent: 0, apart: 1500, compared: 3000 } as const;
+/** etcd logs each handshake without a certificate: the pause grows with the time that the trouble has lasted. */
+const pauseMs = { least: 4000, most: 30_000 };
+const silenceMs = { first: 100, later: 1000 };
+const longestWaitMs = 600;
+
+/**
+ * Adds to a sample what the peer ports of its members show. They are asked beside the polls, and an answer stands in the samples that follow.
+ * Only the first sample waits for it, as it may be the only one.
+ */
+export function createPeerPorts({ dialTimeoutMs, tls }: ConnectionHere, closing: AbortSignal) {
+  const open = new Map<string, Open>();
+  let isFirst = true;
+
+  const askIfDue = async (question: PeerQuestion): Promise<void> => {
+    const now = performance.now();
+    const dueAt = isFirst ? now : now + firstAfterMs[question.reason];
+    const one = getOrCreate(open, keyOf(question), (): Open => ({ since: now, dueAt }));
+    if (one.isAsked || now < one.dueAt) return;
+    one.isAsked = true;
+    const silence = isFirst ? silenceMs.first : silenceMs.later;
+    const options = { timeoutMs: dialTimeoutMs, silenceMs: silence, caFile: tls.ca, signal: closing };
+    one.port = await question.ask(options).catch(() => undefined);
+    one.isAsked = false;
+    one.dueAt = performance.now() + Math.min(pauseMs.most, Math.max(pauseMs.least, now - one.since));
+  };
+
+  const portOf = (question: PeerQuestion | undefined) => question && open.get(keyOf(question))?.port;
+
+  return async (polled: ClusterSample): Promise<ClusterSample> => {
+    const sample = withoutWrongHints(polled);
+    const waitsUntil = isFirst ? endOfWait(sample) : undefined;
+    const askAll = async (questions: readonly PeerQuestion[]) => {
+      const asked = Promise.all(questions.map(askIfDue));
+      if (waitsUntil !== undefined && questions.length > 0) await endsWithin(asked, timeLeft(waitsUntil));
+      return questions;
+    };
+    const troubled = await askAll(peerQuestions(sample));
+    const others = troubled.some((one) => portOf(one)?.certificate) ? comparedQuestions(sample) : [];
+    const compared = await askAll(others.filter(({ about }) => !troubled.some((one) => one.about === about)));
+    const questions = [...troubled, ...compared];
+    isFirst = false;
+    for (const key of open.keys()) if (!questions.some((one) => keyOf(one) === key)) open.delete(key);
+    if (questions.length === 0) return sample;
+    const withPort = <T>(one: T, about: string): T => {
+      const peerPort = portOf(questions.find((question) => question.about === about));
+      return peerPort === undefined ? one : { ...one, peerPort };
+    };
+    return {
+      ...sample,
+      members: sample.members.map((member) => withPort(member, member.id)),
+      endpoints: sample.endpoints.map((endpoint) => withPort(endpoint, endpoint.endpoint)),
+    };
+  };
+}
+
+const keyOf = ({ about, reason, url }: PeerQuestion): string => `${about} ${reason} ${url}`;
+
+/** Shortly before the next sample is due, unless that time has passed anyway. */
+function endOfWait({ mono, intervalSeconds }: ClusterSample): number {
+  const [now, next] = [performance.now(), mono + intervalSeconds * 1000];
+  return Math.min(now + longestWaitMs, now < next ? next - 40 : Number.POSITIVE_INFINITY);
+}
+
+/** A member that starts or ends closes connections, too. Where it advertises http and another one answers so, TLS is not the reason. */
+function withoutWrongHints(sample: ClusterSample): ClusterSample {
+  const { members } = sample;
+  const isPlain = (url: string) => url.startsWith('http:');
+  const isMisled = ({ statusError, clientUrls }: MemberSample) =>
+    statusError?.kind === 'reset' && clientUrls.every(isPlain);
+  if (!members.some(isMisled) || !members.some(({ status, endpoint }) => status && isPlain(endpoint))) return sample;
+  const mended = (member: MemberSample): MemberSample => ({
+    ...member,
+    statusError: withoutTlsHint(member.statusError),
+    metricsError: withoutTlsHint(member.metricsError),
+  });
+  return { ...sample, members: members.map((member) => (isMisled(member) ? mended(member) : member)) };
 }

@@ -1,3 +1,4 @@
+import type { SampleError } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { EtcdError } from './etcd-error.ts';
 import { refusedCertificate } from './tls-error-text.ts';
@@ -82,6 +83,10 @@ export function closed({ url, spoke }: FailureContext): string {
   const hint = url.protocol === 'http:' && spoke !== true ? `; if it wants TLS, try https://${url.host}` : '';
   return `${url.host} closed the connection without an answer${hint}`;
 }
+
+/** The error without that hint, for who knows better. */
+export const withoutTlsHint = (error: SampleError | undefined): SampleError | undefined =>
+  error && { ...error, text: error.text.replaceAll(/; if it wants TLS, try https:[^\s;,]+/g, '') };
 
 /** The innermost error that has a code. Where several addresses failed, it is that of the first. */
 function rootCause(error: unknown): { code: string; message: string; data: string } {

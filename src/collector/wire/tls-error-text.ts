@@ -80,6 +80,7 @@ function day(date: string): string {
   return Number.isNaN(at) ? 'an unknown date' : new Date(at).toISOString().slice(0, 10);
 }
 
-function oneLine(name: string): string {
+/** The subject or issuer of a certificate in one line. */
+export function oneLine(name: string): string {
   return name.split('\n').join(', ');
 }

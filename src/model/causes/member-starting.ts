@@ -1,8 +1,175 @@
-import type { CauseRow } from './cause-row.ts';
+import { formatDuration, joinNames } from '../basics/format.ts';
+import { startSeconds } from '../basics/longest-times.ts';
+import { onHost, type Step } from '../basics/step.ts';
+import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { hostIn, portOf } from '../commands/endpoint.ts';
+import { trueForSeconds } from '../history/member-state.ts';
+import { isRebooting } from '../view/reboots.ts';
+import { waitsForPeers } from '../view/starting.ts';
+import {
+  type CauseContext,
+  type CauseRow,
+  detail,
+  missingMember,
+  type PossibleCause,
+  slowRequests,
+} from './cause-row.ts';
+import { findingsOf, peerConnectionsOf } from './evidence.ts';
 
+/** etcd serves no client before it has found its cluster, though its port is open: whatever keeps it from its peers looks like silence. */
 export const memberStarting: CauseRow = {
   id: 'member-starting',
   title: 'member waits for its peers',
-  reads: '',
-  find: () => [],
+  reads:
+    'the peer port and the client port of a member that is silent, its metrics, etcd_network_active_peers of the others',
+  namedBy: ['member-down', 'endpoint-down'],
+  find: (context) => {
+    const { view } = context;
+    if (view.endpoints.length === 0 && view.members.every(({ health }) => health !== 'STARTING')) return [];
+    const places = askedPlaces(view);
+    const waiting = places.filter((place) => isWaiting(context, place));
+    const [first] = waiting;
+    if (first === undefined) return [];
+    const isServed = places.some(({ error }) => error === undefined);
+    // Where others serve, a member that is gone is a cause of its own.
+    const gone = isServed ? [] : places.filter((place) => !waiting.includes(place));
+    const isOrdinary = isServed && waiting.every((place) => hasJustStarted(context, place));
+    const isOne = waiting.length === 1;
+    const lost = first.member ? peerConnectionsOf(context, first.id).disconnectedPeers : [];
+    return {
+      about: isOne ? first.member : undefined,
+      confidence: isOrdinary ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
+      severity: isOrdinary ? 'info' : isServed ? undefined : 'critical',
+      headline: headlineOf(waiting, gone, places),
+      effect: isServed
+        ? undefined
+        : `${isOne ? 'It serves' : 'They serve'} no client until a quorum of voters is together.`,
+      dont: isServed
+        ? 'take another voter down'
+        : 'restore a snapshot or delete data: the others are all that is missing',
+      support: isServed ? waiting.flatMap(({ id }) => findingsOf(context, ['member-down'], id)) : silences(context),
+      consequences: whatWaitingBrings(context, waiting),
+      evidence: [
+        signOf(first),
+        ...gone.map(({ name, error }) => `${name}: ${error?.text}`),
+        lost.length > 0 && `${joinNames(lost)}: no connection to ${first.name}`,
+        knownPeersText(first),
+        waitedText(context, first),
+        detail(certificateText(first)),
+      ],
+      steps: gone.length > 0 ? startOthers(context, gone) : findPeers(context, first, places),
+    };
+  },
 };
+
+/** Without a member list a metrics page that tells of a start belongs to the endpoint that is silent, where that is one. */
+function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
+  if (member) return member.health === 'STARTING' && !isRebooting({ findings }, member);
+  if (waitsForPeers(peerPort)) return true;
+  const starting = view.members.filter(({ health }) => health === 'STARTING');
+  return (
+    error?.kind === 'timeout' && starting.length >= view.endpoints.filter((one) => one.error.kind === 'timeout').length
+  );
+}
+
+const silences = (context: CauseContext) => findingsOf(context, ['endpoint-down', 'member-down']);
+
+/** The findings that follow when these members do not find their peers. A quorum is lost by them only where no other one is gone. */
+export function whatWaitingBrings(
+  context: CauseContext,
+  waiting: readonly AskedPlace[],
+): PossibleCause['consequences'] {
+  const failed = askedPlaces(context.view).filter(({ error }) => error !== undefined);
+  const areAll = waiting.length > 0 && failed.every(({ id }) => waiting.some((place) => place.id === id));
+  return [
+    ...missingMember,
+    ...waiting.flatMap(({ id }) =>
+      context.findings.filter(({ subject, check }) => subject === id && ofWaiting.has(check)),
+    ),
+    ...(areAll ? (['quorum-lost', 'endpoint-down', 'split-view'] as const) : []),
+    ...(areAll && context.view.clusterId === undefined ? (['member-down'] as const) : []),
+    ...(waiting.length > 0 ? (['stale'] as const) : []),
+  ];
+}
+
+const ofWaiting: ReadonlySet<string> = new Set([
+  'member-down',
+  'linearizable-read',
+  'no-new-entry',
+  'follower-lag',
+  ...slowRequests,
+]);
+
+function headlineOf(
+  waiting: readonly AskedPlace[],
+  gone: readonly AskedPlace[],
+  places: readonly AskedPlace[],
+): string {
+  const who =
+    waiting.length > 1 && waiting.length === places.length ? `All ${places.length} members` : namesOfPlaces(waiting);
+  const waits = waiting.length === 1 ? `${who} has started and waits for` : `${who} have started and wait for`;
+  const isNamed = gone.length > 0 && gone.length < 3 && gone.every(({ name, label }) => name === label);
+  if (!isNamed) return `${waits} ${waiting.length === 1 ? 'its' : 'their'} peers.`;
+  const areDown = gone.every(({ error }) => error?.kind === 'refused');
+  return `${waits} ${namesOfPlaces(gone)}${areDown ? `, which ${gone.length === 1 ? 'is' : 'are'} down` : ''}.`;
+}
+
+/** For how long it was seen silent; undefined where it was so from the first look on. */
+function silentSeconds({ moment }: CauseContext, { id }: AskedPlace): number | undefined {
+  const seconds = trueForSeconds(moment, id, ({ statusError }) => statusError?.kind === 'timeout');
+  return seconds !== undefined && seconds < moment.historySeconds() ? seconds : undefined;
+}
+
+const waitedSeconds = (context: CauseContext, place: AskedPlace): number | undefined =>
+  place.member?.readings.uptimeSeconds.value ?? silentSeconds(context, place);
+
+const hasJustStarted = (context: CauseContext, place: AskedPlace): boolean =>
+  (waitedSeconds(context, place) ?? Number.POSITIVE_INFINITY) < startSeconds;
+
+function waitedText(context: CauseContext, place: AskedPlace): string | undefined {
+  const seconds = waitedSeconds(context, place);
+  return seconds ? `${place.name} has waited for at least ${formatDuration(seconds)}` : undefined;
+}
+
+const signOf = ({ name, peerPort }: AskedPlace): string =>
+  peerPort && waitsForPeers(peerPort)
+    ? `not frozen: ${name} answers on its peer port ${portOf(peerPort.url, 2380)}, but serves no client yet`
+    : `not frozen: the metrics of ${name} answer, and it has seen no leader since its start`;
+
+function knownPeersText({ member, peerPort, name }: AskedPlace): string | undefined {
+  const known = member ? undefined : peerPort?.members;
+  const listed = known?.map((peer) => `${peer.name} at ${peer.peerUrls.map(addressIn).join(' or ')}`.trimStart());
+  return listed && `the member list of ${name}: ${listed.join(', ')}`;
+}
+
+function certificateText({ member, peerPort, name }: AskedPlace): string | undefined {
+  const names = member ? undefined : peerPort?.certificate?.names;
+  return (
+    names &&
+    `the peer certificate of ${name} is for ${joinNames(names) || 'no address'}: its peer URL has to be among that`
+  );
+}
+
+const startOthers = ({ commands }: CauseContext, gone: readonly AskedPlace[]): Step[] => [
+  `start ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with the data ${gone.length === 1 ? 'directory it has' : 'directories they have'}`,
+  ...gone.slice(0, 1).flatMap((place) => [commands.state(place), commands.logs(place)]),
+];
+
+/** The others run, or nothing is known of them. */
+function findPeers({ commands }: CauseContext, place: AskedPlace, places: readonly AskedPlace[]): Step[] {
+  const own = peerUrlOf(place);
+  const others = [...places.map(peerUrlOf), ...(place.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0])];
+  const other = others.find((url) => url !== undefined && url !== own);
+  return [
+    ...(places.length === 1
+      ? ['see that the other members run, and start them with the data directories they have']
+      : []),
+    ...(other === undefined ? [] : [onHost(place, connectTo(other), 'does it reach its peers?')]),
+    ...(own === undefined ? [] : [onHost('from the other members', connectTo(own), 'do they reach it?')]),
+    commands.logs(place),
+    `look at firewall rules${own?.startsWith('http:') ? '' : ', peer certificates'} and the peer URLs; it serves by itself once it reaches a quorum`,
+  ];
+}
+
+const connectTo = (url: string): string => `nc -vz ${shellWord(hostIn(url) ?? 'HOST')} ${portOf(url, 2380)}`;

@@ -1,10 +1,8 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { formatDuration } from '../basics/format.ts';
-import { isLoopback } from '../basics/loopback.ts';
 import type { Optional, Step } from '../basics/step.ts';
-import { shellWord } from '../commands/command-line.ts';
-import { hostIn, peerHostOf, portOf } from '../commands/endpoint.ts';
-import type { ErrorKind, SampleError } from '../sample/sample.ts';
+import { askedPlaces, type FailedPlace, hasFailed, thisHost } from '../commands/asked-places.ts';
+import type { ErrorKind } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
@@ -19,7 +17,7 @@ export const noAnswer: CauseRow = {
     const { members } = context.view;
     const started = members.filter(({ role }) => role !== 'unstarted');
     if (started.some(({ access }) => access !== 'down')) return [];
-    const asked = started.length > 0 ? placesOf(started) : endpointsOf(context);
+    const asked = askedPlaces(context.view).filter(hasFailed);
     const support = [
       ...findingsOf(context, ['endpoint-down']),
       ...started.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
@@ -35,19 +33,10 @@ export const noAnswer: CauseRow = {
       dont: 'restore a snapshot or delete data before the members were started again',
       support,
       consequences: [...missingMember, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
-      evidence: [meanings[failure], errorCounts(asked), lastAnswer(started)],
+      evidence: [meaningOf(asked, failure), errorCounts(asked), lastAnswer(started)],
       steps: [...stepsOf(context, asked, failure), lastStep(context)],
     };
   },
-};
-
-/** An endpoint or member that was asked, with what a command needs, and the error. */
-type AskedPlace = {
-  readonly label: string;
-  readonly host: string;
-  readonly port: string;
-  readonly sample: { readonly endpoint: string };
-  readonly error: SampleError;
 };
 
 const countedErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
@@ -67,13 +56,22 @@ const meanings: Readonly<Record<FailureKind, string>> = {
   mixed: 'either etcd is down there, or we cannot get to it',
 };
 
-function failureKindOf(asked: readonly AskedPlace[]): FailureKind {
+/** Only a peer port that is silent, too, rules out a member that waits for its peers. */
+function meaningOf(asked: readonly FailedPlace[], failure: FailureKind): string {
+  const mayWait = asked.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
+  if (!mayWait) return meanings[failure];
+  return failure === 'silent'
+    ? 'nothing answers or refuses: we are cut off from there, or etcd is frozen, or it is starting and waits for its peers'
+    : `${meanings[failure]}; what is silent may be frozen, or starting and waiting for its peers`;
+}
+
+function failureKindOf(asked: readonly FailedPlace[]): FailureKind {
   const all = new Set(asked.map(({ error }) => failureKinds[error.kind] ?? 'mixed'));
   return (all.size === 1 && [...all][0]) || 'mixed';
 }
 
-function whoDoesNotAnswer({ view }: CauseContext, asked: readonly AskedPlace[]): string {
-  if (view.members.length > 0)
+function whoDoesNotAnswer({ view }: CauseContext, asked: readonly FailedPlace[]): string {
+  if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
     return asked.length === 1 ? 'the only member does not answer' : `none of ${asked.length} members answers`;
   return asked.length === 1
     ? 'the one endpoint asked does not answer, and who else there is is not known'
@@ -81,7 +79,7 @@ function whoDoesNotAnswer({ view }: CauseContext, asked: readonly AskedPlace[]):
 }
 
 /** "2 refused: connection refused (nothing listens on h:2379); 1 in silence: ...". */
-function errorCounts(asked: readonly AskedPlace[]): string {
+function errorCounts(asked: readonly FailedPlace[]): string {
   const [only] = asked;
   if (only !== undefined && asked.length === 1) return only.error.text;
   const kinds = Map.groupBy(asked, ({ error }) => error.kind);
@@ -109,7 +107,7 @@ function lastAnswer(members: readonly MemberView[]): string | undefined {
  * When the host refuses the connection, look at its process first; otherwise find out first whether only we are cut
  * off.
  */
-function stepsOf(context: CauseContext, asked: readonly AskedPlace[], failure: FailureKind): Optional<Step>[] {
+function stepsOf(context: CauseContext, asked: readonly FailedPlace[], failure: FailureKind): Optional<Step>[] {
   const [first] = asked;
   if (first === undefined) return [];
   const { label, host, port } = first;
@@ -130,28 +128,8 @@ function stepsOf(context: CauseContext, asked: readonly AskedPlace[], failure: F
 
 function lastStep({ view }: CauseContext): string {
   const { needed, voters } = view.quorum;
-  if (view.members.length === 0) return 'ask other members: --endpoints of one that answers finds the rest';
+  if (view.clusterId === undefined) return 'ask other members: --endpoints of one that answers finds the rest';
   return voters === 1
     ? 'start it with the data directory it has; restore nothing before that was tried'
     : `start members with the data directories they have, ${needed} of ${voters} voters are a quorum; delete and restore nothing before that was tried`;
 }
-
-const thisHost = 'this host';
-
-const placesOf = (members: readonly MemberView[]): AskedPlace[] =>
-  members.map((member) => ({
-    label: member.label,
-    host: peerHostOf(member),
-    port: portOf(member.sample.endpoint || member.sample.clientUrls[0], 2379),
-    sample: member.sample,
-    error: member.sample.statusError ?? noAnswerError,
-  }));
-
-const noAnswerError: SampleError = { kind: 'other', text: 'no answer' };
-
-const endpointsOf = ({ view }: CauseContext): AskedPlace[] =>
-  view.endpoints.map(({ endpoint, error }) => {
-    const host = hostIn(endpoint) ?? endpoint;
-    const label = isLoopback(host) ? thisHost : host;
-    return { label, host: shellWord(host), port: portOf(endpoint, 2379), sample: { endpoint }, error };
-  });

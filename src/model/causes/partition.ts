@@ -1,14 +1,16 @@
-import { formatDuration, joinNames, namesOf } from '../basics/format.ts';
-import { electionSeconds, startSeconds } from '../basics/longest-times.ts';
-import { type CommandStep, onHost } from '../basics/step.ts';
-import { clientPortOf, peerHostOf, pingLarge, portOf } from '../commands/endpoint.ts';
+import { formatDuration, joinNames } from '../basics/format.ts';
+import { startSeconds } from '../basics/longest-times.ts';
+import { onHost } from '../basics/step.ts';
+import { unheardLinks } from '../checks/peer-disconnected.ts';
+import { clientPortOf, peerHostOf, pingLarge } from '../commands/endpoint.ts';
 import { secondsSinceRestart, secondsWithoutLeader, trueForSeconds } from '../history/member-state.ts';
-import { silentLinks } from '../metrics/silent-links.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
-import { activeLinks, findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
+import { activeLinks, findingsOf, peerConnectionsOf } from './evidence.ts';
+import { measuredShortage } from './host-shortage.ts';
+import { fromOthers, peerAddress, unreachableAtPeerUrl } from './peer-address.ts';
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
 const certainSeconds = 8;
@@ -24,10 +26,10 @@ export const partition: CauseRow = {
   find: (context) => {
     if (context.view.quorum.state === 'lost') return votersWithoutLeader(context);
     const alone = context.view.members.flatMap((member) => {
-      if (member.role === 'learner') return [];
+      if (member.role === 'learner' || member.health === 'STARTING') return [];
       return (
-        cutOffMember(context, member) ??
         unreachableAtPeerUrl(context, member) ??
+        cutOffMember(context, member) ??
         unreachableFromHere(context, member) ??
         []
       );
@@ -36,13 +38,11 @@ export const partition: CauseRow = {
   },
 };
 
-const peerAddress = (member: MemberView): string => `${peerHostOf(member)} ${portOf(member.sample.peerUrls[0], 2380)}`;
-const fromOthers = (member: MemberView, remark?: string): CommandStep =>
-  onHost('from the other members', `nc -vz ${peerAddress(member)}`, remark);
-
 /** A member that answers us, but sees no leader while others do, or that its peers have lost. */
 function cutOffMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
   if (member.access === 'down' || context.view.leader.id === undefined) return undefined;
+  // Who gets no time to run loses its leader and its peers on the best network.
+  if (measuredShortage(context, member) !== undefined) return undefined;
   const leaderlessSeconds = secondsWithoutLeader(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = peerConnectionsOf(context, member.id);
   const restarted = findingsOf(context, ['member-restarted'], member.id)[0]?.value;
@@ -115,7 +115,7 @@ function lostLinks(context: CauseContext): (readonly [MemberView, MemberView])[]
       return (trueForSeconds(context.moment, to.id, isClosed) ?? 0) >= certainSeconds ? [[from, to] as const] : [];
     }),
   );
-  const silent = silentLinks(moment, view).filter(({ from, to }) => settled(from) && settled(to));
+  const silent = unheardLinks(moment, view).filter(({ from, to }) => settled(from) && settled(to));
   return [...closed, ...silent.map(({ from, to }) => [from, to] as const)];
 }
 
@@ -178,56 +178,6 @@ function votersWithoutLeader(context: CauseContext): PossibleCause | [] {
       ...voters.slice(0, 2).map((member) => fromOthers(member)),
       ...voters.slice(0, 1).map((member) => pingLarge('from the other members', member)),
       'look at firewall rules, routes and peer certificates between the members; restart nothing yet',
-    ],
-  };
-}
-
-/**
- * A member that is connected to its peers, while none of them is connected to it: it does not listen where the member list says, or a firewall
- * drops one direction.
- */
-function unreachableAtPeerUrl(context: CauseContext, member: MemberView): PossibleCause | undefined {
-  const { commands, view } = context;
-  const { id, label, readings, sample } = member;
-  const others = view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
-  const loses = (peer: string) => (one: MemberSample) => activeLinks(one, peer) === 0;
-  const isLost =
-    others.length > 0 &&
-    seesLeader(sample) === true &&
-    (readings.uptimeSeconds.value ?? 0) >= startSeconds &&
-    others.every(
-      (other) =>
-        (activeLinks(sample, other.id) ?? 0) > 0 &&
-        (trueForSeconds(context.moment, other.id, loses(id)) ?? 0) >= electionSeconds,
-    );
-  if (!isLost) return undefined;
-  const voter = leaderOrVoter(view);
-  const port = portOf(sample.peerUrls[0], 2380);
-  const address = `${peerHostOf(member)} ${port}`;
-  const names = namesOf(others);
-  return {
-    about: member,
-    confidence: 'high',
-    severity: 'warning',
-    headline: `${label} cannot be reached by its peers at its address in the member list.`,
-    effect: `Reads and writes work. A snapshot for ${label} would not arrive.`,
-    support: others.flatMap((other) => findingsOf(context, ['peer-disconnected'], other.id)),
-    evidence: [
-      `${names}: no active connection to it at ${sample.peerUrls.join(', ')}`,
-      'it is connected to all of them, and sees the leader',
-    ],
-    against: 'not down: it answers us',
-    steps: [
-      onHost(
-        'from the other members',
-        `nc -vz ${address}`,
-        'refused: it listens elsewhere; silence: a firewall drops this direction',
-      ),
-      onHost(member, 'ss -ltnp', 'where etcd listens for its peers; compare --listen-peer-urls'),
-      voter && {
-        ...commands.etcdctl(voter, 'member update', id, '--peer-urls=PEER_URL'),
-        remark: 'if it has moved for good: its new address, as the others see it',
-      },
     ],
   };
 }

@@ -1,8 +1,92 @@
-import type { CauseRow } from './cause-row.ts';
+import { joinNames } from '../basics/format.ts';
+import type { CommandStep } from '../basics/step.ts';
+import { type CertificateFault, faultyCertificates, isKeptOut } from '../checks/peer-certificate.ts';
+import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { servesPeersOnly } from '../sample/peer-port-sample.ts';
+import { type CauseRow, detail } from './cause-row.ts';
+import { findingsOf } from './evidence.ts';
+import { whatWaitingBrings } from './member-starting.ts';
 
+/** Members refuse each other for what a peer certificate lacks. */
 export const peerCertificate: CauseRow = {
   id: 'peer-certificate',
   title: 'peer certificate',
-  reads: '',
-  find: () => [],
+  reads: 'the certificate on the peer port of each member, and the peer URLs in the member list',
+  namedBy: ['peer-certificate'],
+  find: (context) => {
+    const { view, moment, commands } = context;
+    const support = findingsOf(context, ['peer-certificate']);
+    const faulty = support.length > 0 ? faultyCertificates(view, moment) : [];
+    const [first] = faulty;
+    const [fault] = first?.faults ?? [];
+    if (first === undefined || fault === undefined) return [];
+    const places = askedPlaces(view);
+    const all = faulty.flatMap(({ place, faults }) => faults.map((one) => ({ ...one, place })));
+    const alike = all.filter(({ kind }) => kind === fault.kind);
+    const waiting = places.filter(({ peerPort }) => servesPeersOnly(peerPort));
+    const wanted = new Set(first.faults.map((one) => one.wanted));
+    const isOne = faulty.length === 1;
+    return {
+      about: isOne ? first.place.member : undefined,
+      confidence: fault.kind === 'issuer' ? 'medium' : 'high',
+      headline:
+        alike.length === 1
+          ? `The peer certificate of ${first.place.name} ${fault.what}.`
+          : `${whose(alike, places)} ${ofSeveral(fault, alike)}.`,
+      effect: effectOf(places, waiting),
+      dont: 'restart a member that works, remove one, or delete data',
+      support,
+      consequences: whatWaitingBrings(context, places.filter(isKeptOut)),
+      evidence: [
+        ...[...Map.groupBy(all, ({ why }) => why)].map(
+          ([why, ones]) => `${namesOfPlaces(ones.map(({ place }) => place))}: ${why}`,
+        ),
+        waiting.length > 0 &&
+          `${namesOfPlaces(waiting)}: started, and waiting for peers; the peer port answers, the client port not yet`,
+      ],
+      steps: [
+        showCertificate(first.place, shownBy[fault.kind]),
+        `make a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}; etcd reads it without a restart`,
+        renewal(commands.certificates),
+        detail(commands.logs(first.place)),
+      ],
+    };
+  },
 };
+
+type Placed = CertificateFault & { readonly place: AskedPlace };
+
+const whose = (alike: readonly Placed[], places: readonly AskedPlace[]): string =>
+  alike.length === places.length
+    ? `All ${alike.length} peer certificates`
+    : `The peer certificates of ${namesOfPlaces(alike.map(({ place }) => place))}`;
+
+function ofSeveral({ kind, what }: CertificateFault, alike: readonly Placed[]): string {
+  if (kind === 'address') return "lack their members' addresses";
+  if (kind === 'issuer') return 'are of different CAs';
+  const isSame = alike.every((one) => one.what === what);
+  if (kind === 'usage') return isSame ? what.replace('lacks', 'lack') : 'lack serverAuth or clientAuth';
+  return alike.every((one) => one.what.startsWith('expired')) ? 'have expired' : 'are not valid now';
+}
+
+function effectOf(places: readonly AskedPlace[], waiting: readonly AskedPlace[]): string | undefined {
+  return waiting.length > 1 && waiting.length === places.length
+    ? 'The members refuse each other, and serve no client.'
+    : undefined;
+}
+
+const shownBy: Readonly<Record<CertificateFault['kind'], string>> = {
+  address: '-ext subjectAltName',
+  usage: '-ext extendedKeyUsage',
+  time: '-dates',
+  issuer: '-issuer -ext authorityKeyIdentifier',
+};
+
+const showCertificate = (place: AskedPlace, what: string): CommandStep => ({
+  command: `openssl s_client -connect ${shellWord(addressIn(peerUrlOf(place) ?? ''))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
+});
+
+/** Where no distribution renews them, that step only shows when each file ends. */
+const renewal = (step: CommandStep | string) =>
+  typeof step === 'object' && step.command.startsWith('openssl') ? undefined : step;

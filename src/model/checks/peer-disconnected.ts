@@ -67,7 +67,7 @@ function closedConnections(moment: Moment, member: MemberView, { members }: Fact
 
 /** Peers that answer us and see a leader, but whose heartbeats do not reach this member. */
 function missingHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
-  const peers = silentLinks(moment, facts).flatMap(({ from, to }) => (to.id === member.id ? [from] : []));
+  const peers = unheardLinks(moment, facts).flatMap(({ from, to }) => (to.id === member.id ? [from] : []));
   if (peers.length === 0) return undefined;
   return {
     severity: 'warning',
@@ -78,6 +78,24 @@ function missingHeartbeats(moment: Moment, member: MemberView, facts: Facts): Ch
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };
 }
+
+/** A process that gets CPU time answers Status far sooner, also from far away. */
+const lateAnswerSeconds = 0.5;
+/** For each turn on a processor, as the kernel measures it. */
+const longWaitSeconds = 0.015;
+/** Longer than heartbeats are counted. */
+const lateWithinSeconds = 30;
+
+/** The silent links between members that have time to run: one that is short of CPU time sends and counts its heartbeats late. */
+export function unheardLinks(moment: Moment, facts: Facts) {
+  const wasLate = ({ id, readings }: MemberView) =>
+    (readings.cpuWaitSeconds.value ?? 0) > longWaitSeconds ||
+    moment.past(lateWithinSeconds).filter((then) => isLate(then.member(id))).length > 1;
+  return silentLinks(moment, facts).filter(({ from, to }) => !wasLate(from) && !wasLate(to));
+}
+
+const isLate = (member: MemberSample | undefined): boolean =>
+  member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > lateAnswerSeconds;
 
 /** Peers that are up, but to which sends fail. */
 function failedSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {

@@ -11,6 +11,26 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 /** T with every optional field present, at every depth: a field that is new in the model does not compile until it is set below. */
 type EveryField<T> = T extends MetricSet ? T : { [K in keyof T]-?: EveryField<Exclude<T[K], undefined>> };
 
+const peerPort = {
+  at: 1_759_999_999_000,
+  url: 'https://10.0.0.11:2380',
+  state: 'answers',
+  clientState: 'silent',
+  certificate: {
+    subject: 'CN=cp-1',
+    issuer: 'CN=etcd-ca',
+    names: ['cp-1', '10.0.0.11'],
+    fitsHost: true,
+    usages: ['serverAuth', 'clientAuth'],
+    notBefore: 1_750_000_000_000,
+    notAfter: 1_780_000_000_000,
+    isOfOurCa: true,
+  },
+  wantsCertificate: true,
+  members: [{ name: 'cp-1', peerUrls: ['https://10.0.0.11:2380'], clientUrls: ['https://10.0.0.11:2379'] }],
+  foundAt: 'https://10.0.0.21:2380',
+} as const;
+
 const error = { kind: 'timeout', text: 'no answer within 900 ms' } as const;
 
 const sample: EveryField<ClusterSample> = {
@@ -78,7 +98,7 @@ const sample: EveryField<ClusterSample> = {
         podsLeft: 14,
         evictedAt: 1_759_999_998_000,
       },
-      peerPort: { at: 1 },
+      peerPort,
       nodePending: true,
       nodeProblem: 'the nodes are encrypted in etcd',
     },
@@ -87,7 +107,7 @@ const sample: EveryField<ClusterSample> = {
     {
       endpoint: 'https://10.0.0.12:2379',
       error,
-      peerPort: { at: 1 },
+      peerPort,
       cluster: { id: 'c1', voters: 3, revision: 9_007_199_254_740_993n, name: 'm1', peerUrls: ['https://m1:2380'] },
     },
   ],

@@ -34,6 +34,6 @@ test('a member that listens for its peers elsewhere is reached again by the comm
       .at(-1) ?? '';
   expect(update).toContain(`member update ${rowOf(view, moved.name).id} `);
   const env = { PATH: [dirname((await etcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
-  expect(await runLine(update.replace('PEER_URL', url), env)).toMatchObject({ code: 0 });
+  expect(await runLine(update.replace('PEER_URL', url).replace(':PORT', `:${port}`), env)).toMatchObject({ code: 0 });
   await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
 });
