@@ -79,7 +79,7 @@ function withoutWrongHints(sample: ClusterSample): ClusterSample {
   const { members } = sample;
   const isPlain = (url: string) => url.startsWith('http:');
   const isMisled = ({ statusError, clientUrls }: MemberSample) =>
-    statusError?.kind === 'reset' && clientUrls.every(isPlain);
+    statusError !== undefined && clientUrls.every(isPlain);
   if (!members.some(isMisled) || !members.some(({ status, endpoint }) => status && isPlain(endpoint))) return sample;
   const mended = (member: MemberSample): MemberSample => ({
     ...member,

@@ -57,13 +57,13 @@ export function tryPort(url: URL, timeoutMs: number, stop: AbortSignal, onConnec
         state = 'answers';
         certificate = (socket as TLSSocket).getPeerX509Certificate();
       }
-      socket.write(`GET ${url.pathname} HTTP/1.0\r\nHost: ${url.host}\r\n\r\n`);
+      socket.write(`GET ${url.pathname} HTTP/1.0\r\nHost: ${url.host}\r\nConnection: close\r\n\r\n`);
     });
     socket.on('data', (chunk: Buffer) => {
       state = 'answers';
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > mostBytes) end();
+      if (bytes > mostBytes || isWhole(Buffer.concat(chunks))) end();
     });
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
       if (code === 'ECONNREFUSED') state = 'refuses';
@@ -73,4 +73,11 @@ export function tryPort(url: URL, timeoutMs: number, stop: AbortSignal, onConnec
     });
     socket.on('close', onClose);
   });
+}
+
+/** etcd leaves the connection open after its answer. */
+function isWhole(answer: Buffer): boolean {
+  const headBytes = answer.indexOf('\r\n\r\n') + 4;
+  const [, length] = /^content-length: *(\d+)/im.exec(answer.toString('latin1', 0, headBytes)) ?? [];
+  return length !== undefined && answer.length >= headBytes + Number(length);
 }

@@ -5,6 +5,7 @@ import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } fro
 import { shellWord } from '../commands/command-line.ts';
 import { hostIn, portOf } from '../commands/endpoint.ts';
 import { trueForSeconds } from '../history/member-state.ts';
+import { seesLeader } from '../sample/access.ts';
 import { isRebooting } from '../view/reboots.ts';
 import { waitsForPeers } from '../view/starting.ts';
 import {
@@ -31,9 +32,10 @@ export const memberStarting: CauseRow = {
     const waiting = places.filter((place) => isWaiting(context, place));
     const [first] = waiting;
     if (first === undefined) return [];
-    const isServed = places.some(({ error }) => error === undefined);
+    const isServed = places.some((place) => !waiting.includes(place) && runs(place));
     // Where others serve, a member that is gone is a cause of its own.
     const gone = isServed ? [] : places.filter((place) => !waiting.includes(place));
+    const stopped = gone.filter(({ error }) => error?.kind === 'refused');
     const isOrdinary = isServed && waiting.every((place) => hasJustStarted(context, place));
     const isOne = waiting.length === 1;
     const lost = first.member ? peerConnectionsOf(context, first.id).disconnectedPeers : [];
@@ -45,9 +47,7 @@ export const memberStarting: CauseRow = {
       effect: isServed
         ? undefined
         : `${isOne ? 'It serves' : 'They serve'} no client until a quorum of voters is together.`,
-      dont: isServed
-        ? 'take another voter down'
-        : 'restore a snapshot or delete data: the others are all that is missing',
+      dont: isServed ? 'take another voter down' : 'restore a snapshot or delete data before the others were started',
       support: isServed ? waiting.flatMap(({ id }) => findingsOf(context, ['member-down'], id)) : silences(context),
       consequences: whatWaitingBrings(context, waiting),
       evidence: [
@@ -56,9 +56,9 @@ export const memberStarting: CauseRow = {
         lost.length > 0 && `${joinNames(lost)}: no connection to ${first.name}`,
         knownPeersText(first),
         waitedText(context, first),
-        detail(certificateText(first)),
+        first.peerPort?.certificate?.fitsHost === false ? certificateText(first) : detail(certificateText(first)),
       ],
-      steps: gone.length > 0 ? startOthers(context, gone) : findPeers(context, first, places),
+      steps: stopped.length > 0 ? startOthers(context, stopped) : findPeers(context, first, places),
     };
   },
 };
@@ -72,6 +72,13 @@ function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }
     error?.kind === 'timeout' && starting.length >= view.endpoints.filter((one) => one.error.kind === 'timeout').length
   );
 }
+
+/** Who refuses our user or our certificate runs, too. */
+const runs = ({ error, member }: AskedPlace): boolean =>
+  error === undefined ||
+  error.kind === 'auth' ||
+  error.kind === 'tls' ||
+  (member !== undefined && seesLeader(member.sample) === true);
 
 const silences = (context: CauseContext) => findingsOf(context, ['endpoint-down', 'member-down']);
 
@@ -147,7 +154,7 @@ function certificateText({ member, peerPort, name }: AskedPlace): string | undef
   const names = member ? undefined : peerPort?.certificate?.names;
   return (
     names &&
-    `the peer certificate of ${name} is for ${joinNames(names) || 'no address'}: its peer URL has to be among that`
+    `the peer certificate of ${name} is for ${joinNames(names) || 'no address'}: peers refuse it if its peer URL has another host`
   );
 }
 
@@ -163,7 +170,7 @@ function findPeers({ commands }: CauseContext, place: AskedPlace, places: readon
   const other = others.find((url) => url !== undefined && url !== own);
   return [
     ...(places.length === 1
-      ? ['see that the other members run, and start them with the data directories they have']
+      ? ['see whether the other members run (--endpoints with all of them); start those that do not']
       : []),
     ...(other === undefined ? [] : [onHost(place, connectTo(other), 'does it reach its peers?')]),
     ...(own === undefined ? [] : [onHost('from the other members', connectTo(own), 'do they reach it?')]),

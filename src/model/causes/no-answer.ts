@@ -61,7 +61,7 @@ function meaningOf(asked: readonly FailedPlace[], failure: FailureKind): string 
   const mayWait = asked.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
   if (!mayWait) return meanings[failure];
   return failure === 'silent'
-    ? 'nothing answers or refuses: we are cut off from there, or etcd is frozen, or it is starting and waits for its peers'
+    ? 'nothing answers or refuses: we are cut off from there, or etcd is frozen, or starting and waiting for its peers'
     : `${meanings[failure]}; what is silent may be frozen, or starting and waiting for its peers`;
 }
 

@@ -32,7 +32,7 @@ export function unreachableAtPeerUrl(context: CauseContext, member: MemberView):
   if (!refuses && !staysUnreached(context, member, others)) return undefined;
   const voter = leaderOrVoter(view);
   const found = peerPort?.foundAt;
-  const listens = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'where it listens');
+  const listens = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'its peer port is PORT below');
   const update = voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${newPeerUrl(sample, refuses)}`);
   const isMoved = refuses || found !== undefined;
   return {
@@ -58,12 +58,8 @@ export function unreachableAtPeerUrl(context: CauseContext, member: MemberView):
         (refuses
           ? listens
           : onHost(member, 'ss -ltnp', 'where etcd listens for its peers; compare --listen-peer-urls')),
-      update &&
-        remarked(
-          update,
-          `if it has moved for good${found ? '' : refuses ? '; put in that port for PORT' : ': its new address, as the others see it'}`,
-        ),
-      isMoved && `else give ${label} its old address again: --listen-peer-urls, or a firewall rule that rejects it`,
+      update && remarked(update, `if it has moved for good${isMoved ? '' : ': its new address, as the others see it'}`),
+      isMoved && `else set --listen-peer-urls of ${label} back; if that is as it was, look for a firewall rule`,
     ],
   };
 }

@@ -26,6 +26,8 @@ export const peerCertificate: CauseRow = {
     const alike = all.filter(({ kind }) => kind === fault.kind);
     const waiting = places.filter(({ peerPort }) => servesPeersOnly(peerPort));
     const wanted = new Set(first.faults.map((one) => one.wanted));
+    const named = (some: readonly AskedPlace[]) =>
+      some.length > 1 && some.length === places.length ? `all ${some.length}` : namesOfPlaces(some);
     const isOne = faulty.length === 1;
     return {
       about: isOne ? first.place.member : undefined,
@@ -40,10 +42,11 @@ export const peerCertificate: CauseRow = {
       consequences: whatWaitingBrings(context, places.filter(isKeptOut)),
       evidence: [
         ...[...Map.groupBy(all, ({ why }) => why)].map(
-          ([why, ones]) => `${namesOfPlaces(ones.map(({ place }) => place))}: ${why}`,
+          ([why, ones]) => `${named(ones.map(({ place }) => place))}: ${why}`,
         ),
-        waiting.length > 0 &&
-          `${namesOfPlaces(waiting)}: started, and waiting for peers; the peer port answers, the client port not yet`,
+        waiting.length > 0 && `${named(waiting)}: started, and waiting for peers before any client is served`,
+        all.some(({ what }) => what.includes('clientAuth')) &&
+          detail('with --peer-client-cert-file that other file needs clientAuth, and cannot be seen from here'),
       ],
       steps: [
         showCertificate(first.place, shownBy[fault.kind]),

@@ -56,19 +56,32 @@ export function faultyCertificates(facts: Facts, moment: Moment): FaultyCertific
   const places = askedPlaces(facts);
   // With --peer-auto-tls each member signs its own, and none looks at those of the others.
   if (places.every(({ peerPort }) => !peerPort?.certificate || isSelfSigned(peerPort.certificate))) return [];
-  const sure = places.map((place) => ({ place, faults: faultsOf(place, places, facts.at) }));
+  const usages = certificateUsages.filter((usage) => usage === 'serverAuth' || needsClientAuth(places, moment));
+  const sure = places.map((place) => ({ place, faults: faultsOf(place, usages, facts.at) }));
   const faulty = sure.filter(({ faults }) => faults.length > 0);
   return faulty.length > 0 ? faulty : places.flatMap((place) => otherIssuer(place, places, moment) ?? []);
 }
 
 const isSelfSigned = ({ subject, issuer, isOfOurCa }: PeerCertificate): boolean => subject === issuer && !isOfOurCa;
 
-function faultsOf({ peerPort, member }: AskedPlace, places: readonly AskedPlace[], at: number): CertificateFault[] {
+/**
+ * A member may have a second certificate to be a client with, which is not seen from here. So the lack counts only where nothing else accounts
+ * for the trouble: no ordinary start, and no peers that are all down.
+ */
+function needsClientAuth(places: readonly AskedPlace[], moment: Moment): boolean {
+  const seen = places.filter(({ peerPort }) => peerPort?.certificate);
+  if (!seen.some(({ peerPort }) => peerPort?.wantsCertificate) || (seen.length === 1 && places.length > 1))
+    return false;
+  const hasLeader = places.some(({ member }) => member && seesLeader(member.sample) === true);
+  return !hasLeader || seen.some((place) => !isNew(moment, place));
+}
+
+function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usages'], at: number): CertificateFault[] {
   if (peerPort?.certificate === undefined) return [];
   const { fitsHost, names, usages, notBefore, notAfter } = peerPort.certificate;
   const host = hostIn(peerPort.url);
-  const isAskedFor = places.some((place) => place.peerPort?.wantsCertificate);
-  const lacking = certificateUsages.filter((one) => !usages.includes(one) && (one === 'serverAuth' || isAskedFor));
+
+  const lacking = needed.filter((usage) => !usages.includes(usage));
   const faults: CertificateFault[] = [];
   if (at > notAfter || at < notBefore)
     faults.push({

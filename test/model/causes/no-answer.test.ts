@@ -33,7 +33,9 @@ test('when all vanish one statement stands first: nobody answers, so quorum cann
 test('where nothing refuses, whether only we are cut off is to be found out before anything else', () => {
   const view = viewAfter(20, (at) => (at < 4 ? {} : { a: 'hung', b: 'hung', c: 'hung' }));
   const [cause] = loud(view);
-  expect(cause?.why[0]).toContain('either we are cut off from there, or the hosts or processes are frozen');
+  expect(cause?.why[0]).toContain(
+    'we are cut off from there, or etcd is frozen, or starting and waiting for its peers',
+  );
   expect(textsOf(cause?.next)[0]).toMatch(/^from here and from another host: nc -vz /);
 });
 

@@ -1,0 +1,96 @@
+import { createServer } from 'node:http';
+import { afterEach, expect, test } from 'vitest';
+import { createPeerPorts } from '../../../src/collector/poll/peer-ports.ts';
+import { closed } from '../../../src/collector/wire/error-text.ts';
+import { askPeerPort, isOfEtcd } from '../../../src/collector/wire/peer-port.ts';
+import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
+import { startSilentTcp } from '../../lab/hostile-tcp.ts';
+import { type Listening, listen } from '../../lab/listen.ts';
+import { eventually } from '../../lab/wait.ts';
+import { threeAt } from '../../model/samples.ts';
+
+const servers: Listening[] = [];
+const closings: AbortController[] = [];
+afterEach(async () => {
+  for (const closing of closings.splice(0)) closing.abort();
+  await Promise.all(servers.splice(0).map((server) => server.close()));
+});
+
+function peerPorts() {
+  const closing = new AbortController();
+  closings.push(closing);
+  const user = { name: 'root', password: 'secret' };
+  const times = { dialTimeoutMs: 60_000, commandTimeoutMs: 60_000 };
+  const connection = { endpoints: [], tls: { insecureSkipVerify: false }, user, metricsUrls: [], expand: true };
+  return createPeerPorts({ ...connection, ...times }, closing.signal);
+}
+
+async function serve(headers: Readonly<Record<string, string>>, body: string) {
+  const asked: string[] = [];
+  const server = await listen(
+    createServer((request, response) => {
+      asked.push([request.url, ...request.rawHeaders].join(' '));
+      response.writeHead(200, headers).end(body);
+    }),
+  );
+  servers.push(server);
+  return { url: server.url, asked };
+}
+
+async function silent() {
+  const server = await startSilentTcp();
+  servers.push(server);
+  return server;
+}
+
+const ofEtcd = { 'x-etcd-cluster-id': '1' };
+
+/** c is silent, but for `changes`. */
+function sampleWith(changes: Partial<MemberSample>, endpointOfOthers = 'http://a:2379'): ClusterSample {
+  const sample = threeAt(0, { c: 'hung' });
+  const members = sample.members.map((one) =>
+    one.name === 'c' ? { ...one, ...changes } : { ...one, endpoint: endpointOfOthers },
+  );
+  return { ...sample, mono: performance.now(), members };
+}
+
+test('the peer port of a silent member is asked once for many samples, and gets no password', async () => {
+  const [client, peer] = [await silent(), await serve(ofEtcd, '[{"name":"c"},{"name":"a"}]')];
+  const add = peerPorts();
+  const next = async () => (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort;
+  expect(await eventually(next, { what: 'its peer port' })).toMatchObject({ state: 'answers', clientState: 'silent' });
+  for (let more = 0; more < 20; more += 1) await next();
+  expect(peer.asked).toEqual([`/members Host ${new URL(peer.url).host} Connection close`]);
+});
+
+test('a peer port that never answers holds no sample back', async () => {
+  const [client, peer] = [await silent(), await silent()];
+  const add = peerPorts();
+  for (let samples = 0; samples < 3; samples += 1)
+    expect(
+      (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort,
+    ).toBeUndefined();
+});
+
+test.each([
+  [{}, '[{"name":"a"}]'],
+  [ofEtcd, '{"name":"a"}'],
+  [ofEtcd, '[null]'],
+  [ofEtcd, `[${'0,'.repeat(100_000)}0]`],
+])('what is no member list of etcd proves nothing (%#)', async (headers, body) => {
+  const { url } = await serve(headers, body);
+  const options = { timeoutMs: 10_000, silenceMs: 0, caFile: undefined, signal: new AbortController().signal };
+  const port = await askPeerPort(new URL(url), options);
+  expect([port.state, isOfEtcd(port)]).toEqual(['answers', false]);
+});
+
+test.each([
+  ['http://a:2379', false],
+  ['https://a:2379', true],
+])('where the others answer at %s, the hint at TLS stays: %s', async (others, stays) => {
+  const statusError = { kind: 'reset', text: closed({ url: new URL('http://c:2379'), tls: undefined }) } as const;
+  const { members } = await peerPorts()(sampleWith({ statusError, clientUrls: ['http://c:2379'] }, others));
+  expect(members[2]?.statusError?.text).toBe(
+    `c:2379 closed the connection without an answer${stays ? '; if it wants TLS, try https://c:2379' : ''}`,
+  );
+});

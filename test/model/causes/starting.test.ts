@@ -1,0 +1,145 @@
+import { describe, expect, test } from 'vitest';
+import { stepText } from '../../../src/model/basics/step.ts';
+import type { PeerCertificate, PeerPortSample } from '../../../src/model/sample/peer-port-sample.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { beginning, idOf, type MemberPlan, memberOf, pageAfter } from '../samples.ts';
+import { portOf, unlisted, waitingPort, withPorts } from './troubles/peer-ports.ts';
+import { loud, peersPage, samplesUntil, viewOf } from './views.ts';
+
+const said = (samples: readonly ClusterSample[]) => loud(viewOf(samples)).map(({ headline }) => headline);
+const healthOfC = (samples: readonly ClusterSample[]) =>
+  viewOf(samples).members.find(({ label }) => label === 'c')?.health;
+const silent = samplesUntil(20, () => ({ c: 'hung' }));
+/** c is down from second 10 on, and silent from second 14 on. */
+const restarted = (seconds: number, ports: Readonly<Record<string, PeerPortSample>>) =>
+  withPorts(
+    samplesUntil(seconds, (at) => (at < 10 ? {} : { c: at < 14 ? 'down' : 'hung' })),
+    ports,
+    16,
+  );
+const neverLed = (at: number): MemberPlan => ({
+  status: false,
+  error: 'timeout',
+  page: pageAfter(at, { etcd_server_has_leader: 0, etcd_server_leader_changes_seen_total: 0 }),
+});
+
+describe('a member that is silent', () => {
+  test.each<[string, PeerPortSample, string]>([
+    ['serves its peers alone', waitingPort('c'), 'STARTING'],
+    ['is silent on both ports', { ...waitingPort('c'), state: 'silent', certificate: undefined }, 'HUNG'],
+    ['speaks on both ports, as one whose disk hangs', { ...portOf('c'), clientState: 'answers' }, 'HUNG'],
+  ])('and %s', (_, port, health) => expect(healthOfC(withPorts(silent, { c: port }))).toBe(health));
+
+  test('does not wait for peers that are connected to it', () => {
+    const connected = samplesUntil(20, (at) => ({
+      a: { page: peersPage(at, { c: 1 }) },
+      b: { page: peersPage(at, { c: 1 }) },
+      c: 'hung',
+    }));
+    expect(healthOfC(withPorts(connected, { c: waitingPort('c') }))).toBe('HUNG');
+  });
+
+  test('is starting by its metrics alone, where it has never seen a leader', () => {
+    expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c has started and waits for its peers.']);
+  });
+
+  test('is information in an ordinary start, and critical when that lasts', () => {
+    expect(said(restarted(24, { c: waitingPort('c') }))).toEqual([]);
+    expect(said(restarted(32, { c: waitingPort('c') }))).toEqual(['c has started and waits for its peers.']);
+  });
+
+  test('does not hide another one that is down', () => {
+    const both = samplesUntil(40, () => ({ a: { status: { leaderId: undefined } }, b: 'down', c: 'hung' }));
+    expect(loud(viewOf(withPorts(both, { c: waitingPort('c') }))).map(({ cause }) => cause)).toContain('quorum-lost');
+  });
+});
+
+describe('without a member list', () => {
+  test('the one that is back is named, and the others are to be started', () => {
+    const diagnosis = diagnosisOf(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
+    expect(diagnosis).toMatchObject({ headline: 'a:2379 has started and waits for its peers.', others: [] });
+    expect(diagnosis.do[0]).toBe('start b:2379 and c:2379 with the data directories they have');
+  });
+
+  test('silence alone may be either', () => {
+    expect(diagnosisOf(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen, or starting and waiting/);
+  });
+
+  test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
+    'no id of a member stands for a host',
+    (plan) => {
+      const samples = unlisted({ a: 'silent', b: 'refused' }).map((sample) => ({
+        ...sample,
+        members: [{ ...memberOf('a', plan, sample.mono), name: '', peerUrls: [], endpoint: 'http://a:2381/metrics' }],
+      }));
+      const steps = loud(viewOf(samples)).flatMap(({ next }) => next.map(stepText));
+      expect(steps.length).toBeGreaterThan(0);
+      expect(steps.join('\n')).not.toContain(idOf('a').slice(0, 8));
+    },
+  );
+});
+
+describe('a peer certificate', () => {
+  const beside = (changes: Partial<PeerCertificate>) => ({
+    a: portOf('a'),
+    b: portOf('b'),
+    c: waitingPort('c', changes),
+  });
+
+  test.each<[Partial<PeerCertificate>, string]>([
+    [{ fitsHost: false }, 'lacks its address c'],
+    [{ usages: ['serverAuth'] }, 'lacks clientAuth'],
+    [{ usages: ['clientAuth'] }, 'lacks serverAuth'],
+    [{ notAfter: beginning - 1000 }, 'expired on 2026-11-21'],
+    [{ notBefore: beginning + 3_600_000 }, 'is not valid before 2026-11-21 15:00 UTC'],
+    [{ issuer: 'CN=other' }, 'is of another CA'],
+    [{ isOfOurCa: false }, 'is of another CA'],
+  ])('with %o %s', (changes, what) => {
+    expect(said(withPorts(silent, beside(changes)))).toEqual([`The peer certificate of c ${what}.`]);
+  });
+
+  test('of those that run is named where it keeps a good one out', () => {
+    const expired = { notAfter: beginning - 1000 };
+    const ports = { a: portOf('a', expired), b: portOf('b', expired), c: waitingPort('c') };
+    expect(said(withPorts(silent, ports))).toEqual(['The peer certificates of a and b have expired.']);
+  });
+
+  test.each<Partial<PeerCertificate>>([{ issuer: 'CN=new-ca' }, { usages: ['serverAuth'] }])(
+    'with %o, which may be meant, is no alarm in an ordinary start',
+    (changes) => {
+      expect(said(restarted(24, beside(changes)))).toEqual([]);
+    },
+  );
+
+  test('that each member signs itself is not judged', () => {
+    const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
+    expect(said(withPorts(silent, { a: portOf('a', own), c: waitingPort('c', own) }))).toEqual([
+      'c has started and waits for its peers.',
+    ]);
+  });
+
+  test('is not held to a host that was only guessed', () => {
+    expect(said(unlisted({ a: waitingPort('a', { fitsHost: false }) }))).toEqual([
+      'a:2379 has started and waits for its peers.',
+    ]);
+  });
+});
+
+test.each([
+  [undefined, 'https://c:PORT'],
+  ['https://new:2380', 'https://new:2380'],
+])('a peer address that refuses is told at the first look, and found at %s', (foundAt, url) => {
+  const lost = { page: peersPage(0, { c: 0 }) };
+  const port: PeerPortSample = { at: beginning, url: 'https://c:2380', state: 'refuses', foundAt };
+  const [cause] = loud(
+    viewOf(
+      withPorts(
+        samplesUntil(0, () => ({ a: lost, b: lost })),
+        { c: port },
+      ),
+    ),
+  );
+  expect(cause?.headline).toBe('c runs, but does not listen at its address in the member list.');
+  expect(cause?.next.map(stepText).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
+});

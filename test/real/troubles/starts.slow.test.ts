@@ -1,0 +1,95 @@
+import { delimiter, dirname } from 'node:path';
+import { expect, test } from 'vitest';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { etcdBinary } from '../../lab/binaries.ts';
+import { createAuthority, expired } from '../../lab/certificates.ts';
+import { pause, resume } from '../../lab/faults.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { someFollower } from '../../lab/leadership.ts';
+import type { LabMember } from '../../lab/member.ts';
+import type { ClusterOptions } from '../../lab/options.ts';
+import {
+  givePeerCertificate,
+  moveToOtherHost,
+  type PeerPair,
+  startAlone,
+  startWithPeerCertificate,
+} from '../../lab/starts.ts';
+import { commandOf } from '../../model/steps.ts';
+import { runLine } from '../run-line.ts';
+import { labOfFile } from '../scenarios/lab.ts';
+import { isWell, rowOf } from '../scenarios/view-words.ts';
+import { type Watch, watch } from '../scenarios/watch.ts';
+
+const lab = labOfFile();
+
+async function untilSaid(watched: Watch, headline: string) {
+  return diagnosisOf(await watched.untilView(headline, (view) => diagnosisOf(view).headline.includes(headline)));
+}
+
+/** Each peer port follows its client port, as 2380 does 2379. The lab gives them so, unless another process has taken one. */
+async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
+  const cluster = await lab.cluster({ members: 3, version: '3.5', ...options });
+  const isUsual = ({ clientUrl, peerUrl }: LabMember) =>
+    Number(new URL(peerUrl).port) === Number(new URL(clientUrl).port) + 1;
+  return cluster.members.every(isUsual) ? cluster : withUsualPorts(options);
+}
+
+test.each<[string, () => Promise<PeerPair>, string]>([
+  ['lacks its address 127.0.0.1', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
+  ['expired on', async () => expired(), 'notAfter='],
+  ['is of another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
+])('a peer certificate that %s is named and shown, and a new file mends it', async (what, pair, shown) => {
+  const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
+  const member = await someFollower(cluster);
+  await startWithPeerCertificate(cluster, [member], await pair());
+  const watched = lab.keep(watch(cluster));
+  const [show = ''] = (await untilSaid(watched, `The peer certificate of ${member.name} ${what}`)).do;
+  expect((await runLine(commandOf(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
+  await givePeerCertificate(cluster, member);
+  await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+});
+
+test('all peer certificates without clientAuth are named without a member list', async () => {
+  const cluster = await withUsualPorts({ tls: 'mtls' });
+  await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
+  const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
+  await untilSaid(watched, 'All 3 peer certificates lack clientAuth.');
+  for (const member of cluster.members) await givePeerCertificate(cluster, member);
+  await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+});
+
+test('the one member that is back waits for the others, until it is frozen', async () => {
+  const cluster = await withUsualPorts({});
+  const [back] = cluster.members as [LabMember];
+  await startAlone(cluster, back);
+  const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
+  await untilSaid(watched, 'm1 has started and waits for');
+  pause(back);
+  await untilSaid(watched, 'None of the 3 endpoints answers.');
+  resume(back);
+});
+
+test('no peer port is asked while all is well, and a frozen member is not taken for one that starts', async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
+  const watched = await lab.watch(cluster);
+  expect((await watched.nextSamples(2)).members.flatMap(({ sample }) => sample.peerPort ?? [])).toEqual([]);
+  const member = await someFollower(cluster);
+  pause(member);
+  const view = await watched.untilView('its peer port', (now) => rowOf(now, member.name).sample.peerPort !== undefined);
+  expect(rowOf(view, member.name)).toMatchObject({ health: 'HUNG', sample: { peerPort: { state: 'silent' } } });
+  resume(member);
+});
+
+test('a member on another host is reached again by the command as it is printed', async () => {
+  const cluster = await lab.cluster({ members: 3, version: '3.5' });
+  const watched = await lab.watch(cluster);
+  const member = await someFollower(cluster);
+  const peerUrl = await moveToOtherHost(member);
+  const updateIn = (steps: readonly Parameters<typeof commandOf>[0][]) =>
+    steps.map((step) => commandOf(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
+  const view = await watched.untilView('its new address', (now) => updateIn(diagnosisOf(now).do) !== undefined);
+  const env = { PATH: [dirname((await etcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
+  expect(await runLine(updateIn(diagnosisOf(view).do) ?? '', env)).toMatchObject({ code: 0 });
+  await watched.untilView('a cluster that is well', (now) => isWell(now, 3));
+});
