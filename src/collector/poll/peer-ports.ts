@@ -14,7 +14,7 @@ const firstAfterMs = { silent: 0, apart: 1500, compared: 3000 } as const;
 /** etcd logs each handshake without a certificate: the pause grows with the time that the trouble has lasted. */
 const pauseMs = { least: 4000, most: 30_000 };
 const silenceMs = { first: 100, later: 1000 };
-const longestWaitMs = 600;
+const longestWaitMs = 1200;
 
 /**
  * Adds to a sample what the peer ports of its members show. They are asked beside the polls, and an answer stands in the samples that follow.

@@ -9,7 +9,8 @@ export function whyStarting(moment: Moment, member: MemberSample): string | unde
   if (!isSilent(moment.sample, member) || isJoining(moment, member.id)) return undefined;
   // Who is connected to all does not wait for them: it reads its log, or has no file descriptor left for a client.
   if (isConnected(moment.sample, member)) return undefined;
-  if (waitsForPeers(member.peerPort)) return `${waits}: its peer port answers, its client port not yet`;
+  if (waitsForPeers(member.peerPort) || isBesideWaiting(moment.sample))
+    return `${waits}: its peer port answers, its client port not yet`;
   return neverSawLeader(member) ? `${waits}: its metrics answer, and it has seen no leader yet` : undefined;
 }
 
@@ -23,6 +24,10 @@ export const waitsForPeers = (port: PeerPortSample | undefined): boolean =>
 const isSilent = ({ clusterId, endpoints }: ClusterSample, { statusError }: MemberSample): boolean =>
   statusError?.kind === 'timeout' ||
   (clusterId === undefined && statusError !== undefined && endpoints.some(({ error }) => error.kind === 'timeout'));
+
+/** Whether there are as many endpoints that wait as members that are known by their metrics pages alone. */
+const isBesideWaiting = ({ clusterId, members, endpoints }: ClusterSample): boolean =>
+  clusterId === undefined && members.length <= endpoints.filter(({ peerPort }) => waitsForPeers(peerPort)).length;
 
 function isConnected({ members }: ClusterSample, { id }: MemberSample): boolean {
   const links = members.flatMap(({ id: own, metrics, status }) =>

@@ -74,15 +74,23 @@ describe('of five members, a leads', () => {
       ),
     });
   };
-  const told = (...lost: readonly string[]) => {
+  const told = (...lost: readonly string[]) => toldWith({}, lost);
+  const toldWith = (status: MemberPlan['status'], lost: readonly string[]) => {
     const samples = Array.from({ length: 30 }, (_, at) =>
-      threeAt(2 * at, Object.fromEntries(names.map((name) => [name, { page: pageOf(name, 2 * at, lost) }]))),
+      threeAt(
+        2 * at,
+        Object.fromEntries(
+          names.map((name) => [name, { page: pageOf(name, 2 * at, lost), ...(name === 'd' && status && { status }) }]),
+        ),
+      ),
     );
     return partitionsIn(viewOf(samples)).map(({ headline }) => headline);
   };
   test('two that lack each other are named', () =>
     expect(told('b>d', 'd>b')).toEqual(['b and d cannot reach each other.']));
   test('where several pairs may be meant none is', () => expect(told('b>d', 'd>b', 'c>e', 'e>c')).toEqual([]));
+  test('one that answers us late, too, is short of time and not cut off', () =>
+    expect(toldWith({ rttSeconds: 0.9 }, ['b>d', 'd>b'])).toEqual([]));
   test('nobody is where all is heard', () => expect(told()).toEqual([]));
 });
 
