@@ -45,8 +45,7 @@ export function unreachableAtPeerUrl(context: CauseContext, member: MemberView):
     effect: `Reads and writes work. A snapshot for ${label} would not arrive.`,
     support: others.flatMap((other) => findingsOf(context, ['peer-disconnected'], other.id)),
     evidence: [
-      refuses &&
-        `${addressIn(peerPort.url)} refuses connections, while its API answers at ${addressIn(sample.endpoint)}`,
+      refuses && `${addressIn(peerPort.url)} refuses connections, while its API answers`,
       found && `etcd answers to peers at ${found}`,
       `${namesOf(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
       refuses ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',

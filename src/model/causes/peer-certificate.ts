@@ -46,12 +46,14 @@ export const peerCertificate: CauseRow = {
         ),
         waiting.length > 0 && `${named(waiting)}: started, and waiting for peers before any client is served`,
         all.some(({ what }) => what.includes('clientAuth')) &&
-          detail('with --peer-client-cert-file that other file needs clientAuth, and cannot be seen from here'),
+          detail(
+            'where a member has a second peer certificate as a client, that one counts, and is not seen from here',
+          ),
       ],
       steps: [
-        showCertificate(first.place, shownBy[fault.kind]),
         `make a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}; etcd reads it without a restart`,
         renewal(commands.certificates),
+        showCertificate(first.place, shownBy[fault.kind]),
         detail(commands.logs(first.place)),
       ],
     };
@@ -88,6 +90,7 @@ const shownBy: Readonly<Record<CertificateFault['kind'], string>> = {
 
 const showCertificate = (place: AskedPlace, what: string): CommandStep => ({
   command: `openssl s_client -connect ${shellWord(addressIn(peerUrlOf(place) ?? ''))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
+  remark: 'shows the one in use',
 });
 
 /** Where no distribution renews them, that step only shows when each file ends. */

@@ -44,7 +44,7 @@ test.each<[string, () => Promise<PeerPair>, string]>([
   const member = await someFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
   const watched = lab.keep(watch(cluster));
-  const [show = ''] = (await untilSaid(watched, `The peer certificate of ${member.name} ${what}`)).do;
+  const [, show = ''] = (await untilSaid(watched, `The peer certificate of ${member.name} ${what}`)).do;
   expect((await runLine(commandOf(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
   await givePeerCertificate(cluster, member);
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
