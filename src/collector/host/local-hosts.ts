@@ -3,6 +3,7 @@ import { startedAt } from '../../model/history/process-start.ts';
 import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { type ConnectionHere, placeIn } from '../write-log/connection-here.ts';
+import { createDisksAtRest } from './disks-at-rest.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
 import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
@@ -23,9 +24,10 @@ type Measured = { readonly mono: number; readonly space: HostNumbers; readonly l
 const measureEverySeconds = 10;
 
 /** Adds this host to the members that run on it. Whether one does is looked up once for each start of it. */
-export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | 'dataDir' | 'walDir'>) {
+export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | 'dataDir' | 'walDir' | 'searchHere'>) {
   const host = openKernelFiles(connection.hostRoot);
   const runs = new Map<string, Run>();
+  const disks = createDisksAtRest(connection, host);
   let devices: readonly string[] | undefined;
 
   const lookUpNew = async ({ members }: ClusterSample) => {
@@ -44,6 +46,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
   const measure = (run: Run, id: string, mono: number): Measured => {
     const pid = run.here?.process?.pid;
     run.disk ??= (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? diskOfPlace(placeIn(connection), id);
+    if (run.disk?.place !== undefined) disks.remember(id, run.disk.place);
     const limitFile = pid === undefined ? undefined : limitFileOf(host, pid);
     return { mono, space: run.disk ? spaceNumbers(run.disk) : {}, limitFile };
   };
@@ -66,7 +69,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     return { ...machine, ...own, ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
   };
 
-  return async (sample: ClusterSample): Promise<ClusterSample> => {
+  const withRunning = async (sample: ClusterSample): Promise<ClusterSample> => {
     await lookUpNew(sample);
     if (![...runs.values()].some(({ here }) => here)) return sample;
     devices ??= networkDevicesOf(host);
@@ -78,4 +81,6 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     });
     return { ...sample, members };
   };
+
+  return async (sample: ClusterSample): Promise<ClusterSample> => disks.add(await withRunning(sample));
 }

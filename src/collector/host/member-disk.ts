@@ -14,6 +14,8 @@ export type MemberDisk = {
   readonly databaseDirectory: string | undefined;
   /** The block device of the log, as `/proc/diskstats` names it. */
   readonly device: string | undefined;
+  /** Where they may be found when its process is gone: in a container the same paths may be others. */
+  readonly place?: DataPlace | undefined;
 };
 
 /** By the files that its process has open. */
@@ -27,6 +29,10 @@ export function diskOfProcess(host: HostFiles, pid: number): MemberDisk | undefi
     logDirectory: fromHere(log),
     databaseDirectory: database && fromHere(database),
     device: deviceAt(host, pid, log),
+    place:
+      database === undefined
+        ? undefined
+        : { dataDir: join(host.root, database, '../../..'), walDir: join(host.root, dirname(log)) },
   };
 }
 
@@ -56,11 +62,15 @@ export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumb
   };
 }
 
-/** What the files of the member take, and how full the file system of its database is. */
+/** What the files of the member take, and how full their file systems are. */
 export function spaceNumbers({ logDirectory, databaseDirectory }: MemberDisk): HostNumbers {
   if (databaseDirectory === undefined) return {};
   const space = ifReadable(() => statfsSync(databaseDirectory));
+  const ofLog = ifReadable(() => statfsSync(logDirectory));
+  const isLogApart = space && ofLog && ofLog.blocks > 0 && ofLog.blocks !== space.blocks;
+  const isLogFuller = isLogApart && ofLog.bavail * ofLog.bsize < space.bavail * space.bsize;
   return {
+    ...(isLogFuller && { logDiskFreeBytes: ofLog.bavail * ofLog.bsize }),
     diskUsedBytes: space && (space.blocks - space.bfree) * space.bsize,
     diskBytes: space && (space.blocks - space.bfree + space.bavail) * space.bsize,
     etcdDataBytes: ifReadable(() => bytesIn(databaseDirectory) + bytesIn(logDirectory)),

@@ -30,6 +30,8 @@ export const hostGauges = [
   /** Of the file system of the database; without what is kept for root. */
   'diskBytes',
   'diskUsedBytes',
+  /** What is free on the file system of the log, where that is less than beside the database. */
+  'logDiskFreeBytes',
   'etcdSwappedBytes',
   'etcdDataBytes',
 ] as const;
@@ -49,3 +51,11 @@ export type HostSample = HostNumbers & {
   /** The URL of the daemon that has passed it on: it then stands in every sample until the daemon has the next one. */
   readonly from?: string | undefined;
 };
+
+/** What is free for the files of a member, on the fuller of its disks. */
+export function freeBytesOf(host: HostNumbers | undefined): number | undefined {
+  const { diskBytes, diskUsedBytes, logDiskFreeBytes } = host ?? {};
+  // Some file systems have no size.
+  if (!diskBytes || diskUsedBytes === undefined) return undefined;
+  return logDiskFreeBytes ?? Math.max(0, diskBytes - diskUsedBytes);
+}
