@@ -4,11 +4,13 @@ import { type AnyMetricId, isInRegistry, metricOf, readingOf } from '../metrics/
 import { type LevelCheck, type MetricEntry, metricIds, registry } from '../metrics/registry.ts';
 import { hasBounds } from '../metrics/thresholds.ts';
 import { breachOf, type Check, unmeasuredReadings } from './check.ts';
+import { withFilesUsedUp } from './files-used-up.ts';
 
 /** One check for each registry metric that has levels and names a check: it reports the level of each member. */
 export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
   const { check } = registry[metric];
-  return check ? [levelCheck(metric, check)] : [];
+  if (check === undefined) return [];
+  return metric === 'openFdsRatio' ? withFilesUsedUp(levelCheck(metric, check)) : levelCheck(metric, check);
 });
 
 /** The check that reports the level of one metric. */

@@ -1,0 +1,33 @@
+import { formatRatio } from '../basics/format.ts';
+import type { Moment } from '../history/moment.ts';
+import { evaluate } from '../metrics/evaluate-recipe.ts';
+import { metricContextAt } from '../metrics/evaluation.ts';
+import { type MetricId, registry } from '../metrics/registry.ts';
+import { exceededBound } from '../metrics/thresholds.ts';
+import type { Check } from './check.ts';
+
+/** etcd needs a file twice a minute, and ends then. */
+const longestSeconds = 90;
+
+/** etcd needs a file descriptor to count them: when the number leaves its page after it was high, none is left. */
+export const withFilesUsedUp = (check: Check): Check => ({
+  ...check,
+  ofMember: (member, context, facts) => {
+    if (member.readings.openFdsRatio.unknown?.reason !== 'not-exposed') return check.ofMember?.(member, context, facts);
+    const value = lastReading(context.moment, member.id, 'openFdsRatio', longestSeconds);
+    if (value === undefined || !exceededBound(value, context.levelsOf('openFdsRatio') ?? {})) return undefined;
+    const { remedy = '', source = '' } = registry.openFdsRatio.check ?? {};
+    const text = `no file descriptor is left; ${formatRatio(value)} were last counted`;
+    return { severity: 'critical', value, unit: 'ratio', text, remedy, source };
+  },
+});
+
+/** The last value that a number of one sample had in the last `seconds`. */
+export function lastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
+  const read = (then: Moment) => {
+    const member = then.member(id);
+    return member && evaluate(registry[metric].recipe, metricContextAt(then, member, 0)).value;
+  };
+  const last = moment.last((then) => read(then) !== undefined, seconds);
+  return last && read(last);
+}
