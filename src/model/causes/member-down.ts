@@ -1,60 +1,101 @@
 import { formatDuration, joinNames } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { peerHostOf } from '../commands/endpoint.ts';
-import { answeredSecondsBefore, isJoining, type Restart, restartsOf, trueForSeconds } from '../history/member-state.ts';
+import { endsOf, keepsRestarting, lostOftenBy } from '../history/member-ends.ts';
+import { isJoining, trueForSeconds } from '../history/member-state.ts';
 import { answered } from '../sample/access.ts';
-import type { ErrorKind } from '../sample/sample.ts';
+import type { ErrorKind, MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
 import { measuredShortage } from './host-shortage.ts';
+import { type Lack, lackOf } from './last-seen.ts';
 import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
+import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.ts';
+
+export { restart } from './restart.ts';
 
 /** A planned restart takes less than this; a longer absence is treated as a failure. */
 const restartGraceSeconds = 15;
 /** A busy process may stay silent for this long. */
 const hangGraceSeconds = 5;
 
-/** A member whose process or host is gone: its host refuses or resets the connection, or has no route. */
+/** A member whose process or host is gone: its host refuses or resets the connection, or has no route. Or its process ends after each start. */
 export const memberDown: CauseRow = {
   id: 'member-down',
   title: 'member down',
-  reads: 'Status and /metrics of each member, etcd_network_active_peers of the others',
+  reads:
+    'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of the others, and what was last seen of its host',
   namedBy: ['member-down'],
   find: (context) => [
     ...missingMembers(context, 'DOWN')
       .filter((member) => !isReachableByPeersOnly(context, member))
-      .map((member): PossibleCause => {
-        const recent = isRecent(context, member, restartGraceSeconds);
-        const { disconnectedPeers } = peerConnectionsOf(context, member.id);
-        return asFailedReboot(context, member, {
-          about: member,
-          confidence: recent ? 'low' : disconnectedPeers.length > 0 ? 'high' : 'medium',
-          severity: recent ? 'info' : undefined,
-          headline: recent ? `${member.label} does not answer: a restart, or a failure.` : `${member.label} is down.`,
-          dont: 'take another voter down, or remove this member',
-          support: findingsOf(context, ['member-down'], member.id),
-          consequences: missingMember,
-          evidence: [
-            member.sample.statusError?.text ?? 'no answer',
-            lastAnswerText(member),
-            disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection too`,
-          ],
-          against:
-            member.sample.statusError?.kind === 'refused'
-              ? 'not frozen: its host refuses the connection at once'
-              : undefined,
-          steps: [
-            context.commands.state(member),
-            context.commands.logs(member),
-            'start it again with the data directory it has',
-          ],
-        });
-      }),
-    ...repeatedRestarts(context),
+      .map((member) => asFailedReboot(context, member, endedMember(context, member))),
+    ...(anyAnswers(context) ? context.view.members : [])
+      .filter(({ id, sample }) => keepsRestarting(context.moment, id) && !isReportedElsewhere(sample))
+      .map((member) => restartLoop(context, member)),
   ],
 };
+
+function endedMember(context: CauseContext, member: MemberView): PossibleCause {
+  const { disconnectedPeers } = peerConnectionsOf(context, member.id);
+  const { seen, again, areMany } = endsOf(context.moment, member.id);
+  const lack = lackOf(context, member);
+  const hasFailedToStart = areMany || again.at(-1)?.by === 'peers';
+  const recent = !hasFailedToStart && !lack?.isNow && isRecent(context, member, restartGraceSeconds);
+  const lostOften = lostOftenText(context, member);
+  const mayLoop = !recent && (hasFailedToStart || isLostAgainAndAgain(context, member));
+  const { state, logs } = context.commands;
+  return {
+    about: member,
+    confidence: recent ? 'low' : disconnectedPeers.length > 0 ? 'high' : 'medium',
+    severity: recent ? 'info' : undefined,
+    headline: `${member.label} ${endText(lack, { recent, mayLoop })}.`,
+    dont: mayLoop ? 'take another voter down' : 'take another voter down, or remove a member that has its data',
+    support: findingsOf(context, ['member-down'], member.id),
+    consequences: missingMember,
+    ownConsequences: ['disk-space'],
+    evidence: [
+      lack?.why,
+      hasFailedToStart && endsText(context, seen),
+      mayLoop && lostOften,
+      member.sample.statusError?.text ?? 'no answer',
+      lastAnswerText(member),
+      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection too`,
+      !mayLoop && detail(lostOften),
+    ],
+    against:
+      member.sample.statusError?.kind === 'refused' ? 'not frozen: its host refuses the connection at once' : undefined,
+    steps: lack
+      ? [...lack.steps, logs(member), startAgain]
+      : mayLoop
+        ? lastWordsSteps(context, member)
+        : [
+            state(member),
+            logs(member),
+            startAgain,
+            'if it ends again at once, or its data is gone: its log says what to do',
+          ],
+  };
+}
+
+const startAgain = 'start it again with the data directory it has';
+
+function endText(lack: Lack | undefined, { recent, mayLoop }: { recent: boolean; mayLoop: boolean }): string {
+  if (lack !== undefined) return lack.isNow ? `is down: ${lack.what}` : `went down with ${lack.what}`;
+  if (recent) return 'does not answer: a restart, or a failure';
+  return mayLoop ? 'is down, and may end again at each start' : 'is down';
+}
+
+/** Twice the longest pause of kubelet. */
+const oftenSeconds = 600;
+
+/** Whether it ended before we looked, and a peer has lost it so often in its own short run that it may wait for its next start. */
+const isLostAgainAndAgain = ({ moment }: CauseContext, { id, ageSeconds }: MemberView): boolean =>
+  ageSeconds === undefined &&
+  moment.historySeconds() < oftenSeconds &&
+  (lostOftenBy(moment, id)?.everySeconds ?? oftenSeconds) < oftenSeconds;
 
 /**
  * A member whose process exists but answers nothing: it is stopped, waits for its disk, or packets to it are dropped.
@@ -105,15 +146,18 @@ const reportedElsewhere: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'c
 
 /**
  * The members with this health word. None when no member answers at all, which no-answer reports, none that fail by TLS, which certificate
- * reports, and none in whose place another cluster answers, which cluster-mismatch reports.
+ * reports, and none in whose place another cluster answers, which cluster-mismatch reports; and none that keep restarting.
  */
-function missingMembers({ view }: CauseContext, word: 'DOWN' | 'HUNG'): MemberView[] {
-  if (view.members.every(({ access }) => access === 'down')) return [];
-  return view.members.filter(
-    ({ health, access, role, sample }) =>
-      access === 'down' && health === word && role !== 'unstarted' && !reportedElsewhere.has(sample.statusError?.kind),
-  );
+function missingMembers(context: CauseContext, word: 'DOWN' | 'HUNG'): MemberView[] {
+  if (!anyAnswers(context)) return [];
+  return context.view.members
+    .filter(({ health, access, role }) => access === 'down' && health === word && role !== 'unstarted')
+    .filter(({ id, sample }) => !isReportedElsewhere(sample) && !keepsRestarting(context.moment, id));
 }
+
+const anyAnswers = ({ view }: CauseContext): boolean => view.members.some(({ access }) => access !== 'down');
+
+const isReportedElsewhere = ({ statusError }: MemberSample): boolean => reportedElsewhere.has(statusError?.kind);
 
 /**
  * Whether a member stopped answering less than `grace` seconds ago. It stopped between two samples, on average half
@@ -134,67 +178,3 @@ function isStarting(context: CauseContext, { id }: MemberView): boolean {
   const gone = trueForSeconds(context.moment, id, (sample) => !answered(sample)) ?? 0;
   return gone > silent && silent < restartGraceSeconds;
 }
-
-/** A process that ended within `shortRunSeconds`, this many times in `recentSeconds`, does not recover by itself. */
-const shortRunSeconds = 20;
-const manyShortRuns = 3;
-const recentSeconds = 900;
-
-/** A member that restarted and answers again. */
-export const restart: CauseRow = {
-  id: 'restart',
-  title: 'restart',
-  reads: 'process_start_time_seconds and counters of each member',
-  find: (context) =>
-    context.view.members.flatMap((member) => {
-      const support = findingsOf(context, ['member-restarted'], member.id);
-      const [finding] = support;
-      const restarts = restartsOf(context.moment, member.id);
-      if (!finding || member.access === 'down' || shortRuns(context, member).length >= manyShortRuns) return [];
-      return {
-        about: member,
-        confidence: 'medium',
-        severity: 'info',
-        headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
-        support,
-        evidence: [finding.text, ranForText(context, member, restarts.slice(-1))],
-        steps: [context.commands.logs(member, 'if nobody meant it: OOM kill, panic, failed probe')],
-      };
-    }),
-};
-
-/** Members whose process ends soon after each start. */
-function repeatedRestarts(context: CauseContext): PossibleCause[] {
-  return context.view.members.flatMap((member) => {
-    const short = shortRuns(context, member);
-    const support = findingsOf(context, ['member-restarted'], member.id);
-    if (short.length < manyShortRuns || support.length === 0) return [];
-    return {
-      about: member,
-      confidence: 'high',
-      severity: 'warning',
-      headline: `${member.label} keeps restarting.`,
-      dont: 'take another voter down',
-      support,
-      consequences: ['quorum-margin', 'leader-changes'],
-      evidence: [
-        `${short.length} times its process ended within ${formatDuration(shortRunSeconds)}`,
-        ranForText(context, member, short),
-        support[0]?.text,
-      ],
-      steps: [
-        context.commands.logs(member),
-        onHost(member, 'dmesg | grep -i oom', 'and look at the free space of the data directory'),
-      ],
-    };
-  });
-}
-
-/** Recent restarts before which the process had run only for a short time. */
-const shortRuns = ({ moment, view }: CauseContext, { id }: MemberView): readonly Restart[] =>
-  restartsOf(moment, id).filter(
-    ({ at, ranSeconds }) => ranSeconds < shortRunSeconds && view.at - at < recentSeconds * 1000,
-  );
-
-const ranForText = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly Restart[]): string =>
-  `before that it was seen running for ${joinNames(restarts.map((restart) => formatDuration(answeredSecondsBefore(moment, id, restart))))}`;

@@ -420,7 +420,7 @@ describe('causes', () => {
         },
       })).causes;
     expect(named(restartedEvery(20))).toEqual(['member-down c high']);
-    expect(restartedEvery(20)[0]?.why[0]).toBe('3 times its process ended within 20s');
+    expect(restartedEvery(20)[0]?.why[0]).toBe('its process ended 3 times in the last 52s');
     expect(restartedEvery(120)).toMatchObject([
       { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
     ]);

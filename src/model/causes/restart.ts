@@ -1,0 +1,103 @@
+import { formatDuration, howOften, joinNames } from '../basics/format.ts';
+import { onHost, type Step } from '../basics/step.ts';
+import { type End, endsOf, keepsRestarting, lostOftenBy } from '../history/member-ends.ts';
+import { answeredSecondsBefore, type Restart, restartsOf } from '../history/member-state.ts';
+import { labelById } from '../sample/access.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
+import { findingsOf, readingText } from './evidence.ts';
+import { findKill, lackOf } from './last-seen.ts';
+import { rejoinSteps } from './lost-data.ts';
+
+/** A member that restarted and answers again. */
+export const restart: CauseRow = {
+  id: 'restart',
+  title: 'restart',
+  reads: 'process_start_time_seconds and counters of each member',
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const support = findingsOf(context, ['member-restarted'], member.id);
+      const [finding] = support;
+      const restarts = restartsOf(context.moment, member.id);
+      if (!finding || member.access === 'down' || keepsRestarting(context.moment, member.id)) return [];
+      const lack = lackOf(context, member);
+      return {
+        about: member,
+        confidence: 'medium',
+        severity: 'info',
+        headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
+        support,
+        evidence: [
+          lack?.isNow === false && `it ended with ${lack.what}`,
+          finding.text,
+          ranForText(context, member, restarts.slice(-1)),
+        ],
+        steps: [context.commands.logs(member, 'if nobody meant it: OOM kill, panic, failed probe')],
+      };
+    }),
+};
+
+/** A member whose process ends soon after each start. It is told alike whether the last sample has met it running or not. */
+export function restartLoop(context: CauseContext, member: MemberView): PossibleCause {
+  const { label, id, access } = member;
+  const lack = lackOf(context, member);
+  const { seen } = endsOf(context.moment, id);
+  const restarts = restartsOf(context.moment, id).filter(({ mono }) => mono >= (seen[0]?.mono ?? 0));
+  const missing = findingsOf(context, ['member-down'], id);
+  return {
+    about: member,
+    confidence: 'high',
+    severity: missing.length > 0 ? undefined : 'warning',
+    headline: `${label} keeps restarting${lack === undefined ? '' : `${lack.isNow ? ':' : ', with'} ${lack.what}`}.`,
+    dont: 'take another voter down',
+    support: [...missing, ...findingsOf(context, ['member-restarted'], id)],
+    consequences: missingMember,
+    ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
+    evidence: [
+      lack?.why,
+      seen.length > 0 && endsText(context, seen),
+      lostOftenText(context, member),
+      seen.length === 0 && readingText(member, 'uptimeSeconds'),
+      restarts.length > 0 && detail(ranForText(context, member, restarts.slice(-mostRuns))),
+      access === 'down' && detail(member.sample.statusError?.text),
+    ],
+    steps: lack ? [...lack.steps, context.commands.logs(member)] : lastWordsSteps(context, member),
+  };
+}
+
+/** What to do about a process that ends by itself, by what its log says last. */
+export function lastWordsSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
+  // Without its log it ends at the first heartbeat.
+  const hasData =
+    (member.seenSeconds ?? 0) > 0 ||
+    endsOf(moment, member.id).again.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
+  return [
+    commands.logs(member),
+    onHost(member, 'df -h', 'if it says "no space left": make room'),
+    findKill(member, 'no last words: memory, or a probe'),
+    ...(hasData ? [] : [saysDataIsLost, ...rejoinSteps(view, commands, member)]),
+  ];
+}
+
+const saysDataIsLost = 'if it says "tocommit ... out of range" or "bootstrapped": data is lost';
+
+/** "its process ended 4 times in 12s". */
+export function endsText({ moment }: CauseContext, seen: readonly End[]): string {
+  const [first = moment] = seen;
+  const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
+  const often = `${howOften(seen.length)} in the last ${formatDuration(seconds)}`;
+  return seen.some(({ by }) => by === 'address')
+    ? `its address accepted connections and refused them again ${often}`
+    : `its process ended ${often}`;
+}
+
+/** What the counters of its peers tell, also of the time before we looked. */
+export function lostOftenText({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
+  const lost = lostOftenBy(moment, id);
+  return lost && `${labelById(view.members, lost.peer.id)} has lost it ${howOften(lost.times)} since its own start`;
+}
+
+const mostRuns = 5;
+
+const ranForText = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly Restart[]): string =>
+  `before that it was seen running for ${joinNames(restarts.map((restart) => formatDuration(answeredSecondsBefore(moment, id, restart))))}`;

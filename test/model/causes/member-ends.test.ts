@@ -1,0 +1,153 @@
+import { describe, expect, test } from 'vitest';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
+import { textsOf } from '../steps.ts';
+import { havingLost, memberEnds, refusing, withFree } from './troubles/member-down.ts';
+import { loud, samplesUntil, viewAfter, viewOf } from './views.ts';
+
+/** The headlines in the order in which they come, each with its second. */
+function story(samples: readonly ClusterSample[]): string[] {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const said = samples.map((sample) => [(sample.at - beginning) / 1000, diagnosisOf(monitor.push(sample)).headline]);
+  return said.filter(([, headline], at) => headline !== said[at - 1]?.[1]).map((one) => one.join(' '));
+}
+
+/** c ends at these seconds, and no sample meets it after the first. */
+const endingAt = (seconds: readonly number[]) => (at: number) => {
+  const times = seconds.filter((end) => end <= at).length;
+  return times === 0 ? {} : { a: havingLost(at, 'c', times), c: refusing };
+};
+
+const startedAt = (start: number, at: number): MemberPlan => ({
+  page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + start, process_cpu_seconds_total: at - start }),
+});
+
+const well = '0 All 3 members answer, any one of them may fail.';
+
+describe('a member that no sample meets', () => {
+  test('keeps restarting all through the growing pauses of kubelet', () => {
+    const plans = endingAt([20, 40, 80, 160, 320, 620]);
+    const said = story(Array.from({ length: 33 }, (_, at) => threeAt(at * 20, plans(at * 20), { interval: 20 })));
+    expect(said.slice(2)).toEqual(['40 c is down, and may end again at each start.', '80 c keeps restarting.']);
+  });
+
+  test('does so no more when its supervisor has given up', () => {
+    const said = story(samplesUntil(60, endingAt([4, 6, 8, 10])));
+    expect(said.slice(-2)).toEqual(['8 c keeps restarting.', '42 c is down, and may end again at each start.']);
+  });
+
+  test.each([
+    [1, 3, 'c keeps restarting.'],
+    [7, 8, 'c keeps restarting.'],
+    [1, 2, 'c is down, and may end again at each start.'],
+    [12, 12, 'c is down, and may end again at each start.'],
+    [1, 1, 'c is down.'],
+    // In an hour: that may be long ago.
+    [4, 4, 'c is down.'],
+  ])('in two samples, lost %i and then %i times: %s', (first, second, headline) => {
+    const at = (seconds: number, times: number) =>
+      threeAt(seconds, { a: havingLost(seconds, 'c', times), c: refusing }, { interval: 5 });
+    expect(diagnosisOf(viewOf([at(0, first), at(5, second)])).headline).toBe(headline);
+  });
+
+  test('is known without metrics by an address that refuses and resets in turn', () => {
+    const view = viewAfter(24, (at) => ({
+      ...{ a: { page: false }, b: { page: false } },
+      c: { ...refusing, error: at % 6 === 2 ? 'reset' : 'refused' },
+    }));
+    expect(view.causes[0]?.headline).toBe('c keeps restarting.');
+  });
+
+  test('is told how to join anew, by its whole id and only while the others have a quorum', () => {
+    const looping = endingAt([2, 4, 6, 8]);
+    const steps = textsOf(viewAfter(8, looping).causes[0]?.next).join('\n');
+    expect(steps).toContain(`etcdctl member remove ${idOf('c')}\n`);
+    expect(steps).toContain(
+      'etcdctl member add c --peer-urls=https://c:2380\nstart it with --initial-cluster-state existing',
+    );
+    expect(steps).not.toContain('start it again');
+    const alone = viewAfter(8, (at) => ({ ...looping(at), b: 'hung' }));
+    expect(textsOf(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('member remove');
+  });
+});
+
+test('a member that answers, hangs and refuses in turn is told alike, until it has run for a while', () => {
+  const plan = (at: number) => {
+    const start = Math.min(at - (at % 8), 40);
+    return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : startedAt(start, at);
+  };
+  const said = story(samplesUntil(70, (at) => ({ c: plan(at) })));
+  expect(said.slice(-2)).toEqual(['20 c keeps restarting.', well.replace('0', '54')]);
+});
+
+test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([
+  [
+    'two restarts in a row',
+    (at) => ([10, 20].includes(at) ? 'down' : startedAt(at > 20 ? 21 : at > 10 ? 11 : -99, at)),
+  ],
+  [
+    'a reboot',
+    (at) => (at < 10 || at > 22 ? startedAt(at < 10 ? -99 : 22, at) : [14, 16, 22].includes(at) ? 'hung' : 'down'),
+  ],
+  ['a way to it that breaks often', (at) => (at % 6 === 4 ? 'down' : {})],
+])('%s: it does not keep restarting', (_, plan) => {
+  expect(story(samplesUntil(40, (at) => ({ c: plan(at) }))).join()).not.toMatch(/keeps restarting|at each start/);
+});
+
+describe('what was last seen', () => {
+  test('is in the headline', () => {
+    expect(memberEnds.map((samples) => viewOf(samples).causes[0]?.headline)).toEqual([
+      'd keeps restarting.',
+      'c is down: its disk is full.',
+      'c went down with 87% of its file descriptors in use.',
+      'c went down with 98% of the memory of its host in use.',
+    ]);
+  });
+
+  test.each([
+    ['was over', { process_open_fds: 20, process_max_fds: 200 }],
+    ['was long before', {}],
+  ])('is not when it %s', (_, later) => {
+    const files = (at: number) => (at < 4 ? { process_open_fds: 190, process_max_fds: 200 } : later);
+    const view = viewAfter(70, (at) => ({ c: at < 50 ? { page: pageAfter(at, files(at)) } : 'down' }));
+    expect(view.causes[0]?.headline).toBe('c is down.');
+  });
+
+  test('of a disk counts where it cannot be seen any more, and not once there is room', () => {
+    const ended = (now: MemberPlan) => viewAfter(30, (at) => ({ c: at < 10 ? { host: withFree(2 ** 21) } : now }));
+    expect(ended(refusing).causes[0]?.headline).toBe('c went down with only 2.0M free on its disk.');
+    expect(ended({ ...refusing, host: withFree(1e10) }).causes[0]?.headline).toBe('c is down.');
+  });
+});
+
+test.each([
+  [withFree(9e9), undefined],
+  [withFree(3e8), 'warning'],
+  [withFree(1e8), 'critical'],
+  [{ ...withFree(9e9), logDiskFreeBytes: 0 }, 'critical'],
+  [{ upSeconds: 1, diskBytes: 0, diskUsedBytes: 0 }, undefined],
+])('a disk %o is %s', (host, severity) => {
+  const view = viewAfter(2, () => ({ c: { host } }));
+  expect(view.findings.find(({ check }) => check === 'disk-space')?.severity).toBe(severity);
+  expect(loud(view)).toEqual([]);
+});
+
+test('file descriptors that can no longer be counted are used up, where they were high', () => {
+  const headline = (open: number) => {
+    const files = (at: number) => (at < 4 ? { process_open_fds: open, process_max_fds: 200 } : {});
+    return diagnosisOf(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;
+  };
+  expect(headline(174)).toBe('c: no file descriptor is left; 87% were last counted.');
+  expect(headline(20)).toMatch(/^All 3 members answer/);
+});
+
+test.each([
+  [60, -4, /^c keeps restarting/],
+  [60, -40, /^All 3/],
+  [4, -4, /^All 3/],
+])('one that answers, was lost %i times in an hour and started at second %i: %s', (times, start, headline) => {
+  const view = viewAfter(4, (at) => ({ a: havingLost(at, 'c', times), c: startedAt(start, at) }));
+  expect(view.causes.find(({ cause }) => cause === 'member-down')?.headline ?? 'All 3').toMatch(headline);
+});
