@@ -79,6 +79,8 @@ export type LoadChoice = { readonly size?: LoadSize | undefined; readonly second
 export type LogChoice = {
   /** A file, or `-` for standard input. */
   readonly file?: string | undefined;
+  /** Whether nobody has said which cluster it is of: the one that was found may be another. */
+  readonly isOfAnyCluster?: boolean | undefined;
   /** How far back to read. */
   readonly sinceSeconds?: number | undefined;
 };

@@ -1,14 +1,19 @@
 import { dayTime } from '../model/basics/clock.ts';
 import { formatSeconds } from '../model/basics/format.ts';
 import { compareSeverity, type Level, type Severity } from '../model/basics/severity.ts';
+import { shortStep, stepText } from '../model/basics/step.ts';
+import { rejoinSteps } from '../model/causes/lost-data.ts';
+import { commandsFor } from '../model/commands/commands.ts';
+import type { ClusterView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
 import { nowLine, seenThen } from './now-line.ts';
 import { apiServerData, apiServerNotes, isoTime } from './server-log/api-server.ts';
 import { type Counted, exampleText } from './server-log/counted.ts';
 import { type Ending, endingText } from './server-log/ending.ts';
 import { type LogEvidence, readEvidence, slowInApiServer } from './server-log/evidence.ts';
+import type { LogKind } from './server-log/log-pattern.ts';
 import { otherError } from './server-log/pattern-of.ts';
-import type { LogKind } from './server-log/patterns.ts';
+import { dataLost } from './server-log/patterns.ts';
 import { endOf, isRecent, type LogRead, readingNotes, recentWords } from './server-log/read.ts';
 
 /** What etcd has written to its own log on this host, counted by kinds of messages; how it has ended; what was slow for the API server. */
@@ -35,7 +40,10 @@ function severityOf({ severity, often }: LogKind, { count, first, last }: Counte
 const mostErrors = 5;
 const mostEndings = 20;
 
-function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { view, log }: HostContext): Conclusion {
+function conclude({ kinds, errors, endings, apiServer, read, owner }: LogEvidence, context: HostContext): Conclusion {
+  const { log } = context;
+  const isOwn = isOfCluster(owner, context);
+  const view = isOwn ? context.view : undefined;
   const end = endOf(
     read,
     log,
@@ -55,11 +63,12 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
     );
   const { verdict, summary } = verdictOn(rows, read);
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const rowNotes = ({ pattern, severity, example, last }: Row): readonly string[] => {
+  const rowNotes = ({ pattern, severity, example, last, isRecent: isNow }: Row): readonly string[] => {
     const told = `${pattern.title}: ${pattern.means}`;
     if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
     const seen = severity === 'info' ? '' : seenThen(view, last);
-    if (pattern !== otherError) return [`${told}${seen} Example: ${exampleText(example, view)}`];
+    const steps = pattern === dataLost && isNow ? rejoinNotes(view, owner.memberId, context) : [];
+    if (pattern !== otherError) return [`${told}${seen} Example: ${exampleText(example, view)}`, ...steps];
     const each = errors
       .slice(0, mostErrors)
       .map((one) => `error, ${timesText(one.count)}: ${exampleText(one.example, view)}`);
@@ -89,7 +98,7 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
         log.file === undefined &&
         'No end of the etcd of this host was found in what systemd, the container runtime and the kernel tell; most hosts let only root read that.',
       ...readingNotes(read),
-      nowLine(view),
+      isOwn && nowLine(view),
     ],
     data: {
       lines: read.lines,
@@ -119,6 +128,26 @@ function conclude({ kinds, errors, endings, apiServer, read }: LogEvidence, { vi
       apiServer: apiServerData(apiServer),
     },
   };
+}
+
+/** A file may come from anywhere: what the members say now stands beside it only where it is theirs. */
+function isOfCluster({ memberId, clusterId }: LogEvidence['owner'], { view, log }: HostContext): boolean {
+  if (log.file === undefined) return true;
+  if (view?.members.some(({ id }) => id === memberId)) return true;
+  if (view?.clusterId !== undefined && clusterId !== undefined) return view.clusterId === clusterId;
+  return log.isOfAnyCluster !== true;
+}
+
+/** Only for a member that is still listed under the id in its log, and does not run. */
+function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly string[] {
+  const member = view?.members.find((one) => one.id === id && one.sample.status === undefined);
+  if (view === undefined || member === undefined) return [];
+  const steps = rejoinSteps(view, commandsFor(place.distribution, {}, view), member);
+  const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
+  return [
+    ...(needsExports ? ['for etcdctl below: eval "$(etcdoc env)", with the flags that reach the cluster'] : []),
+    ...steps.map((step) => stepText(shortStep(step))),
+  ];
 }
 
 function lastEndText(ending: Ending | undefined): string {

@@ -184,7 +184,8 @@ test.each([
   ],
   ['no-space', older('etcdserver: alarm NOSPACE raised by peer 2e12'), undefined],
   ['lost-leader', readLine('raft2026/12/22 07:46:45 INFO: raft.node: 2e12 lost leader bdae at term 3'), undefined],
-  ['fatal', readLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
+  ['data-lost', readLine('panic: tocommit(11) is out of range [lastIndex(9)]'), undefined],
+  ['fatal', readLine('panic: runtime error: index out of range'), undefined],
 ])('%s is known by its message', (id, line, seconds) => {
   const pattern = line && patternOf(line);
   expect(pattern?.id).toBe(id);
@@ -193,4 +194,24 @@ test.each([
 
 test('no two patterns have one id', () => {
   expect(new Set(patterns.map(({ id }) => id)).size).toBe(patterns.length);
+});
+
+test('a panic that Go prints once more counts once', async () => {
+  const said = 'tocommit(11) is out of range [lastIndex(0)]';
+  const file = write('a.log', `${linesOf([`"msg":"${said}"`]).replace('warn', 'panic')}panic: ${said}\n`);
+  expect((await run({ file }))?.summary).toBe('data lost once');
+});
+
+describe('what the members say now stands beside a file', () => {
+  const { clusterId } = healthyView();
+  test.each([
+    ['of their cluster', `,"cluster-id":"${clusterId}"`, true, true],
+    ['of no other cluster, whoever named the members', ',"cluster-id":"5"', false, false],
+    ['that names no cluster, where a person named the members', '', false, true],
+    ['that names no cluster, nowhere else', '', true, false],
+  ])('%s', async (_, field, isOfAnyCluster, isTold) => {
+    const file = write('a.log', linesOf([fsync('1.3s') + field]));
+    const result = await run({ file, isOfAnyCluster });
+    expect(JSON.stringify(result?.notes).includes('Now: ')).toBe(isTold);
+  });
 });

@@ -54,6 +54,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory in which the snapshots are');
   const earlier = flags.compare === undefined ? undefined : await earlierKeys(flags.compare);
   const { plan, thresholds } = await readConnection(flags);
+  const isNamed = plan.endpointsGiven === true || plan.srv !== undefined;
   return untilSignal(async (cancelled) => {
     const connection = await connectionOf(plan)();
     const chosen = wanted.map((one) => diagnosticFor(one, { showValue: flags.showValue === true, file }));
@@ -70,7 +71,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     const subject = {
       view,
       connection,
-      log: { file: logFile, sinceSeconds: flags.since },
+      log: { file: logFile, sinceSeconds: flags.since, isOfAnyCluster: logFile !== undefined && !isNamed },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
       earlier,

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../model/basics/format.ts';
 import { type LogLine, timeOf } from './line.ts';
-import { type LogKind, outOfMemory, serviceFailed } from './patterns.ts';
+import type { LogKind } from './log-pattern.ts';
+import { outOfMemory, serviceFailed } from './patterns.ts';
 
 /** What somebody who saw it tells of one end of etcd's process. */
 export type Witness = {

@@ -4,8 +4,8 @@ import { type Counted, oneLine, together } from './counted.ts';
 import { type Ending, endingsOf, endingText, type Witness, witnessIn, witnessOf } from './ending.ts';
 import { readHostEndings } from './host-endings.ts';
 import type { LogLine } from './line.ts';
+import type { LogKind } from './log-pattern.ts';
 import { otherError, patternOf, secondsIn } from './pattern-of.ts';
-import type { LogKind } from './patterns.ts';
 import { type LogRead, type Reading, readServerLog, sinceOf } from './read.ts';
 
 /** What etcd's log tells, and beside it systemd, the container runtime, the kernel and the API server. */
@@ -16,7 +16,11 @@ export type LogEvidence = {
   readonly endings: readonly Ending[];
   readonly apiServer: ApiServerRead;
   readonly read: LogRead;
+  /** The member that wrote it last, and its cluster, where lines name them. */
+  readonly owner: Owner;
 };
+
+type Owner = { readonly memberId?: string | undefined; readonly clusterId?: string | undefined };
 
 export const slowInApiServer: LogKind = {
   id: 'api-server-slow',
@@ -41,9 +45,15 @@ export async function* readEvidence(reading: Reading): AsyncGenerator<Progress, 
     if (one !== undefined && (one.at ?? since) >= since && witnesses.length < mostWitnesses) witnesses.push(one);
   };
   const apiServerLog = createApiServerLog(reading);
+  let owner: Owner = {};
+  let before: LogLine | undefined;
   const take = (line: LogLine) => {
+    owner = ownerAfter(owner, line);
+    // Go prints once more what etcd has logged as its panic.
+    const isRepeated = before?.level === 'fatal' && line.message === `panic: ${before.message}`;
+    before = line;
     const pattern = patternOf(line);
-    if (pattern === undefined) return;
+    if (pattern === undefined || isRepeated) return;
     const witness = witnessOf(line, pattern);
     if (witness === undefined) count(pattern, oneLine(line, secondsIn(pattern, line)));
     else hear(witness);
@@ -65,8 +75,19 @@ export async function* readEvidence(reading: Reading): AsyncGenerator<Progress, 
   for (const { longestSeconds: seconds, ...slow } of apiServer.slow)
     count(slowInApiServer, { ...slow, seconds, example: lineOf(nameOf(slow), slow.last) });
   const read = { ...own, notes: [...own.notes, ...problems] };
-  return { kinds, errors: [...errors.values()].toSorted((a, b) => b.count - a.count), endings, apiServer, read };
+  return { kinds, errors: [...errors.values()].toSorted((a, b) => b.count - a.count), endings, apiServer, read, owner };
 }
+
+function ownerAfter(owner: Owner, { fields, message }: LogLine): Owner {
+  const [, member, cluster] = namesOwner.exec(message) ?? [];
+  const memberId = fields['local-member-id'] ?? member ?? bootstrapped.exec(fields.error ?? message)?.[1];
+  const clusterId = fields['cluster-id'] ?? cluster;
+  if (memberId === undefined && clusterId === undefined) return owner;
+  return { memberId: memberId ?? owner.memberId, clusterId: clusterId ?? owner.clusterId };
+}
+
+const namesOwner = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster ([0-9a-f]+)/;
+const bootstrapped = /member ([0-9a-f]{1,16}) has already been bootstrapped/;
 
 /** What a line says without its numbers, addresses and ids. */
 const gistOf = ({ message, fields }: LogLine): string =>

@@ -1,6 +1,7 @@
 import { parseDuration } from '../../text/duration.ts';
 import type { LogLine } from './line.ts';
-import { type LogPattern, patterns } from './patterns.ts';
+import type { LogPattern } from './log-pattern.ts';
+import { patterns } from './patterns.ts';
 import { requestIn } from './request.ts';
 
 /** Any other message with which etcd ends. */

@@ -1,25 +1,5 @@
-import type { Severity } from '../../model/basics/severity.ts';
-
-/** A kind of message that says something of the health of etcd. */
-export type LogPattern = {
-  readonly id: string;
-  readonly title: string;
-  /** What the message says, in the form of 3.4 and later or in the older one. */
-  readonly says: RegExp;
-  readonly severity: Severity;
-  /** The fields that may have the duration, and where the older form has it in the message. The first of at least so many seconds counts. */
-  readonly took?: { readonly fields: readonly string[]; readonly text?: RegExp; readonly least?: number } | undefined;
-  /** From so many on it is a warning, when there are no more minutes than this between them. */
-  readonly often?: { readonly times: number; readonly minutes: number } | undefined;
-  /** What it means, and what to do. */
-  readonly means: string;
-};
-
-/** What a row of the result stands for, whether a message or something else shows it. */
-export type LogKind = Omit<LogPattern, 'says'>;
-
-/** One expression for several. */
-const anyOf = (...parts: readonly RegExp[]): RegExp => new RegExp(parts.map(({ source }) => source).join('|'), 'i');
+import { connectionPatterns } from './connection-patterns.ts';
+import { anyOf, type LogPattern } from './log-pattern.ts';
 
 export const outOfMemory: LogPattern = {
   id: 'out-of-memory',
@@ -38,6 +18,15 @@ export const serviceFailed: LogPattern = {
   means: 'The service ended otherwise than by a stop in order. Why, its last lines before say.',
 };
 
+export const dataLost: LogPattern = {
+  id: 'data-lost',
+  title: 'data lost',
+  says: /tocommit\(\d+\) is out of range|has already been bootstrapped/,
+  severity: 'critical',
+  means:
+    'The others know this member with data that it has no more: its data directory is new, another one, or an older copy. No start mends that. Look for the one that it had: --data-dir, a volume that is not mounted. Without that one it has to leave the cluster and join anew, with --initial-cluster-state existing.',
+};
+
 /** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
 export const patterns: readonly LogPattern[] = [
   {
@@ -47,6 +36,15 @@ export const patterns: readonly LogPattern[] = [
     severity: 'critical',
     means:
       'The file system of the data directory is full and etcd cannot write its log. Make room there; delete nothing below member/.',
+  },
+  dataLost,
+  {
+    id: 'open-files',
+    title: 'too many open files',
+    says: /too many open files/i,
+    severity: 'critical',
+    means:
+      'Its file descriptors are used up: it takes no connection, and ends when it needs a file. Raise the limit (LimitNOFILE). Who has the connections: etcdoc diagnose clients.',
   },
   {
     id: 'damaged-file',
@@ -166,7 +164,7 @@ export const patterns: readonly LogPattern[] = [
     says: /lost leader \w+ at term/i,
     severity: 'warning',
     means:
-      'The leader has handed over, or no heartbeat came from it for the election timeout. Until the next one is elected nothing is written.',
+      'The leader has handed over, or no heartbeat came from it for the election timeout. Writes through this member wait until it has a leader again. If the others have kept theirs, look at the way between them, and see that --heartbeat-interval and --election-timeout are the same on all.',
   },
   {
     id: 'lost-quorum',
@@ -176,37 +174,7 @@ export const patterns: readonly LogPattern[] = [
     means:
       'It led, and heard nothing of half of the voters or more for the election timeout. Until a leader is elected nothing is written.',
   },
-  {
-    id: 'tls-refused',
-    title: 'TLS refused',
-    // Who hangs up was not refused: the check of a load balancer, or a client that has its answer from another member.
-    says: /(?:rejected connection|TLS handshake error)(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
-    severity: 'warning',
-    means:
-      'Somebody connected without a certificate that etcd accepts, or without TLS: a client with an old certificate, or a port scan.',
-  },
-  {
-    id: 'network-full',
-    title: 'message dropped',
-    says: /dropped (?:internal )?raft message|sending buffer is full/i,
-    severity: 'warning',
-    means:
-      'Messages to a peer were thrown away as they could not be sent fast enough: the peer hangs, or the network is overloaded.',
-  },
-  {
-    id: 'peer-lost',
-    title: 'peer not reached',
-    says: /became inactive|failed to reach the peer ?URL|prober detected unhealthy|health check for peer .* could not connect/i,
-    severity: 'warning',
-    means: 'A peer did not answer. Whether it runs, and whether the peer port can be reached: etcdoc diagnose network.',
-  },
-  {
-    id: 'not-published',
-    title: 'no quorum at the start',
-    says: /failed to publish local member|publish error/i,
-    severity: 'warning',
-    means: 'After its start the member could not write its name to the cluster within the time: there was no leader.',
-  },
+  ...connectionPatterns,
   {
     id: 'snapshot',
     title: 'snapshot sent or received',
@@ -236,6 +204,6 @@ export const patterns: readonly LogPattern[] = [
     severity: 'info',
     often: { times: 4, minutes: 10 },
     means:
-      'Each start of the process. More than one that nobody asked for means that it ends by itself: see the lines before.',
+      'Each start of the process. Where nobody asked for them, its last lines before say why it ended. Without last words it was killed from outside: for memory (dmesg | grep -i oom), or after a probe that failed.',
   },
 ];

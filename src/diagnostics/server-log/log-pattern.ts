@@ -1,0 +1,23 @@
+import type { Severity } from '../../model/basics/severity.ts';
+
+/** A kind of message that says something of the health of etcd. */
+export type LogPattern = {
+  readonly id: string;
+  readonly title: string;
+  /** What the message says, in the form of 3.4 and later or in the older one. */
+  readonly says: RegExp;
+  readonly severity: Severity;
+  /** The fields that may have the duration, and where the older form has it in the message. The first of at least so many seconds counts. */
+  readonly took?: { readonly fields: readonly string[]; readonly text?: RegExp; readonly least?: number } | undefined;
+  /** From so many on it is a warning, when there are no more minutes than this between them. */
+  readonly often?: { readonly times: number; readonly minutes: number } | undefined;
+  /** What it means, and what to do. */
+  readonly means: string;
+};
+
+/** What a row of the result stands for, whether a message or something else shows it. */
+export type LogKind = Omit<LogPattern, 'says'>;
+
+/** One expression for several. */
+export const anyOf = (...parts: readonly RegExp[]): RegExp =>
+  new RegExp(parts.map(({ source }) => source).join('|'), 'i');
