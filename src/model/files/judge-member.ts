@@ -29,6 +29,8 @@ export function judgeMember(member: StoredMember): FileJudgement {
   if (level === 'critical') return { level, headline: 'This member cannot start from these files.', notes };
   if (both === undefined)
     return { level: 'unknown', headline: 'It cannot be told whether this member can start from these files.', notes };
+  if (holdsNothing(both))
+    return { level, headline: 'These files hold nothing of the cluster: no entry, and no member.', notes };
   const lock = both.database.lock ?? both.log.lock;
   if (lock !== undefined || both.database.changed) return running(both, lock, notes);
   return { level, headline: `This member can start: ${readyText(both)}.`, notes };
@@ -88,8 +90,18 @@ const isAhead = (both: Both): boolean =>
   brokenRecord(both.log.broken) === undefined &&
   (both.database.index ?? 0) > Math.max(both.log.last ?? 0, startOf(both));
 
+/** The first entries of every cluster name its members: these files are of a start that got none of them. */
+const holdsNothing = ({ database, log }: Both): boolean =>
+  log.entries === 0 && !log.snapshots.some((index) => index > 0) && database.members.length === 0;
+
 /** ★ How the files must fit each other. */
 const rules: readonly FileRule<Both>[] = [
+  (both) =>
+    holdsNothing(both) && {
+      severity: 'warning',
+      text: 'That is in order only for a member that was just added. One that has run before has lost its data, and ends at each start with "tocommit ... is out of range": look for the directory that it had, or a volume that is not mounted. The steps below are for data that is gone for good.',
+      steps: replaceMember(both.log.memberId),
+    },
   (both) => {
     const next = nextAfter(startOf(both), both.log);
     return (
