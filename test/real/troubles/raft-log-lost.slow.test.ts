@@ -1,0 +1,61 @@
+import { rmSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { runProgram } from '../../cli/program.ts';
+import { startCluster } from '../../lab/cluster.ts';
+import { kill9 } from '../../lab/faults.ts';
+import { someFollower } from '../../lab/leadership.ts';
+import { launchMember, untilReady } from '../../lab/member.ts';
+import { supervise } from '../../lab/supervisor.ts';
+import { eventually } from '../../lab/wait.ts';
+import { programsInPath } from '../programs-in-path.ts';
+import { runLine } from '../run-line.ts';
+
+test('a member without its log keeps restarting, and is a member again after the printed steps', async () => {
+  const cluster = await startCluster({ members: 3, version: '3.5', tls: 'mtls' });
+  onTestFinished(cluster.stop);
+  const member = await someFollower(cluster);
+  const other = cluster.members.find((one) => one !== member);
+  const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
+  const flags = [
+    '--endpoints',
+    other?.clientUrl ?? '',
+    '--cacert',
+    ca,
+    '--cert',
+    cert,
+    '--key',
+    key,
+    '--daemon-port',
+    '0',
+  ];
+  await other?.api.put('kept', 'yes');
+  await kill9(member);
+  rmSync(member.dataDir, { recursive: true });
+  const stop = supervise(cluster, member, 500);
+  onTestFinished(stop);
+
+  const keepsRestarting = async () => {
+    const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
+    return stdout.includes(`\n${member.name} keeps restarting. `) ? stdout : undefined;
+  };
+  const report = await eventually(keepsRestarting, { timeoutMs: 40_000, what: 'the headline' });
+  await stop();
+  await kill9(member);
+  const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
+  expect(logs.stdout).toMatch(/^CRIT logs: data lost /);
+  expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files hold nothing/);
+
+  const commandsIn = (text: string) =>
+    text.replaceAll(/ ?\\\n */g, ' ').match(/ETCDCTL_\w+=.* etcdctl member .*/g) ?? [];
+  expect(commandsIn(report)).toHaveLength(2);
+  for (const command of commandsIn(report))
+    expect(logs.stdout).toContain(`- ${command.replace(/^.* (?=etcdctl)/, '')}\n`);
+  rmSync(member.dataDir, { recursive: true });
+  const env = { PATH: await programsInPath(cluster.directory, member.version) };
+  for (const command of commandsIn(report)) expect(await runLine(command, env), command).toMatchObject({ code: 0 });
+  const [, initialCluster = ''] =
+    /--initial-cluster-state\s+existing\s+and\s+--initial-cluster\s+(\S+)/.exec(report) ?? [];
+  await launchMember(member, { initialCluster, state: 'existing' });
+  await untilReady([member]);
+  await eventually(async () => (await member.api.status()).revision > 1n, { what: 'its data' });
+});
