@@ -29,7 +29,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     says: new RegExp(`(?:${ofPeers}).*(?:x509: |remote error: tls: )`),
     severity: 'warning',
     means:
-      'One member does not accept the peer certificate of another; with "remote error" it is that of this one, and the log of the other says why. Look at its addresses, its usage, its end and its CA: --peer-cert-file, --peer-trusted-ca-file.',
+      'One member does not accept the peer certificate of another; with "remote error" it is that of this one, and the log of the other says why. Look at its addresses, its usage, its end and its CA.',
   },
   {
     id: 'tls-refused',

@@ -73,13 +73,13 @@ export function lastWordsSteps({ commands, view, moment }: CauseContext, member:
     endsOf(moment, member.id).again.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
   return [
     commands.logs(member),
-    onHost(member, 'df -h', 'if it says "no space left": make room'),
+    onHost(member, 'df -h', 'on "no space left": make room'),
     findKill(member, 'no last words: memory, or a probe'),
     ...(hasData ? [] : [saysDataIsLost, ...rejoinSteps(view, commands, member)]),
   ];
 }
 
-const saysDataIsLost = 'if it says "tocommit ... out of range" or "bootstrapped": data is lost';
+const saysDataIsLost = 'if its log has "tocommit" or "bootstrapped", it has lost its data';
 
 /** "its process ended 4 times in 12s". */
 export function endsText({ moment }: CauseContext, seen: readonly End[]): string {
