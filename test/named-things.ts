@@ -75,6 +75,9 @@ const otherFlags = new Set([
   ...['--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl
   ...['--learner', '--peer-urls'],
+  // etcdutl, talosctl, k0s, cluster-backup.sh of OpenShift, docker, grep
+  ...['--bump-revision', '--mark-compacted', '--graceful', '--reboot', '--system-labels-to-wipe', '--recover-from'],
+  ...['--recover-skip-hash-check', '--save-path', '--role', '--force', '--cpus', '--include'],
   // k3s, rke2
   ...['--cluster-reset', '--kubeconfig'],
   ...['--physical', '--prefix', '--rev', '--since', '--name', '--tail', '--raw', '--skip-hash-check'],

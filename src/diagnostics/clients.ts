@@ -59,6 +59,17 @@ export const clients: Diagnostic = {
     const refusals = { counted: context.view ? countedRefusals(context.view) : [], logged: refused.groups() };
     return conclude({ connections, byClient: byClient.groups(), byResource, apiServer, refusals, read }, context);
   },
+  elsewhere(view, why) {
+    const refusals = { counted: countedRefusals(view), logged: [] };
+    const refused = refusedSummary(refusals, view);
+    if (refused === undefined) return undefined;
+    return {
+      verdict: 'unknown',
+      summary: `${refused}; who is connected is not known: ${why}`,
+      notes: refusalNotes(refusals, view),
+      data: { refused: refusals.counted },
+    };
+  },
 };
 
 /** etcd connects to itself, to pass on the requests that come as JSON. In K3s that process is the API server too, which is a client. */

@@ -154,7 +154,13 @@ export type Diagnostic = DiagnosticEntry &
         readonly asks?: Asks<MembersSubject>;
       })
     | (Writes & { readonly needs: 'members'; readonly run: Run<WritingContext>; readonly asks: Asks<MembersSubject> })
-    | (Reads & { readonly needs: 'host'; readonly run: Run<HostContext>; readonly asks?: Asks<HostSubject> })
+    | (Reads & {
+        readonly needs: 'host';
+        readonly run: Run<HostContext>;
+        readonly asks?: Asks<HostSubject>;
+        /** What it can tell where the etcd that is asked is not known on this host, and why it is not. */
+        readonly elsewhere?: (view: ClusterView, why: string) => Conclusion | undefined;
+      })
     | (Writes & { readonly needs: 'host'; readonly run: Run<HostContext>; readonly asks: Asks<HostSubject> })
     | (Reads & { readonly needs: 'nothing'; readonly run: Run<Pick<HostContext, 'signal'>> })
   );

@@ -52,7 +52,8 @@ async function planOf(
     const place = await placeOf(connection, view?.clusterId);
     // What a person names is read wherever etcd is.
     if (place.why !== undefined && log.file === undefined && backups === undefined) {
-      const result = Promise.resolve(notKnown(place.why));
+      const told = view && diagnostic.effect === 'read' ? diagnostic.elsewhere?.(view, place.why) : undefined;
+      const result = Promise.resolve(told ?? notKnown(place.why));
       return { question: undefined, run: () => withResult(diagnostic, result) };
     }
     const subject: HostSubject = { view, place, log, backups };

@@ -11,7 +11,7 @@ import type { Ended } from '../cli/program.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { currentLeader } from '../lab/leadership.ts';
-import { addLearner, endRemoved } from '../lab/membership.ts';
+import { addLearner, endRemoved, removeMember } from '../lab/membership.ts';
 import { eventually } from '../lab/wait.ts';
 import { incidents } from '../model/causes/incidents.ts';
 import { viewOf } from '../model/causes/views.ts';
@@ -32,6 +32,8 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
   // etcdctl has it since 3.6, of which there is no package.
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
+  // Printed for after a restore; here the member is still there. test/real/scenarios/lost-for-good.test.ts adds it.
+  [' member add a --learner', { stderr: expect.stringContaining('Peer URLs already exists') }],
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   ['^etcdoc diagnose clients', { code: 3, stdout: expect.stringContaining('nothing listens on port 2379 here') }],
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining('the data directory of etcd was not found') }],
@@ -100,6 +102,8 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     if (/ compaction |etcdoc (rescue|defrag|compact)\b/.test(command)) await writeMuch();
     const removed = command.includes(' member remove ') && cluster.members.find(({ name }) => name === 'late');
     if (removed) await endRemoved(cluster, removed);
+    const promoted = command.includes(' member promote ') && cluster.members.find(({ name }) => name === 'late');
+    if (promoted) await removeMember(cluster, promoted);
     if (adds) await removeLearners();
   }
 
@@ -131,9 +135,9 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
     }
   });
 
-  test('these were all commands of etcdctl, but for one that only a finding prints', () => {
+  test('these were all commands of etcdctl', () => {
     const said = [...ran].join('\n');
-    expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual(['member promote']);
+    expect(etcdctlCommands.filter((command) => !said.includes(` ${command}`))).toEqual([]);
     for (const [program, how] of Object.entries(programs)) if (how === 'run') expect(said).toContain(program);
   });
 });

@@ -13,7 +13,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
     ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    on cp-2: etcdoc diagnose disk'],
     ['member-killed', 16, /^AT RISK {2}cp-1 does not answer/, 'do    on cp-1: ps -fC etcd'],
-    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    on cp-1: ps -fC etcd'],
+    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    cp-3 still has all its data'],
     ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    etcdoc rescue nospace'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));

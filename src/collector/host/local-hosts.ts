@@ -1,18 +1,20 @@
 import { isDue } from '../../model/basics/due.ts';
 import { startedAt } from '../../model/history/process-start.ts';
 import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts';
+import { isLate } from '../../model/sample/lateness.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { type ConnectionHere, placeIn } from '../write-log/connection-here.ts';
 import { createDisksAtRest } from './disks-at-rest.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
 import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
-import { etcdProcesses, type RunsHere, runsHere } from './member-process.ts';
+import { etcdProcesses, listensHere, type RunsHere, runsHere } from './member-process.ts';
 import { limitFileOf, type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
 
 /** What is known of one run of a member, which its start tells from the others. */
 type Run = {
-  readonly startedAt: number;
+  /** Undefined until its metrics page has come. */
+  readonly startedAt: number | undefined;
   here: RunsHere | undefined;
   disk?: MemberDisk | undefined;
   measured?: Measured;
@@ -36,6 +38,10 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     const looks = members.map(async (member) => {
       const page = member.metrics?.relay === undefined ? member.metrics : undefined;
       const at = page && startedAt(page.set);
+      if (!runs.has(member.id) && member.metrics === undefined && isLate(member)) {
+        processes ??= etcdProcesses(host);
+        runs.set(member.id, { startedAt: undefined, here: await listensHere(host, processes, member) });
+      }
       if (page === undefined || at === undefined || runs.get(member.id)?.startedAt === at) return;
       processes ??= etcdProcesses(host);
       runs.set(member.id, { startedAt: at, here: await runsHere(host, processes, member, page) });
@@ -51,7 +57,8 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     return { mono, space: run.disk ? spaceNumbers(run.disk) : {}, limitFile };
   };
 
-  const hostOf = ({ id }: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
+  const hostOf = (member: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
+    const { id } = member;
     const run = runs.get(id);
     if (run?.here === undefined) return undefined;
     const known = run.here.process;
@@ -62,6 +69,9 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     }
     if (isDue(sample.mono, run.measured?.mono, measureEverySeconds, sample.intervalSeconds))
       run.measured = measure(run, id, sample.mono);
+    // It may have got a CPU limit a moment ago.
+    else if (now && run.measured && isLate(member))
+      run.measured = { ...run.measured, limitFile: limitFileOf(host, now.pid) };
     const own = now && {
       etcdStartSeconds: now.startTicks / ticksPerSecond,
       ...processNumbers(host, now, { limitFile: run.measured?.limitFile, swapUsedBytes: machine.swapUsedBytes }),

@@ -4,7 +4,7 @@ import { readFlags } from '../discovery/command-line.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { ownAddressesOf } from '../discovery/own-addresses.ts';
 import { processIds } from '../discovery/processes.ts';
-import { listeningSockets } from '../discovery/tcp-table.ts';
+import { type LocalAddress, listeningSockets } from '../discovery/tcp-table.ts';
 import { namedCount, ticksPerSecond } from './kernel-files.ts';
 import { type ProcessStat, processStat } from './process-numbers.ts';
 
@@ -40,6 +40,17 @@ export async function runsHere(
   return { process: possible.length === 1 ? possible[0] : undefined };
 }
 
+/** The same of a member whose metrics page does not come in time: one of `processes` listens at its endpoint. */
+export async function listensHere(
+  host: HostFiles,
+  processes: readonly ProcessStat[],
+  { endpoint }: MemberSample,
+): Promise<RunsHere | undefined> {
+  const sockets = processes.length === 0 ? [] : socketsAt(await ownAddressesAt([endpoint]));
+  const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => hasOpen(host, pid, sockets));
+  return process && { process };
+}
+
 function startedWith(host: HostFiles, { set }: MetricsSample): (one: ProcessStat) => boolean {
   const [bootSeconds, at] = [namedCount(host.text('/proc/stat'), 'btime'), startedAt(set)];
   if (bootSeconds === undefined || at === undefined) return () => false;
@@ -56,15 +67,21 @@ async function listensUnseen(host: HostFiles, { peerUrls }: MemberSample, page: 
   if (processStat(host, 2)?.name === 'kthreadd') return false;
   const addresses = await ownAddressesAt([page.from]);
   if (addresses.length === 0 || (peerUrls.length > 0 && (await ownAddressesAt(peerUrls)).length === 0)) return false;
-  const sockets = ['tcp', 'tcp6']
+  const sockets = socketsAt(addresses);
+  return sockets.length > 0 && !processIds(host).some((pid) => hasOpen(host, pid, sockets));
+}
+
+/** The sockets that listen at these addresses, by the names that open files have. */
+const socketsAt = (addresses: readonly LocalAddress[]): readonly string[] =>
+  ['tcp', 'tcp6']
     .flatMap((table) => [...listeningSockets(`/proc/self/net/${table}`)])
     .filter(({ local }) =>
       addresses.some(({ address, port }) => port === local.port && [address, '0.0.0.0', '::'].includes(local.address)),
     )
     .map(({ inode }) => `socket:[${inode}]`);
-  const listens = (pid: number) => openFilesOf(host, pid).some((file) => sockets.includes(file));
-  return sockets.length > 0 && !processIds(host).some(listens);
-}
+
+const hasOpen = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
+  openFilesOf(host, pid).some((file) => sockets.includes(file));
 
 const lookUpMs = 300;
 

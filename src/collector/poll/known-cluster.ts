@@ -107,7 +107,11 @@ export function createKnownCluster(given: readonly string[], expand: boolean) {
           return [{ endpoint, error: { kind: 'cluster-mismatch', text: shorten(text) }, cluster: otherAt(endpoint) }];
         }
         if (ownerOf(endpoint) !== undefined) return [];
-        return [failures.get(endpointKey(endpoint)) ?? []].flat();
+        const failure = failures.get(endpointKey(endpoint));
+        if (failure !== undefined || clusterId === undefined) return [failure ?? []].flat();
+        const id = answers.get(endpointKey(endpoint))?.memberId;
+        if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has given no answer yet' } }];
+        return [{ endpoint, error: { kind: 'other', text: `answered as ${id}, which is not in the member list` } }];
       }),
     /** One sentence when the cluster has more members than are polled. */
     problem: () =>

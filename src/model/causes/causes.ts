@@ -39,6 +39,7 @@ import { wentBack } from './went-back.ts';
 export const causes: readonly CauseRow[] = [
   certificate,
   peerCertificate,
+  busyHost,
   memberStarting,
   noAnswer,
   addressUnknown,
@@ -55,7 +56,6 @@ export const causes: readonly CauseRow[] = [
   memberDown,
   dataDiffers,
   quotaExhausted,
-  busyHost,
   slowDisk,
   slowNetwork,
   learnerStalled,

@@ -16,7 +16,8 @@ export const quorumLost: CauseRow = {
     const support = findingsOf(context, ['quorum-lost']);
     const voters = context.view.members.filter(({ sample }) => !isLearner(sample));
     const gone = voters.filter(({ access }) => access === 'down');
-    if (support.length === 0 || gone.length === 0) return [];
+    // Where only voters are missing that have never started, never-started and cluster-mismatch tell what helps.
+    if (support.length === 0 || gone.every(({ role }) => role === 'unstarted')) return [];
     const { needed } = context.view.quorum;
     const left = voters.length - gone.length;
     const missing = needed - left;

@@ -162,7 +162,7 @@ const badges: readonly BadgeRow[] = [
     // A moment later it is known whether the quorum is lost, or that a leader is there which only others reach.
     holds: ({ clusterId, members, quorum: { healthy: well, needed } }) =>
       clusterId !== undefined && well < needed && !members.some(({ sample }) => isHidden(sample)),
-    explainedBy: ['certificate', 'partition'],
+    explainedBy: ['certificate', 'partition', 'busy-host'],
     tellsItself: true,
     headline: ({ quorum: { healthy: well, voters, needed } }) =>
       `Only ${well} of ${voters} voters ${well === 1 ? 'answers and sees' : 'answer and see'} a leader, ${needed} are needed.`,

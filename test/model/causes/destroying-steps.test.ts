@@ -54,7 +54,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['and empty the data directory of that one: no key was ever written to it (revision 1)', 'it names the place'],
   ['then add it again, with an empty data directory: the voters have all data', 'a learner has a copy'],
   // A snapshot that is restored
-  ['Save that, and restore no older snapshot', 'the voter that is left has the newest data'],
+  ['has, and restore no older snapshot', 'the voter that is left has the newest data, which is saved first'],
   ['snapshot restore backup.db ', 'into a new directory'],
   [
     'Only when their data is gone for good, take a snapshot of a voter that is left, and restore that one',
@@ -62,6 +62,12 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ],
   ['restore a snapshot only when there are too few of them, and first a new one', 'the newest data'],
   ['server --cluster-reset', 'the step before says when'],
+  ['once with --force-new-cluster, then take that flag out again', 'the steps before say when, and save the data'],
+  ['--system-labels-to-wipe=EPHEMERAL', 'the steps before say when, save the data and prove that the file is whole'],
+  ['mv $', 'a directory is renamed, after the condition and the snapshot'],
+  ['k0s restore ARCHIVE && k0s start', 'the archive was made of the voter that is left, a step before'],
+  ['/usr/local/bin/quorum-restore.sh', 'it keeps the data of that node'],
+  ['then cluster-restore.sh DIR as its guide says', 'of a backup that is made just then'],
   // Data of clients
   ['delete what is not needed', 'only its owner can say what that is'],
   ['Remove them with etcdctl del --prefix', 'the keys of etcdoc itself'],
@@ -80,6 +86,8 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['keep the old one until it is certain that the others have all data', warns],
   ['Try a restore from time to time, on another host', 'on another host'],
   ['a restore loses them', noStep],
+  ['may have been started with --force-new-cluster', noStep],
+  ['grep -o force-new-cluster', 'it only looks'],
   ['--force-new-cluster can ruin a member', warns],
   ['any user can delete keys and change users', noStep],
   ['and back: a rule may drop one direction', noStep],

@@ -86,3 +86,12 @@ test.each(versions)("etcd %s: clients without the right user are told, and etcdo
   expect(said).not.toContain('unknown.1');
   expect(said).not.toMatch(/127\.0\.0\.1 etcd /);
 });
+
+test('the refusals of all members are told also where the host of none is at hand', async () => {
+  const cluster = await lab.cluster({ members: 3 });
+  const { api, name } = memberAt(cluster, 1);
+  await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();
+  const endpoints = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
+  const { stdout } = await runProgram(['diagnose', 'clients', ...endpoints]);
+  expect(stdout).toContain(`${name} has refused Put once: "etcdserver: request is too large".`);
+});
