@@ -61,7 +61,7 @@ function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = diagnosisOf(view);
   if (!isStale(view, facts)) return diagnosis;
   const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is too old to tell.' } as const);
-  if (diagnosis.badge.level !== 'ok') return { ...diagnosis, goOn };
+  if (diagnosis.badge.level !== 'ok' && diagnosis.badge.word !== 'NOTICE') return { ...diagnosis, goOn };
   const headline = 'All was well in the last sample; how it is now is not known.';
   return {
     ...diagnosis,

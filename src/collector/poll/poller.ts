@@ -1,4 +1,5 @@
 import { wantedFamilies } from '../../model/metrics/registry.ts';
+import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
 import { createScraper } from '../metrics/scrape.ts';
@@ -108,8 +109,14 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
 
   const getsNoPassword = ({ endpoint }: EtcdClient) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
 
+  /** The ids of the members that saw no leader in the last sample. */
+  let withoutLeader: ReadonlySet<string> = new Set();
+
   const listSources = () => {
-    const answering = readers().map((reader) => reader.client);
+    // One that sees no leader may have been removed without knowing it.
+    const answering = readers()
+      .toSorted((a, b) => Number(withoutLeader.has(a.id)) - Number(withoutLeader.has(b.id)))
+      .map((reader) => reader.client);
     // Newer servers give the list only to clients with a token.
     const inOrder = answering.toSorted((a, b) => Number(getsNoPassword(a)) - Number(getsNoPassword(b)));
     return inOrder.length > 0 ? inOrder : endpoints.map(client);
@@ -143,7 +150,8 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
       await Promise.all([identified, findCluster(endpoints, asking)]);
       // However long finding the cluster took: a healthy member is not to be called hung for it.
       await polls.poll({ ...limits, deadlineAt: performance.now() + usualMs }, samples);
-      if (cluster.clusterId() === undefined) return sampleWithoutCluster(at, mono, intervalSeconds, deadlineAt);
+      if (cluster.clusterId() === undefined)
+        return sampleWithoutCluster(at, mono, intervalSeconds, Math.max(deadlineAt, performance.now() + usualMs / 2));
     } else {
       await Promise.all([
         identifyEndpoints(cluster.withoutOwner(), asking),
@@ -155,6 +163,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     }
     await polls.searchSharedAddresses(samples, usualMs);
     const polled = await withUnknownAddresses(cluster.members().flatMap(({ id }) => samples.get(id) ?? []));
+    withoutLeader = new Set(polled.flatMap((one) => (seesLeader(one) === false ? one.id : [])));
     const answering = readers();
     if (!statusOnly) linearizable.readIfDue(answering);
     polls.closeUnused();

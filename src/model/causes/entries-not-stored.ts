@@ -1,6 +1,7 @@
-import { formatBytes, formatDuration, namesOf } from '../basics/format.ts';
+import { formatBytes, namesOf } from '../basics/format.ts';
 import { type Optional, onHost, type Step } from '../basics/step.ts';
 import { pingLarge } from '../commands/endpoint.ts';
+import { lastedAt } from '../history/lasted.ts';
 import { evaluateCounter, metricContextAt } from '../metrics/evaluation.ts';
 import { otherVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
@@ -34,7 +35,7 @@ function oneMember(context: CauseContext, member: MemberView): PossibleCause {
   const { quorum, members } = context.view;
   const standstill = member.readings.standstillSeconds.value ?? 0;
   const found = whyNotStored(context, member, standstill);
-  const seconds = formatDuration(standstill);
+  const seconds = lastedAt(context.moment, standstill);
   const others = otherVoters(members, member);
   return {
     about: member,

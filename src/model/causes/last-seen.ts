@@ -40,6 +40,18 @@ export function lackOf({ moment }: CauseContext, member: MemberView): Lack | und
   return memory >= mostMemoryRatio ? lackOfMemory(member, memory) : undefined;
 }
 
+/** Of several members that are gone: what those lacked that refuse connections, as reasons, and the steps for the first of them. */
+export function lacksOf(context: CauseContext, gone: readonly MemberView[]) {
+  const lacks = gone.flatMap((member) => {
+    const lack = member.sample.statusError?.kind === 'refused' ? lackOf(context, member) : undefined;
+    return lack ? { ...lack, label: member.label } : [];
+  });
+  return {
+    reasons: lacks.map(({ label, isNow, what }) => (isNow ? `${label}: ${what}` : `${label} went down with ${what}`)),
+    steps: lacks[0]?.steps ?? [],
+  };
+}
+
 /** Shows whether the kernel has ended a process for want of memory. */
 export const findKill = (member: MemberView, remark: string): Step => onHost(member, 'dmesg | grep -i oom', remark);
 

@@ -14,8 +14,6 @@ import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.ts';
 
-export { restart } from './restart.ts';
-
 /** A planned restart takes less than this; a longer absence is treated as a failure. */
 const restartGraceSeconds = 15;
 /** A busy process may stay silent for this long. */

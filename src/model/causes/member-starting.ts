@@ -4,6 +4,7 @@ import { onHost, type Step } from '../basics/step.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { hostIn, portOf } from '../commands/endpoint.ts';
+import { keepsRestarting } from '../history/member-ends.ts';
 import { trueForSeconds } from '../history/member-state.ts';
 import { seesLeader } from '../sample/access.ts';
 import { isRebooting } from '../view/reboots.ts';
@@ -64,8 +65,9 @@ export const memberStarting: CauseRow = {
 };
 
 /** Without a member list a metrics page that tells of a start belongs to the endpoint that is silent, where that is one. */
-function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
-  if (member) return member.health === 'STARTING' && !isRebooting({ findings }, member);
+function isWaiting({ view, findings, moment }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
+  if (member)
+    return member.health === 'STARTING' && !isRebooting({ findings }, member) && !keepsRestarting(moment, member.id);
   if (waitsForPeers(peerPort)) return true;
   const starting = view.members.filter(({ health }) => health === 'STARTING');
   return (

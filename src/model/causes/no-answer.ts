@@ -6,6 +6,7 @@ import type { ErrorKind } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
+import { lacksOf } from './last-seen.ts';
 
 /** No member answers: either all are down or the network from here is cut. Quorum is unknown then, not lost. */
 export const noAnswer: CauseRow = {
@@ -25,6 +26,7 @@ export const noAnswer: CauseRow = {
     // A member that refuses our certificate, password or scheme has answered; other causes report that.
     if (support.length === 0 || !asked.some(({ error }) => countedErrors.has(error.kind))) return [];
     const failure = failureKindOf(asked);
+    const lacks = lacksOf(context, started);
     return {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
@@ -33,8 +35,8 @@ export const noAnswer: CauseRow = {
       dont: 'restore a snapshot or delete data before the members were started again',
       support,
       consequences: [...missingMember, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
-      evidence: [meaningOf(asked, failure), errorCounts(asked), lastAnswer(started)],
-      steps: [...stepsOf(context, asked, failure), lastStep(context)],
+      evidence: [...lacks.reasons, meaningOf(asked, failure), errorCounts(asked), lastAnswer(started)],
+      steps: [...lacks.steps, ...stepsOf(context, asked, failure), lastStep(context)],
     };
   },
 };

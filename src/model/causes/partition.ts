@@ -1,8 +1,10 @@
-import { formatDuration, joinNames } from '../basics/format.ts';
+import { joinNames } from '../basics/format.ts';
 import { startSeconds } from '../basics/longest-times.ts';
 import { onHost } from '../basics/step.ts';
 import { unheardLinks } from '../checks/peer-disconnected.ts';
 import { clientPortOf, peerHostOf, pingLarge } from '../commands/endpoint.ts';
+import { lastedAt } from '../history/lasted.ts';
+import { keepsRestarting } from '../history/member-ends.ts';
 import { secondsSinceRestart, secondsWithoutLeader, trueForSeconds } from '../history/member-state.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
@@ -61,7 +63,7 @@ function cutOffMember(context: CauseContext, member: MemberView): PossibleCause 
     ownConsequences: ['follower-lag', 'revision-lag', 'apply-backlog', 'linearizable-read', 'grpc-failed'],
     consequences: [...missingMember, 'split-view', 'proposals-failed'],
     evidence: [
-      leaderlessSeconds !== undefined && `no leader seen there for ${formatDuration(leaderlessSeconds)}`,
+      leaderlessSeconds !== undefined && `no leader seen there for ${lastedAt(context.moment, leaderlessSeconds)}`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: no active connection to it`,
       `it answers us in ${Math.max(1, Math.round((member.sample.status?.rttSeconds ?? 0) * 1000))} ms`,
     ],
@@ -153,7 +155,8 @@ export function isReachableByPeersOnly(context: CauseContext, { access, ageSecon
   return (
     connectedPeers.length > 0 &&
     disconnectedPeers.length === 0 &&
-    (ageSeconds ?? Number.POSITIVE_INFINITY) >= noticedSeconds
+    (ageSeconds ?? Number.POSITIVE_INFINITY) >= noticedSeconds &&
+    !keepsRestarting(context.moment, id)
   );
 }
 

@@ -1,8 +1,10 @@
-import { formatDuration, joinNames } from '../basics/format.ts';
+import { joinNames } from '../basics/format.ts';
+import { lastedAt } from '../history/lasted.ts';
 import { trueForSeconds } from '../history/member-state.ts';
 import { answered, isLearner } from '../sample/access.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, slowRequests } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
+import { lacksOf } from './last-seen.ts';
 import { lastWayOut } from './last-way-out.ts';
 
 /** Too many voters are down for a quorum. */
@@ -28,6 +30,7 @@ export const quorumLost: CauseRow = {
       (member) =>
         `${member.label}: ${member.sample.statusError?.text ?? 'no answer'}${downForText(context, member.id)}`,
     );
+    const lacks = lacksOf(context, gone);
     // Enough voters that cannot talk to each other need the network, and no new cluster.
     const wayOut = missing > 0 ? lastWayOut(context, gone) : undefined;
     return {
@@ -43,12 +46,14 @@ export const quorumLost: CauseRow = {
         ...gone.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
       ],
       evidence: [
+        ...lacks.reasons,
         ...(isRefused ? [`${joinNames(names)} ${verb} connections: etcd does not run there`] : errors),
         `${left} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ': they elect no leader'}`,
         ...(isRefused ? errors.map(detail) : []),
       ],
       steps: [
         ...(wayOut?.save ?? []),
+        ...lacks.steps,
         missing <= 0 && 'look at the network between the voters that are left',
         ...first.flatMap((member) => [context.commands.state(member), context.commands.logs(member)]),
         missing > 0 && detail(`${missing === 1 ? 'one voter back is' : `${missing} voters back are`} a quorum again`),
@@ -60,5 +65,5 @@ export const quorumLost: CauseRow = {
 
 function downForText(context: CauseContext, id: string): string {
   const seconds = trueForSeconds(context.moment, id, (member) => !answered(member));
-  return seconds === undefined || seconds === 0 ? '' : `, for ${formatDuration(seconds)}`;
+  return seconds === undefined || seconds === 0 ? '' : `, for ${lastedAt(context.moment, seconds)}`;
 }

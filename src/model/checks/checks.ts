@@ -7,7 +7,7 @@ import type { Check } from './check.ts';
 import { clockSkewCheck } from './clock-skew.ts';
 import { compactionCheck, fragmentationCheck, growthCheck } from './database-size.ts';
 import { diskSpaceCheck } from './disk-space.ts';
-import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './endpoints.ts';
+import { clusterMismatchCheck, endpointDownCheck, staleCheck } from './endpoints.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
@@ -26,6 +26,7 @@ import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck }
 import { requestsRefusedCheck } from './requests-refused.ts';
 import { sameNameCheck } from './same-name.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
+import { unlistedEndpointCheck } from './unlisted-endpoints.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './versions.ts';
 import { evenMembersCheck, learnerCheck, learnerStuckCheck, tooManyMembersCheck } from './voters.ts';

@@ -12,8 +12,6 @@ import {
 } from './other-clusters.ts';
 import { namedEndpoints } from './unlisted-endpoints.ts';
 
-export { unlistedEndpointCheck } from './unlisted-endpoints.ts';
-
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
   title: 'nobody answers',

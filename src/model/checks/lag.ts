@@ -1,4 +1,5 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
+import { lastedAt } from '../history/lasted.ts';
 import type { Moment } from '../history/moment.ts';
 import { isLearner, seesLeader } from '../sample/access.ts';
 import { furthestStatus } from '../sample/furthest-status.ts';
@@ -71,7 +72,7 @@ export const noNewEntryCheck: Check = {
   metric: 'standstillSeconds',
   forSeconds: 5,
   clearSeconds: 10,
-  ofMember: (member, { levelsOf }) => {
+  ofMember: (member, { levelsOf, moment }) => {
     const breach = breachOf(member.readings.standstillSeconds, levelsOf('standstillSeconds'));
     // Without a leader it gets no entry either: that has a check of its own.
     if (isLearner(member.sample) || seesLeader(member.sample) === false || breach === undefined) return undefined;
@@ -80,7 +81,7 @@ export const noNewEntryCheck: Check = {
       ...breach,
       severity: takesSnapshot(member) ? 'warning' : breach.severity,
       unit: 'seconds',
-      text: `has taken no new entry for ${formatDuration(breach.value)}${behind ? `, ${formatCount(behind)} behind` : ''}, while the others go on`,
+      text: `has taken no new entry for ${lastedAt(moment, breach.value)}${behind ? `, ${formatCount(behind)} behind` : ''}, while the others go on`,
       remedy:
         'Take no other voter down: it counts for no quorum. Look at its disk, and whether large packets of the leader reach it.',
       source: 'the raft log of a voter that is well moves on with that of the leader',
@@ -94,14 +95,14 @@ export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
   title: 'nothing is committed',
   reads: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
-  evaluate: ({ commitsNothingSince, at, leader }) => {
+  evaluate: ({ commitsNothingSince, at, leader }, { moment }) => {
     if (commitsNothingSince === undefined) return [];
     const seconds = Math.max(0, at - commitsNothingSince) / 1000;
     return {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `${leader.name ?? 'the leader'} was given writes, and nothing has been committed for ${formatDuration(seconds)}`,
+      text: `${leader.name ?? 'the leader'} was given writes, and nothing has been committed for ${lastedAt(moment, seconds)}`,
       remedy: 'Look at the disks of the followers, and whether large packets of the leader reach them.',
       source: 'a write is committed when a quorum has stored it',
     };

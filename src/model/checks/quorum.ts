@@ -1,4 +1,5 @@
 import { formatDuration, formatInteger } from '../basics/format.ts';
+import { lastedAt } from '../history/lasted.ts';
 import { secondsSinceRestart, secondsWithoutLeader } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
@@ -9,6 +10,7 @@ import { seriesOf } from '../sample/metric-set.ts';
 import { total } from '../sample/series-index.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { followsDowntime, leaderChanges } from '../view/leadership.ts';
+import { termOf } from '../view/revision.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, type CheckContext, remedies, unmeasuredCluster, unmeasuredWithoutApi } from './check.ts';
 
@@ -80,7 +82,7 @@ export const noLeaderCheck: Check = {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `no leader${seconds > 0 ? ` for ${formatDuration(seconds)}` : ''}: ${noLeaderText(facts)}`,
+      text: `no leader${seconds > 0 ? ` for ${lastedAt(moment, seconds)}` : ''}: ${noLeaderText(facts)}`,
       remedy: 'An election takes a few seconds; if it lasts, look at the peer network and at the voters that are down.',
       source: 'etcd mixin etcdNoLeader',
     };
@@ -93,7 +95,7 @@ export const noLeaderCheck: Check = {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `sees no leader for ${formatDuration(seconds)}, while others follow ${leader.name ?? 'one'}`,
+      text: `sees no leader for ${lastedAt(moment, seconds)}, while others follow ${leader.name ?? 'one'}`,
       remedy: 'Look at the peer network of this member, both ways, and at its peer certificate; restart nothing yet.',
       source: 'etcd mixin etcdNoLeader',
     };
@@ -197,14 +199,16 @@ const alwaysFewer = ({ sample, readings }: MemberView, bound: number): boolean =
  * left out, because they count their start as a change. A change does not count when the old leader went down, as in
  * planned maintenance.
  */
-function changesIn(moment: Moment, seconds: number, { members }: Facts): number {
+function changesIn(moment: Moment, seconds: number, { members, term }: Facts): number {
   const seen = changesSeen(moment, seconds);
   const forced = seen.filter((turn) => followsDowntime(moment, turn)).length;
   const recipe: Recipe = { kind: 'increase', family, window: { exactly: seconds } };
   const counted = members
     .filter(({ id }) => secondsSinceRestart(moment, id) >= seconds)
     .map(({ sample }) => evaluate(recipe, metricContextAt(moment, sample, seconds)).value ?? 0);
-  return Math.max(0, seen.length - forced, ...counted.map((count) => Math.round(count) - forced));
+  // A member also counts when it alone has lost the leader and finds it again: then the term stays.
+  const isSameTerm = term !== undefined && term === termOf(moment.since(seconds).sample);
+  return Math.max(0, seen.length - forced, ...(isSameTerm ? [] : counted.map((count) => Math.round(count) - forced)));
 }
 
 const changesSeen = (moment: Moment, seconds: number) =>

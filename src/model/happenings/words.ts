@@ -19,10 +19,6 @@ export function fewNames(names: Iterable<string>, plural: string, most = 2): str
 /** Samples come seconds apart: tenths would say more than is known. */
 export const wholeSeconds = (seconds: number): string => formatDuration(Math.max(1, Math.round(seconds)));
 
-/** How long something has lasted; of what was found so, only the least is known. */
-export const lastedText = (duration: string, wasFound: boolean | undefined): string =>
-  wasFound ? `at least ${duration}` : duration;
-
 /** For how many seconds writes have failed since a wall time; undefined when a part of that time was not seen. */
 export function pauseSince(at: number, moment: Moment): number | undefined {
   const { failedSeconds, unknownSeconds } = writesPause(moment, at, moment.at);

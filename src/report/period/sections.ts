@@ -1,7 +1,7 @@
 import { clockTime } from '../../model/basics/clock.ts';
 import { formatDuration, formatSeconds, howOften, joinNames } from '../../model/basics/format.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
-import { lastedText } from '../../model/happenings/words.ts';
+import { lastedText } from '../../model/history/lasted.ts';
 import { registry } from '../../model/metrics/registry.ts';
 import type { KeptHappening } from '../../model/summary/period/kept-happenings.ts';
 import { latencyMetrics } from '../../model/summary/period/member-period.ts';

@@ -6,7 +6,8 @@ export const tableKeys: readonly KeyRow[] = [
     keys: ['enter'],
     help: 'open what the cursor is on: the trouble, a member, a chart, the log; on a breach the diagnostic that explains it',
     action: { kind: 'open' },
-    whenDisabled: (_, __, { view }) => (view && view.members.length > 0 ? undefined : 'no member is known yet'),
+    whenDisabled: (_, __, { view }) =>
+      view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
   },
   { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
   { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },

@@ -142,6 +142,7 @@ const errors: Readonly<Partial<Record<ErrorKind, string>>> = {
 function noteOf({ health, access, role, sample, trouble }: MemberView): string | undefined {
   if (role === 'unstarted') return 'was added and has never started';
   if (health === 'DEFRAG') return 'is being defragmented';
+  if (health === 'STARTING') return 'has started, and waits for its peers';
   if (refusesAll(sample)) return trouble;
   if (access !== 'down') return undefined;
   if (health === 'UNKNOWN') return lacksAddress(sample) ? 'its address is not known' : 'was not asked';

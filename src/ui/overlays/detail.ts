@@ -5,7 +5,7 @@ import { quantileOf } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry.ts';
 import { roundTripSpread } from '../../model/metrics/round-trip-spread.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
-import { labelOf } from '../../model/sample/access.ts';
+import { labelAmong } from '../../model/sample/labels.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { toneOf } from '../charts/ramp.ts';
 import type { Line } from '../pane.ts';
@@ -52,7 +52,18 @@ export function detailLines(props: OverlayProps): Line[] {
     row(columns, [span(`What happened to it, last ${eventsShown}`, 'bold')]),
     ...memberEvents(member, props),
   ];
-  return page(`Member ${foreign(labelOf(member.sample), look)}`, lines, state.overlayScroll ?? 0, props);
+  return page(
+    `Member ${foreign(
+      labelAmong(
+        view.members.map(({ sample }) => sample),
+        member.sample,
+      ),
+      look,
+    )}`,
+    lines,
+    state.overlayScroll ?? 0,
+    props,
+  );
 }
 
 function peerFields(member: MemberView, { view, look, host: { monitor }, state }: OverlayProps): Field[] {

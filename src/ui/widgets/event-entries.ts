@@ -1,7 +1,7 @@
 import { hasFinding } from '../../model/alerts/alerts.ts';
 import { compareSeverity } from '../../model/basics/severity.ts';
 import { causeNote } from '../../model/causes/cause-words.ts';
-import { lastedText } from '../../model/happenings/words.ts';
+import { lastedText } from '../../model/history/lasted.ts';
 import type { Alert, EventEntry } from '../../model/view/finding.ts';
 import { inShortNames } from '../../model/view/short-view.ts';
 import type { ClusterView } from '../../model/view/view.ts';

@@ -1,5 +1,5 @@
 import { clockTime } from '../../model/basics/clock.ts';
-import { lastedText } from '../../model/happenings/words.ts';
+import { lastedText } from '../../model/history/lasted.ts';
 import type { Happening } from '../../model/view/happening.ts';
 import { width } from '../../text/width.ts';
 import type { Line, PaneProps, Span, Tone } from '../pane.ts';

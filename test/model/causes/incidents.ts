@@ -15,6 +15,7 @@ import { addressUnknown } from './troubles/address-unknown.ts';
 import { endpointsUnlisted } from './troubles/endpoints-unlisted.ts';
 import { learnerNotPromoted } from './troubles/learner-not-promoted.ts';
 import { leaseLeak } from './troubles/lease-leak.ts';
+import { memberEnds } from './troubles/member-down.ts';
 import { memberStarting } from './troubles/member-starting.ts';
 import { neverStarted } from './troubles/never-started.ts';
 import { peerCertificate } from './troubles/peer-certificate.ts';
@@ -170,6 +171,7 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     })),
   ],
   'member-down': [
+    ...memberEnds,
     incident(40, (at) => (at < 10 ? {} : { c: 'down' })),
     incident(70, (at) => ({
       c: {

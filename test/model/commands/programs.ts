@@ -8,6 +8,7 @@ const noKubernetes = { onlyRead: 'needs a Kubernetes of this distribution' };
 export const programs: Readonly<Record<string, Followed>> = {
   chronyc: noHost,
   crictl: noHost,
+  df: 'run where it is installed',
   dmesg: noHost,
   eksctl: noKubernetes,
   etcdctl: 'run',

@@ -1,0 +1,218 @@
+import { capitalised } from '../basics/capitalised.ts';
+import { worksWhileFull } from '../checks/alarms.ts';
+import { runningMaintenance } from '../maintenance/progress.ts';
+import { isHidden, isLearner, seesLeader } from '../sample/access.ts';
+import { whyRefused } from '../sample/refusal.ts';
+import type { CauseId } from '../view/cause.ts';
+import { hasNoLeader } from '../view/quorum.ts';
+import type { Alarm, ClusterView } from '../view/view.ts';
+import type { BadgeRow } from './badge.ts';
+import { judge } from './verdict.ts';
+
+const missingMembers = [
+  'went-back',
+  'nodes-cordoned',
+  'peer-certificate',
+  'member-starting',
+  'member-down',
+  'member-hung',
+  'partition',
+  'entries-not-stored',
+  'certificate',
+  'restart',
+  'planned-reboot',
+] as const;
+/** ★ Causes that are information, as etcd is well, and that a person has to mend all the same. */
+const noticed: readonly CauseId[] = [
+  'went-back',
+  'address-unknown',
+  'requests-refused',
+  'learner-not-promoted',
+  'same-name',
+  'proxy-set',
+];
+const withoutLeader = {
+  works: 'Only stale reads work.',
+  fails: { what: 'Writes and consistent reads fail', since: 'no-leader' },
+} as const;
+
+/**
+ * ★ The states, worst first. Of several reasons for refused writes the one that must be fixed first stands first:
+ * without quorum no alarm can be disarmed, and free space does not repair data that differs.
+ */
+export const badges: readonly BadgeRow[] = [
+  {
+    word: 'NO ANSWER',
+    level: 'critical',
+    // Who refuses our user has answered.
+    holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
+    explainedBy: ['peer-certificate', 'member-starting', 'no-answer', 'certificate', 'endpoint-down', 'stale'],
+    headline: () => 'No member answers.',
+    works: 'Whether etcd works is not known from here.',
+  },
+  {
+    word: 'NO WRITES',
+    level: 'critical',
+    why: 'no quorum',
+    holds: ({ quorum }) => quorum.state === 'lost',
+    explainedBy: ['quorum-lost', 'partition', 'certificate', 'peer-certificate', 'member-starting'],
+    headline: ({ quorum: { healthy: well, needed } }) =>
+      `Quorum is lost: ${well} voters are well, ${needed} are needed.`,
+    ...withoutLeader,
+    fails: { ...withoutLeader.fails, since: 'quorum-lost' },
+  },
+  {
+    word: 'NO WRITES',
+    level: 'critical',
+    why: 'no leader',
+    // A member that is asked alone may be cut off from a leader that the others have.
+    holds: (view) => view.clusterId !== undefined && hasNoLeader(view),
+    explainedBy: ['partition', 'member-down', 'member-hung'],
+    headline: () => 'There is no leader: the members are electing one.',
+    ...withoutLeader,
+  },
+  {
+    word: 'NO WRITES',
+    level: 'critical',
+    why: 'nothing committed',
+    holds: ({ commitsNothingSince }) => commitsNothingSince !== undefined,
+    explainedBy: ['entries-not-stored', 'nothing-committed'],
+    headline: () => 'The leader commits no write.',
+    works: 'Reads work.',
+    fails: { what: 'Writes fail', since: 'nothing-committed' },
+  },
+  {
+    word: 'NO WRITES',
+    level: 'critical',
+    why: 'members disagree on data',
+    holds: alarmed('CORRUPT'),
+    explainedBy: ['data-differs', 'alarm-corrupt'],
+    headline: () => 'The members disagree on data.',
+    works: 'Reads work, and may differ from member to member.',
+    fails: { what: 'Writes and deletes fail', since: 'alarm-corrupt' },
+  },
+  {
+    word: 'NO WRITES',
+    level: 'critical',
+    why: 'database full',
+    holds: alarmed('NOSPACE'),
+    explainedBy: ['quota-exhausted', 'alarm-nospace'],
+    headline: () => 'The database is full: etcd refuses every write.',
+    works: (view) => `${capitalised(worksWhileFull(view))}.`,
+    fails: { what: 'Writes fail', since: 'alarm-nospace' },
+  },
+  {
+    word: 'AT RISK',
+    level: 'critical',
+    why: 'unknown alarm',
+    holds: alarmed('UNKNOWN'),
+    explainedBy: ['alarm-unknown'],
+    headline: () => 'An alarm is on that is not known here.',
+    works: 'Whether writes work is not known from here.',
+  },
+  {
+    word: 'AT RISK',
+    level: 'critical',
+    // A moment later it is known whether the quorum is lost, or that a leader is there which only others reach.
+    holds: ({ clusterId, members, quorum: { healthy: well, needed } }) =>
+      clusterId !== undefined && members.length > 0 && well < needed && !members.some(({ sample }) => isHidden(sample)),
+    explainedBy: ['certificate', 'partition', 'busy-host'],
+    tellsItself: true,
+    headline: ({ quorum: { healthy: well, voters, needed } }) =>
+      `Only ${well} of ${voters} voters ${well === 1 ? 'answers and sees' : 'answer and see'} a leader, ${needed} are needed.`,
+    works: 'Whether writes work is not known from here.',
+  },
+  {
+    word: 'MAINTENANCE',
+    level: 'ok',
+    // It stands before the states that a planned reboot alone would bring.
+    holds: (view) => runningMaintenance(view) !== undefined && isWellButForReboot(view),
+    explainedBy: [],
+    headline: () => 'Nodes are in maintenance.',
+    works: ({ quorum: { canLose, healthy: well, voters } }) =>
+      `Reads and writes work.${canLose === 0 && well < voters ? ' If one more node fails, writes stop.' : ''}`,
+  },
+  {
+    word: 'AT RISK',
+    level: 'warning',
+    // A cluster of one voter can never lose one.
+    holds: (view) => {
+      const { healthy: well, unknown = 0, voters, needed } = view.quorum;
+      return well + unknown <= needed + upForAMoment(view) && well + unknown >= needed && needed < voters;
+    },
+    explainedBy: missingMembers,
+    headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are well.`,
+    works: 'Reads and writes work. If one more voter fails, writes stop.',
+  },
+  {
+    word: 'AT RISK',
+    level: 'warning',
+    holds: ({ findings }) =>
+      findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
+    explainedBy: ['nodes-cordoned'],
+    headline: () => 'More nodes are cordoned than etcd can do without.',
+    works: 'Reads and writes work.',
+  },
+  {
+    word: 'UNHEALTHY',
+    // Red is for what clients feel.
+    level: 'warning',
+    holds: (view) => judge(view).verdict === 'unhealthy',
+    explainedBy: ['went-back'],
+    headline: () => 'Something is not as it should be.',
+    works: 'Reads and writes work.',
+  },
+  {
+    word: 'DEGRADED',
+    level: 'warning',
+    holds: (view) => judge(view).verdict === 'degraded',
+    explainedBy: [],
+    headline: () => 'Something is not as it should be.',
+    works: 'Reads and writes work.',
+  },
+  {
+    word: 'UNKNOWN',
+    level: 'unknown',
+    holds: (view) => judge(view).verdict === 'unknown' && view.quorum.state === 'ok',
+    explainedBy: ['access-denied'],
+    headline: () => 'Whether an alarm is on is not known.',
+    works: 'There is a quorum. Whether an alarm stops writes is not known.',
+  },
+  {
+    word: 'UNKNOWN',
+    level: 'unknown',
+    holds: (view) => judge(view).verdict === 'unknown',
+    explainedBy: ['access-denied'],
+    headline: () => 'Too few voters could be asked: whether there is a quorum is not known.',
+    works: '',
+  },
+  {
+    word: 'NOTICE',
+    level: 'unknown',
+    holds: ({ causes }) => causes.some(({ cause }) => noticed.includes(cause)),
+    explainedBy: noticed,
+    headline: () => 'The cluster is well, and somebody has something to do.',
+    works: 'The cluster itself is well.',
+  },
+];
+
+function isWellButForReboot(view: ClusterView): boolean {
+  const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');
+  const causes = view.causes.filter(({ cause }) => cause !== 'planned-reboot');
+  const rebooting = view.findings.length - findings.length;
+  const { healthy: well, voters } = view.quorum;
+  return well + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
+}
+
+/** How many voters answer now and keep restarting: nobody can count on them. */
+const upForAMoment = ({ members, causes }: ClusterView): number =>
+  members.filter(
+    ({ id, sample }) =>
+      !isLearner(sample) &&
+      seesLeader(sample) &&
+      causes.some(({ cause, subject }) => cause === 'member-down' && subject === id),
+  ).length;
+
+function alarmed(type: Alarm['type']) {
+  return ({ alarms }: ClusterView): boolean => alarms.some((alarm) => alarm.type === type);
+}
