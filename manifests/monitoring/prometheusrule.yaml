@@ -293,7 +293,7 @@ spec:
         - alert: EtcdUnlistedEndpoint
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
           annotations:
-            summary: "etcd, {{ $labels.member }}: silent endpoint of no member."
+            summary: "etcd, {{ $labels.member }}: endpoint of no member."
             description: Look at the members it names.
         - alert: EtcdStale
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
@@ -304,6 +304,51 @@ spec:
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: second node cordoned."
+            description: Look at the members it names.
+        - alert: EtcdAddressUnknown
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="address-unknown", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: address not known."
+            description: Look at the members it names.
+        - alert: EtcdPeerCertificate
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-certificate", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: peer certificate."
+            description: Look at the members it names.
+        - alert: EtcdLeaseLeak
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: leases that nobody ends."
+            description: Look at the members it names.
+        - alert: EtcdLeaderLost
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-lost", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: one member loses its leader."
+            description: Look at the members it names.
+        - alert: EtcdDiskSpace
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="disk-space", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: disk nearly full."
+            description: Look at the members it names.
+        - alert: EtcdWentBack
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="went-back", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: data went back."
+            description: Look at the members it names.
+        - alert: EtcdSameName
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: members of one name."
+            description: Look at the members it names.
+        - alert: EtcdElectionTimeout
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: election timeout too short for the others."
+            description: Look at the members it names.
+        - alert: EtcdForceNewCluster
+          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="force-new-cluster", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: started with --force-new-cluster."
             description: Look at the members it names.
         - alert: EtcdLimit
           expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0

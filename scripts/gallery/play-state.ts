@@ -22,11 +22,14 @@ const anyMoment = () => sleep(Math.random() * usualInterval * 1000);
 /** The headline is watched on a terminal of this size, pictured or not. */
 const watchedSize: Size = { columns: 120, rows: 40 };
 
+/** What a fault has left may stay a notice: leases, the proxy of the shell. */
+const well = /^(HEALTHY|NOTICE) /;
+
 /** What one play of a state has shown. Times are seconds; undefined when it did not come in time. */
 export type Played = {
   /** From the fault to the first true headline. */
   readonly named: number | undefined;
-  /** From the end of the fault to the HEALTHY that stayed. */
+  /** From the end of the fault to the HEALTHY or NOTICE that stayed. */
   readonly well: number | undefined;
   /** The headlines from the fault on, with the two moments among them; `at` counts from the fault. */
   readonly story: readonly Said[];
@@ -80,7 +83,7 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     const over = performance.now();
     await sleep((sizes.length > 0 ? patienceSeconds : settleSeconds) * 1000);
     await drawAll('after');
-    const wellAt = heldSince(watch.said, healthy);
+    const wellAt = heldSince(watch.said, well);
     const marks = [
       { headline: '(the fault is there)', at: there },
       { headline: '(it is over)', at: over },

@@ -15,9 +15,9 @@ export function timesPage(results: readonly Result[]): string {
   return [
     '# What the headline of `etcdoc top` says of real faults, and when',
     '',
-    'Seconds from the fault to the first true headline, and from its end to the HEALTHY that stayed. Of several runs: the median (least to most).',
+    'Seconds from the fault to the first true headline, and from its end to the HEALTHY or NOTICE that stayed. Of several runs: the median (least to most).',
     '',
-    '| state | what happens | true after | HEALTHY after |',
+    '| state | what happens | true after | well after |',
     '|---|---|---|---|',
     ...results.map(rowOf),
     ...results.flatMap(({ name, plays }) =>

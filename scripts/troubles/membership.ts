@@ -26,7 +26,7 @@ export const membership: Troubles = {
         return restart(cluster, member);
       };
       await restartWith(['--heartbeat-interval=100', '--election-timeout=1000']);
-      return { headline: /alone keeps losing the leader/, heal: () => restartWith([]) };
+      return { headline: /(losing|lose) the leader: the timeouts differ/, heal: () => restartWith([]) };
     },
   },
   'never-started-learner': {
@@ -66,6 +66,7 @@ export const membership: Troubles = {
         headline: /UNHEALTHY +\S+ is alone: 2 of 3 given endpoints lead to no member/,
         endpoints: cluster.endpoints,
         heal: async () => {
+          await restart(cluster, forced);
           for (const [at, member] of others.entries()) await addAnew(cluster, member, [forced, ...others.slice(0, at)]);
         },
       };

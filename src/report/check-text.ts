@@ -4,6 +4,7 @@ import { formatDuration } from '../model/basics/format.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Step } from '../model/basics/step.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
+import { badgeOf } from '../model/summary/badge.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
 import { waitText } from '../model/summary/problems.ts';
 import { tooYoungFor, unjudgedOf } from '../model/summary/unjudged.ts';
@@ -69,13 +70,17 @@ function headline(
     return `UNKNOWN: ${who}, so quorum cannot be confirmed`;
   }
   const by = view.rules === undefined ? '' : ` by the rules of ${view.rules}`;
-  return `${verdict.toUpperCase()}${by}${seen}: ${count('critical')} critical, ${count('warning')} warning, ${count('info')} info`;
+  return `${verdictWord(view)}${by}${seen}: ${count('critical')} critical, ${count('warning')} warning, ${count('info')} info`;
 }
+
+/** Where somebody has something to do, the first word is not HEALTHY. */
+const verdictWord = (view: ClusterView): string =>
+  badgeOf(view).word === 'NOTICE' ? 'NOTICE' : judge(view).verdict.toUpperCase();
 
 /** What is wrong and what still works, in the words of the screen; with its word for the state, where that says more than the verdict. */
 function sentences(view: ClusterView): string {
   const { badge, headline, effect, goOn } = diagnosisOf(view);
-  const state = badge.word === judge(view).verdict.toUpperCase() ? '' : `${badge.word}: `;
+  const state = badge.word === verdictWord(view) ? '' : `${badge.word}: `;
   return paragraph(`${state}${headline} ${effect}`) + (goOn ? paragraph(goOn.text, `${goOn.word}: `) : '');
 }
 

@@ -63,4 +63,5 @@ export const csvColumns: readonly string[] = [
   'majorFaultsPerSecond',
   'swappedBytes',
   'dataDirectoryBytes',
+  'refusedPerSecond',
 ];

@@ -5,7 +5,7 @@ import { declarationsOf } from './declarations.ts';
 import { parseMetrics } from './parse-metrics.ts';
 
 /** Reads metrics pages over connections that stay open between reads. */
-export type Scraper = Omit<ReturnType<typeof createScraper>, 'scrapeAll'>;
+export type Scraper = Omit<ReturnType<typeof createScraper>, 'scrapeAll' | 'text'>;
 
 type ScraperOptions = Pick<PageReaderOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
   readonly wanted: ReadonlySet<string>;
@@ -32,6 +32,13 @@ export function createScraper({ wanted, urls, ...options }: ScraperOptions) {
       const set = parseMetrics(body, new Set(declared.keys()), previous);
       releasePage(body);
       return { declared, set };
+    },
+    /** Another page of the same server, over the same connection. */
+    text: async (from: string, deadlineMs: number) => {
+      const { body } = await read(from, deadlineMs);
+      const text = body.toString();
+      releasePage(body);
+      return text;
     },
     /** Closes the connections. The next read opens a new one, with the TLS files as they are then. */
     drop: pages.drop,

@@ -21,6 +21,7 @@ import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
 import { createMetricsOnly } from './metrics-source.ts';
 import { createPeerPorts } from './peer-ports.ts';
+import { createStartFlags } from './start-flags.ts';
 import { createUnknownAddresses } from './unknown-addresses.ts';
 
 export type PollerOptions = {
@@ -77,6 +78,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   );
   const content = createClusterContent(connection, !statusOnly);
   const withHosts = createMemberHosts(connection, peerDaemons);
+  const withFlags = createStartFlags(scraper.text);
   const withPeerPorts = createPeerPorts(connection, closing.signal);
   const clientContext = {
     dialTimeoutMs,
@@ -167,7 +169,9 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     const answering = readers();
     if (!statusOnly) linearizable.readIfDue(answering);
     polls.closeUnused();
-    const members = polled.map((one): MemberSample => ({ ...one, linearizable: linearizable.lastOf(one.id) }));
+    const members = withFlags(polled).map(
+      (one): MemberSample => ({ ...one, linearizable: linearizable.lastOf(one.id) }),
+    );
     const unassigned = cluster.unassigned();
     const given = connection.endpointsGiven && unassigned.length > 0 ? endpoints : undefined;
     const known = { clusterId: cluster.clusterId(), reservation: linearizable.reservation() };

@@ -7,6 +7,7 @@ import {
 } from '../../model/sample/control-plane-sample.ts';
 import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MemberNode } from '../../model/sample/member-node.ts';
+import type { StartFlags } from '../../model/sample/start-flags.ts';
 import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
 // What stands beside etcd, as a recording has it.
@@ -20,6 +21,12 @@ export const memberNode = z.object({
   podsLeft: bytes.optional(),
   evictedAt: time.optional(),
 } satisfies FieldsOf<MemberNode>);
+
+export const startFlags = z.object({
+  heartbeatMs: bytes.optional(),
+  electionMs: bytes.optional(),
+  forcesNewCluster: z.boolean().optional(),
+} satisfies FieldsOf<StartFlags>);
 
 const hostNumber = value.min(0).optional();
 const hostNames = [...hostCounters, ...hostGauges];

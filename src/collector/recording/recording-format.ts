@@ -5,7 +5,7 @@ import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
 import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
 import { peerPort } from './recorded-peer-port.ts';
-import { controlPlane, host, memberNode } from './recorded-surroundings.ts';
+import { controlPlane, host, memberNode, startFlags } from './recorded-surroundings.ts';
 
 const shape = z.int().min(0).max(1e6);
 const error = z.object({ kind: z.enum(samples.errorKinds), text } satisfies FieldsOf<samples.SampleError>);
@@ -69,6 +69,7 @@ const member = z.object({
   linearizable: linearizable.optional(),
   servingCertNotAfter: time.optional(),
   peerPort: peerPort.optional(),
+  flags: startFlags.optional(),
   host: host.optional(),
   node: memberNode.optional(),
   nodeProblem: text.optional(),

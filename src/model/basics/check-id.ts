@@ -68,6 +68,8 @@ export const checkIds = [
   'disk-space',
   'went-back',
   'same-name',
+  'election-timeout',
+  'force-new-cluster',
 ] as const;
 
 /** The check of a limit that the configuration sets on a metric: `limit-watchers`. */

@@ -27,7 +27,7 @@ export const endpointsUnlisted: CauseRow = {
       view.quorum.voters === 1 && voter?.role === 'leader' && mayHaveRun.length > 1
         ? leftAlone(context, voter, unlisted)
         : wrongList(context, voter, unlisted);
-    return { confidence: 'high', support, ...told };
+    return { confidence: 'high', support, consequences: ['force-new-cluster'], ...told };
   },
 };
 
@@ -66,7 +66,9 @@ function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly 
     effect: `Reads and writes work through ${label}. If it fails, etcd stops.`,
     dont: 'delete the data of the others: they may have writes that it lacks',
     evidence: [
-      `${label} may have been started with --force-new-cluster, or restored`,
+      voter.sample.flags?.forcesNewCluster
+        ? `${label} was started with --force-new-cluster`
+        : `${label} may have been started with --force-new-cluster, or restored`,
       ...errorsOf(unlisted),
       'or the others were removed, and the list is old',
     ],

@@ -5,8 +5,9 @@ import type { Moment } from '../history/moment.ts';
 import { pageSpanOf } from '../history/page-span.ts';
 import { grownIn } from '../history/spell.ts';
 import { handledCalls } from '../sample/client-errors.ts';
+import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseRow, detail } from './cause-row.ts';
+import { type CauseRow, detail, type PossibleCause } from './cause-row.ts';
 import { findingsOf, leaderOrVoter } from './evidence.ts';
 
 /** A client that takes new leases all the time and ends none. */
@@ -19,7 +20,7 @@ export const leaseLeak: CauseRow = {
     const { view, moment } = context;
     const support = findingsOf(context, ['lease-leak']);
     const pile = support.length === 0 ? undefined : pileOfLeases(view, moment);
-    if (pile === undefined) return [];
+    if (pile === undefined) return support.filter(({ severity }) => severity === 'info').map(leftOver);
     const asked = askedForLeases(view.members, moment);
     const member = asked[0] ?? leaderOrVoter(view);
     const life = formatDuration(Math.round(pile.liveSeconds));
@@ -42,10 +43,23 @@ export const leaseLeak: CauseRow = {
         `until then stop it, if you can: its leases run out by themselves in ${life}`,
         detail('a new leader gives every lease its whole time again, unless etcd has lease checkpoints'),
       ],
-      dont: 'revoke all leases: the keys and locks of other clients go with theirs',
+      dont: revokeAll,
     };
   },
 };
+
+/** No more of them come, and they stay until they run out. */
+const leftOver = (finding: Finding): PossibleCause => ({
+  confidence: 'medium',
+  headline: `${finding.text}.`,
+  effect: 'Their number does not grow now. Each lease takes memory on every member.',
+  support: [finding],
+  evidence: ['as when a client has taken a new lease for each request, unless there are as many clients'],
+  steps: ['have that client use one lease for many keys; those that nobody renews run out by themselves'],
+  dont: revokeAll,
+});
+
+const revokeAll = 'revoke all leases: the keys and locks of other clients go with theirs';
 
 const lastSeconds = 10;
 

@@ -14,11 +14,14 @@ const ofLoss = ['no-leader', 'proposals-failed', 'slow-read-index', 'member-rest
 export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
-  reads: 'leader changes that each member has counted, against the term and the counts of the others',
+  reads:
+    'leader changes that each member has counted, against the term and the counts of the others; the flags of each',
   chart: 'round-trip',
-  namedBy: ['leader-lost'],
+  namedBy: ['leader-lost', 'election-timeout'],
   find: (context) => {
-    const support = findingsOf(context, ['leader-lost']);
+    const [byFlags, losses] = [findingsOf(context, ['election-timeout']), findingsOf(context, ['leader-lost'])];
+    const support = [...byFlags, ...losses];
+    const isSure = byFlags.length > 0;
     const { members } = context.view;
     const losing = members.filter(({ id }) => support.some(({ subject }) => subject === id));
     const leader = members.find(({ role }) => role === 'leader');
@@ -28,8 +31,8 @@ export const timeoutsDiffer: CauseRow = {
     const isWithout = losing.some(({ sample }) => seesLeader(sample) === false);
     return {
       about: one,
-      confidence: 'medium',
-      headline: `${names} ${one ? 'alone keeps' : 'keep'} losing the leader: timeouts may differ.`,
+      confidence: isSure && losses.length > 0 ? 'high' : 'medium',
+      headline: `${names} ${losses.length === 0 ? 'may lose' : one ? 'alone keeps losing' : 'keep losing'} the leader: ${isSure ? 'the timeouts differ' : 'timeouts may differ'}.`,
       effect: `Reads and writes work; those through ${names} wait at each loss.`,
       support,
       consequences: [
@@ -39,17 +42,17 @@ export const timeoutsDiffer: CauseRow = {
       ],
       evidence: [
         ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
-        `the election timeout there may be shorter than the heartbeat interval of ${leader.label}`,
-        `or the network of ${names} loses packets`,
+        !isSure && `the election timeout there may be shorter than the heartbeat interval of ${leader.label}`,
+        !isSure && `or the network of ${names} loses packets`,
       ],
-      against: `not an election: ${leader.label} goes on leading`,
+      against: losses.length === 0 ? undefined : `not an election: ${leader.label} goes on leading`,
       steps: [
         onHost('on each host', showFlags),
         'give all members the same --heartbeat-interval and --election-timeout; restart one at a time',
         detail(
           'where ps shows neither: ETCD_HEARTBEAT_INTERVAL and ETCD_ELECTION_TIMEOUT, or the config file; unless set they are 100 and 1000',
         ),
-        `if they are the same already, look at the network of ${names}`,
+        losses.length > 0 && `if they are the same already, look at the network of ${names}`,
         detail(context.commands.etcdoc('diagnose network')),
       ],
     };

@@ -25,6 +25,7 @@ import { plannedRebootCheck } from './planned-reboot.ts';
 import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
 import { requestsRefusedCheck } from './requests-refused.ts';
 import { sameNameCheck } from './same-name.ts';
+import { electionTimeoutCheck, forceNewClusterCheck } from './start-flags.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
 import { unlistedEndpointCheck } from './unlisted-endpoints.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
@@ -45,6 +46,8 @@ export const checks: readonly Check[] = [
   noNewEntryCheck,
   leaderChangesCheck,
   leaderLostCheck,
+  electionTimeoutCheck,
+  forceNewClusterCheck,
   splitViewCheck,
   nodesCordonedCheck,
   plannedRebootCheck,

@@ -3,6 +3,7 @@ import type { HostSample } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample } from './peer-port-sample.ts';
+import type { StartFlags } from './start-flags.ts';
 import type { WritesSample } from './writes-sample.ts';
 
 /** The most members of one cluster that are polled. */
@@ -101,6 +102,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** When the certificate that the member shows to clients ends, ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
+  /** Undefined where its command line is not known, or does not tell. */
+  readonly flags?: StartFlags | undefined;
   /** Its peer port; asked only while something is wrong with the member. */
   readonly peerPort?: PeerPortSample | undefined;
   /** Its host, where that is this one, or a daemon there tells of it. */

@@ -27,6 +27,7 @@ const noticed: readonly CauseId[] = [
   'went-back',
   'address-unknown',
   'requests-refused',
+  'lease-leak',
   'learner-not-promoted',
   'same-name',
   'proxy-set',

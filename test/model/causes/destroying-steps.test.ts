@@ -77,6 +77,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['--force-new-cluster must go before it starts again', warns],
   ['See that --force-new-cluster is not set any more', warns],
   // No steps
+  ['started with --force-new-cluster', noStep],
   ['the data is empty', noStep],
   ['remove a member or change a data directory before that is known', warns],
   ['restore nothing before that', warns],

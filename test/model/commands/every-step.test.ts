@@ -30,7 +30,11 @@ const nodes: Readonly<Record<DistributionId, Node>> = {
   kubespray: { programs: 'etcdctl kubectl', units: 'etcd' },
   'kubespray-events': { programs: 'etcdctl kubectl', units: 'etcd-events' },
   etcdadm: service,
-  openshift: { programs: 'oc crictl', paths: '/var/log/pods/openshift-etcd_etcd- /usr/local/bin/quorum-restore.sh' },
+  openshift: {
+    programs: 'oc crictl',
+    paths:
+      '/var/log/pods/openshift-etcd_etcd- /usr/local/bin/quorum-restore.sh /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup',
+  },
   microshift: {
     programs: 'oc',
     units: 'microshift-etcd.scope microshift',

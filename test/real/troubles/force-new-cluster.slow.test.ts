@@ -1,7 +1,7 @@
 import { renameSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
-import { kill9 } from '../../lab/faults.ts';
+import { kill9, restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import { launchMember, untilReady } from '../../lab/member.ts';
 import { promote } from '../../lab/membership.ts';
@@ -22,6 +22,8 @@ test('the members that a cluster has forgotten come back by the steps that are p
   const watched = lab.keep(watch(cluster, { connection: { endpointsGiven: true } }));
   const cause = await untilCause(watched, 'endpoints-unlisted');
   expect(cause.headline).toBe(`${forced.name} is alone: 2 of 3 given endpoints lead to no member.`);
+  // Without the flag.
+  await restart(cluster, forced);
   for (const member of others) {
     renameSync(member.dataDir, `${member.dataDir}.old`);
     const add = commandWith(cause, 'member add').replace('NAME', member.name).replace('PEER_URL', member.peerUrl);

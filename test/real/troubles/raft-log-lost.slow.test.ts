@@ -36,7 +36,7 @@ test('a member without its log keeps restarting, and is a member again after the
 
   const keepsRestarting = async () => {
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
-    return stdout.includes(`\n${member.name} keeps restarting. `) ? stdout : undefined;
+    return stdout.includes(`\nAT RISK: ${member.name} keeps restarting. `) ? stdout : undefined;
   };
   const report = await eventually(keepsRestarting, { timeoutMs: 40_000, what: 'the headline' });
   await stop();

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { createStartFlags, startFlagsIn } from '../../src/collector/poll/start-flags.ts';
+import type { MemberSample } from '../../src/model/sample/sample.ts';
+import { memberOf, pageAfter } from '../model/samples.ts';
+
+const pageOf = (...flags: readonly string[]) => JSON.stringify({ cmdline: ['etcd', ...flags], memstats: {} });
+const own = '--advertise-client-urls=https://a:2379';
+
+test('only the numbers and the switch are taken from a command line', () => {
+  const flags = [
+    own,
+    '--heartbeat-interval',
+    '250',
+    '-election-timeout=2500',
+    '--force-new-cluster',
+    '--discovery-password=x',
+  ];
+  expect(startFlagsIn(pageOf(...flags))).toEqual({ heartbeatMs: 250, electionMs: 2500, forcesNewCluster: true });
+  expect(startFlagsIn(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({});
+});
+
+test.each([
+  pageOf(),
+  pageOf(own, '--config-file=/etc/etcd.yaml'),
+  pageOf('server', '--cluster-init'),
+  '<html>',
+  'null',
+  '{"cmdline":7}',
+])('nothing is known from %s', (page) => expect(startFlagsIn(page)).toBeUndefined());
+
+function member(name: string, connectedMono: number, endpoint = `https://${name}:2379`): MemberSample {
+  const sample = memberOf(name, { page: pageAfter(0), status: { connectedMono } }, 0);
+  return { ...sample, endpoint, metrics: sample.metrics && { ...sample.metrics, from: `${endpoint}/metrics` } };
+}
+
+test('the page is read once for each connection, and never at an address of several members', async () => {
+  const asked: string[] = [];
+  const withFlags = createStartFlags(async (url) => pageOf(own, `--heartbeat-interval=${asked.push(url)}`));
+  const heartbeat = async (connectedMono: number) =>
+    withFlags([member('a', connectedMono), member('b', 1, 'https://all:2379'), member('c', 1, 'https://all:2379')])[0]
+      ?.flags?.heartbeatMs;
+  const seen = [];
+  for (const connectedMono of [1, 1, 1, 2, 2]) seen.push(await heartbeat(connectedMono));
+  expect(seen).toEqual([undefined, 1, 1, undefined, 2]);
+  expect(asked).toEqual(['https://a:2379/debug/vars', 'https://a:2379/debug/vars']);
+});

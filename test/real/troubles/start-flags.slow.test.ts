@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
+import { runProgram } from '../../cli/program.ts';
+import { testedHere } from '../../lab/binaries.ts';
+import { restart } from '../../lab/faults.ts';
+import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { someFollower } from '../../lab/leadership.ts';
+import { eventually } from '../../lab/wait.ts';
+import { labOfFile } from '../scenarios/lab.ts';
+
+const lab = labOfFile();
+
+/** The text of a finding, as soon as a check has it. */
+function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<string> {
+  const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
+  const look = async () => {
+    const { stdout } = await runProgram(['check', '-w', '2', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
+    return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id)?.text;
+  };
+  return eventually(look, { what: id, timeoutMs: 40_000 });
+}
+
+test.each(testedHere('3.4', '3.5', '3.7'))('etcd %s: timeouts that differ are found by the flags', async (version) => {
+  const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 300, electionMs: 2000 });
+  const member = await someFollower(cluster);
+  member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
+  await restart(cluster, member);
+  expect(await foundIn(cluster, 'election-timeout')).toMatch(
+    /^has the election timeout 1000 ms, .* the heartbeat interval 300 ms$/,
+  );
+});
+
+test('--force-new-cluster is found at the one member that is left', async () => {
+  const cluster = await lab.cluster({ members: 1, version: '3.5' });
+  for (const member of cluster.members) {
+    member.flags = [...member.flags, '--force-new-cluster'];
+    await restart(cluster, member);
+  }
+  expect(await foundIn(cluster, 'force-new-cluster')).toMatch(/^was started with --force-new-cluster/);
+});
