@@ -11,7 +11,7 @@ import { pollingOfFile } from './collector-polling.ts';
 
 const { clusterOf } = pollingOfFile();
 
-test('a member of this host has its host and its data directory, also after a restart, and not while it is gone', async () => {
+test('a member of this host has its host and its data directory, also after a restart, and only its disk while it is gone', async () => {
   const cluster = await clusterOf({ quotaBytes: 16 * 2 ** 30 });
   const [member = expect.fail()] = cluster.members;
   const { until } = sampling(connectionTo(cluster));
@@ -24,7 +24,7 @@ test('a member of this host has its host and its data directory, also after a re
   expect(monitor.latest?.findings.find(({ check }) => check === 'large-quota')?.severity).toBe('info');
 
   await kill9(member);
-  await until(({ members }) => members[0]?.host === undefined);
+  await until(({ members: [one] }) => one?.host?.diskBytes !== undefined && one.host.etcdStartSeconds === undefined);
   await restart(cluster, member);
   await until(({ members }) => (members[0]?.host?.etcdStartSeconds ?? 0) > (sample.host?.etcdStartSeconds ?? 0));
 });

@@ -1,4 +1,4 @@
-import { badgeWords } from '../../src/model/summary/badge.ts';
+import { badgeWords } from '../../src/model/summary/badge-row.ts';
 import type { Terminal } from './terminal.ts';
 
 /*

@@ -12,16 +12,18 @@ const longestMs = 15_000;
  * seen: then the first look begins anew.
  */
 export function createFirstLook(): (facts: Facts, findings: readonly Finding[], ms: number) => boolean {
-  let first: { readonly ms: number; readonly answering: number } | undefined;
+  let firstMs: number | undefined;
+  let answeredBefore = 0;
   let isOver = false;
   return ({ members }, findings, ms) => {
     const answering = members.filter(({ sample }) => answered(sample)).length;
-    first ??= { ms, answering };
+    firstMs ??= ms;
     // That a member went was seen.
-    isOver ||= answering < first.answering || ms - first.ms > longestMs;
+    isOver ||= answering < answeredBefore || ms - firstMs > longestMs;
+    answeredBefore = answering;
     const isOn = !isOver;
-    isOver ||= ms - first.ms >= blindMs && findings.every(({ severity }) => severity === 'info');
-    if (members.every(({ sample }) => tellsNothing(sample))) [first, isOver] = [undefined, false];
+    isOver ||= ms - firstMs >= blindMs && findings.every(({ severity }) => severity === 'info');
+    if (members.every(({ sample }) => tellsNothing(sample))) [firstMs, isOver] = [undefined, false];
     return isOn;
   };
 }

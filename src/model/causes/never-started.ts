@@ -51,6 +51,7 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
     ],
     evidence: [
       isVoter ? `it counts for the quorum already: ${needed} of ${voters} voters are needed` : noOtherLearner,
+      detail(`its peer URL in the member list is ${urls}`),
       hasNoLeader(view) && 'without a quorum no member can be removed',
     ],
     steps: [

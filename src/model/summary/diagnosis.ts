@@ -6,8 +6,8 @@ import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
 import type { AnyChart, CauseId } from '../view/cause.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import type { BadgeRow } from './badge.ts';
-import { type Badge, healthy, rowFor } from './badge.ts';
+import { healthy, rowFor } from './badge.ts';
+import type { Badge, BadgeRow } from './badge-row.ts';
 import { effectOf } from './effect.ts';
 import { type Problem, problemsOf, withoutTrifles } from './problems.ts';
 

@@ -2,7 +2,7 @@ import { clockTime } from '../basics/clock.ts';
 import { formatDuration } from '../basics/format.ts';
 import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
-import type { BadgeRow } from './badge.ts';
+import type { BadgeRow } from './badge-row.ts';
 
 /** "Writes fail since 14:01:20 (51s). Reads and deletes still work." */
 export function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {

@@ -6,7 +6,7 @@ import { whyRefused } from '../sample/refusal.ts';
 import type { CauseId } from '../view/cause.ts';
 import { hasNoLeader } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
-import type { BadgeRow } from './badge.ts';
+import type { BadgeRow } from './badge-row.ts';
 import { judge } from './verdict.ts';
 
 const missingMembers = [

@@ -168,7 +168,7 @@ export const standsStill = ({ role, readings }: Pick<MemberView, 'role' | 'readi
 export function whyHung(member: MemberSample): string {
   const meaning = member.metrics
     ? 'its metrics answer, so overloaded or waiting for its disk'
-    : 'frozen, cut off, without CPU time, or waiting for its disk';
+    : 'frozen or cut off, or without CPU time, or waiting for its disk';
   return `${meaning} (${textOf(member.statusError)})`;
 }
 

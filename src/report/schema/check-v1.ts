@@ -4,7 +4,7 @@ import { unknownReasons } from '../../model/basics/reading.ts';
 import { rulesOptions } from '../../model/basics/rules-option.ts';
 import { registry } from '../../model/metrics/registry.ts';
 import { componentKinds } from '../../model/sample/control-plane-sample.ts';
-import { badgeWords } from '../../model/summary/badge.ts';
+import { badgeWords } from '../../model/summary/badge-row.ts';
 import { causeNames, formerCauseNames } from '../../model/view/cause.ts';
 
 const id = z.string().regex(/^[0-9a-f]{1,16}$/);

@@ -8,6 +8,7 @@ import { judge } from '../../../src/model/summary/verdict.ts';
 import { checkReport } from '../../../src/report/check-report.ts';
 import { checkText } from '../../../src/report/check-text.ts';
 import { csv } from '../../../src/report/csv.ts';
+import { all, samplesUntil } from '../causes/views.ts';
 import { beginning, type Page, pageAfter } from '../samples.ts';
 import { watch } from '../watch-recording.ts';
 import { every, viewOf } from './check-findings.ts';
@@ -62,9 +63,12 @@ describe('a limit on a metric', () => {
   });
 
   test('is told once where a check of its own tells it', () => {
-    const samples = onB(20, (at) => ({ etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }));
-    const { findings } = viewOf(samples, limits('leaderChanges: { warning: 2 }'));
-    expect(findings.map(({ check }) => check)).toEqual(['leader-changes', 'leader-lost']);
+    const elected = (at: number) => ({
+      status: { term: at < 10 ? 2n : 5n },
+      page: pageAfter(at, { etcd_server_leader_changes_seen_total: at < 10 ? 1 : 4 }),
+    });
+    const { findings } = viewOf(samplesUntil(20, all(elected)), limits('leaderChanges: { warning: 2 }'));
+    expect(findings.map(({ check }) => check)).toEqual(['leader-changes']);
   });
 });
 

@@ -11,6 +11,7 @@ const withoutMetrics: readonly CheckId[] = [
   'address-unknown',
   'member-unstarted',
   'went-back',
+  'peer-certificate',
   'disk-space',
   'same-name',
   'quorum-lost',

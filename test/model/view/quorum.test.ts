@@ -104,7 +104,7 @@ describe('a metrics page alone', () => {
     expect(last(blind({ '2': 0, '3': 0 })).quorum.state).toBe('unknown');
     expect(checksOf(blind({ '2': 0, '3': 0 }))).not.toContain('quorum-lost');
     expect(saidOf(blind({ '2': 0, '3': 0 }), 'no-leader')).toBe(
-      'no leader for 30s: a sees none and is connected to no peer; what other members see is not known here',
+      'no leader for at least 30s: a sees none and is connected to no peer; what other members see is not known here',
     );
     expect(saidOf(blind({ '2': 1, '3': 0 }), 'no-leader')).toMatch(/: a sees none and is connected to 1 of its peers;/);
     expect(saidOf(blind({}), 'no-leader')).toMatch(/: a sees none; what other/);

@@ -52,7 +52,9 @@ describe.each(
     expect(rowOf(well, follower.name).health).toBe('ok');
     await watched.untilView('the end of it', (view) =>
       eventLines(view).some((line) =>
-        new RegExp(`^OK ${follower.name} WAL fsync p99 is well again after \\d+.* \\(max \\d+ ms\\)$`).test(line),
+        new RegExp(`^OK ${follower.name} WAL fsync p99 is well again after (at least )?\\d+.* \\(max \\d+ ms\\)$`).test(
+          line,
+        ),
       ),
     );
   });

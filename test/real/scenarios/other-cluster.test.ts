@@ -125,13 +125,15 @@ test.each(versions)(
     await untilReady([forced]);
     await Promise.all(cluster.members.filter((member) => member !== forced).map(kill9));
     const watched = watchGiven(cluster, cluster.endpoints);
-    const view = await watched.untilView('the only member', ({ members }) => members.length === 1);
-    expect(loudFindings(view)).toEqual(['unlisted-endpoint cluster']);
+    const hasFlags = ({ members }: ClusterView) => members.length === 1 && members[0]?.sample.flags !== undefined;
+    const view = await watched.untilView('the only member', hasFlags);
+    const ofFlag = `force-new-cluster ${view.members[0]?.id}`;
+    expect(loudFindings(view)).toEqual(['unlisted-endpoint cluster', ofFlag]);
     expect(view.findings.find(({ check }) => check === 'unlisted-endpoint')).toMatchObject({
       severity: 'critical',
       text: expect.stringMatching(/^2 of 3 given endpoints lead to no member: http/),
     });
     const found = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-    expect(loudFindings(await found.untilView('the only member', ({ members }) => members.length === 1))).toEqual([]);
+    expect(loudFindings(await found.untilView('the only member', hasFlags))).toEqual([ofFlag]);
   },
 );
