@@ -1,6 +1,5 @@
 import { waitOf } from '../model/alerts/alert-delay.ts';
 import { firstFew } from '../model/basics/first-few.ts';
-import { formatDuration } from '../model/basics/format.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Step } from '../model/basics/step.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
@@ -144,8 +143,7 @@ export function unjudgedText(view: ClusterView): string {
     ({ text, windowSeconds }) => `Not judged: ${text}; check --window ${windowSeconds} tells.`,
   );
   const young = tooYoungFor(view);
-  const look = formatDuration(Math.round(view.historySeconds));
-  const rest = young.length === 0 ? [] : [`Not judged in ${look}: ${firstFew(young, mostNamed)}.`];
+  const rest = young.length === 0 ? [] : [`Not judged in this short time: ${firstFew(young, mostNamed)}.`];
   return [...suspicions, ...rest].map((line) => paragraph(line)).join('');
 }
 

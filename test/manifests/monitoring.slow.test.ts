@@ -5,6 +5,7 @@ import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
 import { checkIds } from '../../src/model/basics/check-id.ts';
+import { quietChecks } from '../../src/model/checks/checks.ts';
 import { mixinRules } from '../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../src/model/rules/platform9.ts';
 import { play } from '../model/rules/play.ts';
@@ -108,11 +109,11 @@ describe.each([
 });
 
 describe('the rules on what etcdoc exposes', () => {
-  test('are one for every check but the planned reboot, and some about etcdoc itself', () => {
+  test('are one for every check that wakes somebody, and some about etcdoc itself', () => {
     const queried = ownRules.flatMap(
       ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
-    expect(queried).toEqual(checkIds.filter((id) => id !== 'planned-reboot'));
+    expect(queried).toEqual(checkIds.filter((id) => !quietChecks.includes(id)));
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
   });
 

@@ -106,7 +106,8 @@ export const memberHung: CauseRow = {
   find: (context) =>
     missingMembers(context, 'HUNG').map((member) => {
       const joining = isJoining(context.moment, member.id);
-      const recent = joining || isStarting(context, member) || isRecent(context, member, hangGraceSeconds);
+      const starts = isStarting(context, member);
+      const recent = joining || starts || isRecent(context, member, hangGraceSeconds);
       const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, member.id);
       const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
       const shortage = measuredShortage(context, member);
@@ -116,7 +117,9 @@ export const memberHung: CauseRow = {
         severity: recent ? 'info' : undefined,
         headline: joining
           ? `${member.label} was just added and takes the data of the others.`
-          : `${member.label} hangs: it neither answers nor refuses.`,
+          : starts
+            ? `${member.label} was started, and gives no answer yet.`
+            : `${member.label} hangs: it neither answers nor refuses.`,
         dont: joining ? undefined : 'take another voter down',
         support: findingsOf(context, ['member-down'], member.id),
         consequences: missingMember,

@@ -22,6 +22,7 @@ export const wentBack: CauseRow = {
       confidence: 'high',
       headline: `${capitalised(wentBackText(back))}: ${reason}.`,
       support,
+      consequences: back.what === 'voters' ? ['force-new-cluster'] : [],
       evidence: [
         `${heldText(before)}; ${heldText(after)}`,
         before.clusterId !== after.clusterId &&

@@ -13,8 +13,8 @@ const notKnown = 'the command line is not known';
 
 /** What etcd takes where nothing is set. */
 const usual = { heartbeatMs: 100, electionMs: 1000 };
-/** etcd wants so many heartbeats within an election timeout. */
-const leastHeartbeats = 5;
+/** With fewer heartbeats within an election timeout, one that comes late costs the leader. */
+const leastHeartbeats = 2;
 
 const heartbeatOf = ({ sample }: MemberView): number => sample.flags?.heartbeatMs ?? usual.heartbeatMs;
 const electionOf = ({ sample }: MemberView): number => sample.flags?.electionMs ?? usual.electionMs;

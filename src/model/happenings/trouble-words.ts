@@ -43,6 +43,14 @@ const plainWords: Readonly<Partial<Record<CauseId, Words>>> = {
   'quota-exhausted': { short: 'database full', text: 'database full: no writes (alarm NOSPACE)' },
 };
 
+/** Their findings say what the title says. */
+const toldByFinding: ReadonlySet<CauseId> = new Set([
+  'went-back',
+  'address-unknown',
+  'lease-leak',
+  'endpoints-unlisted',
+] as const);
+
 /** "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense: it stays when the trouble is over. */
 export function troubleWords({ cause, names, findings }: Trouble): Words {
   const who = names.length === 0 ? '' : `${fewNames(names, 'members').replace(' and ', ', ')}: `;
@@ -54,7 +62,8 @@ export function troubleWords({ cause, names, findings }: Trouble): Words {
   const follows = ({ check }: Finding) => Number(!cause.because.includes(check));
   const texts = findings.toSorted((a, b) => follows(a) - follows(b)).map(({ text }) => text);
   const short = `${who}${causeTitle(cause)}`;
-  const text = texts.length > 0 ? `${short}, ${texts.slice(0, 2).join('; ')}` : cause.headline.replace(/\.$/, '');
+  const lead = toldByFinding.has(cause.cause) ? who : `${short}, `;
+  const text = texts.length > 0 ? `${lead}${texts.slice(0, 2).join('; ')}` : cause.headline.replace(/\.$/, '');
   return plainWords[cause.cause] ?? { short, text: text.replace('?,', '?') };
 }
 

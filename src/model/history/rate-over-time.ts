@@ -42,6 +42,9 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   const blockSeconds = blockSecondsOf(moment);
   const blocks: Block[] = [];
   const pauses = moment.changes('writes').filter(({ value }) => value !== 'work');
+  const back = moment.changes('anyAnswered').at(-1);
+  // A restore may have raised the revision while nobody answered.
+  if (back?.previousAt !== undefined && back.sampleNumber > moment.since(blockSeconds).sampleNumber) return undefined;
   let later = moment;
   for (let block = 1; block <= mostBlocks; block += 1) {
     const earlier = moment.since(block * blockSeconds);

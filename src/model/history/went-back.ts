@@ -38,6 +38,7 @@ export function createWentBackWatch(): (sample: ClusterSample) => WentBack | und
   let last: Known | undefined;
   let fewestKeys = Number.POSITIVE_INFINITY;
   let told: WentBack | undefined;
+  let startedAt = Number.NEGATIVE_INFINITY;
   return (sample) => {
     if (told && sample.at - told.after.at > toldSeconds * 1000) told = undefined;
     const now = knownOf(sample);
@@ -47,8 +48,14 @@ export function createWentBackWatch(): (sample: ClusterSample) => WentBack | und
       fewestKeys = Number.POSITIVE_INFINITY;
     } else if (told && isMended(told, last, now)) told = undefined;
     else {
-      const what = whatWentBack(last, now) ?? (told === undefined && areMostGone(fewestKeys, last, now) && 'deleted');
-      if (what) told = { what, before: last.held, after: now.held };
+      if (isAnotherProcess(last, now)) startedAt = sample.at;
+      const what =
+        whatWentBack(last, now) ||
+        (sample.at - startedAt <= lateListMs && haveMostLeft(last.held, now.held) && 'voters') ||
+        (told === undefined && areMostGone(fewestKeys, last, now) && 'deleted');
+      // Data that went back matters more than who left with it.
+      if (what && !(what === 'voters' && told?.what === 'revision'))
+        told = { what, before: last.held, after: now.held };
     }
     last = now;
     fewestKeys = Math.min(fewestKeys, now.held.keys ?? fewestKeys);
@@ -86,12 +93,17 @@ function whatWentBack(last: Known, now: Known): WentBack['what'] | undefined {
   const { revision, raftIndex, appliedIndex } = now.leader.status;
   // An entry that is not applied yet brings one revision at most.
   if (revision + raftIndex - appliedIndex < last.held.revision && !hasNeverHadMore(last, now)) return 'revision';
-  const [before, after] = [last.held, now.held];
-  const left = before.voters.filter(({ id }) => after.voters.some((one) => one.id === id));
   const isNewLog = raftIndex < last.leader.status.raftIndex && !hasNeverHadMore(last, now);
-  if (isNewLog && (after.keys ?? Number.NaN) < (before.keys ?? Number.NaN)) return 'keys';
-  // Members are removed one by one, and by a majority.
-  return after.voters.length < before.voters.length && 2 * left.length <= before.voters.length ? 'voters' : undefined;
+  return isNewLog && (now.held.keys ?? Number.NaN) < (last.held.keys ?? Number.NaN) ? 'keys' : undefined;
+}
+
+/** The member list may come some samples after the first answer of a process. */
+const lateListMs = 10_000;
+
+/** Members are removed one by one, and by a majority. */
+function haveMostLeft(before: Held, after: Held): boolean {
+  const left = before.voters.filter(({ id }) => after.voters.some((one) => one.id === id));
+  return after.voters.length < before.voters.length && 2 * left.length < before.voters.length;
 }
 
 /** No process forgets what it had. Its connection ends with it; recordings of the first releases do not tell of that. */

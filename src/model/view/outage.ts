@@ -1,10 +1,14 @@
 import type { CheckId } from '../basics/check-id.ts';
+import { standstillSeconds } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
 import { seesLeader, votersOf } from '../sample/access.ts';
 import { alarmsIn, hasAlarm } from '../sample/alarms.ts';
 
 /** The windows of these checks: for so long they still contain what failed during an outage. */
 const windowSeconds = 60;
+
+/** Requests give up after about so long. */
+const longStandstillSeconds = 5;
 
 /** An outage that has ended: what it was, in words, and how long ago it ended. */
 type EndedOutage = { readonly was: string; readonly seconds: number };
@@ -30,6 +34,11 @@ const outages: readonly {
     was: 'nothing was committed',
     checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed'] as const),
     holds: (then) => then.changes('commitsNothing').at(-1)?.value !== undefined,
+  },
+  {
+    was: 'it stored no entry',
+    checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed', 'slow-apply', 'slow-read-index'] as const),
+    holds: (then, id) => (standstillSeconds(then, id) ?? 0) >= longStandstillSeconds,
   },
   {
     was: 'the database was full',

@@ -41,6 +41,16 @@ test('it is seen over a time without answers, and with new ids at the same addre
   );
 });
 
+test('a forced cluster is seen also when its member list comes a sample after its first answer', () => {
+  const a = (at: number) => over(2, holding(at, 203, 171, 170));
+  const samples = [
+    ...well,
+    threeAt(10, { a: a(10), b: 'down', c: 'down' }),
+    sampleOf({ seconds: 12, members: { a: a(12) } }),
+  ];
+  expect(lineOne(samples)).toContain('The voters went back from 3 to 1');
+});
+
 describe('nothing went back', () => {
   test('where another cluster answers, of other hosts', () => {
     const plan = holding(10, 4, 1, 0);

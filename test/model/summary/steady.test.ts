@@ -80,7 +80,7 @@ test('check says in its first lines what its look was too short for', () => {
     viewAfter(4, () => ({})),
     { failOn: 'critical' },
   ).split('\n');
-  expect(third).toMatch(/^Not judged in 4s: .*unusual writes/);
+  expect(third).toMatch(/^Not judged in this short time: .*unusual writes/);
 });
 
 test('members of one name are told apart for people, and keep their name for programs', () => {

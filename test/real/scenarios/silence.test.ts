@@ -25,7 +25,7 @@ describe.each(
     );
     expect(rowOf(hung, follower.name)).toMatchObject({ level: 'critical', access: 'down' });
     expect(rowOf(hung, follower.name).trouble).toMatch(
-      /^no answer: frozen, cut off, .*\((connection timed out|.* gave no answer)/,
+      /^no answer: frozen or cut off, .*\((connection timed out|.* gave no answer)/,
     );
     expect(findingText(hung, `member-down ${follower.name}`)).toMatch(/^hung: /);
     expect(hung.leader.name).toBe(leader.name);

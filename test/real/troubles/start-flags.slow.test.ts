@@ -21,12 +21,12 @@ function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<string> {
 }
 
 test.each(testedHere('3.4', '3.5', '3.7'))('etcd %s: timeouts that differ are found by the flags', async (version) => {
-  const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 300, electionMs: 2000 });
+  const cluster = await lab.cluster({ members: 3, version, tls: 'mtls', heartbeatMs: 600, electionMs: 3000 });
   const member = await someFollower(cluster);
   member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
   await restart(cluster, member);
   expect(await foundIn(cluster, 'election-timeout')).toMatch(
-    /^has the election timeout 1000 ms, .* the heartbeat interval 300 ms$/,
+    /^has the election timeout 1000 ms, .* the heartbeat interval 600 ms$/,
   );
 });
 
