@@ -14,13 +14,14 @@ const firstAfterMs = { silent: 0, apart: 1500, compared: 3000 } as const;
 /** etcd logs each handshake without a certificate: the pause grows with the time that the trouble has lasted. */
 const pauseMs = { least: 4000, most: 30_000 };
 const silenceMs = { first: 100, later: 1000 };
-const longestWaitMs = 1200;
+/** A sample that is late already waits only for a port that answers at once, unless no other sample follows. */
+const waitMs = { most: 1200, late: 200 };
 
 /**
  * Adds to a sample what the peer ports of its members show. They are asked beside the polls, and an answer stands in the samples that follow.
  * Only the first sample waits for it, as it may be the only one.
  */
-export function createPeerPorts({ dialTimeoutMs, tls }: ConnectionHere, closing: AbortSignal) {
+export function createPeerPorts({ dialTimeoutMs, tls }: ConnectionHere, closing: AbortSignal, isOneLook = false) {
   const open = new Map<string, Open>();
   let isFirst = true;
 
@@ -41,7 +42,7 @@ export function createPeerPorts({ dialTimeoutMs, tls }: ConnectionHere, closing:
 
   return async (polled: ClusterSample): Promise<ClusterSample> => {
     const sample = withoutWrongHints(polled);
-    const waitsUntil = isFirst ? endOfWait(sample) : undefined;
+    const waitsUntil = isFirst ? endOfWait(sample, isOneLook) : undefined;
     const askAll = async (questions: readonly PeerQuestion[]) => {
       const asked = Promise.all(questions.map(askIfDue));
       if (waitsUntil !== undefined && questions.length > 0) await endsWithin(asked, timeLeft(waitsUntil));
@@ -69,9 +70,10 @@ export function createPeerPorts({ dialTimeoutMs, tls }: ConnectionHere, closing:
 const keyOf = ({ about, reason, url }: PeerQuestion): string => `${about} ${reason} ${url}`;
 
 /** Shortly before the next sample is due, unless that time has passed anyway. */
-function endOfWait({ mono, intervalSeconds }: ClusterSample): number {
+function endOfWait({ mono, intervalSeconds }: ClusterSample, isOneLook: boolean): number {
   const [now, next] = [performance.now(), mono + intervalSeconds * 1000];
-  return Math.min(now + longestWaitMs, now < next ? next - 40 : Number.POSITIVE_INFINITY);
+  if (now < next) return Math.min(now + waitMs.most, next - 40);
+  return now + (isOneLook ? waitMs.most : waitMs.late);
 }
 
 /** A member that starts or ends closes connections, too. Where it advertises http and another one answers so, TLS is not the reason. */

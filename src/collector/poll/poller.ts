@@ -79,7 +79,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const content = createClusterContent(connection, !statusOnly);
   const withHosts = createMemberHosts(connection, peerDaemons);
   const withFlags = createStartFlags(scraper.text);
-  const withPeerPorts = createPeerPorts(connection, closing.signal);
+  const withPeerPorts = createPeerPorts(connection, closing.signal, statusOnly);
   const clientContext = {
     dialTimeoutMs,
     tls,

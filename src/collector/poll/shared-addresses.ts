@@ -30,6 +30,8 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
   /** Members with a kept connection that have answered at their own address since. */
   const atOwnAddress = new Set<string>();
   let ownTriedMono = performance.now();
+  /** Whether connections of the last search got no answer in time: they may have led to other members. */
+  let isUnsure = false;
   let last = { missing: new Set<string>(), mono: Number.NEGATIVE_INFINITY };
 
   /** A new connection and who answers there. From then on its calls go to that member or fail. */
@@ -55,6 +57,7 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
       const tries = Array.from({ length: atOnce }, () => connect(endpoint, at.clusterId, at.until));
       const opened = (await Promise.all(tries)).flat();
       for (const { id } of opened) seen.add(id);
+      isUnsure = opened.length < atOnce;
       if (seen.size > 1) shared.add(endpoint);
       for (const { id, client } of opened) {
         if (shared.has(endpoint) && wanted.has(id) && !kept.has(id)) {
@@ -115,7 +118,7 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
     search: async (members: readonly MemberSample[], clusterId: string | undefined): Promise<string[]> => {
       const missing = members.filter((one) => isMissing(one, members));
       const isNew = missing.some(({ id }) => !last.missing.has(id));
-      const isDue = performance.now() - last.mono >= (shared.size > 0 ? pauseMs.shared : pauseMs.single);
+      const isDue = performance.now() - last.mono >= (shared.size > 0 || isUnsure ? pauseMs.shared : pauseMs.single);
       last = { ...last, missing: new Set(missing.map(({ id }) => id)) };
       if (missing.length === 0 || !(isNew || isDue)) return [];
       const at = { members, clusterId, until: performance.now() + searchMs };

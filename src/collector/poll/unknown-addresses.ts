@@ -3,6 +3,7 @@ import { newLeaderSeconds } from '../../model/basics/longest-times.ts';
 import { advertisesLoopback } from '../../model/checks/advertised.ts';
 import { answered } from '../../model/sample/access.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { endsWithin } from '../../system/deadline.ts';
 import { type Clients, listMisleads, type PageSources, readAnyPage, worksWithSilent } from './address-proofs.ts';
 import { type Link, linkTo, pagesOf } from './peer-links.ts';
 
@@ -25,6 +26,8 @@ type Silence = {
 
 /** What could not be shown is tried again after so long. */
 const againMs = 10_000;
+/** A read that works does so at once. One that takes longer counts for the next sample. */
+const readMs = 200;
 
 /**
  * Tells members to which no known address leads from those that are down, and gives them the error `address`. One that its peers have lost is
@@ -40,8 +43,13 @@ export function createUnknownAddresses(context: Context) {
     const now = performance.now();
     if (silence.isShown || isRecent(silence) || now - (silence.triedMono ?? -againMs) < againMs) return;
     silence.triedMono = now;
-    const proofs = [works(), ...(silence.last ? [] : [listMisleads(member, members, context)])];
-    silence.isShown = (await Promise.all(proofs)).includes(true);
+    const show = async (proof: Promise<boolean>) => {
+      if (await proof) silence.isShown = true;
+    };
+    await Promise.all([
+      endsWithin(show(works()), readMs),
+      silence.last ?? show(listMisleads(member, members, context)),
+    ]);
   };
 
   const errorOf = (member: MemberSample, error: SampleError, link: Link, members: readonly MemberSample[]) => {

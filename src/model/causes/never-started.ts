@@ -57,8 +57,8 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
     steps: [
       commands.addsMembers
         ? `let the host of its peer URL ${urls} finish joining`
-        : `start etcd with its peer URL ${urls}`,
-      ...(stopsWrites ? [flags, ...newClusterSteps(context)] : [removal(context, member), flags]),
+        : `start etcd at ${urls}, with --initial-cluster-state existing`,
+      ...(stopsWrites ? [flags, ...newClusterSteps(context)] : [removal(context, member), detail(flags)]),
       detail(
         commands.logs(host, 'if etcd runs there: it may copy the data, reach no peer, or be a cluster of its own'),
       ),

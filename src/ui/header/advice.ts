@@ -98,10 +98,10 @@ function doLines(diagnosis: Diagnosis, look: Look, columns: number, acts: boolea
       group: 'do',
       spans: [...keyOf(hasAction && after === 0), ...spans],
     });
-    if (command === '')
-      return wrapText(where, columns - label - keyColumns).map((text, at) => said([span(text)], at > 0 ? 0.5 : 0));
     const place = where === before ? '' : where;
     before = where;
+    if (command === '')
+      return wrapText(where, columns - label - keyColumns).map((text, at) => said([span(text)], at > 0 ? 0.5 : 0));
     // What runs anywhere needs no room for a place.
     const indent = where === '' ? 0 : places + 2;
     const room = columns - label - keyColumns - indent;

@@ -24,7 +24,9 @@ export function askedLines(
       ? [row(columns, [span(state, 'dim')])]
       : [row(columns, [span(title, 'bold'), span(`  ${view === undefined ? doing : state}`)]), row(columns, [])];
   const problems = textLines(foreign(problem, look), columns, 'critical');
-  const hints = failed.size === 0 ? [] : hintLines(columns, refused && refusalOf(refused).remedy);
+  // Where it is known what the members do, the address and the certificates are right.
+  const isKnown = title === '' && view?.causes.every(({ cause }) => cause !== 'no-answer');
+  const hints = failed.size === 0 || isKnown ? [] : hintLines(columns, refused && refusalOf(refused).remedy);
   const room = rows - above.length - asked.length - problems.length;
   const [first = ''] = asked;
   // What went wrong, in full at least once, helps more than general advice.

@@ -37,6 +37,8 @@ export function freshness(view: ClusterView, facts: FrameFacts, long: boolean): 
 function stateOf(view: ClusterView, facts: FrameFacts): Span {
   if (facts.mode === 'replay') return span(replayWord(facts.replay), 'accent');
   if (!isStale(view, facts)) return span('live', 'ok');
+  // Nobody has ever answered: for how long that was so before is not known.
+  if (view.members.length === 0) return span('no answer', 'critical');
   const seconds = Math.max(0, (facts.now - (view.freshness.completeAt ?? view.at)) / 1000);
   return span(`no answer for ${formatDuration(Math.round(seconds))}`, 'critical');
 }

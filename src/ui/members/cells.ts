@@ -128,7 +128,9 @@ export function sparkSpans(props: PaneProps, member: MemberView, metric: MetricI
     const inTrouble = times.find(({ since, until }) => since < from + secondsPerColumn * 1000 && until >= from);
     const text = failed ? failedGlyph : glyphOf(values[column], warning, look);
     const tone = failed
-      ? failedTone(view, member, from, secondsPerColumn)
+      ? member.health === 'UNKNOWN'
+        ? 'dim'
+        : failedTone(view, member, from, secondsPerColumn)
       : (inTrouble?.tone ?? toneOfValue(values[column]));
     const run = runs.at(-1);
     // A blank has no colour of its own: it never splits a run.

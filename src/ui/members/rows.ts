@@ -109,13 +109,25 @@ function nodeRow(props: PaneProps, member: MemberView, shape: TableShape, mainte
   return { cells: { ...own, ...cells }, sentence: sentence && { ...sentence, after: Object.keys(own).length - 1 } };
 }
 
+/** Of a label that is too long the name is cut, and not the digits that tell members of one name apart. */
+function withItsDigits(label: string, columns: number): string {
+  const [, name, digits] = /^(.*)(:[0-9a-f]{4})$/.exec(label) ?? [];
+  return name === undefined || digits === undefined || width(label) <= columns
+    ? label
+    : fit(name, columns - digits.length) + digits;
+}
+
 /** The sign and the name. One that is down on purpose has no colour of alarm. */
 function nameSpans({ view, look, state }: PaneProps, member: MemberView, columns: number): Span[] {
   const isPlanned = isRebooting(view, member);
   const tone = isPlanned ? 'bold' : isBeyondBound(member.level) ? member.level : 'plain';
   return [
     isPlanned ? signSpan('planned', 'accent', look) : signOfMember(member, look),
-    cell(foreign(member.label, look), columns, state.selected === member.id ? 'selected' : tone),
+    cell(
+      withItsDigits(foreign(member.label, look), columns),
+      columns,
+      state.selected === member.id ? 'selected' : tone,
+    ),
   ];
 }
 
@@ -140,9 +152,9 @@ const errors: Readonly<Partial<Record<ErrorKind, string>>> = {
 
 /** What stands in the row of a member that has no numbers; undefined for one that has some. */
 function noteOf({ health, access, role, sample, trouble }: MemberView): string | undefined {
-  if (role === 'unstarted') return 'was added and has never started';
+  if (role === 'unstarted') return 'has never started';
   if (health === 'DEFRAG') return 'is being defragmented';
-  if (health === 'STARTING') return 'has started, and waits for its peers';
+  if (health === 'STARTING') return 'waits for its peers';
   if (refusesAll(sample)) return trouble;
   if (access !== 'down') return undefined;
   if (health === 'UNKNOWN') return lacksAddress(sample) ? 'its address is not known' : 'was not asked';

@@ -105,9 +105,12 @@ describe('a member that has never started', () => {
     const view = viewAfter(42, addedAt10(false));
     expect(diagnosisOf(view).why[0]).toBe('it counts for the quorum already: 3 of 4 voters are needed');
     expect(diagnosisOf(view).others).toEqual([]);
-    expect(stepsOf(view)).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
-    expect(stepsOf(view)).toMatch(/^start etcd with its peer URL https:\/\/d:2380\n.*,NAME=https:\/\/d:2380$/s);
-    expect(stepsOf(view)).toContain(` member remove ${idOf('d')}\n`);
+    const steps = textsOf(view.causes[0]?.next ?? []).join('\n');
+    expect(steps).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
+    expect(steps).toMatch(
+      /^start etcd at https:\/\/d:2380, with --initial-cluster-state existing\n.*,NAME=https:\/\/d:2380\n/s,
+    );
+    expect(stepsOf(view)).toContain(` member remove ${idOf('d')}`);
   });
   test('accounts for the given endpoint on its host', () => {
     const view = viewAfter(42, addedAt10(true), () => givenBeside('d'));

@@ -14,7 +14,7 @@ test('a killed follower is down, with the reason, and well when it is back', asy
   await kill9(follower);
   await top.shows(
     row(follower.name, 'down', '.*connection (refused|reset)'),
-    /^ DEGRADED /,
+    /^ UNHEALTHY /,
     'Reads and writes work.',
     `■ ${follower.name} down`,
   );
