@@ -1,5 +1,4 @@
 import { checkById } from '../checks/own-limits.ts';
-import { tellsNothing } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 
@@ -7,7 +6,7 @@ import type { Alert, Finding } from '../view/finding.ts';
 const heldSeconds = 10;
 
 /**
- * What was found a moment ago and cannot be measured now, of a member that still answers: it is not over. Of a member that does not answer, that
+ * What was found a moment ago and cannot be measured now, as the member answers and its metrics do not: it is not over. Of a member that does not answer, that
  * is what is said.
  */
 export function heldFindings(facts: Facts, findings: readonly Finding[], alerts: readonly Alert[]): readonly Finding[] {
@@ -16,7 +15,7 @@ export function heldFindings(facts: Facts, findings: readonly Finding[], alerts:
     if (facts.at - foundAt > heldSeconds * 1000) return [];
     if (findings.some((one) => one.check === check && one.subject === subject)) return [];
     const member = facts.members.find(({ id }) => id === subject);
-    if (member === undefined || tellsNothing(member.sample) || (member.startedAt ?? 0) > foundAt) return [];
+    if (member?.access !== 'api-only') return [];
     return checkById(check)?.unknown?.(facts, member) ? { ...finding, isHeld: true } : [];
   });
 }

@@ -80,7 +80,7 @@ function newClusterSteps({ view, commands }: CauseContext): readonly Optional<St
     `only if no etcd can run at that URL: save the data, and let ${voter.label} go on alone`,
     commands.etcdoc('snapshot backup.db', undefined, voter),
     ...(commands.newCluster(voter)?.steps ?? [
-      `start ${voter.label} once with --force-new-cluster, then take that flag out again: it keeps its data`,
+      `start ${voter.label} once with --force-new-cluster, then take that flag out again and restart it: it keeps its data`,
     ]),
   ];
 }

@@ -1,4 +1,4 @@
-import { isLearner } from '../sample/access.ts';
+import { isLearner, unstarted } from '../sample/access.ts';
 import { labelAmong } from '../sample/labels.ts';
 import { reportedLeader } from '../sample/reported-leader.ts';
 import type { ClusterSample, MemberSample, StatusSample } from '../sample/sample.ts';
@@ -73,7 +73,7 @@ function knownOf(sample: ClusterSample): Known | undefined {
     revision: leader.status.revision,
     keys: leader.metrics?.relay ? undefined : leader.metrics && total(leader.metrics.set, keysFamily),
     voters: sample.members.flatMap((one) =>
-      isLearner(one) ? [] : { id: one.id, label: labelAmong(sample.members, one) },
+      isLearner(one) || unstarted(one) ? [] : { id: one.id, label: labelAmong(sample.members, one) },
     ),
   };
   return { held, sample, leader };

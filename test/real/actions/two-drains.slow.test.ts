@@ -54,7 +54,8 @@ test('the other may go when the first one is back, and writes never stop', async
 
 test('a member that stays up after all can be released', async () => {
   const [one, other] = followers;
-  expect((await drain(one)).code).toBe(0);
+  const prepared = await drain(one);
+  expect(prepared.code, prepared.stdout).toBe(0);
   const waiting = drain(other);
   const { code, stdout } = await program.run(['drain-ready', one?.name ?? '', '--release']);
   expect({ code, stdout }).toMatchObject({ code: 0, stdout: expect.stringContaining(`${one?.name} stays up`) });

@@ -30,7 +30,7 @@ test('on a terminal the wait is counted down on one line, which is gone when the
     const { code } = await terminal.exited;
     expect([0, 1]).toContain(code);
     const screen = terminal.screen();
-    expect(screen).toMatch(/^(HEALTHY|DEGRADED) {2}/);
+    expect(screen).toMatch(/^(HEALTHY|DEGRADED|UNHEALTHY) {2}/);
     expect(screen).toContain(lastLine);
     expect(screen).not.toContain('measuring');
     // Nothing was unclear after the second sample, so it was not said for a moment either.

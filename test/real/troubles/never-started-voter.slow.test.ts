@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
+import { restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import { launchMember } from '../../lab/member.ts';
 import { addMember } from '../../lab/membership.ts';
@@ -35,5 +36,6 @@ test('no removal is printed, and the voter that has run goes on alone with its d
   expect(steps).not.toContain('member remove');
   expect(steps).toContain('start m1 once with --force-new-cluster');
   await forceNewCluster(cluster, voter);
+  await restart(cluster, voter);
   expect((await watched.untilView('one member', (view) => isWell(view, 1))).revision).toBe(2n);
 });

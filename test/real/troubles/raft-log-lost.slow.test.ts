@@ -52,7 +52,13 @@ test('a member without its log keeps restarting, and is a member again after the
     expect(logs.stdout).toContain(`- ${command.replace(/^.* (?=etcdctl)/, '')}\n`);
   rmSync(member.dataDir, { recursive: true });
   const env = { PATH: await programsInPath(cluster.directory, member.version) };
-  for (const command of commandsIn(report)) expect(await runLine(command, env), command).toMatchObject({ code: 0 });
+  // etcd changes no member until its peers have been connected for five seconds.
+  for (const command of commandsIn(report))
+    await eventually(async () => (await runLine(command, env)).code === 0, {
+      what: command,
+      timeoutMs: 30_000,
+      everyMs: 500,
+    });
   const [, initialCluster = ''] =
     /--initial-cluster-state\s+existing\s+and\s+--initial-cluster\s+(\S+)/.exec(report) ?? [];
   await launchMember(member, { initialCluster, state: 'existing' });
