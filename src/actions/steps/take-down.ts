@@ -12,6 +12,8 @@ import { progress, type RunStep } from '../action-context.ts';
 /** What does not pass by itself has to last for so long before the step fails: one late answer is no reason. */
 const lastingSeconds = 15;
 
+const longWaitSeconds = 30;
+
 /** Pages are read a moment apart. */
 const spareSeconds = 3;
 
@@ -21,17 +23,23 @@ export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: lon
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
   let lastingSince: number | undefined;
+  let renewals = 0;
   while (true) {
     const view = await look(1000);
     const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
     const why = drain?.reasons.join('; ') ?? 'it is no member any more';
-    if (drain?.answer === 'yes') return { text: `${member.label} can be taken down now: ${why}`, seconds: elapsed() };
+    // After a long wait in a quiet cluster, the entries that it was seen to store may be too old a moment later.
+    const isOld = drain?.answer === 'yes' && elapsed() > longWaitSeconds && !view.revisionPerSecond && renewals < 2;
+    if (drain?.answer === 'yes' && !isOld)
+      return { text: `${member.label} can be taken down now: ${why}`, seconds: elapsed() };
+    if (isOld) renewals += 1;
     // Where nothing is written nobody can tell who would store it. What does not come through shows in the next looks.
-    if (drain?.answer === 'unknown' && view.leader.id !== undefined)
+    if ((isOld || drain?.answer === 'unknown') && view.leader.id !== undefined)
       await writer(view.leader.id)
         .passEntry(deadlineMs)
         .catch(() => {});
     if (cancelled.aborted) throw new Error(why);
+    if (isOld) continue;
     if (mayLead && drain?.answer === 'after') {
       if (elapsed() > secondsToHear(view.members.length) + spareSeconds)
         return { text: `the others can do without ${member.label}`, seconds: elapsed() };
