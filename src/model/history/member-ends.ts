@@ -123,7 +123,9 @@ function followed(moment: Moment, id: string) {
     if (run !== undefined && (isReplaced || (isGone && (run.by !== 'address' || sign.port === 'refuses')))) {
       const ranSeconds = run.to.secondsSince(run.from);
       if (ranSeconds >= recoverySeconds) [seen, found] = [[], undefined];
-      seen.push({ mono: then.mono, by: run.by, ranSeconds });
+      // The last page of a process that ends may look like the first of a new one.
+      const isSameEnd = isGone && ranSeconds === 0 && seen.at(-1)?.mono === run.from.mono;
+      if (!isSameEnd) seen.push({ mono: then.mono, by: run.by, ranSeconds });
       run = undefined;
     }
     for (let count = 0; count < unseen; count++) seen.push({ mono: then.mono, by: 'peers', ranSeconds: 0 });

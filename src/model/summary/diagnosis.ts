@@ -66,7 +66,9 @@ function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): 
   const problems = withoutTrifles(problemsOf(view, row.explainedBy));
   const first = problems.find(({ id }) => row.explainedBy.includes(id)) ?? problems[0];
   // Several members that do not answer are told in one sentence.
-  const silent = first && silences.has(first.id) ? problems.filter(({ id }) => silences.has(id)) : [];
+  const isSilence = ({ id, subject }: Problem) =>
+    silences.has(id) && view.members.some((member) => member.id === subject && member.access === 'down');
+  const silent = first && isSilence(first) ? problems.filter(isSilence) : [];
   const others = problems.filter((one) => one !== first && !silent.includes(one) && one.severity !== 'info');
   const effect = row.fails === undefined && first?.effect !== undefined ? first.effect : effectOf(row, view);
   if (first === undefined) {

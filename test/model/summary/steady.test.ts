@@ -35,6 +35,22 @@ describe('what was found ends when it is over', () => {
   });
 });
 
+test('a member that a person restarts four times, half a minute apart, does not keep restarting', {
+  timeout: 120_000,
+}, async () => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const said = new Set<string>();
+  for await (const sample of readSamples(
+    join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz'),
+  )) {
+    const second = (sample.at - (monitor.sampleAt(0)?.at ?? sample.at)) / 1000;
+    if (second > 2650) break;
+    if (second === 0 || second > 2200) said.add(diagnosisOf(monitor.push(sample)).headline);
+  }
+  expect([...said]).toContain('cp-1 does not answer: a restart, or a failure.');
+  expect([...said].join()).not.toContain('keeps restarting');
+});
+
 describe('since when', () => {
   const full = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
   const fullFrom = (from: number) =>
