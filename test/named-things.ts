@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
+import { troubles } from '../scripts/troubles/troubles.ts';
 import { configSchemaWith, keysUnder as keysOfSchema } from '../src/cli/options/config-schema.ts';
 import { variableNames } from '../src/cli/options/read-settings.ts';
 import { type SettingKey, settings } from '../src/cli/options/settings.ts';
@@ -28,6 +29,7 @@ const ids = new Set<string>([
   ...checkIds,
   ...metricIds.map(limitId),
   ...causeNames,
+  ...Object.keys(troubles),
   ...chartIds,
   ...paneIds,
   ...diagnosticIds,
