@@ -8,6 +8,11 @@ need() { command -v "$1" >/dev/null 2>&1 || missing+=("$2"); }
 need etcd etcd-server
 need etcdctl etcd-client
 need strace strace
+need xz xz-utils
+need bzip2 bzip2
+need zstd zstd
+need lz4 lz4
+need zip zip
 if [ "${1:-}" = all ]; then
   need tmux tmux
   need openssl openssl

@@ -36,6 +36,7 @@ export const fileWords: Readonly<Record<string, string>> = {
   EFTYPE: 'it is no regular file',
   EFBIG: 'it is larger than 16 MiB',
   ENXIO: 'it is no regular file',
+  EISDIR: 'it is a directory',
 };
 
 /** Whether this user may write to a file or folder that is there. */

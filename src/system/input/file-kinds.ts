@@ -1,0 +1,85 @@
+/** A kind of file that its first bytes tell. */
+export type FileKind = {
+  readonly id: string;
+  /** As it stands in a sentence: `a gzip file`. */
+  readonly name: string;
+  /** The bytes as Latin-1, from the beginning of the file on. */
+  readonly begins: RegExp;
+  /** What makes a file of it that can be read; FILE stands for its path. */
+  readonly cure?: string;
+  /** Whether something is inside that is not seen from outside: it is compressed, an archive, or encrypted. */
+  readonly hasInside?: boolean;
+};
+
+/** So many bytes tell the kind. */
+export const beginningBytes = 512;
+
+const packed = (id: string, name: string, begins: RegExp, command: string): FileKind => ({
+  id,
+  name,
+  begins,
+  cure: `unpack it first: ${command}`,
+  hasInside: true,
+});
+
+const encrypted = (id: string, begins: RegExp, command: string): FileKind => ({
+  id,
+  name: `a file that ${id} has encrypted`,
+  begins,
+  cure: `decrypt it first: ${command}`,
+  hasInside: true,
+});
+
+/** ★ What people name that is neither plain text nor a database of etcd. */
+// biome-ignore-start lint/suspicious/noControlCharactersInRegex: they are the bytes with which the files begin.
+const kinds: readonly FileKind[] = [
+  packed('gzip', 'a gzip file', /^\x1f\x8b\x08/, 'gzip -dc FILE > PLAIN'),
+  packed('zstd', 'a zstd file', /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, 'zstd -dc FILE > PLAIN'),
+  packed('xz', 'an xz file', /^\xfd7zXZ\0/, 'xz -dc FILE > PLAIN'),
+  packed('bzip2', 'a bzip2 file', /^BZh[1-9](?:1AY&SY|\x17rE8P\x90)/, 'bzip2 -dc FILE > PLAIN'),
+  packed('lz4', 'an lz4 file', /^\x04\x22\x4d\x18/, 'lz4 -dc FILE > PLAIN'),
+  packed('zip', 'a zip archive', /^PK(?:\x03\x04|\x05\x06)/, 'unzip FILE'),
+  packed('tar', 'a tar archive', /^.{257}ustar(?:\x0000| {2}\0)/s, 'tar -xf FILE'),
+  packed('7z', 'a 7z archive', /^7z\xbc\xaf\x27\x1c/, '7z x FILE'),
+  packed('rar', 'a rar archive', /^Rar!\x1a\x07/, 'unrar x FILE'),
+  encrypted(
+    'gpg',
+    /^(?:-----BEGIN PGP MESSAGE|[\x8c\xc3].[\x04-\x06]|(?:\x84.|\x85..|\xc1..?)\x03)/s,
+    'gpg --output PLAIN --decrypt FILE',
+  ),
+  encrypted('age', /^(?:age-encryption\.org\/|-----BEGIN AGE )/, 'age --decrypt -i KEY -o PLAIN FILE'),
+  encrypted('openssl', /^Salted__/, 'openssl enc -d -in FILE -out PLAIN, with the cipher that it was made with'),
+  { id: 'sqlite', name: 'a database of SQLite', begins: /^SQLite format 3\0/ },
+  {
+    id: 'journal',
+    name: "a file of systemd's journal",
+    begins: /^LPKSHHRH/,
+    cure: 'write it as text first: journalctl --file FILE -o short-iso > PLAIN',
+  },
+  {
+    id: 'utf-32',
+    name: 'text in UTF-32',
+    begins: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
+    cure: 'convert it first: iconv -f UTF-32 -t UTF-8 FILE > PLAIN',
+  },
+  { id: 'rtf', name: 'a document in RTF', begins: /^\{\\rtf/, cure: 'save it as plain text' },
+  { id: 'pdf', name: 'a PDF document', begins: /^%PDF-/, cure: 'save it as plain text' },
+  { id: 'picture', name: 'a picture', begins: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },
+];
+// biome-ignore-end lint/suspicious/noControlCharactersInRegex: as above.
+
+/** The kind of a file that begins so; undefined for text, and for what is not known. */
+export function kindOf(beginning: Buffer): FileKind | undefined {
+  const bytes = beginning.toString('latin1', 0, beginningBytes);
+  return kinds.find(({ begins }) => begins.test(bytes));
+}
+
+/** What a file is and what to do: `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`. The command has the path where one is given. */
+export function kindText({ name, cure }: FileKind, path?: string): string {
+  if (cure === undefined) return `it is ${name}`;
+  return `it is ${name}: ${path === undefined ? cure : cure.replace('FILE', () => shellWord(path))}`;
+}
+
+/** A path as it is typed in a command. */
+export const shellWord = (path: string): string =>
+  /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;

@@ -1,0 +1,27 @@
+import { fileWords } from '../regular-file.ts';
+
+/**
+ * Why the content of a file cannot be read, as it follows the name of the file: `NAME: MESSAGE`. `refused`: it is of a kind that is not opened
+ * here, and may be sound. `cut`: it ends too early. `broken`: its bytes are not what its format demands.
+ */
+export class InputError extends Error {
+  readonly fault: 'refused' | 'cut' | 'broken';
+
+  constructor(fault: InputError['fault'], message: string) {
+    super(message);
+    this.name = 'InputError';
+    this.fault = fault;
+  }
+}
+
+export const cutOff = (format: string): InputError =>
+  new InputError('cut', `its ${format} data ends too early: the file was cut off, or is still being written`);
+
+export const broken = (format: string, why: string): InputError =>
+  new InputError('broken', `its ${format} data is broken (${why})`);
+
+/** Why a file could not be read, in words that follow its name. */
+export function whyUnread(error: unknown): string {
+  const { code = '', message = String(error) } = error as NodeJS.ErrnoException;
+  return fileWords[code] ?? message;
+}

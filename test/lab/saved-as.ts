@@ -1,0 +1,48 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+
+// Files as people pack and save them, made by the programs that they use.
+
+type Bytes = Buffer | string;
+
+export const compressors = ['gzip', 'zstd', 'xz', 'bzip2', 'lz4'] as const;
+
+export const compressed = (program: (typeof compressors)[number], input: Bytes): Buffer =>
+  execFileSync(program, ['-c', '-1'], { input, maxBuffer: 1 << 30 });
+
+/** An archive of these files, by their paths. `flags` go to the program. */
+export function archived(
+  program: 'tar' | 'zip',
+  files: Readonly<Record<string, Bytes>>,
+  flags: readonly string[] = [],
+): Buffer {
+  const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-archive-'));
+  try {
+    for (const [name, content] of Object.entries(files)) {
+      mkdirSync(dirname(join(cwd, name)), { recursive: true });
+      writeFileSync(join(cwd, name), content);
+    }
+    execFileSync(program, [...flags, program === 'tar' ? '-cf' : '-q', 'all.out', ...Object.keys(files)], { cwd });
+    return readFileSync(join(cwd, 'all.out'));
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+const utf16 = (text: string) => Buffer.from(text, 'utf16le');
+const crlf = (text: string) => text.replaceAll('\n', '\r\n');
+
+/** A text as editors and shells save it. */
+export const savedTexts: Readonly<Record<string, (text: string) => Buffer>> = {
+  'UTF-8': (text) => Buffer.from(text),
+  'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),
+  'UTF-16 of PowerShell': (text) => utf16(`\ufeff${crlf(text)}`),
+  'UTF-16, high byte first': (text) => utf16(`\ufeff${text}`).swap16(),
+  'UTF-16 without a mark': utf16,
+  'UTF-16, high byte first, without a mark': (text) => utf16(text).swap16(),
+  CRLF: (text) => Buffer.from(crlf(text)),
+  'CR alone': (text) => Buffer.from(text.replaceAll('\n', '\r')),
+  'CRLF, converted twice': (text) => Buffer.from(crlf(crlf(text))),
+};

@@ -1,0 +1,58 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { linesOf } from '../../../src/system/input/lines.ts';
+import { readSmallText } from '../../../src/system/input/small-file.ts';
+import { decodeText, textOf } from '../../../src/system/input/text.ts';
+import { compressed, savedTexts } from '../../lab/saved-as.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-text-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+async function* stream<T>(pieces: readonly T[]) {
+  yield* pieces;
+}
+
+const texts = fc
+  .string({ unit: fc.constantFrom('a', ' ', '\n', 'µ', '€', '😀'), maxLength: 40 })
+  .map((text) => `the beginning is ASCII${text}`);
+
+test.each(Object.entries(savedTexts))('%s gives the text, at once and in any pieces', (_, save) =>
+  fc.assert(
+    fc.asyncProperty(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
+      const bytes = save(text);
+      const pieces = [bytes.subarray(0, 16)];
+      for (let at = 16; at < bytes.length; at += size) pieces.push(bytes.subarray(at, at + size));
+      expect(decodeText(bytes)).toBe(text);
+      expect((await Array.fromAsync(textOf(stream(pieces)))).join('')).toBe(text);
+    }),
+    { seed: 30 },
+  ),
+);
+
+test('a line of Windows-1252 in a file of UTF-8', () =>
+  expect(decodeText(Buffer.concat([Buffer.from('ä\n'), Buffer.from([0xe4, 0x80])]))).toBe('ä\nä€'));
+
+test('lines come whole from any pieces, and of a long one its beginning', () =>
+  fc.assert(
+    fc.asyncProperty(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
+      const expected = pieces.join('').split('\n');
+      const last = expected.pop() ?? '';
+      const lines = await Array.fromAsync(linesOf(stream(pieces), 4));
+      const of = (wanted: boolean) => lines.filter(({ isUnended }) => isUnended === wanted).flatMap((one) => one.texts);
+      expect(of(false)).toEqual(expected.map((line) => line.slice(0, 5)));
+      expect(of(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
+    }),
+    { seed: 30 },
+  ));
+
+test.each([
+  [compressed('gzip', 'etcd:\n'), /^it is a gzip file: unpack it first: gzip -dc \/.* > PLAIN$/],
+  [Buffer.from('{\\rtf1\\ansi'), /^it is a document in RTF: save it as plain text$/],
+  [Buffer.from([1, 0, 0, 7, 0]), /^it is no text file$/],
+])('a small file that is no text is refused with its cause (%#)', (bytes, why) => {
+  writeFileSync(join(directory, 'file'), bytes);
+  expect(() => readSmallText(join(directory, 'file'))).toThrow(why);
+});
