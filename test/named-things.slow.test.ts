@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readSamples } from '../src/collector/recording/replay.ts';
+import { readSamples } from '../src/collector/recording/read-samples.ts';
 import { stepText } from '../src/model/basics/step.ts';
 import { canDrain } from '../src/model/maintenance/can-drain.ts';
 import { createMonitor } from '../src/model/monitor.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { startLoad } from '../../test/lab/load.ts';
 import type { BenchLab } from './bench-lab.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { checkReportShape } from '../report/check-shape.ts';
 import { runProgram } from './program.ts';
 

@@ -6,7 +6,7 @@ import { clipboardSequence } from '../../src/cli/process/clipboard.ts';
 import { outputPath, shortPath, writeNew } from '../../src/cli/process/output-file.ts';
 import { createRecordingSwitch } from '../../src/cli/run/recording-switch.ts';
 import { createScreenHost } from '../../src/cli/run/screen-host.ts';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createSession } from '../../src/loop/session.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { sampleOf } from '../model/samples.ts';

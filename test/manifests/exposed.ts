@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { daemonFamilies } from '../../src/daemon/http/daemon-metrics.ts';
 import { watchProcess } from '../../src/daemon/http/process-metrics.ts';
 import type { Totals } from '../../src/daemon/state/daemon-state.ts';

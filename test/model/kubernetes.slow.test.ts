@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import type { CheckId } from '../../src/model/basics/check-id.ts';
 import { canDrain } from '../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { mostColumns } from '../../src/model/summary/period/columns.ts';

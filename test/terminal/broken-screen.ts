@@ -1,4 +1,4 @@
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { metricPagesOf } from '../../src/model/metrics/families.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import { errorLine } from '../../src/text/errors.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { clockTime } from '../../src/model/basics/clock.ts';
 import { programCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';

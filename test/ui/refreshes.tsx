@@ -1,6 +1,6 @@
 import { Writable } from 'node:stream';
 import { render } from 'ink';
-import { readSamples } from '../../src/collector/recording/replay.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { App } from '../../src/ui/app.tsx';

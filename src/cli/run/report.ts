@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { readSamples } from '../../collector/recording/replay.ts';
+import { readSamples } from '../../collector/recording/read-samples.ts';
 import { dayMs, dayTime, lastShown } from '../../model/basics/clock.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
 import { createMonitor } from '../../model/monitor.ts';

@@ -1,90 +1,122 @@
-import { createReadStream } from 'node:fs';
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { createGunzip } from 'node:zlib';
-import { fileWords } from '../../system/regular-file.ts';
+import { type Content, contentsOf } from '../../system/input/contents.ts';
+import { standardInput } from '../../system/input/open-file.ts';
 import { type Header, headerLine } from './recording-format.ts';
+import { NoRecording, recordedLines, unreadable } from './recording-lines.ts';
 
 /** A file of a recording, and how many files are missing between it and the one before. */
-type RecordingFile = { readonly path: string; readonly missingBefore: number };
+type RecordingFile = { readonly content: Content; readonly missingBefore: number };
+
+/** Where a file of a recording is: `index` is its place in an archive. */
+type Place = {
+  readonly path: string;
+  readonly index: number;
+  readonly header?: Header;
+  readonly entry?: string | undefined;
+};
 
 /**
- * The files of the recording that ends with this one, the oldest first: the recorder gave the earlier ones the same name and a number.
- * They may be compressed. Files of another run are left out. What is not a regular file can be read only once, so it is taken alone.
+ * The files of the recording that ends with this one, the oldest first: the recorder gave the earlier ones the same name and a number. They may be
+ * compressed, or all in one archive. Files of another run are left out. What is not a regular file can be read only once, so it is taken alone.
  */
-export async function filesOf(path: string): Promise<readonly RecordingFile[]> {
-  const { run, part } = (await headerOf(path)) ?? {};
-  if (run === undefined || part === undefined) return [{ path, missingBefore: 0 }];
-  const earlier = new Map<number, string>();
-  for (const file of await numbered(await realpath(path))) {
-    const header = await headerOf(file);
-    if (header?.run === run && header.part !== undefined && header.part < part) earlier.set(header.part, file);
+export async function* filesOf(path: string): AsyncGenerator<RecordingFile, void> {
+  if (path === standardInput && process.stdin.isTTY)
+    throw new Error('standard input is a terminal: name the file of the recording');
+  const places = (await isRegular(path)) ? await placesOf(path) : undefined;
+  if (places === undefined) {
+    for await (const content of opened(path)) yield { content, missingBefore: 0 };
+    return;
   }
-  const all = [...[...earlier].sort(([a], [b]) => a - b), [part, path] as const];
-  // The recorder deletes the oldest files itself, so only a file missing between two others is a gap.
-  return all.map(([own, file], at) => ({ path: file, missingBefore: own - 1 - (all[at - 1]?.[0] ?? own - 1) }));
+  // An archive is gone through again only for a file that stands before the last one.
+  for (let next = 0; next < places.length; ) {
+    const [from, before] = [places[next]?.path ?? path, next];
+    let index = 0;
+    for await (const content of opened(from)) {
+      if (places[next]?.index !== index++) continue;
+      // The recorder deletes the oldest files itself, so only a file missing between two others is a gap.
+      yield {
+        content,
+        missingBefore: next === 0 ? 0 : Math.max(0, partOf(places[next]) - partOf(places[next - 1]) - 1),
+      };
+      next += 1;
+      if (places[next]?.path !== from) break;
+    }
+    if (next === before) throw new Error(`cannot read the recording ${from}: it was changed while it was read`);
+  }
 }
 
-/** The files in the same directory with the same name and a number. */
-async function numbered(path: string): Promise<readonly string[]> {
-  const name = basename(path).replace(/\.gz$/, '');
-  const names = await readdir(dirname(path)).catch(() => []);
-  const isNumbered = (other: string) => other.startsWith(name) && /^\.\d+(\.gz)?$/.test(other.slice(name.length));
-  return names.filter(isNumbered).map((other) => join(dirname(path), other));
+const partOf = (place: Place | undefined): number => place?.header?.part ?? 0;
+const inOrder = (places: readonly Place[]) =>
+  [...new Map(places.map((one) => [partOf(one), one])).values()].sort((a, b) => partOf(a) - partOf(b));
+
+async function* opened(path: string): AsyncGenerator<Content, void> {
+  try {
+    yield* contentsOf(path);
+  } catch (error) {
+    throw unreadable(path, error);
+  }
+}
+
+/** Undefined for a single file that is no recording: reading it tells what it is. */
+async function placesOf(path: string): Promise<readonly Place[] | undefined> {
+  const inside = await placesIn(path);
+  const [own] = inside;
+  if (own === undefined || own.entry !== undefined) return inArchive(path, inside);
+  const { run, part } = own.header ?? {};
+  if (run === undefined || part === undefined) return undefined;
+  const earlier: Place[] = [];
+  for (const file of await numbered(await realpath(path))) {
+    const found = await placesIn(file).catch(() => []);
+    earlier.push(
+      ...found.filter((one) => one.header?.run === run && one.header.part !== undefined && partOf(one) < part),
+    );
+  }
+  return inOrder([...earlier, own]);
+}
+
+function inArchive(path: string, inside: readonly Place[]): readonly Place[] | undefined {
+  const recorded = inside.filter(({ header }) => header !== undefined);
+  if (inside.length === 1 && recorded.length === 0) return undefined;
+  const [first, ...others] = Map.groupBy(recorded, ({ header, index }) => header?.run ?? `file ${index}`).values();
+  if (first === undefined)
+    throw new NoRecording(`${path}: none of the ${inside.length} files in it is a recording of etcdoc`);
+  if (others.length === 0) return inOrder(first);
+  const names = [first, ...others.slice(0, 2)].map((files) => inOrder(files).at(-1)?.entry);
+  throw new Error(`${path} has ${others.length + 1} recordings, such as ${names.join(', ')}: unpack it and name one`);
+}
+
+async function placesIn(path: string): Promise<readonly Place[]> {
+  const places: Place[] = [];
+  for await (const content of opened(path)) {
+    const header = await headerOf(content);
+    places.push({ path, index: places.length, entry: content.entry, ...(header && { header }) });
+  }
+  return places;
 }
 
 /** The first line of a recording; undefined when the file is no recording or cannot be read. */
-async function headerOf(path: string): Promise<Header | undefined> {
+async function headerOf(content: Content): Promise<Header | undefined> {
   try {
-    if (!(await stat(path)).isFile()) return undefined;
-    for await (const { text } of readLines(path, openRecording(path))) return headerLine.parse(JSON.parse(text));
+    for await (const { value } of recordedLines(content)) return headerLine.parse(value);
   } catch {
     // Reading the samples will report what is wrong with the file.
   }
   return undefined;
 }
 
-/** A line and its number, counted from 1. */
-export type NumberedLine = { readonly number: number; readonly text: string };
+const compressed = /\.(?:gz|zst|xz|bz2|lz4|zip)$/i;
 
-const maxLineBytes = 64 * 1024 * 1024;
-
-/** The complete lines of a stream. The text after the last line break is left out, and so is the missing end of a cut archive. */
-export async function* readLines(path: string, chunks: AsyncIterable<Buffer>): AsyncGenerator<NumberedLine, void> {
-  let number = 0;
-  let pending: Buffer[] = [];
-  let pendingBytes = 0;
-  try {
-    for await (const chunk of chunks) {
-      let from = 0;
-      for (let at = chunk.indexOf(10); at >= 0; at = chunk.indexOf(10, from)) {
-        const text = Buffer.concat([...pending, chunk.subarray(from, at)]).toString();
-        pending = [];
-        pendingBytes = 0;
-        from = at + 1;
-        number += 1;
-        yield { number, text };
-      }
-      pending.push(chunk.subarray(from));
-      pendingBytes += chunk.length - from;
-      if (pendingBytes > maxLineBytes)
-        throw new Error(`${path} line ${number + 1}: longer than 64 MiB, so not a recording`);
-    }
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'Z_BUF_ERROR' && number > 0) return;
-    if (code === undefined) throw error;
-    const why = code === 'EISDIR' ? 'a directory' : (fileWords[code] ?? code);
-    throw new Error(`cannot read the recording ${path}: ${why}`, { cause: error });
-  }
+/** The files in the same directory with the same name and a number. */
+async function numbered(path: string): Promise<readonly string[]> {
+  const name = basename(path).replace(compressed, '');
+  const names = await readdir(dirname(path)).catch(() => []);
+  const isNumbered = (other: string) =>
+    other.startsWith(name) && /^\.\d+$/.test(other.slice(name.length).replace(compressed, ''));
+  const files = names.filter(isNumbered).map((other) => join(dirname(path), other));
+  const areFiles = await Promise.all(files.map(isRegular));
+  return files.filter((_, at) => areFiles[at]);
 }
 
-/** The bytes of a recording; those of a `.gz` are decompressed. */
-export function openRecording(path: string): AsyncIterable<Buffer> {
-  const file = createReadStream(path);
-  if (!path.endsWith('.gz')) return file;
-  const unzipped = createGunzip();
-  file.on('error', (error) => unzipped.destroy(error));
-  unzipped.on('close', () => file.destroy());
-  return file.pipe(unzipped);
-}
+const isRegular = async (path: string): Promise<boolean> =>
+  (await stat(path).catch(() => undefined))?.isFile() === true;

@@ -1,9 +1,11 @@
 import * as z from 'zod';
-import { readSamples } from '../../collector/recording/replay.ts';
+import { readSamples } from '../../collector/recording/read-samples.ts';
+import { NoRecording } from '../../collector/recording/recording-lines.ts';
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { readRegular } from '../../system/regular-file.ts';
+import { decodeText } from '../../system/input/text.ts';
+import { readWhole } from '../../system/input/whole.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import { type EarlierKeys, earlierIn } from './earlier.ts';
 
@@ -14,17 +16,14 @@ const report = z.object({
 
 /** What a file that a person names says of the keys at an earlier time: a result of `keyspace` as JSON, or a recording. */
 export async function readEarlier(path: string): Promise<EarlierKeys> {
-  const counted = readReport(path);
+  const counted = await readReport(path);
   if (counted !== undefined) return counted;
   try {
     return await readRecording(path);
   } catch (error) {
-    const message = errorMessage(error);
-    // What is broken further on was begun as a recording.
-    const isOther = / line 1: |: no recording$/.test(message);
     throw new UsageError(
       '--compare',
-      isOther ? `${path} is neither a result of keyspace nor a recording` : message,
+      error instanceof NoRecording ? `${path} is neither a result of keyspace nor a recording` : errorMessage(error),
       advice,
     );
   }
@@ -33,10 +32,10 @@ export async function readEarlier(path: string): Promise<EarlierKeys> {
 const advice = 'name what etcdoc diagnose keyspace -o json or etcdoc record has written';
 
 /** Undefined when the file is no report of `diagnose`. */
-function readReport(path: string): EarlierKeys | undefined {
+async function readReport(path: string): Promise<EarlierKeys | undefined> {
   let value: unknown;
   try {
-    value = JSON.parse(readRegular(path).toString());
+    value = JSON.parse(decodeText(await readWhole(path, 16)));
   } catch {
     return undefined;
   }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { longestText } from '../../../src/text/shorten.ts';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 

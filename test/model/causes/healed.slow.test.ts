@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { expected } from '../../../scripts/incidents/expected.ts';
 import { healed } from '../../../scripts/incidents/play.ts';
 import { troubles } from '../../../scripts/troubles/troubles.ts';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { saidAboveInfo, watch } from '../watch-recording.ts';
 

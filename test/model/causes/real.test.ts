@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { expected } from '../../../scripts/incidents/expected.ts';
 import { untilHealing, watchFor } from '../../../scripts/incidents/watched.ts';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 

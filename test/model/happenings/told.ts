@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Happening } from '../../../src/model/view/happening.ts';

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 
 test.each(['five-members', 'member-killed', 'slow-disk'])(

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';

@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { rank } from '../../../scripts/bench/figure.ts';
-import { readSamples } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';

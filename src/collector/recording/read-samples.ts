@@ -1,0 +1,110 @@
+import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import type { Content } from '../../system/input/contents.ts';
+import { shapeOfPage } from '../metrics/parse-metrics.ts';
+import { filesOf } from './recording-files.ts';
+import { bodyLine, fromRecorded, type Header, headerLine, recordingFormat } from './recording-format.ts';
+import { asArray, lineCure, NoRecording, type RecordedLine, recordedLines } from './recording-lines.ts';
+
+/** The samples of all files of a recording, without waiting. After a missing file every sample has a notice about it. */
+export async function* readSamples(path: string): AsyncGenerator<ClusterSample, void> {
+  let missing = 0;
+  for await (const { content, missingBefore } of filesOf(path)) {
+    missing += missingBefore;
+    const notice = `${missing} ${missing === 1 ? 'file' : 'files'} of the recording ${missing === 1 ? 'is' : 'are'} missing`;
+    for await (const sample of samplesIn(content)) yield missing === 0 ? sample : withNotice(sample, notice);
+  }
+}
+
+const withNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
+  ...sample,
+  notices: [...(sample.notices ?? []), notice],
+});
+
+/** Of a packed file each sample waits for the next, so that the last one can say that the file is cut off. */
+async function* samplesIn(content: Content): AsyncGenerator<ClusterSample, void> {
+  const { name, packing } = content;
+  let sampleOf: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
+  let held: ClusterSample | undefined;
+  let isCut = false;
+  const onCut = () => {
+    isCut = true;
+  };
+  for await (const line of recordedLines(content, onCut)) {
+    const sample = sampleOf?.(line);
+    sampleOf ??= createReader(name, headerIn(name, line));
+    if (sample === undefined) continue;
+    if (held !== undefined) yield held;
+    if (packing.length > 0) held = sample;
+    else yield sample;
+  }
+  if (sampleOf === undefined) throw new NoRecording(`${name} is empty: no recording`);
+  if (held !== undefined) yield isCut ? withNotice(held, 'the compressed file of the recording is cut off here') : held;
+}
+
+function headerIn(name: string, { number, value }: RecordedLine): Header {
+  const { data, error } = headerLine.safeParse(value);
+  if (data !== undefined) return data;
+  const where = `${name} line ${number}`;
+  const { etcdoc: format, sample, shape, level } = Object(value) as Readonly<Record<string, unknown>>;
+  if (format === recordingFormat) throw new Error(`${where}: ${schemaError(error)}: take the file as etcdoc wrote it`);
+  if (String(format).startsWith('etcdoc/recording/'))
+    throw new Error(`${where}: a newer etcdoc has recorded it: take that one to read it`);
+  if (sample !== undefined || shape !== undefined)
+    throw new Error(`${where}: the beginning of the recording is missing: take the file from its first line on`);
+  if (Array.isArray(value)) throw new NoRecording(`${where}: ${asArray}`);
+  const instead = level === undefined ? '' : ', but a log: etcdoc diagnose logs --log-file FILE reads it';
+  throw new NoRecording(`${where}: not a recording of etcdoc${instead}`);
+}
+
+/** Reads the lines after a header, one after the other; not each is a sample. */
+function createReader(name: string, first: Header): (line: RecordedLine) => ClusterSample | undefined {
+  let header = first;
+  const shapes = new Map<number, Shape>();
+  const setOf = (id: number, values: Float64Array): MetricSet => {
+    const shape = shapes.get(id);
+    if (shape === undefined) throw new Error(`names shape ${id}, which no line before it describes`);
+    if (shape.keys.length !== values.length)
+      throw new Error(`has ${values.length} values for ${shape.keys.length} series`);
+    return { shape, values };
+  };
+  const read = (value: unknown): ClusterSample | undefined => {
+    const joined = headerLine.safeParse(value).data;
+    if (joined) {
+      if (joined.run === header.run && (joined.part ?? 0) < (header.part ?? 0))
+        throw new Error('an older file of the recording after a newer one: join FILE.1, FILE.2, ..., FILE');
+      header = joined;
+      shapes.clear();
+      return undefined;
+    }
+    const { data: body, error } = bodyLine.safeParse(value);
+    if (body === undefined) throw new Error(`${schemaError(error)}: ${lineCure}`);
+    if ('keys' in body) {
+      shapes.set(body.shape, shapeOfPage(body.keys));
+      return undefined;
+    }
+    if (isInSeconds(body.sample.at, header))
+      throw new Error('sample.at is in seconds, not in milliseconds: take the file as etcdoc wrote it');
+    return fromRecorded(body.sample, setOf);
+  };
+  return ({ number, value }) => {
+    try {
+      return read(value);
+    } catch (error) {
+      throw new Error(`${name} line ${number}: ${(error as Error).message}`);
+    }
+  };
+}
+
+/** As a program leaves it that has converted the times. No clock goes back to a thousandth of what it showed. */
+const isInSeconds = (at: number, { startedAt }: Header): boolean =>
+  startedAt > 1e12 && Math.abs(at * 1000 - startedAt) < 365 * 86_400_000;
+
+type Issue = { readonly path: readonly PropertyKey[]; readonly message: string; readonly errors?: readonly Issue[][] };
+
+/** The first error of the schema, with the path of the field. */
+function schemaError(error: { readonly issues: readonly unknown[] }): string {
+  const issue = error.issues[0] as Issue;
+  const deepest = issue.errors?.flat().toSorted((a, b) => b.path.length - a.path.length)[0] ?? issue;
+  return `${deepest.path.join('.') || 'the line'}: ${deepest.message.replace('Invalid input: ', '')}`;
+}

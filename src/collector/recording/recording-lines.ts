@@ -1,0 +1,69 @@
+import type { Content } from '../../system/input/contents.ts';
+import { InputError, whyUnread } from '../../system/input/input-error.ts';
+import { linesOf } from '../../system/input/lines.ts';
+import { isText, textOf } from '../../system/input/text.ts';
+
+/** The JSON of a line, and its number, counted from 1. */
+export type RecordedLine = { readonly number: number; readonly value: unknown };
+
+/** The file is something else than a recording. */
+export class NoRecording extends Error {}
+
+const longestLine = 64 * 1024 * 1024;
+
+/** What people add by hand: empty lines, comments, the fence of Markdown. */
+const isRemark = /^\s*(?:$|#|\/\/|```)/;
+
+/** The lines of one file of a recording. A last line that is not whole is where the writer stopped. A packed file that is cut off ends with `onCut`. */
+export async function* recordedLines(
+  { name, beginning, kind, bytes }: Content,
+  onCut?: () => void,
+): AsyncGenerator<RecordedLine, void> {
+  if (kind === undefined && !isText(beginning))
+    throw new NoRecording(`${name}: not a recording of etcdoc: it is no text`);
+  let [number, given] = [0, 0];
+  try {
+    for await (const { texts, isUnended } of linesOf(textOf(bytes), longestLine))
+      for (const text of texts) {
+        number += 1;
+        if (text.length > longestLine)
+          throw new NoRecording(`${name} line ${number}: longer than 64 MiB, so not a recording`);
+        if (isRemark.test(text)) continue;
+        const value = jsonIn(text);
+        if (value !== undefined) yield { number, value };
+        else if (given === 0) throw new NoRecording(`${name} line ${number}: ${whyNoHeader(text, beginning)}`);
+        else if (!isUnended) throw new Error(`${name} line ${number}: not JSON: ${lineCure}`);
+        given += 1;
+      }
+  } catch (error) {
+    if (error instanceof InputError && error.fault === 'cut' && given > 0) return onCut?.();
+    if (!(error instanceof InputError || 'code' in (error as Error))) throw error;
+    throw unreadable(name, error);
+  }
+}
+
+export const unreadable = (name: string, cause: unknown): Error =>
+  new Error(`cannot read the recording ${name}: ${whyUnread(cause)}`, { cause });
+
+/** What to do about a line that is not as the recorder wrote it. */
+export const lineCure = 'it was changed or damaged: take the file as etcdoc wrote it, or delete this line';
+
+/** A comma behind it is what an editor of JSON adds. */
+function jsonIn(text: string): unknown {
+  try {
+    return JSON.parse(text.endsWith(',') ? text.slice(0, -1) : text);
+  } catch {
+    return undefined;
+  }
+}
+
+function whyNoHeader(line: string, beginning: Buffer): string {
+  if (line.trim() === '[') return asArray;
+  if (line.trim() === '{' && beginning.includes('etcdoc/recording/'))
+    return 'its JSON is spread over many lines: join them with jq -c . FILE > NEW';
+  if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
+    return 'not a recording of etcdoc, but a page of /metrics: etcdoc record FILE makes one';
+  return 'not JSON, so not a recording of etcdoc';
+}
+
+export const asArray = "it is an array of JSON, where a recording has one object in each line: jq -c '.[]' FILE > NEW";

@@ -1,0 +1,85 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, expect, test } from 'vitest';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { archived, compressed, compressors, savedTexts } from '../../lab/saved-as.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const text = gunzipSync(
+  readFileSync(new URL('../../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url)),
+).toString();
+const lines = text.trimEnd().split('\n');
+
+function samplesOf(content: Buffer | string, name = 'night') {
+  writeFileSync(join(directory, name), content);
+  return Array.fromAsync(readSamples(join(directory, name)));
+}
+
+const original = await samplesOf(text);
+
+test('the recording has samples', () => expect(original.length).toBeGreaterThan(10));
+
+test.each<[string, (text: string) => Buffer | string]>([
+  ...Object.entries(savedTexts),
+  ...compressors.map((program): [string, () => Buffer] => [program, () => compressed(program, text)]),
+  ['a zip with other files', () => archived('zip', { 'notes.txt': 'hello', night: text })],
+  ['a tar.gz', () => compressed('gzip', archived('tar', { night: text }))],
+  ['without the last line end', () => text.trimEnd()],
+  ['with empty lines and a comment', () => `# the night\n${lines.join('\n \n')}\n\n`],
+  ['in a fence of Markdown', () => `\`\`\`json\n${text}\`\`\`\n`],
+])('%s gives the same samples', async (_, save) => expect(await samplesOf(save(text))).toEqual(original));
+
+/** A file of a run with one sample, whose time is its number. */
+const part = (number: number, run = 7) =>
+  [
+    { etcdoc: 'etcdoc/recording/v1', startedAt: 1, run, part: number },
+    { sample: { at: number, mono: number, intervalSeconds: 1, members: [], endpoints: [] } },
+  ]
+    .map((line) => `${JSON.stringify(line)}\n`)
+    .join('');
+
+test.each(['tar', 'zip'] as const)('the files of a recording in a %s are played in their order', async (program) => {
+  const files = { n: part(5), 'n.1': part(1), 'n.4.gz': compressed('gzip', part(4)), 'n.2': part(2) };
+  const samples = await samplesOf(archived(program, files));
+  expect(samples.map(({ at, notices = [] }) => [at, ...notices])).toEqual([
+    [1],
+    [2],
+    [4, '1 file of the recording is missing'],
+    [5, '1 file of the recording is missing'],
+  ]);
+});
+
+test('earlier files are found however they were compressed', async () => {
+  writeFileSync(join(directory, 'long.1.zst'), compressed('zstd', part(1)));
+  writeFileSync(join(directory, 'long.2.zip'), archived('zip', { 'long.2': part(2) }));
+  expect((await samplesOf(compressed('xz', part(3)), 'long.xz')).map(({ at }) => at)).toEqual([1, 2, 3]);
+});
+
+test('the last sample of a compressed file that is cut off says so', async () => {
+  const packed = compressed('gzip', text);
+  const samples = await samplesOf(packed.subarray(0, packed.length - 1000));
+  expect(samples.slice(0, -1)).toEqual(original.slice(0, samples.length - 1));
+  expect(samples.at(-1)?.notices).toEqual(['the compressed file of the recording is cut off here']);
+});
+
+const values = lines.map((line) => JSON.parse(line));
+
+test.each<[string, () => Buffer | string]>([
+  ['has 2 recordings, such as a, b: unpack it', () => archived('zip', { a: part(1), b: part(1, 8) })],
+  ['none of the 2 files in it is a recording', () => archived('tar', { a: 'x', b: 'y' })],
+  ["jq -c '.[]'", () => JSON.stringify(values)],
+  ["jq -c '.[]'", () => JSON.stringify(values, null, 2)],
+  ['jq -c . ', () => values.map((value) => JSON.stringify(value, null, 2)).join('\n')],
+  ['the beginning of the recording is missing', () => lines.slice(5).join('\n')],
+  ['a newer etcdoc has recorded it', () => text.replace('recording/v1', 'recording/v2')],
+  ['line 1: startedAt: expected number', () => text.replace(/"startedAt":(\d+)/, '"startedAt":"$1"')],
+  ['is in seconds', () => text.replace(/("sample":\{"at":\d+)\d{3}/, '$1')],
+  ['but a page of /metrics', () => '# HELP etcd_server_has_leader\netcd_server_has_leader 1\n'],
+  ['but a log', () => '{"level":"info","msg":"starting an etcd server"}\n'],
+  ['it is no text', () => Buffer.alloc(4096)],
+  ['decrypt it first', () => 'age-encryption.org/v1\n'],
+])('a refusal says "%s"', (words, make) => expect(samplesOf(make())).rejects.toThrow(words));
