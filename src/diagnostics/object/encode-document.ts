@@ -1,5 +1,6 @@
 import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
 import type { ObjectEncoding } from '../../model/basics/diagnostic.ts';
+import { decodeText, isUnicode } from '../../system/input/text.ts';
 import { isKnownKind } from './protobuf/definitions.ts';
 import { hasNumbered } from './protobuf/numbered.ts';
 import { hiddenPlace } from './secrets.ts';
@@ -11,7 +12,7 @@ import { readYaml } from './yaml.ts';
  * Throws what is wrong with the text, where, and what to do.
  */
 export function encodeDocument(input: Uint8Array, wanted?: ObjectEncoding): Uint8Array {
-  const text = textOf(input);
+  const text = textOf(Buffer.from(input));
   const object = objectOf(readYaml(text));
   const form = formInComment(text);
   const needsProtobuf = form?.encoding === 'protobuf' && hasNumbered(object);
@@ -21,12 +22,10 @@ export function encodeDocument(input: Uint8Array, wanted?: ObjectEncoding): Uint
   return storedBytes(object, { encoding, release: form?.release });
 }
 
-function textOf(input: Uint8Array): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(input);
-  } catch {
-    throw new Error('it is no text in UTF-8: give YAML or JSON; to read a stored value, leave out --encode');
-  }
+/** What is written into etcd is not guessed from another encoding. */
+function textOf(input: Buffer): string {
+  if (isUnicode(input)) return decodeText(input);
+  throw new Error('it is no text in UTF-8: give YAML or JSON; to read a stored value, leave out --encode');
 }
 
 function objectOf(documents: readonly unknown[]): KubernetesObject {

@@ -30,7 +30,9 @@ export function keysIn(output: Buffer): readonly StoredKey[] {
 
 /** `-w json`; undefined for all else. */
 function keysInJson(output: Buffer): readonly StoredKey[] | undefined {
-  if (!/^\{\s*"header"\s*:\s*\{\s*"cluster_id"/.test(output.toString('latin1', 0, 100))) return undefined;
+  // `jq -S` puts the count first.
+  const begins = /^\s*\{\s*(?:"count"\s*:\s*"?\d+"?,\s*)?"header"\s*:\s*\{\s*"cluster_id"/;
+  if (!begins.test(output.toString('latin1', 0, 100))) return undefined;
   const answer = jsonIn(output);
   if (!isRecord(answer)) throw new Error('the JSON of etcdctl is cut short or damaged');
   const whole = (value: unknown) => (/^-?\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
@@ -56,7 +58,8 @@ function jsonIn(bytes: Buffer): unknown {
   }
 }
 
-const beginsAsObject = (bytes: Buffer): boolean =>
+/** Whether these bytes begin as the API server stores an object, encrypted or not. */
+export const beginsAsObject = (bytes: Buffer): boolean =>
   isProtobufObject(bytes) || isCbor(bytes) || /^(k8s:enc:|\{")/.test(bytes.toString('latin1', 0, 8));
 
 const firstLine = (bytes: Buffer): Buffer =>

@@ -17,6 +17,9 @@ function encodingOf(beginning: Buffer): Encoding {
 /** Whether a file that begins so is text, in any of the encodings that are read. */
 export const isText = (beginning: Buffer): boolean => encodingOf(beginning) !== 'utf-8' || !beginning.includes(0);
 
+/** Whether a whole file is UTF-8 or UTF-16, so that its text is certain. */
+export const isUnicode = (bytes: Buffer): boolean => encodingOf(bytes) !== 'utf-8' || isUtf8(bytes);
+
 /** The text of a whole file: from UTF-8, UTF-16 or Windows-1252, without marks of the byte order, and each line ends with `\n` alone. */
 export function decodeText(bytes: Buffer): string {
   const encoding = encodingOf(bytes);

@@ -1,0 +1,61 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
+import { fromInput } from '../../../src/diagnostics/object/source.ts';
+import { archived, compressed, savedTexts } from '../../lab/saved-as.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+const fixture = (name: string) => readFileSync(new URL(`../../fixtures/${name}`, import.meta.url));
+const printed = fixture('files/10-etcdctl-get.txt').toString();
+const [key = '', json = ''] = printed.split('\n');
+const lease = fixture('kubernetes/from-go/lease.pb');
+
+function read(content: Buffer | string) {
+  writeFileSync(join(directory, 'saved'), content);
+  return fromInput(join(directory, 'saved'))(new AbortController().signal);
+}
+
+const answer = {
+  count: 1,
+  header: { cluster_id: 1 },
+  kvs: [{ key: btoa(key), value: btoa(json) }],
+};
+
+test.each<[string, Buffer | string]>([
+  ['as it is', printed],
+  ['gzip', compressed('gzip', printed)],
+  ['zip', archived('zip', { printed })],
+  ['CRLF', printed.replaceAll('\n', '\r\n')],
+  ['UTF-16', Buffer.from(`\ufeff${printed}`, 'utf16le')],
+  ['JSON with sorted keys, in UTF-16', Buffer.from(`\ufeff${JSON.stringify(answer, null, 2)}`, 'utf16le')],
+])('what etcdctl printed, %s', async (_, saved) =>
+  expect(await read(saved)).toMatchObject([{ key, value: Buffer.from(json) }]),
+);
+
+test.each([lease, Buffer.from(json)])('a value as base64 is that value: %#', async (value) => {
+  for (const text of [`${value.toString('base64')}\n`, `"${value.toString('base64')}"\n`])
+    expect(await read(text)).toEqual([{ key: undefined, value }]);
+});
+
+test.each(['abcd', btoa('{"user":"x"}'), 'two\r\nlines'])(
+  'the value %j of another program stays as it is',
+  async (text) => expect(await read(text)).toEqual([{ key: undefined, value: Buffer.from(text) }]),
+);
+
+test.each<[string, Buffer | string]>([
+  ['was saved as text', Buffer.from(`\ufeff${lease.toString('latin1')}`, 'utf16le')],
+  ['-w fields', '"ClusterID" : 14841639068965178418\n'],
+  ['--hex', '\\x2f\\x72\\x65\\x67\\x69\n'],
+  ['an error of etcdctl', 'Error: context deadline exceeded\n'],
+  ['it is a database', fixture('files/07-snapshot.db.gz')],
+  ['several files', archived('tar', { a: printed, b: printed })],
+])('a refusal says "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));
+
+test.each(Object.entries(savedTexts))('--encode reads %s', (_, save) => {
+  const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  text: |\n    ä\n    b\n';
+  expect(encodeDocument(save(yaml))).toEqual(encodeDocument(Buffer.from(yaml)));
+});
