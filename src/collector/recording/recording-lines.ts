@@ -48,10 +48,9 @@ export const unreadable = (name: string, cause: unknown): Error =>
 /** What to do about a line that is not as the recorder wrote it. */
 export const lineCure = 'it was changed or damaged: take the file as etcdoc wrote it, or delete this line';
 
-/** A comma behind it is what an editor of JSON adds. */
 function jsonIn(text: string): unknown {
   try {
-    return JSON.parse(text.endsWith(',') ? text.slice(0, -1) : text);
+    return JSON.parse(text);
   } catch {
     return undefined;
   }
