@@ -1,4 +1,4 @@
-/** Milliseconds of a duration as Go and etcdctl write it (`2s`, `500ms`, `1m30s`); undefined when it is none. */
+/** Milliseconds of a duration as Go and etcdctl write it (`2s`, `500ms`, `1m30s`), or with days (`1d12h`); undefined when it is none. */
 export function parseDuration(text: string): number | undefined {
   if (text === '0') return 0;
   let ms = 0;
@@ -19,5 +19,6 @@ const unitMs: Readonly<Record<string, number>> = {
   s: 1000,
   m: 60_000,
   h: 3_600_000,
+  d: 86_400_000,
 };
-const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|ms|s|m|h)/y;
+const durationPart = /(\d+(?:\.\d*)?|\.\d+)(ns|us|\u00b5s|ms|s|m|h|d)/y;

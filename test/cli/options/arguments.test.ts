@@ -69,6 +69,7 @@ describe('durations', () => {
     ['500ms', 500],
     ['1m30s', 90_000],
     ['1.5h', 5_400_000],
+    ['1d12h', 129_600_000],
     ['100us', 0.1],
     ['0', 0],
   ])('%s', (text, ms) => expect(parseDuration(text)).toBeCloseTo(ms, 9));
