@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
 import { troubles } from '../scripts/troubles/troubles.ts';
-import { configSchemaWith, keysUnder as keysOfSchema } from '../src/cli/options/config-schema.ts';
+import { keysUnder as keysOfSchema } from '../src/cli/options/config-keys.ts';
+import { configSchemaWith } from '../src/cli/options/config-schema.ts';
 import { variableNames } from '../src/cli/options/read-settings.ts';
 import { type SettingKey, settings } from '../src/cli/options/settings.ts';
 import { createProgram } from '../src/cli/program.ts';

@@ -1,4 +1,5 @@
-import { readRegular } from '../system/regular-file.ts';
+import { whyUnread } from '../system/input/input-error.ts';
+import { readSmallText } from '../system/input/small-file.ts';
 import { errorMessage } from '../text/errors.ts';
 import type { Assembly } from './assembly.ts';
 import { type Changes, type Configuration, changesBetween, daemonSettings, takenOver } from './configuration.ts';
@@ -86,8 +87,8 @@ export function watchConfig(files: readonly string[], changed: () => void, every
 
 function contentOf(file: string): string {
   try {
-    return `+${readRegular(file).toString()}`;
+    return `+${readSmallText(file)}`;
   } catch (error) {
-    return `-${(error as NodeJS.ErrnoException).code}`;
+    return `-${whyUnread(error)}`;
   }
 }

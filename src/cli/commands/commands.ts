@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { withTypedFlags } from '../options/typed-flags.ts';
 import { checkCommand } from './check.ts';
 import { completionCommand } from './completion.ts';
 import { defragCommand } from './defrag.ts';
@@ -22,7 +23,7 @@ import {
 import { topCommand } from './top.ts';
 
 /** ★ The commands by name, in the order of the help text. What a command needs to run it loads when it runs. */
-export const commands: Readonly<Record<string, () => Command>> = {
+const rows: Readonly<Record<string, () => Command>> = {
   top: topCommand,
   check: checkCommand,
   serve: serveCommand,
@@ -43,3 +44,8 @@ export const commands: Readonly<Record<string, () => Command>> = {
   env: envCommand,
   completion: completionCommand,
 };
+
+/** The commands by name, each with the rules for typed text on its flags. */
+export const commands: typeof rows = Object.fromEntries(
+  Object.entries(rows).map(([name, create]) => [name, () => withTypedFlags(create())]),
+);

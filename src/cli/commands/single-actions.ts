@@ -2,6 +2,7 @@ import { Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import { addActionFlags, addConnectionFlags } from '../options/connection-flags.ts';
 import { momentOrAge, oneOf, seconds } from '../options/parsers.ts';
+import { listOf } from '../options/typed-text.ts';
 import { runBy } from './run-by.ts';
 
 const load = () => import('../run/single-action.ts');
@@ -24,7 +25,7 @@ export function rescueCommand(): Command {
     .option(
       '--without <members>',
       'go on although these members are away: names or ids',
-      (text: string, before: readonly string[] = []) => [...before, ...text.split(',')],
+      (text: string, before: readonly string[] = []) => [...before, ...listOf(text)],
     );
   const more = `
 Finds what fills the database, removes old revisions, defragments all members, ends the alarm NOSPACE, sees that writes work, and says when it

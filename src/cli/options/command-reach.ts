@@ -5,6 +5,7 @@ import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
 import type { Discovered } from './discovery.ts';
 import { flagName, type GivenConnection } from './read-settings.ts';
 import { settings as rows, type SettingRow } from './settings.ts';
+import { kindOfFlag, listOf } from './typed-text.ts';
 
 type PlannedReach = {
   readonly endpoints: readonly string[];
@@ -58,7 +59,7 @@ function envFlags(settings: GivenConnection, { endpoints, configFile }: PlannedR
     const { flag = '' }: SettingRow = rows[key];
     if (from !== flagName(key)) return [];
     if (!flag.includes(' ')) return [from];
-    const isPath = flag.endsWith(' <file>') || flag.endsWith(' <dir>');
+    const isPath = kindOfFlag(flag) === 'path';
     if (key === 'endpoints') return [from, shellWord(endpoints.join())];
     if (key === 'user') return [from, shellWord(value.split(':', 1).join())];
     return [from, shellWord(isPath ? resolve(value) : value)];
@@ -72,7 +73,7 @@ function exportedEndpoints({ endpoints, commandTimeout, ...others }: GivenConnec
   // etcdctl refuses a flag whose variable is set, and the commands that take long have this flag.
   if (endpoints?.from !== 'ETCDCTL_ENDPOINTS' || commandTimeout?.from === 'ETCDCTL_COMMAND_TIMEOUT') return 0;
   const isWhole = readByEtcdctl.every((key) => others[key]?.from.startsWith('ETCDCTL_') ?? true);
-  return isWhole ? endpoints.value.split(',').length : 0;
+  return isWhole ? listOf(endpoints.value).length : 0;
 }
 
 /** None where the calling shell has exported user and password: `--user` with a name alone would override that password. */

@@ -1,10 +1,13 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWritable, readRegular } from '../../system/regular-file.ts';
+import { InputError, whyUnread } from '../../system/input/input-error.ts';
+import { readSmallText } from '../../system/input/small-file.ts';
+import { isWritable } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import { type Environment, homeDirectory } from '../process/environment.ts';
 import type { Config } from './config-text.ts';
 import { readAdvice } from './readable-files.ts';
+import { variableIn } from './typed-text.ts';
 
 /** The config file in force: the one named by flag or variable, else the first that exists; undefined without any. */
 export async function readConfigFile(flag: string | undefined, env: Environment): Promise<Config | undefined> {
@@ -12,8 +15,8 @@ export async function readConfigFile(flag: string | undefined, env: Environment)
     const text = readIfPresent(file, namedBy);
     if (text === undefined) continue;
     // Most runs have none, or the one that the packages install, all comments: YAML and the schema are then never loaded.
-    if (!/^\s*[^\s#]/m.test(text)) return undefined;
-    return (await import('./config-text.ts')).parseConfig(text, file);
+    if (!/^[^\S\n]*[^\s#]/m.test(text)) return undefined;
+    return (await import('./config-text.ts')).parseConfig(text, file, env);
   }
   return undefined;
 }
@@ -28,7 +31,8 @@ export function fileForSettings(flag: string | undefined, env: Environment, conf
 /** Where a config file may be; the first that exists is read. `namedBy` is the flag or variable that named it. */
 export function configCandidates(flag: string | undefined, env: Environment): { file: string; namedBy?: string }[] {
   if (flag !== undefined) return [{ file: flag, namedBy: '--config' }];
-  if (env.ETCDOC_CONFIG) return [{ file: env.ETCDOC_CONFIG, namedBy: 'ETCDOC_CONFIG' }];
+  const named = variableIn(env, 'ETCDOC_CONFIG', 'path');
+  if (named !== undefined) return [{ file: named, namedBy: 'ETCDOC_CONFIG' }];
   const home = env.XDG_CONFIG_HOME || join(homeDirectory(env), '.config');
   return [{ file: join(home, 'etcdoc', 'config.yaml') }, { file: '/etc/etcdoc/config.yaml' }];
 }
@@ -45,10 +49,11 @@ function mayExist(file: string): boolean {
 
 function readIfPresent(file: string, namedBy: string | undefined): string | undefined {
   try {
-    return readRegular(file).toString();
+    return readSmallText(file);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
     if (namedBy === undefined && !mayExist(file)) return undefined;
-    throw new UsageError(namedBy, `cannot read ${file}`, readAdvice(code));
+    const why = error instanceof InputError || code === 'EFBIG' ? whyUnread(error) : readAdvice(code);
+    throw new UsageError(namedBy, `cannot read ${file}`, why);
   }
 }

@@ -9,7 +9,7 @@ import { secondsFrom } from './seconds-schema.ts';
 import { type ConfigValue, type SettingRow, settings } from './settings.ts';
 import { viewSchema } from './view-schema.ts';
 
-const settingText = z.union([z.string(), z.number().transform(String), z.boolean(), z.array(z.string())]);
+const settingText = z.union([z.string(), z.array(z.string())]);
 const bound = z.number().nonnegative();
 const waiting = { for: secondsFrom(0).optional() };
 
@@ -88,20 +88,7 @@ export const configSchemaWith = (own: readonly OwnName[]) => {
   });
 };
 
+/** The part of a config file on which the schema of the rest depends. */
+export const ownMetricsSchema = z.object({ metrics: z.record(z.string(), ownMetricSchema).optional() });
+
 export type ConfigSchema = ReturnType<typeof configSchemaWith>;
-
-/** The keys that exist under a path, for the word that was meant. */
-export function keysUnder(path: readonly string[], schema: ConfigSchema): readonly string[] {
-  let keys = keysOf(schema);
-  for (const name of path) keys = keysOf(keys[name]);
-  return Object.keys(keys);
-}
-
-/** The keys of a mapping, each with what it may hold. */
-function keysOf(schema: unknown): Readonly<Record<string, unknown>> {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) return keysOf(schema.unwrap());
-  // A check may have `false` in the place of its bounds.
-  if (schema instanceof z.ZodUnion) return keysOf(schema.options.at(-1));
-  if (schema instanceof z.ZodArray) return { 0: schema.element, 1: schema.element };
-  return schema instanceof z.ZodObject ? schema.shape : {};
-}

@@ -1,11 +1,14 @@
-import { load, YAMLException } from 'js-yaml';
 import type * as z from 'zod';
 import { nearest, suggestion } from '../../model/basics/did-you-mean.ts';
 import { boundedChecks } from '../../model/checks/checks.ts';
 import { UsageError } from '../../text/errors.ts';
-import { type ConfigSchema, configSchemaWith, keysUnder, type OwnName } from './config-schema.ts';
+import type { Environment } from '../process/environment.ts';
+import { keysUnder } from './config-keys.ts';
+import { type ConfigSchema, configSchemaWith, type OwnName, ownMetricsSchema } from './config-schema.ts';
+import { configValues } from './config-values.ts';
 import { nameProblem } from './own-metrics-schema.ts';
-import { linesOfKeys } from './yaml-lines.ts';
+import { numberCure } from './typed-text.ts';
+import { inQuotes, type YamlEntry, yamlTree } from './yaml-tree.ts';
 
 /** A config file that was understood. */
 export type Config = z.infer<ConfigSchema> & {
@@ -14,15 +17,22 @@ export type Config = z.infer<ConfigSchema> & {
   readonly valueAt: (path: string) => unknown;
   /** File and line of a key, for errors. */
   readonly where: (path: string) => string;
+  /** What YAML may have done to the text of a key against the will of its writer, and the cure. */
+  readonly doubtAt: (path: string) => string | undefined;
 };
 
 /** Reads the text of a config file; what is wrong is an error with file, line and key. */
-export function parseConfig(text: string, file: string): Config {
-  const where = (path: string) => `${file} ${lineOf(path)}`;
-  if (text.replace(/^\s*#.*$/gm, '').trim() === '') return { file, where, valueAt: () => undefined };
-  const content = loadYaml(text, file);
-  const lines = linesOfKeys(text);
-  const schema = configSchemaWith(ownNamesIn(content, where));
+export function parseConfig(text: string, file: string, env: Environment = process.env): Config {
+  const tree = yamlTree(text, file) ?? { entries: [] };
+  const whereIn = (written: ReadonlyMap<string, YamlEntry>) => (path: string) => {
+    // A key that is missing has the line of its group.
+    const { line } = written.get(path) ?? written.get(path.replace(/\.[^.]*$/, '')) ?? {};
+    return line === undefined ? `${file} (${path})` : `${file} line ${line} (${path})`;
+  };
+  const own = configValues(tree, ownMetricsSchema, file, env);
+  const schema = configSchemaWith(ownNamesIn(own.content, whereIn(own.written)));
+  const { content, written } = configValues(tree, schema, file, env);
+  const where = whereIn(written);
   const parsed = schema.safeParse(content, { reportInput: true });
   if (parsed.success) {
     const groups: Readonly<Record<string, object | null | undefined>> = parsed.data;
@@ -30,26 +40,18 @@ export function parseConfig(text: string, file: string): Config {
       const [group = '', key = ''] = path.split('.');
       return (groups[group] as Record<string, unknown> | null | undefined)?.[key];
     };
-    return { ...parsed.data, file, where, valueAt };
+    return { ...parsed.data, file, where, valueAt, doubtAt: (path) => doubtOfYaml(written.get(path)) };
   }
   const { issues } = parsed.error;
   // A key that is misspelt is missing under its right name too.
   throw explain(issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0], where, schema);
-
-  function lineOf(path: string): string {
-    const line = lines?.get(path);
-    return line === undefined ? `(${path})` : `line ${line} (${path})`;
-  }
 }
 
-function loadYaml(text: string, file: string): unknown {
-  try {
-    return load(text) ?? {};
-  } catch (error) {
-    if (!(error instanceof YAMLException)) throw error;
-    const line = error.mark === undefined ? '' : ` line ${error.mark.line + 1}`;
-    throw new UsageError(`${file}${line}`, error.reason, 'correct the YAML');
-  }
+function doubtOfYaml(entry: YamlEntry | undefined): string | undefined {
+  if (entry === undefined || !('text' in entry.node)) return undefined;
+  const { text, isNull, isCut } = entry.node;
+  if (isNull) return text === '' ? undefined : `is a word that YAML takes for nothing: leave it out, or ${inQuotes}`;
+  return isCut ? `may have lost a part to YAML, such as a # and what follows: ${inQuotes}` : undefined;
 }
 
 /** The metrics under `metrics:`, whose names thresholds and view may use. */
@@ -79,7 +81,7 @@ function explain(
     const key = issue.keys[0] ?? '';
     if (path[0] === 'metrics' && ['warning', 'critical', 'for'].includes(key))
       return new UsageError(where(`${dotted}.${key}`), 'unknown key', `its limits stand under thresholds.${dotted}`);
-    return new UsageError(where([...path, key].join('.')), 'unknown key', suggestion(key, keysUnder(path, schema)));
+    return unknownKey(key, path, where, schema);
   }
   if (issue?.code === 'invalid_union' && path[1] === 'checks')
     return new UsageError(
@@ -90,18 +92,37 @@ function explain(
   return new UsageError(dotted === '' ? where('the whole file') : where(dotted), expectation(issue));
 }
 
+function unknownKey(key: string, path: readonly string[], where: Config['where'], schema: ConfigSchema): UsageError {
+  const refusal = (cure: string) => new UsageError(where([...path, key].join('.')), 'unknown key', cure);
+  if (key.includes('\u00a0')) return refusal('it has a non-breaking space, type a plain one in its place');
+  // What follows a colon that has no space behind it, or an equals sign, may be a password.
+  const [name = ''] = key.split(/[:=]/, 1);
+  if (name !== key)
+    return new UsageError(
+      where([...path, key].join('.')).replace(key, () => name),
+      'write it as KEY: VALUE, with the space',
+    );
+  const homes = keysUnder([], schema).filter((group) => path.length < 2 && keysUnder([group], schema).includes(key));
+  if (homes.length > 0) return refusal(`write it under ${homes.map((group) => `${group}:`).join(' or ')}`);
+  return refusal(suggestion(key.split('.', 1).join(), keysUnder(path, schema)));
+}
+
 const isInside = ({ code, path }: z.core.$ZodIssue): boolean => code === 'unrecognized_keys' || path.length > 0;
 
 function expectation(issue: z.core.$ZodIssue | undefined): string {
   if (issue === undefined) return 'is not understood';
   if (issue.code === 'invalid_type') {
     if (/received undefined$/.test(issue.message)) return 'is missing';
-    if (issue.expected === 'number') return 'is no number: write a number without a unit';
+    if (issue.expected === 'number') return `is no number: ${numberCure(String(issue.input))}`;
     if (issue.expected === 'boolean') return 'is neither true nor false: write true or false';
-    return issue.expected === 'object' ? 'is no mapping: write keys and values below it' : `is no ${issue.expected}`;
+    if (issue.expected === 'string') return 'is no text: write one, in quotes where it begins with [ or {';
+    if (issue.expected === 'array') return 'is no list: write it as [A, B]';
+    const isMapping = ['object', 'record'].includes(issue.expected);
+    return isMapping ? 'is no mapping: write keys and values below it' : `is no ${issue.expected}`;
   }
   if (issue.code === 'custom') return issue.message;
   if (issue.code === 'too_small') return `is below ${issue.minimum}: write a number from there on`;
+  if (issue.code === 'too_big') return `is above ${issue.maximum}: write a number up to that`;
   if (issue.code === 'invalid_value') {
     const words = issue.values.map(String);
     // Of many words the one that was meant helps more than all of them.

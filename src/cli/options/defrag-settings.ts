@@ -3,6 +3,7 @@ import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import { milliseconds, onOrOff, type Parser } from './parsers.ts';
 import type { GivenRow, ValueOf } from './settings.ts';
+import { variableIn } from './typed-text.ts';
 
 /** Where the variables of etcd-defrag begin: a job that sets them goes on to work. */
 export const defragVariables = 'ETCD_DEFRAG_';
@@ -112,7 +113,7 @@ export function readDefragSettings(flags: DefragFlags, env: Environment): Defrag
     const flag = row.flag.split(' ')[0] ?? '';
     const variable = defragVariables + flag.slice(2).replaceAll('-', '_').toUpperCase();
     const given = flags[key as DefragKey];
-    const text = given === undefined ? env[variable] || row.default : String(given);
+    const text = given === undefined ? (variableIn(env, variable) ?? row.default) : String(given);
     const from = given === undefined ? variable : flag;
     return [key, text === undefined || row.read === undefined ? text : row.read(from)(text)];
   });

@@ -3,6 +3,7 @@ import type { DistributionId } from '../../model/commands/distributions.ts';
 import { portOf } from '../../text/host.ts';
 import type { GivenConnection } from './read-settings.ts';
 import { checkedDirectory } from './readable-files.ts';
+import { listOf } from './typed-text.ts';
 
 /** What discovery found of etcd on this host, and where, in words. */
 export type Discovered = {
@@ -40,8 +41,8 @@ export async function discoverUnlessGiven(settings: GivenConnection): Promise<Di
 const isExported =
   (endpoints: string, cert: string) =>
   ({ tls, endpoints: found }: Found): boolean => {
-    const portsIn = (texts: readonly string[]) => texts.flatMap((text) => URL.parse(text.trim()) ?? []).map(portOf);
-    const ports = portsIn(endpoints.split(','));
+    const portsIn = (texts: readonly string[]) => texts.flatMap((text) => URL.parse(text) ?? []).map(portOf);
+    const ports = portsIn(listOf(endpoints));
     return tls.cert === cert && portsIn(found).some((port) => ports.includes(port));
   };
 

@@ -19,6 +19,14 @@ export const formerSettings: readonly FormerSetting[] = [
   { now: 'reportEvery', config: 'logging.diagnostic_interval', variable: 'DIAGNOSTIC_INTERVAL' },
 ];
 
+/** ★ Variables of etcdctl 2. They are not read, as etcdctl 3 does not read them either, but etcdoc says so. */
+export const etcdctl2Variables = [
+  { now: 'cacert', variable: 'ETCDCTL_CA_FILE' },
+  { now: 'cert', variable: 'ETCDCTL_CERT_FILE' },
+  { now: 'key', variable: 'ETCDCTL_KEY_FILE' },
+  { now: 'endpoints', variable: 'ETCDCTL_ENDPOINT' },
+] as const satisfies readonly { now: SettingKey; variable: string }[];
+
 /** ★ Thresholds of the Go etcdoc: key under `thresholds:`, variable, and the metric or check whose critical bound it now is. */
 export const formerThresholds = [
   { key: 'fsync_latency_seconds', variable: 'FSYNC_LATENCY_SECONDS', metric: 'walFsyncP99' },

@@ -8,9 +8,7 @@ const family = z.string().refine((name) => /^[A-Za-z_:][\w:]*$/.test(name), {
   message: 'is no name of a family: write it as on the metrics page, and its labels under where',
 });
 
-// In YAML the value 200 of a label is a number.
-const labelValue = z.union([z.string(), z.number().transform(String), z.boolean().transform(String)]);
-const labelValues = z.union([labelValue.transform((one) => [one]), z.array(labelValue)]);
+const labelValues = z.union([z.string().transform((one) => [one]), z.array(z.string())]);
 
 const numberShape = {
   gauge: family.optional(),

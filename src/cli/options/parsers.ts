@@ -4,6 +4,7 @@ import { suggestion } from '../../model/basics/did-you-mean.ts';
 import { parseDuration } from '../../text/duration.ts';
 import { UsageError } from '../../text/errors.ts';
 import { valueInstead } from './etcdctl-usage.ts';
+import { listOf, numberCure, numberOf, switchOf, wordOf } from './typed-text.ts';
 
 /** Reads the text of a setting; `from` is where it was given, for errors: flag, variable, or line of the config file. */
 export type Parser<T> = (from: string) => (text: string) => T;
@@ -18,7 +19,7 @@ export const seconds =
   (text) => {
     const value = parseSeconds(text);
     if (value === undefined) {
-      const what = valueInstead(from, text) ?? 'write it as 5, 0.5 or 1m';
+      const what = valueInstead(from, text) ?? numberCure(text, 'write it as 5, 0.5 or 1m');
       throw new UsageError(from, `${text} is no number of seconds`, what);
     }
     if (value < least) throw new UsageError(from, `${text} is too short`, `write ${least} or more`);
@@ -44,7 +45,7 @@ export const oneOf =
   <const T extends string>(words: readonly T[]): Parser<T> =>
   (from) =>
   (text) => {
-    const found = words.find((word) => word === text);
+    const found = wordOf(text, words);
     if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestion(text, words));
     return found;
   };
@@ -53,11 +54,16 @@ export const oneOf =
 export const commaList =
   <T>(read: Parser<T>): Parser<readonly T[]> =>
   (from) =>
-  (text) => [...new Set(text.split(',').map(read(from)))];
+  (text) => {
+    const parts = listOf(text);
+    if (parts.length === 0)
+      throw new UsageError(from, 'the list has only commas', 'write what it names, or leave it out');
+    return [...new Set(parts.map(read(from)))];
+  };
 
 export const onOrOff: Parser<boolean> = (from) => (text) => {
-  if (['true', '1', 't', 'yes', 'on'].includes(text.toLowerCase())) return true;
-  if (['false', '0', 'f', 'no', 'off'].includes(text.toLowerCase())) return false;
+  const isOn = switchOf(text.trim());
+  if (isOn !== undefined) return isOn;
   throw new UsageError(from, `${text} is neither true nor false`, 'write true or false');
 };
 
@@ -100,9 +106,10 @@ export const momentOrAge: Parser<number> = (from) => (text) => {
 };
 
 export const daemonPort: Parser<number> = (from) => (text) => {
-  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+  const port = numberOf(text) ?? -1;
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
     throw new UsageError(from, `${text} is no port`, 'write 8080, or 0 to ask no daemon');
-  return Number(text);
+  return port;
 };
 
 /** A parser of `ADDR:PORT`, `[::]:PORT`, `:PORT` or `PORT`; port 0 is any free one. */
@@ -121,7 +128,8 @@ export const hostName: Parser<string> = (from) => (text) => {
 
 /** Seconds of `60`, `0.5` or a duration with units; undefined when it is neither. */
 export function parseSeconds(text: string): number | undefined {
-  if (/^(\d+(\.\d*)?|\.\d+)$/.test(text)) return Number(text);
+  const plain = numberOf(text);
+  if (plain !== undefined && plain >= 0) return plain;
   const ms = parseDuration(text);
   return ms === undefined ? undefined : ms / 1000;
 }

@@ -3,12 +3,14 @@ import { proxyIn } from '../../model/commands/proxy.ts';
 import { ownFamilies } from '../../model/metrics/own-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
 import { UsageError } from '../../text/errors.ts';
+import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
 import type { Config } from './config-text.ts';
 import type { ConnectionFlags } from './connection-flags.ts';
 import { type ConnectionPlan, planConnection } from './connection-plan.ts';
 import { discoverUnlessGiven } from './discovery.ts';
-import { readSettings } from './read-settings.ts';
+import { etcdctl2Variables } from './former-names.ts';
+import { type GivenConnection, readSettings, variableNames } from './read-settings.ts';
 import { connectionKeys } from './settings.ts';
 import { endpointsFromSrv } from './srv-records.ts';
 import { readThresholds } from './thresholds.ts';
@@ -39,10 +41,26 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
     noNodes: flags.nodes === false ? true : undefined,
   };
   const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
+  sayUnread(settings);
   const discovered = await discoverUnlessGiven(settings);
   const planned = planConnection(settings, discovered, flags.config);
+  // `password: null` is no password, but a user who has none from elsewhere may have meant the word.
+  const doubt = planned.user && planned.user.password === undefined && config?.doubtAt('etcd.password');
+  if (doubt) throw new UsageError(config?.where('etcd.password'), doubt);
   const plan = { ...planned, reach: { ...planned.reach, proxy: proxyIn(process.env) } };
   return { plan: thresholds?.ownMetrics ? { ...plan, families: ownFamilies(thresholds) } : plan, thresholds, config };
+}
+
+let hasSaidUnread = false;
+
+/** Once: the daemon reads its settings again and again. */
+function sayUnread(settings: GivenConnection): void {
+  const unread = etcdctl2Variables.filter(({ now, variable }) => !settings[now] && process.env[variable]?.trim());
+  if (unread.length === 0 || hasSaidUnread) return;
+  hasSaidUnread = true;
+  const old = unread.map(({ variable }) => variable).join(', ');
+  const present = unread.map(({ now }) => variableNames(now).at(-1)).join(', ');
+  printError(`${old}: not read, only etcdctl 2 had that: set ${present}`);
 }
 
 /** The plan with its password, which is asked for before a screen takes the terminal. */
@@ -60,7 +78,7 @@ export const connectionOf =
     const connection = {
       ...plan,
       endpoints,
-      ...(user && { user: { name: user.name, password: user.password ?? '' } }),
+      ...(user && { user: { name: user.name, password: user.password ?? '', doubt: user.doubt } }),
     };
     // Where discovery has found nothing, there is nothing to tell apart.
     const isAnyEtcd =

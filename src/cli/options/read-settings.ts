@@ -1,12 +1,18 @@
 import type { Command } from 'commander';
-import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
 import type { Config } from './config-text.ts';
 import { formerSettings } from './former-names.ts';
 import { type ConnectionKey, type SettingKey, type SettingRow, settings, snakeCase, type ValueOf } from './settings.ts';
+import { isListFlag, kindOfFlag, listOf, variableIn } from './typed-text.ts';
 
 /** The text of a setting and where it was given: `--cacert`, `ETCDCTL_CACERT` or `/etc/etcdoc/config.yaml line 3 (etcd.ca_file)`. */
-export type Given = { readonly value: string; readonly from: string; readonly rank: number };
+export type Given = {
+  readonly value: string;
+  readonly from: string;
+  readonly rank: number;
+  /** What the config file may have done to the text. */
+  readonly doubt?: string | undefined;
+};
 
 export type GivenSettings<Key extends SettingKey> = { readonly [K in Key]?: Given };
 export type GivenConnection = GivenSettings<ConnectionKey>;
@@ -45,6 +51,9 @@ export function readSettings<Key extends SettingKey>(
       fromFormerNames(key, env, config);
     if (value !== undefined) given[key] = value;
   }
+  const { endpoints, metricsUrls }: GivenConnection = given;
+  // In the file, no endpoint means the metrics alone where there are some, and nothing otherwise.
+  if (endpoints?.value === '' && endpoints.rank === ranks.config && !metricsUrls) delete given['endpoints' as Key];
   return given;
 }
 
@@ -74,15 +83,17 @@ export function variableNames(key: SettingKey): readonly string[] {
 }
 
 function fromFlag(key: SettingKey, value: string | boolean | undefined): Given | undefined {
-  return value === undefined ? undefined : { value: String(value), from: flagName(key), rank: ranks.flag };
+  const text = value === undefined ? undefined : unlessNoPart(key, String(value));
+  if (value === undefined || (text === undefined && key !== 'endpoints')) return undefined;
+  return { value: text ?? '', from: flagName(key), rank: ranks.flag };
 }
 
 function fromVariables(key: SettingKey, env: Environment, others?: string): Given | undefined {
   const [own = '', ...etcdctl] = variableNames(key);
   const other = others === undefined || etcdctl.length === 0 ? [] : [own.replace('ETCDOC_', others)];
-  // Shells and manifests switch a variable off by an empty value.
+  const { flag }: SettingRow = settings[key];
   for (const name of [own, ...other, ...etcdctl]) {
-    const value = env[name];
+    const value = unlessNoPart(key, variableIn(env, name, kindOfFlag(flag)));
     if (value) return { value, from: name, rank: name.startsWith('ETCDOC_') ? ranks.etcdoc : ranks.etcdctl };
   }
   return undefined;
@@ -91,18 +102,21 @@ function fromVariables(key: SettingKey, env: Environment, others?: string): Give
 function fromConfig(path: string, key: SettingKey, config: Config | undefined): Given | undefined {
   const value = config?.valueAt(path);
   if (config === undefined || value === undefined) return undefined;
-  const from = config.where(path);
-  const isSwitch = !(settings[key] as SettingRow).flag?.includes(' ');
-  // Under `serve:` a switch may be a text and a text a switch.
-  if (path.startsWith('etcd.') && isSwitch !== (typeof value === 'boolean'))
-    throw new UsageError(from, isSwitch ? 'is neither true nor false: write true or false' : 'is no text');
-  return { value: String(value), from, rank: ranks.config };
+  const text = unlessNoPart(key, String(value));
+  if (text === undefined && key !== 'endpoints') return undefined;
+  return { value: text ?? '', from: config.where(path), rank: ranks.config, doubt: config.doubtAt(path) };
+}
+
+/** A list of commas alone is empty. */
+function unlessNoPart(key: SettingKey, text: string | undefined): string | undefined {
+  const { flag }: SettingRow = settings[key];
+  return isListFlag(flag) && listOf(text ?? '').length === 0 ? undefined : text;
 }
 
 function fromFormerNames(key: SettingKey, env: Environment, config: Config | undefined): Given | undefined {
   for (const { now, variable = '', config: path, text } of formerSettings) {
     if (now !== key) continue;
-    const fromEnvironment = env[variable];
+    const fromEnvironment = variableIn(env, variable);
     if (fromEnvironment) return { value: fromEnvironment, from: variable, rank: ranks.config };
     const given = fromConfig(path, key, config);
     if (given) return text ? { ...given, value: text(given.value) } : given;

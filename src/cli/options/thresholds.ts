@@ -8,6 +8,7 @@ import type { Environment } from '../process/environment.ts';
 import type { Config } from './config-text.ts';
 import { formerThresholds } from './former-names.ts';
 import { ownMetricsOf } from './own-metrics.ts';
+import { numberCure, numberOf, variableIn } from './typed-text.ts';
 
 /** By what config file and variables have a cluster judged; undefined when they say nothing of it. */
 export function readThresholds(env: Environment, config: Config | undefined): Thresholds | undefined {
@@ -51,10 +52,9 @@ const unlessEmpty = <T extends object>(part: T | undefined): T | undefined =>
   Object.keys(part ?? {}).length === 0 ? undefined : part;
 
 function numberFrom(env: Environment, variable: string): number | undefined {
-  const text = env[variable];
-  if (!text) return undefined;
-  const value = Number(text);
-  if (!(value >= 0) || !Number.isFinite(value))
-    throw new UsageError(variable, `${text} is no number`, 'write a number without a unit');
+  const text = variableIn(env, variable);
+  if (text === undefined) return undefined;
+  const value = numberOf(text) ?? -1;
+  if (value < 0) throw new UsageError(variable, `${text} is no number`, numberCure(text));
   return value;
 }

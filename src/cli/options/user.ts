@@ -1,9 +1,16 @@
 import { clean } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Given } from './read-settings.ts';
+import { doubtOf } from './typed-text.ts';
 
 /** The user to log in as; without a password it is asked for on the terminal. */
-export type User = { readonly name: string; readonly password?: string | undefined; readonly from: string };
+export type User = {
+  readonly name: string;
+  readonly password?: string | undefined;
+  readonly from: string;
+  /** What may be wrong with how name or password were written. */
+  readonly doubt?: string | undefined;
+};
 
 /** The user as etcdctl reads it: `name:password` in one, or the password on its own. */
 export function userOf(user: Given | undefined, password: Given | undefined): User | undefined {
@@ -16,7 +23,12 @@ export function userOf(user: Given | undefined, password: Given | undefined): Us
   const colon = password === undefined ? value.indexOf(':') : -1;
   const [name, own] = colon < 0 ? [value] : [value.slice(0, colon), value.slice(colon + 1)];
   if (name === '') throw new UsageError(from, 'the user name is empty', 'write NAME or NAME:PASSWORD');
-  return { name, password: password?.value ?? own, from };
+  return { name, password: password?.value ?? own, from, doubt: doubtIn(password) ?? doubtIn(user) };
+}
+
+function doubtIn(given: Given | undefined): string | undefined {
+  const doubt = given && (doubtOf(given.value) ?? given.doubt);
+  return doubt && `${given?.from} ${doubt}`;
 }
 
 /** Asks for a password on the terminal, without echo; the prompt goes to stderr so that stdout stays clean. */

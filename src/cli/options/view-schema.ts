@@ -15,6 +15,5 @@ function schemaOf(key: ViewKey, ownMetrics: readonly string[]): z.ZodType {
   if (holds === 'switch') return z.boolean();
   if ('each' in holds)
     return z.strictObject(Object.fromEntries([...holds.each, ...own].map((name) => [name, z.boolean().optional()])));
-  // In YAML the word 256 is a number.
-  return z.preprocess((value) => (typeof value === 'number' ? String(value) : value), z.literal([...holds, ...own]));
+  return z.literal([...holds, ...own]);
 }

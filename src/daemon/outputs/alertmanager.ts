@@ -14,6 +14,8 @@ import {
   secondsBetween,
 } from './receiver.ts';
 
+const withoutCommasAtEnds = (url: string): string => /[^\s,](?:.*[^\s,])?/s.exec(url)?.[0] ?? '';
+
 const areLabels = (labels: Readonly<Record<string, string>>): boolean =>
   Object.entries(labels).every(([name, value]) => /^[a-zA-Z_][a-zA-Z0-9_]*$/.test(name) && value !== '');
 
@@ -21,7 +23,14 @@ export const alertmanagerSchema = z
   .strictObject({
     /** Every one of them gets every alert, as Alertmanagers that form a cluster want it. */
     urls: z.preprocess(
-      (urls) => (typeof urls === 'string' ? [urls] : urls),
+      // A comma may stand in a URL too.
+      (urls) =>
+        typeof urls === 'string'
+          ? urls
+              .split(/[\s,](?=https?:\/\/)/)
+              .map(withoutCommasAtEnds)
+              .filter(Boolean)
+          : urls,
       z.array(receiverUrl).refine(({ length }) => length > 0, 'names none: write one URL, or a list of them'),
     ),
     labels: z

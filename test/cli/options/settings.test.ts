@@ -48,8 +48,9 @@ describe('precedence', () => {
       endpoints: [],
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
     });
-    expect(lineOf(() => plan({}, {}, none))).toBe(
-      'etcdoc: c.yaml line 2 (etcd.endpoints): there is nothing to ask: name an endpoint, or metrics_urls',
+    expect(plan({}, {}, none).endpoints).toEqual(['http://127.0.0.1:2379']);
+    expect(lineOf(() => plan({ endpoints: '' }))).toBe(
+      'etcdoc: --endpoints: there is nothing to ask: name an endpoint, or metrics_urls',
     );
     expect(plan({ endpoints: 'flag:1' }, {}, none).endpoints).toEqual(['http://flag:1']);
   });
@@ -103,6 +104,9 @@ describe('a connection', () => {
     ['https://cp-1:443/', 'https://cp-1:443'],
     ['http://cp-1:80', 'http://cp-1:80'],
     ['a:1, b:2,a:1', 'http://a:1,http://b:2'],
+    [',a:1,,b:2,', 'http://a:1,http://b:2'],
+    ['a\nb', 'http://a:2379,http://b:2379'],
+    ['http://a:1 http://b:2', 'http://a:1,http://b:2'],
   ])('reads %s as %s', (text, expected) => {
     expect(plan({ endpoints: text }).endpoints.join(',')).toBe(expected);
   });
@@ -192,9 +196,9 @@ describe('errors are one line that says what, where and what to do', () => {
       'etcdoc: --endpoints: https://:2379 is no endpoint: write HOST:PORT or https://HOST:PORT, IPv6 as [::1]:2379',
     ],
     [
-      'an empty part',
-      () => plan({ endpoints: 'a:1,,b:1' }),
-      'etcdoc: --endpoints: an endpoint is empty: write HOST:PORT or https://HOST:PORT',
+      'a member of --initial-cluster',
+      () => plan({ endpoints: 'm1=https://a:2380,m2=https://b:2380' }),
+      'etcdoc: --endpoints: m1=https://a:2380 is written as in --initial-cluster, which names the ports for peers: leave out m1= and give the port for clients, 2379 on most hosts',
     ],
     [
       'neither true nor false',
@@ -208,6 +212,7 @@ describe('errors are one line that says what, where and what to do', () => {
     for (const run of [
       () => plan({ endpoints: 'https://root:hunter2@a:2379' }),
       () => plan({ endpoints: 'root:hunter2@a' }),
+      () => plan({ endpoints: 'm1=https://root:hunter2@a' }),
       () => plan({ metricsUrls: 'http://root:hunter2@a/metrics' }),
     ]) {
       expect(lineOf(run)).toMatch(/user name or password/);

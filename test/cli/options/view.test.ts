@@ -23,7 +23,7 @@ describe('view: in the config file', () => {
       '  columns: { cpuCores: false }\n  panes: { leaders: false }',
       { columns: { cpuCores: false }, panes: { leaders: false } },
     ],
-    ['', null],
+    ['', undefined],
   ])('may say %j', (text, view) => expect(parseConfig(`view:\n${text}\n`, 'c.yaml').view).toEqual(view));
 
   test.each([
@@ -36,7 +36,7 @@ describe('view: in the config file', () => {
     ['  header: short', '(view.header): is neither true nor false: write true or false'],
     ['  intervall: 5', '(view.intervall): unknown key: did you mean interval?'],
     ['  columns: { cpuCore: true }', '(view.columns.cpuCore): unknown key: did you mean cpuCores?'],
-    ['  panes: { leaders: no }', '(view.panes.leaders): is neither true nor false: write true or false'],
+    ['  panes: { leaders: hide }', '(view.panes.leaders): is neither true nor false: write true or false'],
     ['  panes: [leaders]', '(view.panes): is no mapping: write keys and values below it'],
   ])('may not say %j', (text, error) => expect(errorOf(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
 });

@@ -79,9 +79,9 @@ describe('what the config file may say', () => {
   test.each([
     ['alertmanager: { url: "http://a" }', 'line 2 (serve.alertmanager.url): unknown key: did you mean urls?'],
     ['webhook: { bearer_token_file: /a }', '(serve.webhook.url): is missing'],
-    ['webhook: { url: "http://a", ca_file: "" }', '(serve.webhook.ca_file): is empty: remove it'],
     ['webhook: { url: "http://a", timeout_seconds: 90 }', 'is no number of seconds from 0.1 to 60'],
-    ['alertmanager: { urls: [] }', 'line 2 (serve.alertmanager.urls): names none'],
+    ['alertmanager: { urls: [], resend_seconds: 9 }', 'line 2 (serve.alertmanager.urls): is missing'],
+    ['alertmanager: { urls: "," }', 'line 2 (serve.alertmanager.urls): names none'],
   ])('%s is explained', (text, message) => {
     expect(() => parseConfig(`serve:\n  ${text}\n`, 'etcdoc.yaml')).toThrow(message);
   });

@@ -1,0 +1,88 @@
+import { homedir } from 'node:os';
+import { expect, test } from 'vitest';
+import { commands } from '../../../src/cli/commands/commands.ts';
+import { planConnection } from '../../../src/cli/options/connection-plan.ts';
+import { readDefragSettings } from '../../../src/cli/options/defrag-settings.ts';
+import { readSettings, variableNames } from '../../../src/cli/options/read-settings.ts';
+import { connectionKeys, daemonKeys } from '../../../src/cli/options/settings.ts';
+import { readThresholds } from '../../../src/cli/options/thresholds.ts';
+import type { Environment } from '../../../src/cli/process/environment.ts';
+
+function flagsOf(name: string, ...words: string[]): Record<string, unknown> {
+  const command = commands[name]?.() ?? expect.fail(name);
+  command.parseOptions(words);
+  return command.opts();
+}
+
+const planOf = (words: readonly string[], env: Environment = {}) =>
+  planConnection(readSettings(connectionKeys, flagsOf('check', ...words), env, undefined));
+
+test('a list may be given in several flags', () => {
+  const words = ['--endpoints', 'a:1,', '--endpoints=b:2', '--endpoints', ''];
+  expect(planOf([...words, '--metrics-urls', 'http://a:3', '--metrics-urls', 'http://b:4'])).toMatchObject({
+    endpoints: ['http://a:1', 'http://b:2'],
+    metricsUrls: ['http://a:3/metrics', 'http://b:4/metrics'],
+  });
+  expect(flagsOf('entries', '--kind', 'put', '--kind', 'delete').kind).toBe('put,delete');
+  expect(flagsOf('rescue', '--without', 'a, b,', '--without', 'c').without).toEqual(['a', 'b', 'c']);
+});
+
+test('an empty flag is not given', () => {
+  const words = ['--cacert', '', '--user= ', '--password', '', '--discovery-srv', '', '--metrics-urls', ','];
+  expect(planOf(words, { ETCDCTL_USER: 'ann:pw' })).toMatchObject({
+    tls: { ca: undefined },
+    user: { name: 'ann', password: 'pw' },
+    srv: undefined,
+    metricsUrlsGiven: false,
+  });
+  expect(flagsOf('check', '--window', '', '--config', '')).toEqual(flagsOf('check'));
+});
+
+test('unless the command would then answer for something else, or do more', () => {
+  expect(flagsOf('check', '--can-drain', '', '--replay', '')).toMatchObject({ canDrain: '', replay: '' });
+  expect(flagsOf('defrag', '--dry-run', '', '--defrag-rule', '')).toMatchObject({ dryRun: '', defragRule: '' });
+  expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to ask');
+});
+
+test('spaces and a carriage return go, but not from a password or a key of etcd', () => {
+  expect(flagsOf('check', '--window', ' 1d\r', '-o', 'JSON ', '--password', ' a ')).toMatchObject({
+    window: 86_400,
+    output: 'json',
+    password: ' a ',
+  });
+  expect(flagsOf('entries', '--key', '~/a ').key).toBe('~/a ');
+  expect(planOf([], { ETCDCTL_DIAL_TIMEOUT: '3s\r', ETCDCTL_USER: ' ann\r', ETCDCTL_CACERT: '\r' })).toMatchObject({
+    dialTimeoutMs: 3000,
+    user: { name: 'ann' },
+  });
+  expect(readDefragSettings({}, { ETCD_DEFRAG_KEEPALIVE_TIME: '20s\r' }).keepaliveTime).toBe(20_000);
+});
+
+test('~/ is the home', () => {
+  expect(flagsOf('top', '--cacert=~/ca', '--record=~/r')).toMatchObject({
+    cacert: `${homedir()}/ca`,
+    record: `${homedir()}/r`,
+  });
+  const env = { HOME: '/home/ann', ETCDOC_TOKEN_FILE: '~/t' };
+  expect(readSettings(daemonKeys, {}, env, undefined).tokenFile?.value).toBe('/home/ann/t');
+});
+
+test('quotes that no shell has taken away are named', () => {
+  const keys = [...connectionKeys, ...daemonKeys].filter((key) => key !== 'user' && key !== 'password');
+  for (const name of keys.flatMap(variableNames))
+    expect(() => readSettings(keys, {}, { [name]: '"a"\r' }, undefined)).toThrow(
+      `${name}: quotes are part of the value: remove the quotes`,
+    );
+  expect(() => readThresholds({ MAX_DB_SIZE_BYTES: "'5'" }, undefined)).toThrow('remove the quotes');
+  expect(() => readDefragSettings({}, { ETCD_DEFRAG_DEFRAG_RULE: '"dbSize > 1"' })).toThrow('remove the quotes');
+  expect(() => planOf(['--endpoints="https://a:1"'])).toThrow('remove the quotes');
+  expect(() => planOf(['--endpoints', '["https://a:1"]'])).toThrow('remove the quotes');
+});
+
+test.each([
+  [{ ETCDCTL_USER: '"ann:pw"' }, 'pw"', /^ETCDCTL_USER has quotes/],
+  [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD has quotes/],
+  [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has a space or a line end/],
+])('%j may be meant, and is doubted', (env, password, doubt) =>
+  expect(planOf([], env).user).toMatchObject({ password, doubt: expect.stringMatching(doubt) }),
+);

@@ -1,0 +1,53 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runProgram } from '../cli/program.ts';
+import { addUser } from '../lab/auth.ts';
+import { startCluster } from '../lab/cluster.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { currentLeader } from '../lab/leadership.ts';
+import { savedTexts } from '../lab/saved-as.ts';
+
+const passwords = ['0123', '12345678901234567890', '1e10', '0x1F', '1.50', 'true'];
+
+let cluster: LabCluster;
+beforeAll(async () => {
+  cluster = await startCluster({ members: 1, auth: { password: 'secret' } });
+  const { api } = await currentLeader(cluster);
+  for (const [index, password] of passwords.entries()) {
+    await addUser(cluster, `00${index}`, password);
+    await api.grantRole(`00${index}`, 'root');
+  }
+});
+afterAll(() => cluster.stop());
+
+function checkWith(config: string, env: Readonly<Record<string, string>> = {}) {
+  const file = join(cluster.directory, 'config.yaml');
+  writeFileSync(file, savedTexts['UTF-16 of PowerShell']?.(config) ?? '');
+  const endpoints = cluster.members.map(({ clientUrl }) => clientUrl).join();
+  return runProgram(['check', '--quick', '--endpoints', endpoints, '--daemon-port', '0', '--config', file], { env });
+}
+
+test.each(passwords)('etcd takes the password %s from the config file', async (password) => {
+  const ended = await checkWith(`etcd:\n  user: 00${passwords.indexOf(password)}\n  password: ${password}\n`);
+  expect(ended).toMatchObject({ code: 0, stderr: '', stdout: expect.not.stringContaining('authentication failed') });
+});
+
+test('and refuses another one', async () =>
+  expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
+
+test('null is no password, which is said where no other one is given', async () => {
+  const config = 'etcd:\n  user: 000\n  password: null\n';
+  expect(await checkWith(config)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('line 3 (etcd.password): is a word that YAML takes for nothing'),
+  });
+  expect(await checkWith(config, { ETCDCTL_PASSWORD: '0123' })).toMatchObject({ code: 0 });
+});
+
+test('the variables of etcdctl 2 are named', async () =>
+  expect(await checkWith('user: 000:0123', { ETCDCTL_CA_FILE: '/a', ETCDCTL_KEY_FILE: '/b' })).toMatchObject({
+    code: 0,
+    stderr:
+      'etcdoc: ETCDCTL_CA_FILE, ETCDCTL_KEY_FILE: not read, only etcdctl 2 had that: set ETCDCTL_CACERT, ETCDCTL_KEY\n',
+  }));
