@@ -71,7 +71,8 @@ function explain(
   schema: ConfigSchema,
 ): UsageError {
   // Where a value may have several forms, the error is about the form that it resembles.
-  const begun = issue?.code === 'invalid_union' ? issue.errors.flat().find(isInside) : undefined;
+  const forms = issue?.code === 'invalid_union' ? issue.errors.flat() : [];
+  const begun = forms.find(({ code }) => code === 'unrecognized_keys') ?? forms.find(({ path }) => path.length > 0);
   if (issue && begun) return explain({ ...begun, path: [...issue.path, ...begun.path] }, where, schema);
   const path = issue?.path.map(String) ?? [];
   const dotted = path.join('.');
@@ -92,9 +93,11 @@ function explain(
   return new UsageError(dotted === '' ? where('the whole file') : where(dotted), expectation(issue));
 }
 
+const plainSpace = 'it has a non-breaking space, type a plain one in its place';
+
 function unknownKey(key: string, path: readonly string[], where: Config['where'], schema: ConfigSchema): UsageError {
   const refusal = (cure: string) => new UsageError(where([...path, key].join('.')), 'unknown key', cure);
-  if (key.includes('\u00a0')) return refusal('it has a non-breaking space, type a plain one in its place');
+  if (key.includes('\u00a0')) return refusal(plainSpace);
   // What follows a colon that has no space behind it, or an equals sign, may be a password.
   const [name = ''] = key.split(/[:=]/, 1);
   if (name !== key)
@@ -107,8 +110,6 @@ function unknownKey(key: string, path: readonly string[], where: Config['where']
   return refusal(suggestion(key.split('.', 1).join(), keysUnder(path, schema)));
 }
 
-const isInside = ({ code, path }: z.core.$ZodIssue): boolean => code === 'unrecognized_keys' || path.length > 0;
-
 function expectation(issue: z.core.$ZodIssue | undefined): string {
   if (issue === undefined) return 'is not understood';
   if (issue.code === 'invalid_type') {
@@ -118,6 +119,7 @@ function expectation(issue: z.core.$ZodIssue | undefined): string {
     if (issue.expected === 'string') return 'is no text: write one, in quotes where it begins with [ or {';
     if (issue.expected === 'array') return 'is no list: write it as [A, B]';
     const isMapping = ['object', 'record'].includes(issue.expected);
+    if (isMapping && String(issue.input).includes('\u00a0')) return `is no mapping: ${plainSpace}`;
     return isMapping ? 'is no mapping: write keys and values below it' : `is no ${issue.expected}`;
   }
   if (issue.code === 'custom') return issue.message;

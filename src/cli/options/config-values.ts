@@ -32,7 +32,8 @@ export function configValues(root: YamlNode, whole: z.ZodType, file: string, env
     if (one && other)
       throw new UsageError(place(other.entry, path), `is given in line ${one.entry.line} too`, 'remove one of the two');
     if (one && path.length > 0) written.set(path.join('.'), one.entry);
-    return one?.value;
+    // Thresholds and view may name an own metric: one that says nothing is refused for its missing recipe.
+    return one?.value ?? (path.length === 2 && path[0] === 'metrics' ? {} : undefined);
   }
 
   function mappingOf(entries: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {

@@ -12,7 +12,7 @@ import { UsageError } from '../../text/errors.ts';
 /** A value of YAML as it is written: no scalar is a number, a switch or a date yet. */
 export type YamlNode = YamlText | { readonly items: readonly YamlEntry[] } | { readonly entries: readonly YamlEntry[] };
 
-export type YamlText = {
+type YamlText = {
   readonly text: string;
   /** Nothing, `null` or `~`, without quotes. */
   readonly isNull?: boolean;
@@ -79,6 +79,9 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
       if (keys.has(name.text)) refuse(at, 'duplicated mapping key', 'correct the YAML');
       keys.add(name.text);
       const node = nodeOf(inside.next().value, 'valueEnd' in event ? event.valueEnd : undefined);
+      const before = all.at(-1);
+      if (before?.key === 'password' && before.line === at && 'valueEnd' in event && !hasColon(event.valueEnd))
+        refuse(at, 'a comma ends the password', inQuotes);
       if (name.text === '<<') all.push(...merged(node, at));
       else all.push({ key: name.text, line: at, node });
     }
@@ -86,6 +89,8 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
     const byRank = [...all.filter((one) => one.isMerged).reverse(), ...all.filter((one) => !one.isMerged)];
     return [...new Map(byRank.map((one) => [one.key, one])).values()];
   }
+
+  const hasColon = (keyEnd: number): boolean => /^["']? *:/.test(text.slice(keyEnd, keyEnd + 80));
 
   function merged(node: YamlNode, at: number): YamlEntry[] {
     return ('items' in node ? node.items.map((item) => item.node) : [node]).flatMap((one) =>
@@ -110,7 +115,8 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
 
 function textOf(source: string, event: ScalarEvent, tag: string, keyEnd: number): YamlText {
   const text = getScalarValue(source, event);
-  if (event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED) return { text };
+  if (event.style === SCALAR_STYLE.SINGLE_QUOTED || event.style === SCALAR_STYLE.DOUBLE_QUOTED)
+    return { text, isCut: event.anchorStart >= 0 };
   if (event.style !== SCALAR_STYLE.PLAIN) return { text, isCut: true };
   // An empty value has no place of its own. Behind its key, `# words` is a comment and `#word` may be meant as the value.
   const hasComment =
@@ -120,9 +126,12 @@ function textOf(source: string, event: ScalarEvent, tag: string, keyEnd: number)
   return {
     text,
     isNull: tag !== '!!str' && /^(|~|null|Null|NULL)$/.test(text),
-    isCut: hasComment || event.anchorStart >= 0 || tag === '!',
+    isCut:
+      hasComment || event.anchorStart >= 0 || tag === '!' || source.slice(event.valueStart, event.valueEnd) !== text,
   };
 }
+
+const withoutSpace = /^ *[A-Za-z_]+:[^ \t/]/;
 
 /** ★ What in a line keeps YAML from reading it, and what to do. */
 const faults: readonly (readonly [RegExp, string, string])[] = [
@@ -130,19 +139,18 @@ const faults: readonly (readonly [RegExp, string, string])[] = [
   [/^ *\t/, 'a tab indents this line', 'indent with spaces'],
   [/^ *\u00a0|:\u00a0/, 'a non-breaking space is in this line, as from a web page', 'type a plain space in its place'],
   [/\{\{/, 'a template was not filled in here', 'fill it in, or write the value in quotes'],
-  [/(password|user)["']?: +\S/, 'YAML cannot read this line', `if it is for a sign in the value, ${inQuotes}`],
-  [/: +("[^"]*|'[^']*)$/, 'a quote is not closed', 'close it'],
-  [/: +[@`%!&*|>]/, 'a value begins with a sign that YAML has for itself', inQuotes],
+  [/^[^:]*: +("[^"]*|'[^']*)$/, 'a quote is not closed', `close it, or ${inQuotes}`],
+  [withoutSpace, 'no space follows the colon', 'write KEY: VALUE'],
 ];
 
-const mayOpen = /^[^#:]*: +["']|^ *[\w.]*(password|user): /;
-
-function isYaml(line: string): boolean {
+/** Whether a line is `key: value`, and YAML cannot read the value by itself. A list or a mapping may go on below, a password does not. */
+function hasBadValue(line: string): boolean {
+  if (!/^ *[\w.-]+: +[^\s[{]|^ *[\w.]*password: /.test(line)) return false;
   try {
-    parseEvents(line.trim().replace(/,$/, ''), {});
-    return true;
-  } catch {
+    parseEvents(line.trim(), {});
     return false;
+  } catch {
+    return true;
   }
 }
 
@@ -152,10 +160,11 @@ function eventsOf(text: string, refuse: (line: number, why: string, cure: string
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const lines = text.split('\n', (error.mark?.line ?? 0) + 1);
-    // The parser may stumble lines later than where a fence, a quote or the bracket of a password begins.
-    const earlier = lines.findIndex((line) => line.startsWith('```') || (mayOpen.test(line) && !isYaml(line)));
+    // The parser may stumble lines later than where a fence, a quote or a bracket begins.
+    const earlier = lines.findIndex((line) => line.startsWith('```') || withoutSpace.test(line) || hasBadValue(line));
     const at = earlier < 0 ? lines.length - 1 : earlier;
     const [, why, cure] = faults.find(([sign]) => sign.test(lines[at] ?? '')) ?? [];
+    if (why === undefined && earlier >= 0) refuse(at + 1, 'the value has a sign that YAML has for itself', inQuotes);
     // What the parser quotes stands behind one of these signs.
     const [reason = ''] = error.reason.split(/: | ["!]/, 1);
     return refuse(at + 1, why ?? reason, cure ?? 'correct the YAML');
