@@ -36,6 +36,13 @@ test.each(passwords)('etcd takes the password %s from the config file', async (p
 test('and refuses another one', async () =>
   expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
 
+test('and then says what may be wrong with how it was written', async () => {
+  const said = async (...given: Parameters<typeof checkWith>) =>
+    (await checkWith(...given)).stdout.replace(/\s+/g, ' ');
+  expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER has quotes in it: remove the quotes');
+  expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) may have lost a part to YAML');
+});
+
 test('null is no password, which is said where no other one is given', async () => {
   const config = 'etcd:\n  user: 000\n  password: null\n';
   expect(await checkWith(config)).toMatchObject({

@@ -6,7 +6,8 @@ export type Connection = {
   /** Whether a person gave them: then those that belong to no member are worth a word. */
   readonly endpointsGiven?: boolean | undefined;
   readonly tls: TlsFiles;
-  readonly user?: { readonly name: string; readonly password: string } | undefined;
+  /** `doubt`: what may be wrong with how they were written, to be said when etcd refuses them. */
+  readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
   readonly dialTimeoutMs: number;
   readonly commandTimeoutMs: number;
   /** Metrics URLs that a person gave or discovery found. They are tried before those that follow from the endpoints. */

@@ -34,7 +34,8 @@ export function createTokens(
         value = await asked;
         refusal = undefined;
         return value;
-      } catch (error) {
+      } catch (caught) {
+        const error = withDoubt(caught, user.doubt);
         if (current === asked) current = undefined;
         if (error instanceof EtcdError && error.kind === 'auth') refusal = { error, at: now() };
         throw error;
@@ -45,4 +46,11 @@ export function createTokens(
       if (token === value) current = undefined;
     },
   };
+}
+
+function withDoubt(error: unknown, doubt: string | undefined): unknown {
+  if (doubt === undefined || !(error instanceof EtcdError) || !/authentication failed/.test(error.message))
+    return error;
+  const { kind, grpcCode } = error;
+  return new EtcdError(kind, `authentication failed: ${doubt}`, { cause: error, ...(grpcCode && { grpcCode }) });
 }
