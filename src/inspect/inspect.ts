@@ -3,16 +3,18 @@ import { basename, dirname, join } from 'node:path';
 import { crc32c } from '../collector/etcd-files/crc32c.ts';
 import { isLogFile, logFilesIn } from '../collector/etcd-files/log-file.ts';
 import { bytes, readMessage, unsigned32 } from '../collector/wire/grpc/answers.ts';
+import { capitalised } from '../model/basics/capitalised.ts';
 import type { Database } from '../model/files/database.ts';
 import type { Inspected } from '../model/files/inspected.ts';
 import type { Log } from '../model/files/log.ts';
 import type { RaftSnapshot, StoredMember, Unread } from '../model/files/member.ts';
+import { standardInput } from '../system/input/open-file.ts';
 import { fileWords, readRegular } from '../system/regular-file.ts';
 import { errorMessage } from '../text/errors.ts';
 import { readDatabase } from './database/read-database.ts';
 import { readLog } from './log/read-log.ts';
-import { otherFile } from './other-file.ts';
 import type { OnProgress } from './progress.ts';
+import { otherProgramAt, readSnapshot } from './snapshot/read-snapshot.ts';
 
 export type InspectOptions = {
   /** Where the log of a data directory is, when it is elsewhere. */
@@ -24,7 +26,7 @@ export type InspectOptions = {
 export async function inspect(path: string, options: InspectOptions = {}): Promise<Inspected | undefined> {
   const { progress } = options;
   try {
-    if (!statSync(path).isDirectory()) return await inspectFile(path, progress);
+    if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, progress);
     const directory = [join(path, 'member'), path].find(isMember);
     if (directory !== undefined) return { path, kind: 'member', member: await readMember(directory, options) };
     const files = logFilesIn(path);
@@ -53,21 +55,23 @@ async function inspectFile(path: string, progress: OnProgress | undefined): Prom
       kind: 'unread',
       why: { broken: false, text: 'This is a snapshot of raft, without any keys: name its data directory.' },
     };
-  const database = await readDatabase(path, progress);
-  if (database !== undefined) return { path, kind: 'database', database };
-  const other = otherFile(path);
-  return { path, kind: 'unread', why: other === undefined ? noDatabase(path) : { broken: false, text: other } };
+  const found = await readSnapshot(path, { progress });
+  if (found.kind !== 'none') return { path, ...found };
+  const { state, text, steps } = found.why;
+  const why = { broken: state === 'damaged', text: `${capitalised(text)}.`, steps };
+  return { path, kind: 'unread', why, packed: found.packed };
 }
 
 /** Reads `<data directory>/member`: each part by itself, so that one that is broken hides no other. */
 async function readMember(directory: string, { walDir, progress }: InspectOptions): Promise<StoredMember> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   return {
-    database: await orUnread<Database>(
-      join(snap, 'db'),
-      'The database',
-      async (path) => (await readDatabase(path, progress)) ?? noDatabase(path),
-    ),
+    database: await orUnread<Database>(join(snap, 'db'), 'The database', async (path) => {
+      // etcd unpacks nothing: here all but a plain database keeps it from starting.
+      const other = await otherProgramAt(path);
+      if (other !== undefined) return { broken: true, text: `snap/db is not etcd's: ${other.text}.` };
+      return (await readDatabase(path, progress)) ?? noDatabase(path);
+    }),
     log: await orUnread<Log>(wal, 'The log', async (path) => {
       const files = logFilesIn(path);
       return files.length === 0 ? undefined : readLog(path, files, progress);

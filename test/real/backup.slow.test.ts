@@ -14,10 +14,10 @@ import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
-import { tarOf, zipOf } from '../diagnostics/backup/archives.ts';
 import { etcdBinary } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
+import { archived, compressed, compressors } from '../lab/saved-as.ts';
 import { programsInPath } from './programs-in-path.ts';
 import { runLine } from './run-line.ts';
 
@@ -94,10 +94,10 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
 
   test('compressed ones are read, too', async () => {
     const bytes = readFileSync(snapshots[0] ?? '');
-    writeFileSync(join(backups, 'etcd-snapshot-cp-1.zip'), zipOf('etcd-snapshot-cp-1', bytes));
+    writeFileSync(join(backups, 'etcd-snapshot-cp-1.zip'), archived('zip', { 'etcd-snapshot-cp-1': bytes }));
     writeFileSync(
       join(backups, 'k0s_backup.tar.gz'),
-      gzipSync(tarOf({ 'k0s.yaml': Buffer.from('a'), 'etcd.db': bytes })),
+      gzipSync(archived('tar', { 'k0s.yaml': Buffer.from('a'), 'etcd.db': bytes })),
     );
     writeFileSync(join(backups, 'snapshot.db.gz'), gzipSync(bytes));
     writeFileSync(join(backups, 'cut.db.gz'), gzipSync(bytes).subarray(0, 400));
@@ -109,6 +109,26 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
       'snapshot.db.gz': 'whole',
       'cut.db.gz': 'damaged',
     });
+  });
+
+  test('a packed one gives what the plain file gives', async () => {
+    const bytes = readFileSync(snapshots[0] ?? '');
+    const file = join(backups, 'monday');
+    const read = async (content: Buffer) => {
+      writeFileSync(file, content);
+      const endpoint = clusters[0]?.endpoints[0] ?? '';
+      const [inspected, keys, object] = await Promise.all([
+        runProgram(['inspect', file]),
+        runProgram(['keys', '--long', '--file', file]),
+        runProgram(['diagnose', 'object', '/registry/pods/shop/web-7', '--file', file, '--endpoints', endpoint]),
+      ]);
+      expect([inspected.code, keys.code, object.code]).toEqual([0, 0, 0]);
+      return [inspected.stdout.replace(/^(?:packed|read) .*\n/gm, ''), keys.stdout, object.stdout];
+    };
+    const plain = await read(bytes);
+    for (const program of compressors) expect(await read(compressed(program, bytes))).toEqual(plain);
+    expect(await read(archived('zip', { 'backup/monday': bytes, 'etc/monday.rkestate': '{}' }))).toEqual(plain);
+    expect(await read(gzipSync(archived('tar', { monday: bytes })))).toEqual(plain);
   });
 
   test('an old one and one of another cluster are told', async () => {

@@ -9,9 +9,12 @@ import { addEntryFilters } from './entries.ts';
 const more = `
 Examples:
   etcdoc inspect backup.db                     is this snapshot whole, how new is it, and what fills it?
+  gpg -d backup.db.gpg | etcdoc inspect -      the same of what comes through a pipe
   etcdoc inspect /var/lib/etcd                 can this member start from its files?
   etcdoc inspect cp-1.db cp-2/etcd cp-3/etcd   which of them has the newest data?
   etcdoc inspect --follow /var/lib/etcd        every write of the cluster, as it comes
+
+A snapshot may be compressed, or lie in a zip or a tar. Above 128 MiB only its length and its checksum are read then.
 
 The flags from --key on choose what --follow prints. For past entries use etcdoc entries.
 
@@ -22,7 +25,7 @@ Exit codes:
   0  the files are whole
   1  something is wrong with them
   2  wrong usage, or there are no such files
-  3  not known: they could not be read, or a running etcd wrote to them meanwhile`;
+  3  not known: they could not be read, are not etcd's, or a running etcd wrote to them meanwhile`;
 
 export function inspectCommand(): Command {
   const command = new Command('inspect')

@@ -30,7 +30,7 @@ export function keysCommand(): Command {
     .option('--limit <count>', 'print no more than so many', count('--limit'))
     .option('--after <key>', 'go on after this key')
     .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
-    .option('--file <path>', 'read a snapshot, a database or a data directory, and ask no etcd')
+    .option('--file <path>', 'read a snapshot (also a packed one), a database or a data directory, and ask no etcd')
     .option('--deleted', 'also the deleted keys whose versions are still in the file')
     .addOption(new Option('--buckets', 'list the buckets of the file').conflicts([...ofKeys, 'bucket']))
     .addOption(new Option('--bucket <name>', 'list what one bucket holds: names and sizes').conflicts(ofKeys))

@@ -1,4 +1,5 @@
 import { databaseIn } from '../../inspect/keys/open-database.ts';
+import { whatLiesIn } from '../../inspect/nearby.ts';
 import { UsageError } from '../../text/errors.ts';
 import { checkReadable, readAdvice } from './readable-files.ts';
 
@@ -14,7 +15,7 @@ export function databaseOf(path: string): string {
     throw new UsageError(
       '--file',
       `there is no database in ${path}`,
-      'name a snapshot, a database or a data directory',
+      whatLiesIn(path, '--file') ?? 'name a snapshot, a database or a data directory',
     );
   checkReadable({ value: file, from: '--file' });
   return file;

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import { isLogFile, logFilesIn } from '../../collector/etcd-files/log-file.ts';
 import type { LogFiles } from '../../inspect/entries/log-marks.ts';
 import { createLogSearch } from '../../inspect/entries/search-log.ts';
+import { whatLiesIn } from '../../inspect/nearby.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import type { SingleEntry } from '../../model/files/entry.ts';
 import { entryHeader, entryJson, entryLine, timedHeader, timedLines } from '../../report/files/entry-line.ts';
@@ -67,7 +68,12 @@ function logAt(path: string, follow: boolean): LogFiles {
     for (const file of files) checkReadable({ value: join(directory, file), from });
     if (files.length > 0) return { directory, files };
   }
-  throw new UsageError(from, `there is no log of etcd in ${path}`, 'name a data directory or the directory of a log');
+  const near = whatLiesIn(path, `etcdoc entries${follow ? ' --follow' : ''}`, { snapshots: false });
+  throw new UsageError(
+    from,
+    `there is no log of etcd in ${path}`,
+    near ?? 'name a data directory or the directory of a log',
+  );
 }
 
 function filesIn(directory: string, from: string): string[] {

@@ -1,5 +1,6 @@
-import { existsSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { inspect } from '../../inspect/inspect.ts';
+import { whatLiesIn } from '../../inspect/nearby.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
 import { compareFiles } from '../../model/files/compare.ts';
@@ -7,6 +8,7 @@ import { judgeInspected } from '../../model/files/judge.ts';
 import { judgeLevels } from '../../model/summary/verdict.ts';
 import { comparisonText, type InspectedFile, inspectJson, inspectText } from '../../report/files/inspect-report.ts';
 import { coloured } from '../../report/report-colours.ts';
+import { standardInput } from '../../system/input/open-file.ts';
 import { cleanLines, type PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { print } from '../process/standard-output.ts';
@@ -24,14 +26,12 @@ export type InspectFlags = {
 export async function inspectFiles(paths: readonly string[], flags: InspectFlags): Promise<number> {
   if (flags.walDir !== undefined && paths.length > 1)
     throw new UsageError('--wal-dir', 'it belongs to one data directory', 'name one path');
-  for (const path of [...paths, flags.walDir])
-    if (path !== undefined && !existsSync(path))
-      throw new UsageError(path, 'no such file or directory', 'check the path');
+  for (const path of [...paths, flags.walDir]) if (path !== undefined) refuseMissing(path);
   const files = await readAll(paths, flags.walDir);
+  const comparison = files.length > 1 ? compareFiles(files) : undefined;
   const levels = files.map(({ judgement }) => judgement.level);
   // Files are whole only when all could be judged.
-  const exitCode = judgeLevels(levels) || (levels.includes('unknown') ? 3 : 0);
-  const comparison = files.length > 1 ? compareFiles(files) : undefined;
+  const exitCode = judgeLevels(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
   if (flags.output === 'json') {
     await print(inspectJson(files, comparison, Date.now(), exitCode));
     return exitCode;
@@ -47,6 +47,20 @@ export async function inspectFiles(paths: readonly string[], flags: InspectFlags
   return exitCode;
 }
 
+function refuseMissing(path: string): void {
+  if (path === standardInput) {
+    if (process.stdin.isTTY) throw new UsageError('standard input is a terminal', 'pipe a snapshot into it');
+    return;
+  }
+  try {
+    statSync(path);
+  } catch (error) {
+    // What lies in a directory that may not be read is not missing: the report says why it is not known.
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES')
+      throw new UsageError(path, 'no such file or directory', 'check the path');
+  }
+}
+
 async function readAll(paths: readonly string[], walDir: string | undefined): Promise<InspectedFile[]> {
   const { show, clear } = openProgress();
   const files: InspectedFile[] = [];
@@ -57,8 +71,8 @@ async function readAll(paths: readonly string[], walDir: string | undefined): Pr
       if (inspected === undefined)
         throw new UsageError(
           path,
-          'no files of etcd are in it',
-          'name a data directory, the directory of a log, a database or a snapshot',
+          whatLiesIn(path, 'etcdoc inspect', { several: true }) ??
+            'no files of etcd are in it: name a data directory, the directory of a log, a database or a snapshot',
         );
       if (walDir !== undefined && inspected.kind !== 'member')
         throw new UsageError('--wal-dir', 'it belongs to a data directory', `${path} is none`);

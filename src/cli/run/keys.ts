@@ -73,7 +73,9 @@ function printKeys(list: KeyList, wanted: WantedKeys, columns: 'names' | 'cluste
 }
 
 async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
-  using database = openDatabase(source);
+  const { show, clear } = openProgress();
+  const progress = (bytes: number) => show(`reading ${source}: ${formatBytes(bytes)} ...`);
+  using database = await openDatabase(source, { progress, ofAnyProgram: true }).finally(clear);
   const { bucket } = flags;
   const isJson = flags.output === 'json';
   const list = { nameOf: ({ name }: { readonly name: string }) => name, problem: database.problem };

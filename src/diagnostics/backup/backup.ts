@@ -1,15 +1,17 @@
 import { dirname, join } from 'node:path';
 import { openHost } from '../../collector/discovery/host-files.ts';
+import { statOf } from '../../inspect/walk.ts';
 import { capitalised } from '../../model/basics/capitalised.ts';
 import { formatBytes, formatDuration, formatInteger } from '../../model/basics/format.ts';
 import { saidBefore, stepText, withWaysByHand } from '../../model/basics/step.ts';
 import { commandsFor } from '../../model/commands/commands.ts';
 import { backupPlacesOf } from '../../model/commands/distributions.ts';
+import { someOf } from '../../model/files/packed.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { type Conclusion, type Diagnostic, type HostContext, type HostPlace, progress } from '../diagnostic.ts';
-import { type FoundSnapshot, findSnapshots, statOf } from './find-snapshots.ts';
+import { findSnapshots } from './find-snapshots.ts';
 import { type BackupEvidence, judgeBackups } from './judge-backups.ts';
-import { glanceAt, type LookedAt, lookInto, NoTimeLeft, type SnapshotLook } from './look-into.ts';
+import { type LookedAt, lookInto, type Mistaken } from './look-into.ts';
 import { type BackupSettings, readBackupSettings } from './settings.ts';
 
 /** The newest ones are looked at. */
@@ -29,24 +31,32 @@ export const backup: Diagnostic = {
     const { place, backups, view, signal } = context;
     const settings = readBackupSettings(place);
     const { directories, isOwn } = directoriesOf(context, settings);
-    const { snapshots, denied } = findSnapshots(directories, isOwn);
-    const newest = snapshots.slice(0, mostLookedAt);
+    const search = findSnapshots(directories, { isOwn, dataDir: place.dataDir, signal });
+    const found = await search.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
+    if (found === undefined) return undefined;
+    const { snapshots, ...searched } = found;
     const looked: LookedAt[] = [];
+    const mistaken: Mistaken[] = [];
+    const total = Math.min(mostLookedAt, snapshots.length);
     let endsAt = performance.now() + longestSeconds * 1000;
-    for (const [done, snapshot] of newest.entries()) {
-      yield progress(done, newest.length, `reading ${snapshot.path}`);
+    for (const snapshot of snapshots) {
+      if (looked.length === mostLookedAt) break;
+      yield progress(looked.length, total, `reading ${snapshot.path}`);
       const hadOne = looked.some(({ state }) => state === 'whole');
-      const look = await lookWithin(snapshot, endsAt, signal);
+      const look = await lookInto(snapshot, endsAt - performance.now(), signal);
       if (signal.aborted) return undefined;
-      looked.push({ ...snapshot, ...look });
+      if (look.state === 'other') mistaken.push({ ...snapshot, why: look.why });
+      else looked.push({ ...snapshot, ...look });
       if (!hadOne && look.state === 'whole') endsAt = Math.min(endsAt, performance.now() + furtherSeconds * 1000);
     }
     const elsewhere = backups === undefined ? backupPlacesOf(place.distribution).elsewhere : undefined;
     const evidence = {
       looked,
-      more: snapshots.length - looked.length,
+      more: snapshots.length - looked.length - mistaken.length,
+      mistaken,
       directories,
-      denied,
+      ...searched,
+      named: backups,
       elsewhere,
       settings,
       dataDevice: place.dataDir === undefined ? undefined : statOf(place.dataDir)?.dev,
@@ -73,19 +83,6 @@ function directoriesOf({ place, backups }: Pick<HostContext, 'place' | 'backups'
 const dataDirOf = ({ root, dataDir, distribution }: HostPlace): string =>
   dataDir ?? openHost(root).path(`/var/lib/rancher/${distribution}/server/db/etcd`);
 
-/** Reads it to its end, or glances at it when there is no time for that. */
-async function lookWithin(snapshot: FoundSnapshot, endsAt: number, signal: AbortSignal): Promise<SnapshotLook> {
-  const stopWhenLate = () => {
-    if (signal.aborted || performance.now() > endsAt) throw new NoTimeLeft();
-  };
-  try {
-    stopWhenLate();
-    return await lookInto(snapshot, stopWhenLate);
-  } catch {
-    return glanceAt(snapshot);
-  }
-}
-
 /** The verdict, the snapshots as a table, and how to take one now. */
 function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion {
   const { looked, more, directories, settings, view, at } = evidence;
@@ -93,13 +90,15 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
   const best = looked.find(({ state }) => state === 'whole');
   return {
     verdict: first?.level ?? 'ok',
-    summary: first?.text ?? `the newest snapshot is whole and ${ageOf(best, at)} old${contentOf(best)}`,
+    summary:
+      first?.text ??
+      `the newest snapshot${best === looked[0] ? '' : ' that was looked into'} is whole and ${ageOf(best, at)} old${contentOf(best)}`,
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
       rows: looked.map((one) => [
         ageOf(one, at),
         formatBytes(one.bytes),
-        one.state === 'unread' ? 'not known' : one.state,
+        one.state === 'unread' ? 'not looked into' : one.state,
         one.checksum ?? '-',
         one.state === 'whole' && one.database ? formatInteger(one.database.revision) : '-',
         one.state === 'whole' && one.database?.keys !== undefined ? formatInteger(one.database.keys) : '-',
@@ -108,7 +107,8 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
     },
     notes: [
       ...others.map(({ text }) => `${capitalised(text)}.`),
-      ...looked.map(({ path, why, state }) => why !== undefined && state !== 'whole' && `${path}: ${why}`),
+      ...looked.map(({ path, why }) => why !== undefined && `${path}: ${why}`),
+      ...leftOutText(evidence),
       behindText(best, view),
       settings && settingsText(settings),
       `Searched: ${directories.join(', ') || 'nothing on this host'}${more > 0 ? `; not shown: ${more} older` : ''}.`,
@@ -118,6 +118,7 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
       directories,
       snapshots: looked.map((one) => snapshotData(one, at)),
       more,
+      notSearched: [...evidence.denied, ...evidence.unfinished],
       settings: settings ?? null,
       points: [first, ...others].filter((point) => point !== undefined),
     },
@@ -129,6 +130,20 @@ const ageOf = (one: LookedAt | undefined, at: number): string =>
 
 const contentOf = (one: LookedAt | undefined): string =>
   one?.database?.keys === undefined ? '' : `: ${formatInteger(one.database.keys)} keys`;
+
+const mostNamed = 5;
+
+/** What lies there and is no snapshot, and where the search has not been. */
+function leftOutText({ looked, mistaken, others, denied, unfinished }: BackupEvidence): (string | false)[] {
+  const rest = [...mistaken.slice(mostNamed).map(({ path }) => path), ...(looked.length === 0 ? others : [])];
+  return [
+    ...mistaken.slice(0, mostNamed).map(({ path, why }) => `${path}: ${why}`),
+    rest.length > 0 && `Also there, and not taken for a snapshot: ${someOf(rest)}.`,
+    denied.length > 0 && `Not searched, as this user may not read it: ${someOf(denied)}.`,
+    unfinished.length > 0 &&
+      `Not searched to its end, as it has too many files or levels: ${someOf(unfinished)}. Name a folder in it with --backups.`,
+  ];
+}
 
 /** What was written since, and so would be lost. */
 function behindText(one: LookedAt | undefined, view: ClusterView | undefined): string | undefined {

@@ -1,15 +1,20 @@
 import { formatDuration } from '../../model/basics/format.ts';
 import { type Level, levelRank } from '../../model/basics/severity.ts';
+import { someOf } from '../../model/files/packed.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { FoundSnapshots } from './find-snapshots.ts';
-import type { LookedAt } from './look-into.ts';
+import { type FoundSnapshots, isNamedAsOne } from './find-snapshots.ts';
+import type { LookedAt, Mistaken } from './look-into.ts';
 import { longestGap } from './schedule.ts';
 import type { BackupSettings } from './settings.ts';
 
 /** What was seen of the backups of a cluster. */
-export type BackupEvidence = Pick<FoundSnapshots, 'denied'> & {
+export type BackupEvidence = Omit<FoundSnapshots, 'snapshots'> & {
   /** Newest first. */
   readonly looked: readonly LookedAt[];
+  /** What seemed to be a snapshot, and is something else. */
+  readonly mistaken: readonly Mistaken[];
+  /** The directory that a person has named. */
+  readonly named: string | undefined;
   /** How many older ones there are. */
   readonly more: number;
   readonly directories: readonly string[];
@@ -37,21 +42,28 @@ export function judgeBackups(evidence: BackupEvidence): readonly BackupPoint[] {
     .toSorted((one, other) => levelRank[other.level] - levelRank[one.level]);
 }
 
-function withoutWhole({ looked, more, denied, elsewhere, settings }: BackupEvidence): BackupPoint {
+function withoutWhole({ looked, more, denied, unfinished, named, elsewhere, settings }: BackupEvidence): BackupPoint {
   const unread = looked.find(({ state }) => state === 'unread');
   const [first] = looked;
   if (unread !== undefined)
-    return { level: 'unknown', text: `whether there is a whole snapshot is not known: ${unread.path}: ${unread.why}` };
+    return {
+      level: 'unknown',
+      text: `whether there is a whole snapshot is not known: ${unread.path} was not looked into`,
+    };
+  const [unsearched] = unfinished;
+  if (unsearched !== undefined)
+    return { level: 'unknown', text: `no whole snapshot was found, but ${unsearched} was not searched to its end` };
+  if (denied.length > 0) return { level: 'unknown', text: `${someOf(denied)} may not be read: run it as root` };
   if (first !== undefined)
     return {
       level: 'critical',
       text: more > 0 ? `the newest ${looked.length} snapshots are all damaged` : 'no snapshot is whole',
     };
-  if (denied.length > 0) return { level: 'unknown', text: `${denied.join(', ')} may not be read: run it as root` };
+  const where = named === undefined ? 'on this host' : `in ${named}`;
   if (settings?.bucket !== undefined)
-    return { level: 'unknown', text: 'no snapshot is on this host; what is in S3 was not looked at' };
+    return { level: 'unknown', text: `no snapshot is ${where}; what is in S3 was not looked at` };
   if (elsewhere !== undefined) return { level: 'unknown', text: `no snapshot is on this host: ${elsewhere}` };
-  return { level: 'critical', text: 'there is no snapshot on this host' };
+  return { level: 'critical', text: `there is no snapshot ${where}` };
 }
 
 const daySeconds = 86_400;
@@ -60,11 +72,17 @@ const graceSeconds = 3600;
 
 /** ★ What can be the matter with the newest whole snapshot. */
 const rules: readonly Rule[] = [
-  ({ settings, at }, { changedAt }) => {
+  ({ settings, looked, at }, { changedAt }) => {
     const gap = settings?.schedule === undefined ? undefined : longestGap(settings.schedule);
     const most = gap === undefined ? daySeconds : gap + graceSeconds;
     const age = (at - changedAt) / 1000;
     if (age <= most) return undefined;
+    const fresh = looked.find((one) => one.state === 'unread' && (at - one.changedAt) / 1000 <= most);
+    if (fresh !== undefined)
+      return {
+        level: 'unknown',
+        text: `${fresh.path} was not looked into, and the newest snapshot that is known to be whole is ${formatDuration(age)} old`,
+      };
     const planned = gap === undefined ? '' : `, and one is due every ${formatDuration(gap)}`;
     return { level: 'warning', text: `the newest whole snapshot is ${formatDuration(age)} old${planned}` };
   },
@@ -73,6 +91,10 @@ const rules: readonly Rule[] = [
     return first?.state === 'damaged'
       ? { level: 'warning', text: 'the newest snapshot is damaged, only an older one is whole' }
       : undefined;
+  },
+  ({ mistaken }, { changedAt }) => {
+    const newer = mistaken.find((one) => one.changedAt > changedAt && isNamedAsOne(one.path));
+    return newer && { level: 'warning', text: `${newer.path} is no snapshot, only an older file is a whole one` };
   },
   ({ view }, { database, changedAt }) => {
     if (view === undefined || database === undefined || database.members.length === 0) return undefined;

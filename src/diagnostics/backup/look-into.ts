@@ -1,69 +1,78 @@
-import { readCompressed } from '../../inspect/database/read-compressed.ts';
-import { readDatabase } from '../../inspect/database/read-database.ts';
-import { readOutline } from '../../inspect/database/read-outline.ts';
-import type { OnProgress } from '../../inspect/progress.ts';
+import { readMetas } from '../../collector/etcd-files/bolt/meta.ts';
+import { noSnapshotLine } from '../../inspect/snapshot/no-snapshot.ts';
+import { readSnapshot, type Snapshot } from '../../inspect/snapshot/read-snapshot.ts';
+import { firstBytesOf } from '../../inspect/walk.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import type { Checksum, Database } from '../../model/files/database.ts';
-import { judgeDatabase } from '../../model/files/judge-database.ts';
-import { fileWords } from '../../system/regular-file.ts';
-import { errorMessage } from '../../text/errors.ts';
+import { judgeInspected } from '../../model/files/judge.ts';
+import { packedNotes, someOf } from '../../model/files/packed.ts';
+import { whyUnread } from '../../system/input/input-error.ts';
 import type { FoundSnapshot } from './find-snapshots.ts';
 
 /** How a snapshot is. `unread`: that is not known. */
-export type SnapshotLook = {
+type SnapshotLook = {
   readonly state: 'whole' | 'damaged' | 'unread';
-  /** Why it is not whole, or not known to be. */
+  /** Why it is not whole or not known to be, or what in its archive was not looked at. */
   readonly why?: string | undefined;
   readonly checksum?: Checksum | undefined;
-  /** What is in it; undefined for one that is compressed or was not read. */
+  /** What is in it; undefined for one that was only streamed, or was not read. */
   readonly database?: Database | undefined;
 };
 
+type Look = SnapshotLook | { readonly state: 'other'; readonly why: string };
+
 export type LookedAt = FoundSnapshot & SnapshotLook;
 
-/** What `progress` throws to end the reading. */
-export class NoTimeLeft extends Error {}
+/** A file that has turned out to be something else. */
+export type Mistaken = FoundSnapshot & { readonly why: string };
 
-/** Reads a snapshot to its end, or until `progress` throws a NoTimeLeft. */
-export async function lookInto({ path, kind }: FoundSnapshot, progress: OnProgress): Promise<SnapshotLook> {
+/** Reads a snapshot to its end, or glances at it when there is no time for that. */
+export async function lookInto(snapshot: FoundSnapshot, leftMs: number, cancelled: AbortSignal): Promise<Look> {
+  if (leftMs <= 0) return glanceAt(snapshot);
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), leftMs);
+  const signal = AbortSignal.any([cancelled, late.signal]);
   try {
-    return kind === 'database' ? await database(path, progress) : await compressed(path, progress);
+    return lookOf(snapshot.path, await readSnapshot(snapshot.path, { signal }));
   } catch (error) {
-    if (error instanceof NoTimeLeft) throw error;
-    const { code = '' } = error as NodeJS.ErrnoException;
-    const isBroken = code.startsWith('Z_') || code === 'ERR_STREAM_PREMATURE_CLOSE';
-    if (isBroken) return { state: 'damaged', why: 'it cannot be unpacked to its end' };
-    return { state: 'unread', why: `it cannot be read: ${fileWords[code] ?? errorMessage(error)}` };
+    return signal.aborted ? glanceAt(snapshot) : { state: 'unread', why: `not looked into: ${whyUnread(error)}` };
+  } finally {
+    clearTimeout(timer);
   }
 }
 
 /** Looks only at its beginning and its length. */
-export function glanceAt({ path, kind }: FoundSnapshot): SnapshotLook {
-  const outline = kind === 'database' ? readOutline(path) : undefined;
-  return (outline && cut(outline)) ?? { state: 'unread', why: 'not read, to save time' };
+function glanceAt({ path, bytes }: FoundSnapshot): SnapshotLook {
+  const [meta] = readMetas(firstBytesOf(path) ?? Buffer.alloc(0));
+  const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
+  return bytes < needed
+    ? { state: 'damaged', why: `it ends too early: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
+    : { state: 'unread', why: 'not read, to save time' };
 }
 
-const cut = ({ fileBytes, neededBytes }: { fileBytes: number; neededBytes: number }): SnapshotLook | undefined =>
-  fileBytes >= neededBytes
-    ? undefined
-    : { state: 'damaged', why: `it ends too early: it has ${formatBytes(fileBytes)} of ${formatBytes(neededBytes)}` };
-
-const noDatabase: SnapshotLook = { state: 'damaged', why: 'it is no database of etcd, or its beginning is broken' };
-
-async function database(path: string, progress: OnProgress): Promise<SnapshotLook> {
-  const found = await readDatabase(path, progress);
-  if (found === undefined) return noDatabase;
-  const { level, notes } = judgeDatabase(found);
-  const { checksum } = found;
-  if (level === 'critical') return { state: 'damaged', why: notes[0]?.text, checksum, database: found };
-  if (found.changed) return { state: 'unread', why: 'it was written while it was read', checksum };
-  return { state: 'whole', checksum, database: found };
+function lookOf(path: string, found: Snapshot): Look {
+  const look = lookOfOne(path, found);
+  const { entry, others = [], closed = [] } = found.packed ?? {};
+  const rest = [...others, ...closed];
+  if (look.state !== 'damaged' || rest.length === 0) return look;
+  return { state: 'unread', why: `${entry} in it is damaged; not looked into: ${someOf(rest)}` };
 }
 
-async function compressed(path: string, progress: OnProgress): Promise<SnapshotLook> {
-  const { neededBytes, checksum, fileBytes } = await readCompressed(path, progress);
-  if (fileBytes === 0) return { state: 'unread', why: 'no snapshot is in it, or an empty one' };
-  if (neededBytes === undefined) return noDatabase;
-  if (checksum === 'wrong') return { state: 'damaged', why: 'its content does not fit its checksum', checksum };
-  return cut({ fileBytes, neededBytes }) ?? { state: 'whole', checksum };
+function lookOfOne(path: string, found: Snapshot): Look {
+  if (found.kind === 'none') {
+    const { state, text } = found.why;
+    return state === 'closed' ? { state: 'unread', why: noSnapshotLine(found.why) } : { state, why: text };
+  }
+  const { level, headline, notes } = judgeInspected({ path, ...found });
+  const [outline, database] = found.kind === 'database' ? [found.database, found.database] : [found.outline];
+  const { checksum } = outline;
+  if (level === 'critical') return { state: 'damaged', why: notes[0]?.text, checksum, database };
+  if (level === 'unknown')
+    return {
+      state: 'unread',
+      why: database?.changed ? 'it was written while it was read' : `${headline} ${notes.at(-1)?.text}`,
+      checksum,
+    };
+  const why = packedNotes(found.packed, outline).map(({ text }) => text);
+  return { state: 'whole', why: why.join(' ') || undefined, checksum, database };
 }

@@ -17,7 +17,7 @@ import { lockOf } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { createStoredKeys } from './stored-keys.ts';
 
-/** Reads a database or a snapshot of one. Undefined when it is none, or broken at its beginning; throws when the file cannot be read. */
+/** Reads a database or a snapshot of one that is not packed. Undefined when it is none, or broken at its beginning; throws when the file cannot be read. */
 export async function readDatabase(
   path: string,
   progress: OnProgress = () => undefined,
@@ -27,15 +27,20 @@ export async function readDatabase(
   const content = databaseBytes(fileBytes);
   const bolt = readBoltFile(handle, content);
   if (bolt === undefined) return undefined;
-  let checksum: Checksum = 'none';
-  let checked = 0;
-  if (content < fileBytes) {
-    const steps = compareChecksum(handle, fileBytes);
-    checksum = await runInSlices(steps, (bytes) => progress(bytes));
-    checked = content;
-  }
+  const checked = content < fileBytes ? content : 0;
+  const checksum = checked === 0 ? 'none' : await runInSlices(compareChecksum(handle, fileBytes), progress);
+  const database = await readBolt(bolt, { fileBytes, checksum }, (bytes) => progress(checked + bytes));
+  return { ...database, lock: lockOf(path) };
+}
+
+/** Reads all pages of a database whose length and checksum are known. */
+export async function readBolt(
+  bolt: BoltFile,
+  { fileBytes, checksum }: Pick<Database, 'fileBytes' | 'checksum'>,
+  progress: OnProgress,
+): Promise<Database> {
   const found = createContent();
-  await runInSlices(readPages(bolt, found.bucket), (bytes) => progress(checked + bytes));
+  await runInSlices(readPages(bolt, found.bucket), progress);
   const { meta, metas } = bolt;
   return {
     fileBytes,
@@ -45,7 +50,6 @@ export async function readDatabase(
     checksum,
     metas,
     faults: bolt.faults(),
-    lock: lockOf(path),
     changed: bolt.hasChanged(),
     ...found.result(),
   };

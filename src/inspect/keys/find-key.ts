@@ -7,7 +7,7 @@ import { openDatabase } from './open-database.ts';
  * Throws when the file is no database, and when the key may be in a part that could not be read.
  */
 export async function findKey(path: string, wanted: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
-  using database = openDatabase(path);
+  using database = await openDatabase(path, { signal });
   const key = Buffer.from(wanted);
   let found: Uint8Array | undefined;
   const steps = database.bolt.read((bucket) => (at, value) => {

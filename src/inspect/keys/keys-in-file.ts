@@ -17,7 +17,7 @@ export async function keysInFile(
   { prefixes, after, order, withDeleted }: WantedKeys & { readonly withDeleted: boolean },
   progress: OnProgress = () => undefined,
 ): Promise<KeyList> {
-  using database = openDatabase(path);
+  using database = await openDatabase(path, { progress });
   const table = createKeyTable();
   const rowOf = createRows(table);
   let [revision, unread] = [0, 0];

@@ -1,10 +1,14 @@
 import { closeSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
+import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { formatBytes } from '../../model/basics/format.ts';
+import { someOf } from '../../model/files/packed.ts';
 import { openRegular } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
-import { otherFile } from '../other-file.ts';
+import { noSnapshotLine } from '../snapshot/no-snapshot.ts';
+import { otherProgramAt } from '../snapshot/read-snapshot.ts';
+import { type UnpackOptions, unpackSnapshot } from '../snapshot/unpack-snapshot.ts';
 
 /** The database that a path means: the file itself, or the one in a data directory. Undefined for a directory without one. */
 export function databaseIn(path: string): string | undefined {
@@ -13,23 +17,45 @@ export function databaseIn(path: string): string | undefined {
   return places.find((place) => statSync(place, { throwIfNoEntry: false })?.isFile());
 }
 
-/** Opens a database or a snapshot, to be read once. */
-export function openDatabase(path: string) {
+export type OpenedDatabase = Disposable & {
+  readonly bolt: BoltFile;
+  /** Why something may be missing in what was read. */
+  readonly problem: () => string | undefined;
+};
+
+/** `ofAnyProgram`: a plain database of bolt need not be etcd's. */
+type OpenOptions = UnpackOptions & { readonly ofAnyProgram?: boolean | undefined };
+
+/** Opens a database or a snapshot, to be read once. A packed one is held in memory, or refused with the command that unpacks it. */
+export async function openDatabase(path: string, options: OpenOptions): Promise<OpenedDatabase> {
+  const other = options.ofAnyProgram ? undefined : await otherProgramAt(path);
+  if (other !== undefined) throw new UsageError(path, noSnapshotLine(other));
   const { handle, bytes } = openRegular(path);
   const close = () => closeSync(handle);
   const bolt = readBoltFile(handle, databaseBytes(bytes));
-  if (bolt === undefined) {
-    close();
-    throw new UsageError(path, otherFile(path) ?? 'it is no database of etcd, or its beginning is broken');
-  }
-  return {
-    bolt,
-    /** Why something may be missing in what was read. */
-    problem: (): string | undefined => {
-      if (bolt.hasChanged())
-        return `a running etcd wrote to ${path} meanwhile: take a snapshot (etcdoc snapshot FILE) and read that`;
-      return bolt.faults().count === 0 ? undefined : `${path} is damaged: etcdoc inspect tells where`;
-    },
-    [Symbol.dispose]: close,
+  if (bolt !== undefined) return { bolt, problem: () => problemOf(bolt, path, false), [Symbol.dispose]: close };
+  close();
+  return await openPacked(path, options);
+}
+
+async function openPacked(path: string, options: UnpackOptions): Promise<OpenedDatabase> {
+  const onLarge = (bytes: number, unpack: string): never => {
+    const what = `the snapshot in it has ${formatBytes(bytes)}, too much to be held in memory`;
+    throw new UsageError(path, what, 'unpack it first', unpack);
   };
+  const { found, packed } = await unpackSnapshot(path, { ...options, onLarge });
+  if (packed !== undefined && packed.others.length > 0) {
+    const what = `several snapshots are in it (${someOf([packed.entry ?? '', ...packed.others])})`;
+    throw new UsageError(path, what, 'unpack the one that you mean first', packed.unpack);
+  }
+  if ('state' in found) throw new UsageError(path, noSnapshotLine(found));
+  const { bolt, outline } = found;
+  const isDamaged = outline.checksum === 'wrong' || (outline.checksum === 'none' && packed?.fault !== undefined);
+  return { bolt, problem: () => problemOf(bolt, path, isDamaged), [Symbol.dispose]: () => {} };
+}
+
+function problemOf(bolt: BoltFile, path: string, isDamaged: boolean): string | undefined {
+  if (bolt.hasChanged())
+    return `a running etcd wrote to ${path} meanwhile: take a snapshot (etcdoc snapshot FILE) and read that`;
+  return isDamaged || bolt.faults().count > 0 ? `${path} is damaged: etcdoc inspect tells where` : undefined;
 }

@@ -1,4 +1,4 @@
-import { formatInteger } from '../basics/format.ts';
+import { formatInteger, joinNames } from '../basics/format.ts';
 import type { Level } from '../basics/severity.ts';
 import { type Inspected, partsOf } from './inspected.ts';
 import type { FileJudgement } from './judgement.ts';
@@ -26,8 +26,16 @@ type Judged = { readonly inspected: Inspected; readonly judgement: FileJudgement
 /** Compares what was found under several paths, the newest first. */
 export function compareFiles(found: readonly Judged[]): Comparison {
   const positions = found.map(positionOf).toSorted(newestFirst);
-  return { ...verdictOn(positions), positions };
+  const unread = found.filter(isNotKnown).map(({ inspected }) => inspected.path);
+  if (unread.length === 0) return { ...verdictOn(positions), positions };
+  const known = positions.filter(({ path, level }) => !unread.includes(path) && level !== 'critical');
+  const rest = known.length > 1 ? ` Of the others: ${verdictOn(known).headline}` : '';
+  const headline = `Which has the newest data is not known: the keys of ${joinNames(unread)} were not read. -v tells why.${rest}`;
+  return { level: 'unknown', headline, positions };
 }
+
+const isNotKnown = ({ inspected: { kind }, judgement }: Judged): boolean =>
+  (kind === 'outline' || kind === 'unread') && judgement.level !== 'critical';
 
 type Verdict = Omit<Comparison, 'positions'>;
 

@@ -25,6 +25,9 @@ type Faults = {
 /** The SHA-256 at the end of a snapshot that was taken through the API. What is copied from a disk has none. */
 export type Checksum = 'right' | 'wrong' | 'none';
 
+/** What the first pages of a database and its length tell, and its checksum: all that is known of one that was only streamed. */
+export type Outline = Pick<Database, 'fileBytes' | 'neededBytes' | 'pageBytes' | 'checksum' | 'metas'>;
+
 /** All that a database, or a snapshot of one, tells of itself. Values of keys are not in it. */
 export type Database = {
   readonly fileBytes: number;

@@ -1,10 +1,12 @@
-import type { Database } from './database.ts';
+import type { Database, Outline } from './database.ts';
 import type { Log } from './log.ts';
 import { readable, type StoredMember, type Unread } from './member.ts';
+import type { Packed } from './packed.ts';
 
 /** What was found under a path. */
-export type Inspected = { readonly path: string } & (
+export type Inspected = { readonly path: string; readonly packed?: Packed | undefined } & (
   | { readonly kind: 'database'; readonly database: Database }
+  | { readonly kind: 'outline'; readonly outline: Outline }
   | { readonly kind: 'log'; readonly log: Log }
   | { readonly kind: 'member'; readonly member: StoredMember }
   | { readonly kind: 'unread'; readonly why: Unread }

@@ -1,13 +1,14 @@
 import { formatBytes, formatInteger } from '../basics/format.ts';
+import { worstFirst } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
-import type { Database } from './database.ts';
-import { type FileJudgement, type FileRule, levelOf, notesOf } from './judgement.ts';
+import type { Database, Outline } from './database.ts';
+import { type FileJudgement, type FileNote, type FileRule, levelOf, notesOf } from './judgement.ts';
 import { lockText } from './lock.ts';
 import { otherSnapshot } from './remedies.ts';
 
-/** Whether a database or a snapshot is whole, and what else its reader should know. */
-export function judgeDatabase(database: Database): FileJudgement {
-  const notes = notesOf(rules, database);
+/** Whether a database or a snapshot is whole, and what else its reader should know. `around`: what is to be said of the file that it is packed in. */
+export function judgeDatabase(database: Database, around: readonly FileNote[] = []): FileJudgement {
+  const notes = worstFirst([...around, ...notesOf(rules, database)]);
   const level = levelOf(notes);
   const isSnapshot = database.checksum !== 'none';
   const what = isSnapshot ? 'snapshot' : 'database';
@@ -19,13 +20,35 @@ export function judgeDatabase(database: Database): FileJudgement {
   return { level, headline: `This ${what} is whole: ${content}${checksum}.`, notes };
 }
 
+/** The same of one that was only streamed. `unpack`: the command that makes a plain file of it. */
+export function judgeOutline(outline: Outline, around: readonly FileNote[], unpack: string | undefined): FileJudgement {
+  const unread: FileNote = {
+    severity: 'info',
+    text: 'Its pages and keys were not read: it is too large to be held in memory.',
+    steps: [
+      unpack === undefined
+        ? 'for those, save it as a file and inspect that'
+        : { where: `for those, unpack it (${formatBytes(outline.neededBytes)}) and inspect that`, command: unpack },
+    ],
+  };
+  const notes = worstFirst([...around, ...notesOf([...outlineRules, oneMeta], outline), unread]);
+  const level = levelOf(notes);
+  if (level === 'critical') return { level, headline: 'This snapshot is damaged.', notes };
+  return outline.checksum === 'right'
+    ? { level, headline: 'This snapshot is whole: it has its full length and the right checksum.', notes }
+    : {
+        level: 'unknown',
+        headline: 'This database has its full length, but no checksum that shows it to be whole.',
+        notes,
+      };
+}
+
 const contentOf = ({ keys, revisions }: Database): string =>
   keys === undefined ? `${formatInteger(revisions)} revisions` : `${formatInteger(keys)} keys`;
 
 const readSnapshot: readonly Step[] = [{ where: 'read a snapshot instead', command: 'etcdoc snapshot FILE' }];
 
-/** ★ What can be the matter with a database. */
-const rules: readonly FileRule<Database>[] = [
+const outlineRules: readonly FileRule<Outline>[] = [
   ({ fileBytes, neededBytes }) =>
     fileBytes < neededBytes && {
       severity: 'critical',
@@ -38,6 +61,17 @@ const rules: readonly FileRule<Database>[] = [
       text: 'Its content does not fit its checksum: it has changed since it was taken.',
       steps: otherSnapshot,
     },
+];
+
+const oneMeta: FileRule<Outline> = ({ metas }) =>
+  metas !== 2 && {
+    severity: 'warning',
+    text: 'One of the two pages at its beginning is broken. etcd starts with the other one, which may lack the last writes.',
+  };
+
+/** ★ What can be the matter with a database. */
+const rules: readonly FileRule<Database>[] = [
+  ...outlineRules,
   ({ faults, changed }) => {
     const [first] = faults.first;
     // etcd uses pages again while it runs.
@@ -58,11 +92,7 @@ const rules: readonly FileRule<Database>[] = [
       };
     return lock && { severity: 'info', text: lockText(lock), steps: readSnapshot };
   },
-  ({ metas }) =>
-    metas !== 2 && {
-      severity: 'warning',
-      text: 'One of the two pages at its beginning is broken. etcd starts with the other one, which may lack the last writes.',
-    },
+  oneMeta,
   ({ alarms }) => {
     const names = [...new Set(alarms)];
     if (names.length === 0) return undefined;

@@ -9,7 +9,13 @@ export type FileNote = {
 };
 
 /** What is said first of files: how they are, one sentence, and what else is to be known, worst first. */
-export type FileJudgement = { readonly level: Level; readonly headline: string; readonly notes: readonly FileNote[] };
+export type FileJudgement = {
+  readonly level: Level;
+  readonly headline: string;
+  readonly notes: readonly FileNote[];
+  /** What to do about the headline itself. */
+  readonly steps?: readonly Step[] | undefined;
+};
 
 /** A rule about files: a note when something is to be known. */
 export type FileRule<Files> = (files: Files) => FileNote | false | undefined;

@@ -1,8 +1,9 @@
+import type { Step } from '../basics/step.ts';
 import type { Database } from './database.ts';
 import type { Log } from './log.ts';
 
 /** Why nothing is known of a file: it could not be read, or it could be and is broken. */
-export type Unread = { readonly broken: boolean; readonly text: string };
+export type Unread = { readonly broken: boolean; readonly text: string; readonly steps?: readonly Step[] | undefined };
 
 /** The file of a snapshot of raft: up to 3.6 etcd starts from the newest one that is whole, and goes on with the log. Later ones do not read it. */
 export type RaftSnapshot = {

@@ -1,8 +1,9 @@
 import { formatBytes, formatInteger } from '../../model/basics/format.ts';
-import type { Checksum, Database } from '../../model/files/database.ts';
+import type { Checksum, Database, Outline } from '../../model/files/database.ts';
 import { type Inspected, partsOf } from '../../model/files/inspected.ts';
 import type { Log } from '../../model/files/log.ts';
 import type { StoredMember } from '../../model/files/member.ts';
+import type { Packed } from '../../model/files/packed.ts';
 import { factsParagraph } from '../paragraph.ts';
 
 /** A word, and the facts that belong to it. */
@@ -17,12 +18,24 @@ export function figuresText(inspected: Inspected): string {
 function rowsOf(inspected: Inspected): readonly Row[] {
   const { database, log } = partsOf(inspected);
   return [
+    ...(inspected.packed ? packedRows(inspected.packed) : []),
+    ...(inspected.kind === 'outline' ? outlineRows(inspected.outline) : []),
     ...(database ? databaseRows(database) : []),
     ...(database && inspected.kind === 'database' ? copyRows(database) : []),
     ...(log ? logRows(log) : []),
     ...(inspected.kind === 'member' ? [snapshotRow(inspected.member)] : []),
   ];
 }
+
+const packedRows = ({ packing, entry }: Packed): Row[] => [
+  ...(packing.length === 0 ? [] : [['packed', ...packing.toReversed()] as const]),
+  ...(entry === undefined ? [] : [['read', entry] as const]),
+];
+
+const outlineRows = ({ fileBytes, neededBytes, checksum }: Outline): Row[] => [
+  ['database', formatBytes(fileBytes)],
+  ['checksum', ...(checksum === 'none' && fileBytes < neededBytes ? ['none'] : checksumTexts[checksum])],
+];
 
 function snapshotRow({ snapshots }: StoredMember): Row {
   if (snapshots.length === 0) return ['snapshots', 'none of raft'];

@@ -26,8 +26,8 @@ export function inspectText(inspected: Inspected, judgement: FileJudgement, exte
 }
 
 /** The verdict, what is to be known, and what to do, each once. */
-function judgementText({ level, headline, notes }: FileJudgement): string {
-  const steps = [...new Set(notes.flatMap((note) => note.steps ?? []))];
+function judgementText({ level, headline, notes, steps: first = [] }: FileJudgement): string {
+  const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
   const labelled = (word: string, texts: readonly Step[]) =>
     texts.map((text, at) => stepParagraph(text, (at === 0 ? word : '').padEnd(6))).join('');
   const more =

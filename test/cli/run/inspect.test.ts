@@ -8,6 +8,7 @@ import { width } from '../../../src/text/width.ts';
 import { boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { entries, makeDataDirectory } from '../../inspect/data-directory.ts';
 import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { compressed } from '../../lab/saved-as.ts';
 import { runAsNobody } from '../as-nobody.ts';
 import { runProgram } from '../program.ts';
 
@@ -33,6 +34,10 @@ file('notes.txt', 'buy milk\n'.repeat(99));
 mkdirSync(join(folder, 'nothing'));
 makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
 makeDataDirectory(join(folder, 'cp-2'), { applied: 12, files: [[...entries(1, 12), { committed: 12 }]] });
+
+for (const path of ['all/a', 'all/b', 'k3s/etcd']) makeDataDirectory(join(folder, path), { applied: 20 });
+mkdirSync(join(folder, 'k3s/snapshots'));
+file('k3s/snapshots/on-demand-1', gzipSync(database));
 
 describe('the report', () => {
   test('on a snapshot begins with the verdict, and fits a terminal', async () => {
@@ -114,6 +119,15 @@ describe('the report', () => {
     expect((await inspect('copied.db', '/dev/zero', 'empty.db')).code).toBe(1);
   });
 
+  test('on a file whose program is not installed says that it was not looked into', async () => {
+    file('backup.xz', compressed('xz', database));
+    const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
+    expect(code).toBe(3);
+    expect(stdout).toMatch(
+      /^UNKNOWN {2}Not looked into: it is an xz file.\n\ndo +unpack it first: xz -dc backup.xz > PLAIN/,
+    );
+  });
+
   test('is the same as JSON', async () => {
     const { stdout } = await inspect('-o', 'json', 'cp-1', 'cp-2');
     const report = JSON.parse(stdout);
@@ -138,10 +152,10 @@ describe('what is no good file', () => {
   });
 
   test.each([
-    ['empty.db', 1, 'DAMAGED  The file is empty: empty.db.'],
-    ['notes.txt', 1, 'DAMAGED  This is no database of etcd, or its beginning is broken: notes.txt.'],
-    ['backup.db.gz', 3, 'UNKNOWN  This file is packed (gzip): unpack it, and inspect what was in it.'],
-    ['state.db', 3, 'UNKNOWN  This is a database of SQLite, which K3s has where it runs no etcd.'],
+    ['empty.db', 1, 'DAMAGED  The file is empty.'],
+    ['notes.txt', 3, 'UNKNOWN  It is a text, and no snapshot of etcd.'],
+    ['backup.db.gz', 0, 'OK  This database is whole: 60 keys at revision 60.'],
+    ['state.db', 3, 'UNKNOWN  It is a database of SQLite, as K3s has it where it runs no etcd, and no'],
     ['/dev/zero', 3, 'UNKNOWN  It cannot be read: it is no regular file.'],
   ])('%s', async (path, code, first) => {
     const ended = await inspect(path);
@@ -153,6 +167,16 @@ describe('what is no good file', () => {
   });
 
   test.each([
+    [['cp-1/member/snap'], 'cp-1/member/snap: it is a part of a data directory: etcdoc inspect cp-1'],
+    [['all'], 'all: 2 data directories lie below it: etcdoc inspect all/a all/b'],
+    [
+      ['k3s/snapshots'],
+      'k3s/snapshots: a file that may be a snapshot lies there: etcdoc inspect k3s/snapshots/on-demand-1',
+    ],
+    [
+      ['k3s'],
+      'k3s: a data directory lies below it: etcdoc inspect k3s/etcd ; a file that may be a snapshot lies there: etcdoc inspect k3s/snapshots/on-demand-1',
+    ],
     [['nowhere.db'], 'nowhere.db: no such file or directory: check the path'],
     [
       ['nothing'],

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -8,9 +8,9 @@ import { backup } from '../../../src/diagnostics/backup/backup.ts';
 import type { HostPlace } from '../../../src/diagnostics/diagnostic.ts';
 import { type Buckets, boltBytes } from '../../collector/etcd-files/write-bolt.ts';
 import { keyBucket, usualBuckets } from '../../inspect/stored.ts';
+import { archived, compressed, compressors } from '../../lab/saved-as.ts';
 import { healthyView } from '../../model/views.ts';
 import { fakeContext, runAll } from '../fake-context.ts';
-import { tarOf, zipOf } from './archives.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-backup-'));
 const root = join(directory, 'host');
@@ -30,6 +30,9 @@ function snapshotOf(ids = view.members.map(({ id }) => id)): Buffer {
   return Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
 }
 const whole = snapshotOf();
+
+const zipOf = (name: string, content: Buffer) => archived('zip', { [name]: content });
+const tarOf = (files: Readonly<Record<string, Buffer | string>>) => archived('tar', files);
 
 const hour = 3_600_000;
 function write(path: string, content: string | Buffer, ageHours = 1): void {
@@ -105,6 +108,13 @@ describe('elsewhere', () => {
     expect({ states, verdict }).toEqual({ states: ['whole', 'whole'], verdict: 'ok' });
   });
 
+  test('folders by date and folders of etcd are searched, copies of whole hosts are not', async () => {
+    write('backup/2026/12/22/snapshot.db', whole);
+    write('backup/etcd/daily/monday.gz', gzipSync(whole), 2);
+    write('backup/web-1/var/lib/copied', whole, 3);
+    expect((await run({ distribution: 'kubeadm' })).states).toEqual(['whole', 'whole']);
+  });
+
   test('a script or a program is no damaged snapshot', async () => {
     write('opt/backup/etcd-backup', '#!/bin/sh\netcdctl snapshot save x\n');
     write('opt/backup/etcdctl', Buffer.alloc(9000, 0x7f));
@@ -175,6 +185,91 @@ describe('the newest whole snapshot is no good', () => {
     });
     // Three servers of RKE2 have three of them.
     expect((await run({ dataDir: directory, distribution: 'rke2' }, join(root, 'mine'))).verdict).toBe('ok');
+  });
+});
+
+describe('in a directory that is named', () => {
+  const mine = join(root, 'mine');
+  const named = (place: Partial<HostPlace> = {}) => run(place, mine);
+  const encrypted = Buffer.from('age-encryption.org/v1\n-> X25519 abc\n');
+
+  test.each<[string, () => Buffer]>([
+    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressed(program, whole)]),
+    ['2026/12/22/03/snap', () => whole],
+    ['cluster/daily/monday.tar', () => tarOf({ 'notes.txt': 'a', 'backup/monday': whole })],
+  ])('%s is found by its bytes', async (name, bytes) => {
+    write(`mine/${name}`, bytes());
+    expect(await named()).toMatchObject({
+      verdict: 'ok',
+      summary: 'the newest snapshot is whole and 1h00m old: 40 keys',
+    });
+  });
+
+  test.each<[string, Buffer]>([
+    ['snapshot.db.age', encrypted],
+    ['monday', Buffer.from('7z\xbc\xaf\x27\x1c\0\x04', 'latin1')],
+    ['monday.bin', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
+    ['two.tar', tarOf({ 'a.db': whole, 'b.db': changed(whole) })],
+  ])('%s is not looked into, which is not the same as no snapshot', async (name, bytes) => {
+    write(`mine/${name}`, bytes);
+    expect(await named()).toMatchObject({
+      verdict: 'unknown',
+      summary: `whether there is a whole snapshot is not known: ${mine}/${name} was not looked into`,
+      states: ['not looked into'],
+    });
+  });
+
+  test('a new one that is not looked into is neither called whole nor missed', async () => {
+    write('mine/new.age', encrypted);
+    write('mine/old.db', whole, 5);
+    expect((await named()).summary).toBe('the newest snapshot that was looked into is whole and 5h00m old: 40 keys');
+    write('mine/old.db', whole, 50);
+    expect((await named()).verdict).toBe('unknown');
+  });
+
+  test('other files are named where there is no snapshot, and hide none', async () => {
+    write('mine/notes.txt', 'buy milk');
+    write('mine/meta.db', boltBytes({ v1: [] }));
+    const { verdict, summary, notes } = await named();
+    expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: `there is no snapshot in ${mine}` });
+    expect(notes.slice(0, 2)).toEqual([
+      `${mine}/meta.db: it is a bolt database of another program (buckets: v1), and no snapshot of etcd`,
+      `Also there, and not taken for a snapshot: ${mine}/notes.txt.`,
+    ]);
+    for (let at = 0; at < 7; at += 1) write(`mine/${at}.log.gz`, gzipSync('saved'));
+    write('mine/snapshot.db', whole, 2);
+    expect(await named()).toMatchObject({ verdict: 'ok', states: ['whole'] });
+  });
+
+  test('an error page in place of the newest snapshot is a warning', async () => {
+    write('mine/etcd-2.db', '<html>403</html>');
+    write('mine/etcd-1.db', whole, 2);
+    expect(await named()).toMatchObject({
+      verdict: 'warning',
+      summary: expect.stringContaining('etcd-2.db is no snapshot'),
+    });
+  });
+
+  test('the database that etcd runs on is no backup, a copy of it is', async () => {
+    write('mine/etcd/member/snap/db', whole.subarray(0, -32));
+    expect((await named({ dataDir: join(mine, 'etcd') })).states).toEqual([]);
+    expect((await run({}, join(mine, 'etcd'))).states).toEqual([]);
+    expect((await named({ dataDir: directory })).states).toEqual(['whole']);
+  });
+
+  test('links make no loop', async () => {
+    write('mine/a/snapshot.db', whole);
+    symlinkSync('..', join(mine, 'a/up'));
+    symlinkSync('a', join(mine, 'latest'));
+    expect(await named()).toMatchObject({ states: ['whole'], data: { notSearched: [] } });
+  });
+
+  test('a search that has met its bound says so', async () => {
+    write(`mine/${'a/'.repeat(15)}snapshot.db`, whole);
+    expect(await named()).toMatchObject({
+      verdict: 'unknown',
+      summary: `no whole snapshot was found, but ${mine} was not searched to its end`,
+    });
   });
 });
 

@@ -93,7 +93,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['any user can delete keys and change users', noStep],
   ['and back: a rule may drop one direction', noStep],
   ['OOM kill, panic', noStep],
-  ['no snapshot is in it, or an empty one', noStep],
+
   ['} is empty', noStep],
   ['with the empty fields of Kubernetes', noStep],
   ['each put, delete or transaction', noStep],

@@ -1,6 +1,6 @@
-import { readSync } from 'node:fs';
 import { type BoltMeta, metaBytes, pageHeader, readMetas, readNumber } from './meta.ts';
 import { openPages, type Page, type Pages } from './pages.ts';
+import { type BoltSource, readAt } from './source.ts';
 
 /** Is called for a bucket, and then with each key and its value in it. Both are valid until it returns. */
 type VisitBucket = (name: string) => (key: Buffer, value: Buffer) => void;
@@ -8,12 +8,12 @@ type VisitBucket = (name: string) => (key: Buffer, value: Buffer) => void;
 /** A database of bbolt, read by position and never as a whole. */
 export type BoltFile = NonNullable<ReturnType<typeof readBoltFile>>;
 
-/** A database of bbolt in the first `bytes` of an open file. Undefined when neither meta page is valid. */
-export function readBoltFile(handle: number, bytes: number) {
-  const metas = readMetas(beginningOf(handle));
+/** A database of bbolt in the first `bytes` of a source. Undefined when neither meta page is valid. */
+export function readBoltFile(source: BoltSource, bytes: number) {
+  const metas = readMetas(beginningOf(source));
   const [meta] = metas;
   if (meta === undefined) return undefined;
-  const pages = openPages(handle, meta, bytes);
+  const pages = openPages(source, meta, bytes);
   return {
     meta,
     /** How many of the two meta pages are valid. */
@@ -21,19 +21,21 @@ export function readBoltFile(handle: number, bytes: number) {
     /** Visits all buckets, each in the order of its keys, one page a step. To be called once. */
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
     /** Reads a few pages and gives the last key of a bucket; undefined when there is none, or it cannot be read. */
-    lastKey: (bucket: string) => readLastKey(openPages(handle, meta, bytes), meta.root, bucket),
+    lastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.root, bucket),
+    /** Reads a few pages and gives the names of the buckets; undefined when they are broken. */
+    bucketNames: () => readNames(openPages(source, meta, bytes), meta.root),
     /** The pages in use, once all was read: their bytes, and what is wrong with them. */
     usedBytes: () => (pages.used() + 2) * meta.pageBytes,
     faults: pages.faults,
     /** Whether something was written since it was opened: then what was read does not belong together. */
-    hasChanged: () => readMetas(beginningOf(handle))[0]?.transaction !== meta.transaction,
+    hasChanged: () => readMetas(beginningOf(source))[0]?.transaction !== meta.transaction,
   };
 }
 
 /** The part of a file in which its meta pages are. */
-export function beginningOf(handle: number): Buffer {
+function beginningOf(source: BoltSource): Buffer {
   const beginning = Buffer.alloc(metaBytes);
-  return beginning.subarray(0, readSync(handle, beginning, 0, metaBytes, 0));
+  return beginning.subarray(0, readAt(source, beginning, metaBytes, 0));
 }
 
 type Bucket = { readonly name: string; readonly root: number; readonly inline: Buffer };
@@ -61,6 +63,11 @@ function* readBuckets(pages: Pages, root: number): Generator<void, readonly Buck
       });
   });
   return buckets;
+}
+
+function* readNames(pages: Pages, root: number): Generator<void, readonly string[] | undefined> {
+  const buckets = yield* readBuckets(pages, root);
+  return pages.faults().count > 0 ? undefined : buckets.map(({ name }) => name);
 }
 
 function* readLastKey(pages: Pages, root: number, wanted: string): Generator<void, Buffer | undefined> {

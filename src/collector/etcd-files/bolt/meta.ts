@@ -37,6 +37,25 @@ export function readMetas(beginning: Buffer): BoltMeta[] {
     .toSorted((one, other) => other.transaction - one.transaction);
 }
 
+/** Whether these bytes begin as a database does, or have its pages in their places: so also one whose metas are broken. */
+export function hasBoltPages(beginning: Buffer): boolean {
+  const flagsOf = (page: number, size: number): number | undefined =>
+    page * size + 10 <= beginning.length && readNumber(beginning, page * size) === page
+      ? beginning.readUInt16LE(page * size + 8)
+      : undefined;
+  const hasMagic = (at: number) =>
+    at + pageHeader + 4 <= beginning.length && beginning.readUInt32LE(at + pageHeader) === magic;
+  if (flagsOf(0, 0) === metaFlag || [0, ...pageSizes].some(hasMagic)) return true;
+  return pageSizes.some((size) => {
+    const pages = Array.from({ length: Math.ceil(beginning.length / size) }, (_, page) => page).slice(2);
+    // One alone may be chance.
+    return pages.filter((page) => branchAndLeaf.includes(flagsOf(page, size) ?? 0)).length >= 2;
+  });
+}
+
+const metaFlag = 4;
+const branchAndLeaf = [1, 2];
+
 const pageSizes = [1024, 2048, 4096, 8192, 16_384, 32_768, largestPage];
 
 function readMeta(beginning: Buffer, at: number): BoltMeta | undefined {

@@ -1,5 +1,5 @@
-import { readSync } from 'node:fs';
 import { type BoltMeta, pageHeader, readNumber } from './meta.ts';
+import { type BoltSource, readAt } from './source.ts';
 
 /** What is wrong with one page. */
 type PageFault = { readonly page: number; readonly text: string };
@@ -17,7 +17,7 @@ const longestPage = 64 * 1024 * 1024;
 
 const mostAhead = 256 * 1024;
 
-export function openPages(handle: number, { pageBytes, pages }: BoltMeta, fileBytes: number) {
+export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fileBytes: number) {
   const inFile = Math.min(pages, Math.ceil(fileBytes / pageBytes));
   /** A bit for each page that somebody refers to. */
   const claimed = new Uint8Array(Math.ceil(inFile / 8));
@@ -53,7 +53,7 @@ export function openPages(handle: number, { pageBytes, pages }: BoltMeta, fileBy
       const wanted = Math.max(length, ahead);
       if (wanted > buffer.length) buffer = Buffer.alloc(wanted);
       from = at;
-      held = readSync(handle, buffer, 0, wanted, at);
+      held = readAt(source, buffer, wanted, at);
     }
     return at + length > from + held ? undefined : buffer.subarray(at - from, at - from + length);
   };

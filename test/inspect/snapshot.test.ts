@@ -1,0 +1,181 @@
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { inspect } from '../../src/inspect/inspect.ts';
+import { findKey } from '../../src/inspect/keys/find-key.ts';
+import { readSnapshot } from '../../src/inspect/snapshot/read-snapshot.ts';
+import { compareFiles } from '../../src/model/files/compare.ts';
+import { judgeInspected } from '../../src/model/files/judge.ts';
+import { boltBytes } from '../collector/etcd-files/write-bolt.ts';
+import { archived, compressed, compressors } from '../lab/saved-as.ts';
+import { makeDataDirectory } from './data-directory.ts';
+import { keyBucket, usualBuckets } from './stored.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'etcdoc-packed-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => vi.restoreAllMocks());
+
+const path = join(folder, "Bob's file");
+async function judged(bytes: Buffer | string, at = path) {
+  writeFileSync(at, bytes);
+  return await judgedAt(at);
+}
+async function judgedAt(at: string) {
+  const inspected = (await inspect(at)) ?? expect.fail('a file gives a result');
+  const judgement = judgeInspected(inspected);
+  return { inspected, judgement, ...judgement, said: judgement.notes.map(({ text }) => text).join(' ') };
+}
+const find = (key: string) => findKey(path, key, new AbortController().signal);
+
+const withChecksum = (bytes: Buffer) => Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
+const databaseOf = (keys: number, valueBytes: number) =>
+  boltBytes({
+    ...usualBuckets,
+    key: keyBucket(Array.from({ length: keys }, (_, at) => ({ key: `/k/${at}`, value: 'v'.repeat(valueBytes) }))),
+  });
+const snapshot = withChecksum(databaseOf(40, 900));
+
+const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
+  ...Object.fromEntries(compressors.map((program) => [program, (bytes: Buffer) => compressed(program, bytes)])),
+  zip: (bytes) => archived('zip', { 'backup/on demand [1]': bytes, 'cluster.rkestate': '{}' }),
+  tar: (bytes) => archived('tar', { 'a.lock': '', monday: bytes, 'snapshot.lock': '' }),
+  'tar.gz': (bytes) => gzipSync(archived('tar', { 'static.tar.gz': gzipSync(archived('tar', { a: 'b' })), s: bytes })),
+  'gzip in tar': (bytes) => archived('tar', { 's.gz': gzipSync(bytes) }),
+};
+
+test('the snapshot that was called damaged for being compressed is whole', async () => {
+  const { level, headline } = await judgedAt('test/fixtures/files/07-snapshot.db.gz');
+  expect(level).toBe('ok');
+  expect(headline).toMatch(/^This snapshot is whole: \d+ keys at revision \d+, with the right checksum\.$/);
+});
+
+describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
+  test('tells the same as the plain file', async () => {
+    const plain = await judged(snapshot);
+    const value = await find('/k/7');
+    const packed = await judged(pack(snapshot));
+    expect(packed.inspected).toEqual({ ...plain.inspected, packed: expect.anything() });
+    expect(packed.judgement).toEqual(plain.judgement);
+    expect(await find('/k/7')).toEqual(value ?? expect.fail('the key is there'));
+  });
+
+  test('is damaged when it was cut before it was packed, or after', async () => {
+    const bytes = pack(snapshot);
+    expect((await judged(pack(snapshot.subarray(0, 20_000)))).level).toBe('critical');
+    expect(
+      (await judged(bytes.subarray(0, Math.min(bytes.indexOf('s.gz') === 0 ? 700 : 20_000, bytes.length / 4)))).level,
+    ).toBe('critical');
+  });
+});
+
+test('whichever bytes of a compressed snapshot change, it is damaged or has its right checksum', async () => {
+  const bytes = gzipSync(snapshot);
+  await fc.assert(
+    fc.asyncProperty(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
+      const { level, inspected } = await judged(Buffer.from(bytes).fill(byte, at, at + 1));
+      if (level !== 'critical') expect(inspected).toMatchObject({ database: { checksum: 'right', keys: 40 } });
+    }),
+    { numRuns: 100, seed: 30 },
+  );
+});
+
+describe('a snapshot that is too large to be held', () => {
+  const database = databaseOf(90, 100_000);
+  const large = withChecksum(database);
+  const judgedLarge = (bytes: Buffer) => {
+    vi.spyOn(process, 'availableMemory').mockReturnValue(0);
+    return judged(bytes);
+  };
+
+  test.each(['gzip', 'zstd', 'zip', 'tar', 'tar.gz', 'gzip in tar'])(
+    'in %s is whole, and its command unpacks it',
+    async (name) => {
+      const { level, inspected } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
+      expect({ level, kind: inspected.kind }).toEqual({ level: 'ok', kind: 'outline' });
+      const command = inspected.packed?.unpack ?? '';
+      await expect(find('/k/7')).rejects.toThrow(`too much to be held in memory: unpack it first: ${command}`);
+      execFileSync('sh', ['-c', command], { cwd: folder });
+      expect(readFileSync(join(folder, 'unpacked.db')).equals(large)).toBe(true);
+    },
+  );
+
+  test.each<[string, Buffer, string]>([
+    ['cut', large.subarray(0, 5e6), 'critical'],
+    ['changed', Buffer.from(large).fill(0, 5e6, 5e6 + 9000), 'critical'],
+    ['without a checksum', database, 'unknown'],
+  ])('is not whole when it is %s', async (_, bytes, level) => {
+    expect(await judgedLarge(gzipSync(bytes))).toMatchObject({ level, inspected: { kind: 'outline' } });
+  });
+
+  test('is told from the database of another program', async () => {
+    const other = boltBytes({ v1: keyBucket([...'abc'].map((key) => ({ key, value: 'v'.repeat(3e6) }))) });
+    expect((await judgedLarge(gzipSync(other))).headline).toContain('another program (buckets: v1)');
+  });
+
+  test('is not passed over where the newest data is looked for', async () => {
+    const both = [await judgedLarge(gzipSync(large)), await judged(snapshot, join(folder, 'small'))];
+    expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is not known') });
+  });
+
+  test('is read no further after the signal', async () => {
+    writeFileSync(path, gzipSync(large));
+    const stop = new AbortController();
+    const reading = readSnapshot(path, { signal: stop.signal, progress: () => stop.abort(new Error('stopped')) });
+    await expect(reading).rejects.toThrow();
+  });
+});
+
+describe('an archive', () => {
+  test('with several snapshots says which was looked at, and gives keys of none', async () => {
+    const { said } = await judged(archived('tar', { 'a.db': snapshot, 'b.db': snapshot }));
+    expect(said).toBe('Of 2 snapshots in the archive only b.db was looked at, not a.db.');
+    await expect(find('/k/7')).rejects.toThrow('several snapshots are in it (b.db and a.db)');
+  });
+
+  test('is not judged by an empty file beside its snapshot', async () => {
+    expect((await judged(archived('tar', { 'a.db': snapshot, 'cache.db': '' }))).level).toBe('ok');
+    expect((await judged(archived('tar', { 'a.db': '' }))).level).toBe('critical');
+  });
+
+  test('of a data directory says that the log was not looked at', async () => {
+    const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
+    const { headline, said } = await judged(execFileSync('tar', ['-cz', '.'], { cwd }));
+    expect(headline).toBe('This database is whole: 20 keys at revision 20.');
+    expect(said).toContain('whether a member can start from it is not known');
+  });
+});
+
+test.each<[string, Buffer | string]>([
+  ['It is a text, and', 'buy milk\n'],
+  ['a text in YAML', '# etcd\nname: cp-1\ndata-dir: /var/lib/etcd\n'],
+  ['a log', readFileSync('test/fixtures/files/04-json-utf16.log')],
+  ['a log', readFileSync('test/fixtures/files/04-json.log.gz').subarray(0, -20)],
+  ['a recording', readFileSync('recordings/demo.ndjson.gz')],
+  ['a page in HTML', '<!DOCTYPE html>\n<title>403</title>'],
+  ['a certificate', '-----BEGIN CERTIFICATE-----\nMIIB\n'],
+  ['SQLite', 'SQLite format 3\0'],
+  ['age has encrypted', 'age-encryption.org/v1\n'],
+  ['of no kind that etcdoc knows', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
+  ['another program (buckets: v1)', boltBytes({ v1: [] })],
+  ['another program (buckets: v1)', gzipSync(boltBytes({ v1: [] }))],
+  ['an archive of a.txt', archived('zip', { 'a.txt': 'a' })],
+  ['s.age in it cannot be opened', archived('tar', { 's.age': 'age-encryption.org/v1\n' })],
+])('what is no snapshot is named, and is not damaged: %s', async (words, bytes) => {
+  expect(await judged(bytes)).toMatchObject({ level: 'unknown', headline: expect.stringContaining(words) });
+  await expect(find('/k/7')).rejects.toThrow(words.slice(1));
+});
+
+test.each<[string, Buffer]>([
+  ['empty', Buffer.alloc(0)],
+  ['only zeros', Buffer.alloc(9000)],
+  ['beginning is broken', Buffer.from(snapshot).fill('text', 0, 8192)],
+  ['beginning is broken', snapshot.subarray(0, 40)],
+])('what was to be a snapshot is damaged: %s', async (words, bytes) => {
+  for (const one of [bytes, gzipSync(bytes)])
+    expect(await judged(one)).toMatchObject({ level: 'critical', headline: expect.stringContaining(words) });
+});
