@@ -44,11 +44,13 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   };
   const names: Record<'snapshots' | 'closed' | 'other', string[]> = { snapshots: [], closed: [], other: [] };
   let chosen: Candidate | undefined;
+  // For all databases of an archive together: the memory of one is not free when the next one comes.
+  const room = { bytes: mostHeld() };
   let [logFiles, fault]: [number, string | undefined] = [0, undefined];
   try {
     for await (const content of contentsOf(path, { signal, onRead })) {
       const { entry } = content;
-      const looked = await lookAt(content, path, options);
+      const looked = await lookAt(content, path, room, options);
       if (entry === undefined && 'state' in looked.found) return { found: looked.found, packed: undefined };
       const list = 'state' in looked.found && looked.found.state !== 'damaged' ? looked.found.state : 'snapshots';
       const one = { ...looked, content, place: names.snapshots.length };
@@ -89,7 +91,12 @@ function noneIn(names: Record<'closed' | 'other', string[]>, fault: string | und
 }
 
 /** Reads one file as far as is needed to tell what it is, and a database to its end. */
-async function lookAt(content: Content, path: string, { signal, onLarge }: UnpackOptions): Promise<Looked> {
+async function lookAt(
+  content: Content,
+  path: string,
+  room: { bytes: number },
+  { signal, onLarge }: UnpackOptions,
+): Promise<Looked> {
   const { kind, entry, packing } = content;
   if (kind !== undefined && kind.hasInside !== true)
     return { found: other(kind.id === 'sqlite' ? `${kind.name}, as K3s has it where it runs no etcd` : kind.name) };
@@ -98,8 +105,9 @@ async function lookAt(content: Content, path: string, { signal, onLarge }: Unpac
   let found: Streamed | NoSnapshot | undefined;
   if (meta !== undefined) {
     const bytes = meta.pages * meta.pageBytes;
-    const isHeld = bytes <= mostHeld();
-    if (!isHeld) onLarge?.(bytes, unpackCommand(path, content));
+    const isHeld = bytes <= room.bytes;
+    if (isHeld) room.bytes -= bytes;
+    else onLarge?.(bytes, unpackCommand(path, content));
     const streamed = await streamDatabase(beginning, rest, meta, isHeld);
     found = streamed && ((await otherProgramOf(streamed.bolt)) ?? streamed);
   }

@@ -1,7 +1,7 @@
 import { readSync } from 'node:fs';
 
 /** A part of a database that is in memory, and where it begins. */
-export type HeldPart = { readonly at: number; readonly bytes: Buffer };
+type HeldPart = { readonly at: number; readonly bytes: Buffer };
 
 /** What a database is read from: an open file, or the parts of it that are held. */
 export type BoltSource = number | readonly HeldPart[];
