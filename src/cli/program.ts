@@ -34,17 +34,18 @@ export function createProgram(only?: string): Command {
   for (const create of one === undefined ? Object.values(commands) : [one]) program.addCommand(create());
   for (const command of [program, ...program.commands]) {
     command
-      .exitOverride(onExit)
+      .exitOverride((error) => onExit(error, command))
       .configureOutput({ outputError: () => {}, writeOut: (text) => void print(cleanLines(text)) });
     command.configureHelp({ helpWidth: 100, showGlobalOptions: false });
   }
   return program;
 }
 
-function onExit(error: CommanderError): never {
+function onExit(error: CommanderError, command: Command): never {
   if (error.exitCode === 0 || error.code === 'commander.help') throw error;
   const text = error.message.replace(/^error: /, '').replace(/\.$/, '');
   const [, flag = ''] = /^unknown option '(--?[\w-]+)/.exec(text) ?? [];
   const [first = text, meant] = text.split(/\n\((.*)\)$/);
-  throw new UsageError(first, flagInstead(flag) ?? meant ?? 'see etcdoc --help');
+  const help = error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
+  throw new UsageError(first, flagInstead(flag) ?? meant ?? help);
 }
