@@ -45,6 +45,7 @@ function snapshotRow({ snapshots }: StoredMember): Row {
 
 function databaseRows(database: Database): Row[] {
   const { usedBytes, revision, compacted, revisions, members, index, term, alarms } = database;
+  if (isUnread(database)) return [['database', formatBytes(database.fileBytes), 'its content cannot be read']];
   return [
     [
       'database',
@@ -63,6 +64,9 @@ function databaseRows(database: Database): Row[] {
     ['alarms', ...(alarms.length === 0 ? ['none'] : alarms)],
   ];
 }
+
+/** Its figures are then zero only because nothing was counted. */
+const isUnread = ({ faults, entries }: Database): boolean => faults.count > 0 && entries === 0;
 
 /** In whole pages: the checksum of a snapshot is none. */
 const freeBytes = ({ fileBytes, usedBytes, pageBytes }: Database): number =>
@@ -84,7 +88,9 @@ function copyRows(database: Database): Row[] {
       'checksum',
       ...(database.checksum === 'none' && database.faults.count > 0 ? ['none'] : checksumTexts[database.checksum]),
     ],
-    ['hash', database.hash.toString(16).padStart(8, '0'), ...totalKeys(database)],
+    ...(isUnread(database)
+      ? []
+      : [['hash', database.hash.toString(16).padStart(8, '0'), ...totalKeys(database)] as const]),
   ];
 }
 

@@ -146,6 +146,12 @@ describe('the report', () => {
 });
 
 describe('what is no good file', () => {
+  test('of a database whose content cannot be read has no zeros in its place', async () => {
+    const { stdout } = await inspect('cut.db');
+    expect(stdout).toContain('its content cannot be read');
+    expect(stdout).not.toMatch(/^(?:revision|alarms|hash) /m);
+  });
+
   test('that was cut gets no advice to skip its checksum', async () => {
     const { stdout } = await inspect('cut.db');
     expect(stdout).toMatch(/^DAMAGED.*checksum +none\n/s);
