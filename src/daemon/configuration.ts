@@ -66,12 +66,16 @@ const parts: readonly Part[] = [
 export type Changes = { readonly now: readonly string[]; readonly later: readonly string[] };
 
 export function changesBetween(old: Configuration, fresh: Configuration): Changes {
-  const changed = parts.filter(({ of }) => JSON.stringify(of(old)) !== JSON.stringify(of(fresh)));
+  const changed = parts.filter(({ of }) => textOf(of(old)) !== textOf(of(fresh)));
   return {
     now: changed.filter((part) => !part.fixed).map(({ what }) => what),
     later: changed.filter((part) => part.fixed).map(({ what }) => what),
   };
 }
+
+/** Without where files were given: a line of the config file that has only moved is no change. */
+const textOf = (part: unknown): string =>
+  JSON.stringify(part, (key, value) => (/^(?:ca|cert|key|token)From$/.test(key) ? undefined : value));
 
 /** The fresh configuration, with the old values of what needs a restart. */
 export function takenOver(old: Configuration, fresh: Configuration): Configuration {

@@ -48,9 +48,9 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
 }
 
 function listenerOptions(version: string, settings: ServeSettings): ListenerOptions {
-  const { listen, tlsCertFile: cert, tlsKeyFile: key, tokenFile, metrics } = settings;
-  const tls = cert !== undefined && key !== undefined ? { cert, key } : undefined;
-  return { listen, version, tls, tokenFile, metrics };
+  const { listen, tlsCertFile: cert, tlsKeyFile: key, tokenFile, metrics, certFrom, keyFrom, tokenFrom } = settings;
+  const tls = cert !== undefined && key !== undefined ? { cert, key, certFrom, keyFrom } : undefined;
+  return { listen, version, tls, tokenFile, tokenFrom, metrics };
 }
 
 function logStart(version: string, { inForce, log }: Assembly, { address }: Listener): void {

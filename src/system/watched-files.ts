@@ -1,5 +1,4 @@
 import { realpathSync, statSync } from 'node:fs';
-import { fileWords, readRegular } from './regular-file.ts';
 
 /** A value made from files, and made again when they change. While the new files cannot be used, the last value stays. */
 export type WatchedFiles<T> = {
@@ -10,18 +9,13 @@ export type WatchedFiles<T> = {
   readonly problem: () => string | undefined;
 };
 
-export type WatchOptions<T> = {
-  /** An undefined path gives undefined content. */
-  readonly paths: readonly (string | undefined)[];
-  readonly make: (contents: readonly (Buffer | undefined)[]) => T;
-  readonly unreadable: (message: string, cause: unknown) => Error;
-};
-
-/** Reads the files. Throws when one cannot be read, and what `make` throws. */
-export function watchFiles<T>({ paths, make, unreadable }: WatchOptions<T>): WatchedFiles<T> {
-  const load = () => make(paths.map((path) => (path === undefined ? undefined : read(path, unreadable))));
+/**
+ * Makes the value of these files, and throws what `make` throws. `isFirst` is false when they have changed: where a file was given may be
+ * another line of the config file by then.
+ */
+export function watchFiles<T>(paths: Paths, make: (isFirst: boolean) => T): WatchedFiles<T> {
   let lastPrint = fingerprints(paths);
-  let made = load();
+  let made = make(true);
   let problem: string | undefined;
   return {
     current: () => made,
@@ -33,7 +27,7 @@ export function watchFiles<T>({ paths, make, unreadable }: WatchOptions<T>): Wat
         return false;
       }
       try {
-        made = load();
+        made = make(false);
         // The fingerprint from before the reading, so that a change during the reading is noticed next time.
         lastPrint = now;
         problem = undefined;
@@ -46,16 +40,9 @@ export function watchFiles<T>({ paths, make, unreadable }: WatchOptions<T>): Wat
   };
 }
 
-function read(path: string, unreadable: WatchOptions<never>['unreadable']): Buffer {
-  try {
-    return readRegular(path);
-  } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    throw unreadable(`cannot read ${path}: ${fileWords[code] ?? code}`, error);
-  }
-}
+type Paths = readonly (string | undefined)[];
 
-const fingerprints = (paths: WatchOptions<never>['paths']): string =>
+const fingerprints = (paths: Paths): string =>
   paths.map((path) => (path === undefined ? '' : fingerprint(path))).join('\n');
 
 /** Changes when the file is rewritten or replaced, also by a changed link on its path, as in mounted Kubernetes secrets. */

@@ -58,7 +58,11 @@ describe('wrong usage is one line and exit code 2', () => {
     const ca = join(directory, 'ca.crt');
     writeFileSync(ca, 'nonsense');
     const ended = await runProgram(['check', '--cacert', ca, ...nowhere]);
-    expect(ended).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${ca} holds no certificate in PEM form\n` });
+    expect(ended).toEqual({
+      code: 2,
+      stdout: '',
+      stderr: `etcdoc: --cacert: ${ca} holds no certificate in PEM form: name the certificate of the CA, which begins with -----BEGIN CERTIFICATE-----\n`,
+    });
   });
 });
 

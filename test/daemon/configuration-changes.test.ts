@@ -15,7 +15,11 @@ test('the same configuration has no changes', () => {
   expect(changesBetween(old, structuredClone(old))).toEqual({ now: [], later: [] });
 });
 
-test.each(Object.keys(old.settings))(
+test('a line of the config file that has only moved is no change', () => {
+  expect(changesBetween(old, withSetting('certFrom'))).toEqual({ now: [], later: [] });
+});
+
+test.each(Object.keys(old.settings).filter((key) => !key.endsWith('From')))(
   'another %s is in force at once, or is named as needing a restart and keeps its old value',
   (key) => {
     const fresh = withSetting(key);

@@ -84,9 +84,9 @@ describe('a configuration that cannot be used ends in one line and exit code 2',
     [['--config', bad], `etcdoc: ${bad} line 3: `],
     [['--config', unknown], `etcdoc: ${unknown} line 2 (serve.heartbeet): unknown key: did you mean heartbeat?`],
     [['--key', '/nope', '--cert', '/nope'], 'etcdoc: --cert: cannot read /nope: no such file'],
-    [['--tls-cert-file', '/nope', '--tls-key-file', none], 'etcdoc: cannot read /nope: no such file'],
-    [['--token-file', none], `etcdoc: ${none} holds no token`],
-    [['--cacert', none], `etcdoc: ${none} holds no certificate in PEM form`],
+    [['--tls-cert-file', '/nope', '--tls-key-file', none], 'etcdoc: --tls-cert-file: cannot read /nope: no such file'],
+    [['--token-file', none], `etcdoc: --token-file: ${none} holds no token`],
+    [['--cacert', none], `etcdoc: --cacert: ${none} holds no certificate in PEM form`],
     [['--listen', 'nonsense'], 'etcdoc: --listen: nonsense is no address to listen on'],
   ])('%j', async (args, stderr) => {
     const ended = await runProgram(['serve', '--listen', '127.0.0.1:0', ...nowhere, ...args]);

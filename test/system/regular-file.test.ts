@@ -3,6 +3,7 @@ import { mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { bytesIn } from '../../src/system/named-file.ts';
 import { readRegular } from '../../src/system/regular-file.ts';
 import { watchFiles } from '../../src/system/watched-files.ts';
 import { runProgram } from '../cli/program.ts';
@@ -29,11 +30,7 @@ test('only regular files up to 16 MiB are read', () => {
 test('when a pipe replaces a watched key, the last good key stays in use', () => {
   const key = join(directory, 'key');
   writeFileSync(key, 'good');
-  const watched = watchFiles({
-    paths: [key],
-    make: ([content]) => String(content),
-    unreadable: (message) => new Error(message),
-  });
+  const watched = watchFiles([key], () => String(bytesIn({ path: key })));
   renameSync(pipe, key);
   expect([watched.refresh(), watched.current()]).toEqual([false, 'good']);
   expect(watched.problem()).toBe(`cannot read ${key}: it is no regular file`);
@@ -43,8 +40,11 @@ test.each([
   [['check', '--cacert', 'PIPE'], '--cacert: cannot read PIPE: it is no regular file, name one'],
   [['check', '--cert', 'PIPE', '--key', 'PIPE'], '--cert: cannot read PIPE: it is no regular file, name one'],
   [['check', '--config', 'PIPE'], '--config: cannot read PIPE: it is no regular file, name one'],
-  [['serve', '--tls-cert-file', 'PIPE', '--tls-key-file', 'PIPE'], 'cannot read PIPE: it is no regular file'],
-  [['serve', '--token-file', 'PIPE'], 'cannot read PIPE: it is no regular file'],
+  [
+    ['serve', '--tls-cert-file', 'PIPE', '--tls-key-file', 'PIPE'],
+    '--tls-cert-file: cannot read PIPE: it is no regular file',
+  ],
+  [['serve', '--token-file', 'PIPE'], '--token-file: cannot read PIPE: it is no regular file'],
 ])('%j is refused in one line', async (args, line) => {
   const given = args.map((word) => (word === 'PIPE' ? pipe : word));
   // Ended from here should it hang.

@@ -53,7 +53,7 @@ function rowsOf({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['log', walDir],
     ['run by', owner?.name],
     ...certificateEnds(certificateFiles).map(({ what, notAfter }) => ['', `${what} until ${day(notAfter)}`] as const),
-    ...unreadCertificates(unreadFiles).map(({ text }) => ['unread', text] as const),
+    ...unreadCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
   return rows.flatMap(([name, value]) => (value === undefined ? [] : [`  ${name.padEnd(10)}${value}`]));
 }

@@ -1,5 +1,7 @@
 import { isLoopback } from '../../model/basics/loopback.ts';
-import { readRegular } from '../../system/regular-file.ts';
+import { type NamedFile, namedFile } from '../../system/named-file.ts';
+import { readDaemonToken } from '../../system/secret-file.ts';
+import { errorMessage } from '../../text/errors.ts';
 import type { Connection } from '../wire/connection.ts';
 import { EtcdError } from '../wire/etcd-error.ts';
 import type { ListedMember } from '../wire/grpc/etcd-client.ts';
@@ -13,12 +15,12 @@ export type PeerDaemonAccess = NonNullable<ReturnType<typeof openPeerDaemons>>;
 export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const { daemons, dialTimeoutMs } = connection;
   if (daemons === undefined) return undefined;
-  const { port, ca } = daemons;
+  const { port, ca, caFrom, tokenFrom } = daemons;
   // When an untrusted process named the endpoints, only TLS proves that a daemon is ours.
   const tokenFile = connection.untrustedUser === undefined || ca !== undefined ? daemons.tokenFile : undefined;
   // Without the client certificate for etcd: a daemon must not see it.
-  const tls = openTlsStore({ ca, insecureSkipVerify: false });
-  const headers = () => ({ accept: 'application/json', ...bearer(tokenFile) });
+  const tls = openTlsStore({ ca, caFrom, insecureSkipVerify: false });
+  const headers = () => ({ accept: 'application/json', ...bearer(namedFile(tokenFile, tokenFrom)) });
   const pages = createPageReader({ tls, dialTimeoutMs, signal, what: 'member page', maxMiB: 4, headers });
   const scheme = ca === undefined ? 'http' : 'https';
   return {
@@ -39,11 +41,11 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
 }
 
 /** The token is read for each request, because it is renewed on disk. */
-function bearer(path: string | undefined): Readonly<Record<string, string>> {
-  if (path === undefined) return {};
+function bearer(file: NamedFile | undefined): Readonly<Record<string, string>> {
+  if (file === undefined) return {};
   try {
-    return { authorization: `Bearer ${readRegular(path).toString().trim()}` };
+    return { authorization: `Bearer ${readDaemonToken(file)}` };
   } catch (error) {
-    throw new EtcdError('auth', `cannot read ${path}: ${(error as NodeJS.ErrnoException).code}`, { cause: error });
+    throw new EtcdError('auth', errorMessage(error), { cause: error });
   }
 }

@@ -1,12 +1,13 @@
-import { X509Certificate } from 'node:crypto';
 import type { CertificateSample } from '../../model/sample/sample.ts';
+import { readCertificates } from '../../system/pem/pem-files.ts';
+import { errorMessage } from '../../text/errors.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
 import { openHost } from '../discovery/host-files.ts';
 
 /** When the certificates in these files expire. Files that cannot be read are left out. */
 export function certificateEnds(files: readonly CertificateFile[]): CertificateSample[] {
   return files.flatMap(({ what, path }) => {
-    const ends = endsIn(path);
+    const { ends } = endsIn({ what, path });
     // In a chain the first certificate counts. In a CA bundle the newest one counts, because old CAs stay there for old clients.
     const notAfter = what.endsWith('CA') ? Math.max(...ends) : ends[0];
     return notAfter === undefined || !Number.isFinite(notAfter) ? [] : [{ what: `${what} ${path}`, notAfter }];
@@ -18,9 +19,8 @@ export function unreadCertificates(
   files: readonly CertificateFile[],
 ): { readonly path: string; readonly text: string }[] {
   return files.flatMap(({ what, path }) => {
-    const read = openHost().read(path);
-    if (read.state === 'text') return [];
-    return [{ path, text: `${what} ${path} ${read.state === 'unusable' ? read.reason : refusals[read.state]}` }];
+    const { problem } = endsIn({ what, path });
+    return problem === undefined ? [] : [{ path, text: `${what} ${problem}` }];
   });
 }
 
@@ -55,15 +55,15 @@ export function watchCertificates(files: readonly CertificateFile[]) {
 
 const hourMs = 3_600_000;
 
-function endsIn(path: string): number[] {
-  const blocks = openHost()
-    .text(path)
-    ?.match(/-----BEGIN (?:TRUSTED )?CERTIFICATE-----[^-]+-----END (?:TRUSTED )?CERTIFICATE-----/g);
-  return (blocks ?? []).flatMap((pem) => {
-    try {
-      return Date.parse(new X509Certificate(pem).validTo);
-    } catch {
-      return [];
-    }
-  });
+function endsIn({ what, path }: CertificateFile): { readonly ends: readonly number[]; readonly problem?: string } {
+  // Another user's process may have named it: only a small regular file is read.
+  const read = openHost().read(path);
+  if (read.state !== 'text')
+    return { ends: [], problem: `${path} ${read.state === 'unusable' ? read.reason : refusals[read.state]}` };
+  try {
+    const { all } = readCertificates({ path }, what.endsWith('CA') ? 'ca' : 'cert');
+    return { ends: all.map(({ validTo }) => Date.parse(validTo)) };
+  } catch (error) {
+    return { ends: [], problem: errorMessage(error) };
+  }
 }

@@ -41,6 +41,9 @@ type PeerDaemons = {
   readonly port: number;
   readonly ca?: string | undefined;
   readonly tokenFile?: string | undefined;
+  /** Where each was given, for errors. */
+  readonly caFrom?: string | undefined;
+  readonly tokenFrom?: string | undefined;
 };
 
 /** PEM files. They are read again when they change on disk. */
@@ -48,6 +51,10 @@ export type TlsFiles = {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
+  /** Where each was given, for errors: a flag, a variable or a line of the config file. */
+  readonly caFrom?: string | undefined;
+  readonly certFrom?: string | undefined;
+  readonly keyFrom?: string | undefined;
   readonly insecureSkipVerify: boolean;
 };
 

@@ -1,7 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
+import { readCertificates } from '../../system/pem/pem-files.ts';
 import { withoutBrackets } from '../../text/host.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { oneLine } from './tls-error-text.ts';
@@ -36,8 +36,7 @@ export function describeCertificate(
 
 function isSignedBy(shown: X509Certificate, caFile: string): boolean | undefined {
   try {
-    const blocks = readFileSync(caFile, 'utf8').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-    return blocks?.some((pem) => shown.verify(new X509Certificate(pem).publicKey));
+    return readCertificates({ path: caFile }).all.some(({ publicKey }) => shown.verify(publicKey));
   } catch {
     return undefined;
   }

@@ -1,7 +1,10 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext, type SecureContext } from 'node:tls';
-import { isKeyOfOther } from '../../system/key-pair.ts';
+import type { X509Certificate } from 'node:crypto';
+import type { SecureContext } from 'node:tls';
+import { namedFile } from '../../system/named-file.ts';
+import { readCertificates, readKeyPair } from '../../system/pem/pem-files.ts';
+import { secureContext } from '../../system/pem/secure-context.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
+import { errorMessage } from '../../text/errors.ts';
 import type { TlsFiles } from './connection.ts';
 import { EtcdError } from './etcd-error.ts';
 
@@ -22,10 +25,12 @@ export function openTlsStore(files: TlsFiles): TlsStore {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
     throw new EtcdError('tls', `a client ${present} is given without its ${missing}: --cert and --key go together`);
   }
-  const watched = watchFiles({
-    paths: [files.ca, files.cert, files.key],
-    make: ([ca, cert, key]) => materialOf(files, { ca, cert, key }),
-    unreadable: (message, cause) => new EtcdError('tls', message, { cause }),
+  const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
+    try {
+      return materialOf(files, isFirst ? files : {});
+    } catch (error) {
+      throw new EtcdError('tls', errorMessage(error), { cause: error });
+    }
   });
   return {
     ...watched,
@@ -36,36 +41,10 @@ export function openTlsStore(files: TlsFiles): TlsStore {
   };
 }
 
-function materialOf(files: TlsFiles, { ca, cert, key }: Contents): TlsMaterial {
-  if (ca === undefined && cert === undefined) return { files, context: undefined, ownCertificate: undefined };
-  if (ca !== undefined) parse(ca, files.ca);
-  const ownCertificate = cert === undefined ? undefined : parse(cert, files.cert);
-  if (key !== undefined && cert !== undefined && isKeyOfOther(key, cert))
-    throw new EtcdError('tls', `${files.key} is not the key of ${files.cert}`);
-  return { files, context: contextOf(files, { ca, cert, key }), ownCertificate };
-}
-
-type Contents = { readonly [file in 'ca' | 'cert' | 'key']: Buffer | undefined };
-
-function contextOf(files: TlsFiles, contents: Contents): SecureContext {
-  try {
-    return createSecureContext({ ...contents, minVersion: 'TLSv1.2' });
-  } catch (error) {
-    throw new EtcdError('tls', whyUnusable(error, files), { cause: error });
-  }
-}
-
-function whyUnusable(error: unknown, files: TlsFiles): string {
-  const { code = '', message } = error as NodeJS.ErrnoException;
-  if (/PASSPHRASE|PASSWORD|BAD_DECRYPT/i.test(`${code} ${message}`))
-    return `${files.key} is encrypted, which is not supported`;
-  return `${files.key ?? files.ca} cannot be used: ${message}`;
-}
-
-function parse(pem: Buffer, path: string | undefined): X509Certificate {
-  try {
-    return new X509Certificate(pem);
-  } catch (error) {
-    throw new EtcdError('tls', `${path} holds no certificate in PEM form`, { cause: error });
-  }
+function materialOf(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>): TlsMaterial {
+  const [ca, cert, key] = [namedFile(files.ca, caFrom), namedFile(files.cert, certFrom), namedFile(files.key, keyFrom)];
+  const trusted = ca && readCertificates(ca).pem;
+  const pair = cert && key && readKeyPair(cert, key);
+  const named = cert ?? ca;
+  return { files, context: named && secureContext({ ca: trusted, ...pair }, named), ownCertificate: pair?.own };
 }

@@ -1,26 +1,26 @@
-import { createSecureContext } from 'node:tls';
-import { isKeyOfOther } from '../../system/key-pair.ts';
+import { readKeyPair } from '../../system/pem/pem-files.ts';
+import { secureContext } from '../../system/pem/secure-context.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
-import { UsageError } from '../../text/errors.ts';
+import { asUsage } from '../../text/errors.ts';
 
-/** Paths of the listener's certificate (with its chain) and key, PEM. */
-export type ListenerTlsFiles = { readonly cert: string; readonly key: string };
+/** Paths of the listener's certificate (with its chain) and key, PEM, and where each was given. */
+export type ListenerTlsFiles = {
+  readonly cert: string;
+  readonly key: string;
+  readonly certFrom?: string | undefined;
+  readonly keyFrom?: string | undefined;
+};
 
-export type ListenerTls = WatchedFiles<{ readonly cert: Buffer; readonly key: Buffer; readonly minVersion: 'TLSv1.2' }>;
+export type ListenerTls = WatchedFiles<{ readonly cert: string; readonly key: string; readonly minVersion: 'TLSv1.2' }>;
 
 /** Reads certificate and key; throws a UsageError when they do not belong together or cannot be used. */
-export function openListenerTls({ cert: certPath, key: keyPath }: ListenerTlsFiles): ListenerTls {
-  const make = ([cert, key]: readonly (Buffer | undefined)[]) => {
-    if (!cert || !key) throw new UsageError('a listener with TLS needs a certificate and its key');
-    if (isKeyOfOther(key, cert)) throw new UsageError(`${keyPath} is not the key of ${certPath}`);
-    const options = { cert, key, minVersion: 'TLSv1.2' } as const;
-    try {
-      createSecureContext(options);
-    } catch (error) {
-      const { message } = error as Error;
-      throw new UsageError(`${certPath} and ${keyPath} cannot be used for TLS: ${message}`);
-    }
-    return options;
+export function openListenerTls(files: ListenerTlsFiles): ListenerTls {
+  const make = (isFirst: boolean) => {
+    const { certFrom, keyFrom }: Partial<ListenerTlsFiles> = isFirst ? files : {};
+    const certFile = { path: files.cert, from: certFrom };
+    const { cert, key } = readKeyPair(certFile, { path: files.key, from: keyFrom });
+    secureContext({ cert, key }, certFile);
+    return { cert, key, minVersion: 'TLSv1.2' } as const;
   };
-  return watchFiles({ paths: [certPath, keyPath], make, unreadable: (message) => new UsageError(message) });
+  return asUsage(() => watchFiles([files.cert, files.key], make));
 }

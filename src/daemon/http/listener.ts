@@ -19,6 +19,7 @@ export type ListenerOptions = {
   readonly tls?: ListenerTlsFiles | undefined;
   /** Path of a file with a bearer token: every page needs it then, except those for probes. */
   readonly tokenFile?: string | undefined;
+  readonly tokenFrom?: string | undefined;
   /** Whether /metrics is served; true unless said. */
   readonly metrics?: boolean | undefined;
   readonly limits?: Partial<Limits> | undefined;
@@ -36,7 +37,7 @@ export async function openListener(
 ) {
   const limits: Limits = { ...listenerLimits, ...options.limits };
   const tls = options.tls && openListenerTls(options.tls);
-  const token = options.tokenFile === undefined ? undefined : openToken(options.tokenFile);
+  const token = options.tokenFile === undefined ? undefined : openToken(options.tokenFile, options.tokenFrom);
   const traffic = countTraffic();
   const metrics = metricsPage(daemonState, { version: options.version, traffic });
   const data: PageData = {

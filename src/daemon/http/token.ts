@@ -1,19 +1,15 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { readDaemonToken } from '../../system/secret-file.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
-import { UsageError } from '../../text/errors.ts';
+import { asUsage } from '../../text/errors.ts';
 
 /** The hash of the bearer token in a file; the token itself is not kept. */
 export type Token = WatchedFiles<Buffer>;
 
-/** Reads the token. Throws a UsageError when the file is empty: an empty token must not let anybody in. */
-export function openToken(path: string): Token {
-  const make = ([content]: readonly (Buffer | undefined)[]): Buffer => {
-    const token = content?.toString('utf8').trim() ?? '';
-    if (token === '') throw new UsageError(`${path} holds no token`);
-    if (/[^\x21-\x7e]/.test(token)) throw new UsageError(`${path} holds more than one token of printable characters`);
-    return digest(token);
-  };
-  return watchFiles({ paths: [path], make, unreadable: (message) => new UsageError(message) });
+/** Reads the token. Throws a UsageError when the file holds none: an empty token must not let anybody in. */
+export function openToken(path: string, from?: string): Token {
+  const make = (isFirst: boolean) => digest(readDaemonToken({ path, from: isFirst ? from : undefined }));
+  return asUsage(() => watchFiles([path], make));
 }
 
 /** Whether an Authorization header holds the token. The time it takes does not depend on how much of the token is right. */

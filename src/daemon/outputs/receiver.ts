@@ -1,9 +1,9 @@
-import { statSync } from 'node:fs';
 import * as z from 'zod';
 import { type HttpAnswer, requestOnce } from '../../system/http-request.ts';
-import { fileWords, readRegular } from '../../system/regular-file.ts';
+import { readCertificates } from '../../system/pem/pem-files.ts';
+import { readSecret } from '../../system/secret-file.ts';
 import { clean } from '../../text/clean.ts';
-import { errorMessage, UsageError } from '../../text/errors.ts';
+import { asUsage, errorMessage } from '../../text/errors.ts';
 import { retryAfterMs } from './backoff.ts';
 import type { AttemptResult } from './delivery.ts';
 
@@ -46,8 +46,13 @@ export const oneIdentityMessage = 'needs username and password_file together, or
 
 /** Throws a UsageError when a file of a receiver cannot be used; `key` is its key under `serve:`. */
 export function checkReceiver(key: string, receiver: Receiver): void {
-  for (const name of ['password_file', 'bearer_token_file', 'ca_file'] as const)
-    checkSecret(`${key}.${name}`, receiver[name]);
+  for (const name of ['password_file', 'bearer_token_file', 'ca_file'] as const) {
+    const path = receiver[name];
+    if (path === undefined) continue;
+    const file = { path, from: `serve.${key}.${name}` };
+    if (name === 'ca_file') asUsage(() => readCertificates(file));
+    else asUsage(() => readSecret(file, name === 'password_file' ? 'password' : 'token'));
+  }
 }
 
 /** Posts JSON to a receiver once. The files are read each time, because they are renewed in place. */
@@ -59,49 +64,25 @@ export async function postTo(
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
-    const ca = receiver.ca_file === undefined ? undefined : readSecret(receiver.ca_file);
+    const ca = receiver.ca_file === undefined ? undefined : readCertificates({ path: receiver.ca_file }).pem;
     const { header, secrets } = identity(receiver);
     const headers = { 'user-agent': agent, ...(header !== undefined && { authorization: header }) };
     return await post({ url, ...content, headers, ca, secrets }, signal);
   } catch (error) {
-    // A file that is just being replaced, or a token that cannot stand in a header: the next attempt reads it again. The messages of Node
-    // repeat neither the file's content nor the header.
+    // A file that is just being replaced: the next attempt reads it again.
     return { kind: 'later', why: clean(errorMessage(error)) };
   }
 }
 
 function identity({ username, password_file, bearer_token_file }: Receiver) {
   if (bearer_token_file !== undefined) {
-    const token = readSecret(bearer_token_file);
+    const token = readSecret({ path: bearer_token_file }, 'token');
     return { header: `Bearer ${token}`, secrets: [token] };
   }
   if (username === undefined || password_file === undefined) return { header: undefined, secrets: [] };
-  const password = readSecret(password_file);
+  const password = readSecret({ path: password_file }, 'password');
   const basic = Buffer.from(`${username}:${password}`).toString('base64');
   return { header: `Basic ${basic}`, secrets: [password, basic] };
-}
-
-const mostSecretBytes = 1 << 20;
-
-/** The text of a file with a token, password or CA, without the line break at its end. */
-function readSecret(file: string): string {
-  const { size } = statSync(file);
-  if (size > mostSecretBytes) throw new Error(`${file} has ${size} bytes: it holds no token, password or CA`);
-  const text = readRegular(file).toString().trim();
-  if (text === '') throw new Error(`${file} is empty`);
-  return text;
-}
-
-function checkSecret(key: string, file: string | undefined): void {
-  if (file === undefined) return;
-  try {
-    readSecret(file);
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    if (code === undefined) throw new UsageError(`serve.${key}`, message, 'name the file that holds it');
-    const words = code === 'EFTYPE' ? fileWords[code] : code;
-    throw new UsageError(`serve.${key}`, `cannot read ${file}`, `${words}, check the path and who may read it`);
-  }
 }
 
 type Post = {

@@ -34,6 +34,10 @@ export type ServeSettings = {
   readonly tlsCertFile: string | undefined;
   readonly tlsKeyFile: string | undefined;
   readonly tokenFile: string | undefined;
+  /** Where these three were given, for errors. */
+  readonly certFrom?: string | undefined;
+  readonly keyFrom?: string | undefined;
+  readonly tokenFrom?: string | undefined;
   /** A DNS name that leads to the hosts of all daemons. */
   readonly peers: string | undefined;
 };

@@ -218,7 +218,7 @@ describe('where a daemon is asked, and how', () => {
     rmSync(token);
     await expect(pages.read(at, 5_000)).rejects.toMatchObject({
       kind: 'auth',
-      message: `cannot read ${token}: ENOENT`,
+      message: `cannot read ${token}: no such file`,
     });
   });
 

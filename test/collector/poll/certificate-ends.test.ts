@@ -76,5 +76,8 @@ test('there is one sentence for each file that could not be read the last time',
   writeFileSync(path, '');
   watch.readAgain();
   watch.ends();
-  expect(watch.problems()).toEqual([`x ${directory} is no regular file; its end is not watched`]);
+  expect(watch.problems()).toEqual([
+    expect.stringContaining(`${path} holds no certificate in PEM form: it is empty`),
+    `x ${directory} is no regular file; its end is not watched`,
+  ]);
 });

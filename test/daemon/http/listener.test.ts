@@ -137,8 +137,8 @@ describe('a token', () => {
 
   test.each([
     ['is missing', undefined, /^cannot read .*token: no such file$/],
-    ['is empty', ' \n', /token holds no token$/],
-    ['holds two lines', 'a\nb\n', /token holds more than one token of printable characters$/],
+    ['is empty', ' \n', /token holds no token: it is empty/],
+    ['holds two lines', 'a\nb\n', /token holds no token: it has 2 lines/],
   ])('whose file %s at the start is an error', async (_, content, message) => {
     if (content !== undefined) writeFileSync(file(), content);
     expect(await fails({ tokenFile: file() })).toMatch(message);
@@ -226,11 +226,13 @@ describe('TLS', () => {
       write(await serverCertificate(authority), 'one'),
       write(await serverCertificate(authority), 'two'),
     ];
-    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt$/);
+    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
     expect(await fails({ tls: { cert: one.cert, key: join(directory, 'none') } })).toMatch(/none: no such file$/);
     const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
     writeFileSync(two.key, privateKey.export({ type: 'pkcs8', format: 'pem' }));
-    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt$/);
-    expect(await fails({ tls: { cert: one.key, key: one.key } })).toMatch(/cannot be used for TLS/);
+    expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
+    expect(await fails({ tls: { cert: one.key, key: one.key } })).toMatch(
+      /one\.key holds no certificate: it is a private key/,
+    );
   });
 });

@@ -157,7 +157,7 @@ describe('outside a cluster, or without what is needed, the configuration is ref
   test('no account', () => {
     const context = contextOf({ serviceAccount: '/nonexistent', environment: server.environment });
     expect(() => openKubernetesEvents({}, context)).toThrow(
-      'serve.kubernetes_events.bearer_token_file: cannot read /nonexistent/token: ENOENT',
+      'serve.kubernetes_events.bearer_token_file: cannot read /nonexistent/token: no such file',
     );
   });
 });

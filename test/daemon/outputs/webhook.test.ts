@@ -98,7 +98,7 @@ describe('a webhook', () => {
     await eventually(() => output.problem() !== undefined);
     expect(output.problem()).not.toMatch(/secret|line one/);
     rmSync(bearer_token_file);
-    await eventually(() => output.problem()?.includes('ENOENT'));
+    await eventually(() => output.problem()?.includes('no such file'));
     writeFileSync(bearer_token_file, 'better');
     await eventually(() => output.delivered().sent === 1);
     expect(headers.map(({ authorization }) => authorization)).toEqual(['Bearer better']);
@@ -111,8 +111,12 @@ test.each<[string, Partial<WebhookConfig>, string]>([
     { bearer_token_file: '/nonexistent/token' },
     'serve.webhook.bearer_token_file: cannot read /nonexistent/token',
   ],
-  ['a folder', { ca_file: '/' }, 'serve.webhook.ca_file: cannot read /: EISDIR'],
-  ['empty', { username: 'a', password_file: '/dev/null' }, 'serve.webhook.password_file: /dev/null is empty'],
+  ['a folder', { ca_file: '/' }, 'serve.webhook.ca_file: cannot read /: it is a directory'],
+  [
+    'empty',
+    { username: 'a', password_file: '/dev/null' },
+    'serve.webhook.password_file: /dev/null holds no password: it is empty',
+  ],
 ])('a file that is %s is an error of the configuration', (_, config, message) => {
   expect(() => open(config)).toThrow(message);
 });

@@ -37,7 +37,7 @@ describe.each(
     const half = await watched.nextSamples(soon);
     expect(isWell(half, 3)).toBe(true);
     expect(eventLines(half)[0]).toBe(
-      `WARN TLS files changed but cannot be used yet, the last good ones stay in use: ${client.key} is not the key of ${client.cert}`,
+      `WARN TLS files changed but cannot be used yet, the last good ones stay in use: ${client.key} is not the key of ${client.cert}: name the key and the certificate that were made together`,
     );
     writeFileSync(client.key, next.key);
     const whole = await watched.nextSamples(6);

@@ -1,0 +1,111 @@
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { decodeText, isText } from '../input/text.ts';
+import { bytesIn, type NamedFile, wrongFile } from '../named-file.ts';
+import { insideDer, isCertificate, isKey, type PemBlock, pemBlocks, pemText } from './blocks.ts';
+import { cureFor, formOf, hasWrittenLineEnds, type Role } from './other-forms.ts';
+
+// The one place that reads certificates and keys. Each function throws an error that names the wrong file, the cause and the cure.
+
+/** The certificates of a file: as plain PEM for a TLS context, and each of them parsed. */
+export type Certificates = { readonly pem: string; readonly all: readonly X509Certificate[] };
+
+/** Reads a CA, a bundle of them, or a certificate with its chain. */
+export function readCertificates(file: NamedFile, role: 'ca' | 'cert' = 'ca'): Certificates {
+  const blocks = blocksFor(file, role);
+  const all = blocks.map((block) => parsed(file, block, (pem) => new X509Certificate(pem)));
+  return { pem: blocks.map(pemText).join(''), all };
+}
+
+/** A certificate with its chain and its key, as plain PEM; `own` is the first certificate. */
+export type KeyPair = { readonly cert: string; readonly key: string; readonly own: X509Certificate };
+
+/** Reads a certificate and its key, which may be one file. */
+export function readKeyPair(certFile: NamedFile, keyFile: NamedFile): KeyPair {
+  const { pem: cert, all } = certificatesBeside(certFile, keyFile);
+  const [block] = blocksFor(keyFile, 'key');
+  const key = parsed(keyFile, block, createPrivateKey);
+  // A TLS context does not tell: OpenSSL accepts an RSA key with an EC certificate, and then sends no certificate.
+  const place = all.findIndex((one) => isKeyOf(key, one));
+  const [own] = all;
+  if (own !== undefined && place === 0) return { cert, key: pemText(block), own };
+  if (place < 0)
+    throw wrongFile(
+      keyFile,
+      `is not the key of ${certFile.path}`,
+      'name the key and the certificate that were made together',
+    );
+  throw wrongFile(
+    certFile,
+    `has the certificate of ${keyFile.path} as number ${place + 1} of ${all.length}`,
+    'move it to the top, before those of the CAs',
+  );
+}
+
+function certificatesBeside(certFile: NamedFile, keyFile: NamedFile): Certificates {
+  try {
+    return readCertificates(certFile, 'cert');
+  } catch (error) {
+    if (!holdsOnly(certFile, 'key') || !holdsOnly(keyFile, 'cert')) throw error;
+    const other = keyFile.from === undefined ? keyFile.path : `${keyFile.path} (${keyFile.from})`;
+    throw wrongFile(certFile, `is a private key, and ${other} is a certificate`, 'they are swapped, exchange the two');
+  }
+}
+
+function holdsOnly(file: NamedFile, role: 'cert' | 'key'): boolean {
+  try {
+    const holds = formOf(bytesIn(file), role)?.holds ?? [];
+    return holds.includes(role) && !holds.includes(role === 'key' ? 'cert' : 'key');
+  } catch {
+    return false;
+  }
+}
+
+/** The blocks that the file is named for. Any damaged block ends the reading: it may be the one that counts. */
+function blocksFor(file: NamedFile, role: Role): readonly [PemBlock, ...PemBlock[]] {
+  const bytes = bytesIn(file);
+  const text = decodeText(bytes);
+  const blocks = pemBlocks(text);
+  const damaged = blocks.find(({ fault }) => fault !== undefined);
+  if (damaged !== undefined && !hasWrittenLineEnds(text)) throw damage(file, damaged, damaged.fault);
+  const [first, ...others] = blocks.filter(role === 'key' ? isKey : isCertificate);
+  if (first !== undefined && damaged === undefined && !first.isEncrypted) return [first, ...others];
+  const form = formOf(bytes, role);
+  const what = role === 'key' ? 'private key' : 'certificate';
+  if (form === undefined) {
+    const why = text.trim() === '' ? 'it is empty' : isText(bytes) ? undefined : 'it is no text';
+    throw wrongFile(file, [`holds no ${what} in PEM form`, why ?? []].flat().join(': '), cureFor(file, role, form));
+  }
+  const fault = form.holds.includes(role) ? `is ${form.name}` : `holds no ${what}: it is ${form.name}`;
+  throw wrongFile(file, fault, cureFor(file, role, form));
+}
+
+function parsed<T>(file: NamedFile, block: PemBlock, parse: (pem: string) => T): T {
+  // OpenSSL writes its settings of trust behind the certificate.
+  if (insideDer(block.bytes) === undefined && !block.label.startsWith('TRUSTED'))
+    throw damage(file, block, 'has lost or gained characters');
+  try {
+    return parse(pemText(block));
+  } catch {
+    const cure = 'copy the file again, or issue it anew with RSA or ECDSA P-256';
+    throw wrongFile(file, `cannot be used: ${placeOf(block)} was changed, or is of a kind that is not supported`, cure);
+  }
+}
+
+function damage(file: NamedFile, block: PemBlock, fault: string | undefined): Error {
+  const orRemove = isKey(block) ? '' : ', or remove that one if it is not needed';
+  return wrongFile(file, `is damaged: ${placeOf(block)} ${fault}`, `copy the file again${orRemove}`);
+}
+
+function placeOf(block: PemBlock): string {
+  const { line, lastLine } = block;
+  const what = isCertificate(block) ? 'certificate' : isKey(block) ? 'key' : 'block';
+  return `the ${what} in ${lastLine > line ? `lines ${line} to ${lastLine}` : `line ${line}`}`;
+}
+
+function isKeyOf(key: KeyObject, certificate: X509Certificate): boolean {
+  try {
+    return certificate.checkPrivateKey(key);
+  } catch {
+    return false;
+  }
+}

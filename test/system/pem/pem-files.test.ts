@@ -1,0 +1,174 @@
+import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { afterAll, describe, expect, test } from 'vitest';
+import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
+import { notForEtcdctl } from '../../../src/system/pem/for-etcdctl.ts';
+import { readCertificates, readKeyPair } from '../../../src/system/pem/pem-files.ts';
+import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
+import { pastedPem } from './pasted.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function file(name: string, content: Buffer | string) {
+  writeFileSync(join(directory, name), content);
+  return { path: join(directory, name), from: `--${name}` };
+}
+
+const authority = await createAuthority('first');
+const [ca, otherCa] = [authority.pem, (await createAuthority('second')).pem];
+const { cert, key } = await clientCertificate(authority);
+const privateKey = createPrivateKey(key);
+const base64 = (text: Buffer | string) => Buffer.from(text).toString('base64');
+const subjects = (content: Buffer | string) => readCertificates(file('ca', content)).all.map(({ subject }) => subject);
+
+/** The refusal, without the directory. */
+function refusal(given: { readonly [role in 'ca' | 'cert' | 'key']?: Buffer | string }): string {
+  try {
+    readCertificates(file('ca', given.ca ?? ca));
+    readKeyPair(file('cert', given.cert ?? cert), file('key', given.key ?? key));
+  } catch (error) {
+    return (error as Error).message.replaceAll(`${directory}/`, '');
+  }
+  return 'read';
+}
+
+describe('what is read', () => {
+  test.each(Object.entries(pastedPem))('%s', (_, save) => {
+    expect(readCertificates(file('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
+    expect(readKeyPair(file('cert', save(cert + ca)), file('key', save(key)))).toMatchObject({ cert: cert + ca, key });
+  });
+
+  test('files that were joined without a line end, and a key and its certificate in one file', () => {
+    expect(subjects(ca.trim() + otherCa)).toEqual(['CN=first', 'CN=second']);
+    const both = file('both', key + cert);
+    expect(readKeyPair(both, both)).toMatchObject({ cert, key });
+  });
+
+  test('a CA that is commented out is not trusted, and a title is no block', () => {
+    expect(subjects(`--- BEGIN OF THE LIST ---\n${ca.replace(/^/gm, '# ')}\n${otherCa}`)).toEqual(['CN=second']);
+  });
+
+  test('a changed file is read in the same way, and a wrong one leaves the last good one in use', () => {
+    const { path, from } = file('ca', ca);
+    const store = openTlsStore({ ca: path, caFrom: from, insecureSkipVerify: false });
+    file('ca', Buffer.from(`\ufeff${otherCa}`, 'utf16le'));
+    expect(store.refresh()).toBe(true);
+    file('ca', new X509Certificate(ca).raw);
+    expect(store.refresh()).toBe(false);
+    expect(store.problem()).toContain(`stay in use: ${path} is a certificate in DER form`);
+  });
+});
+
+describe('the wrong file is named, with its cause', () => {
+  const locked = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
+  const lines = ca.trimEnd().split('\n');
+  const [second, end] = [lines.length + 1, 2 * lines.length];
+  const between = (changed: readonly string[]) => ({ ca: `${ca}${changed.join('\n')}\n${otherCa}` });
+  test.each<[string, Parameters<typeof refusal>[0], string]>([
+    [
+      'a CA in DER',
+      { ca: new X509Certificate(ca).raw },
+      '--ca: ca is a certificate in DER form, not PEM: convert it, and name the new file: openssl x509 -inform der -in ca > ca.pem',
+    ],
+    ['a certificate in DER', { cert: new X509Certificate(cert).raw }, '--cert: cert is a certificate in DER form'],
+    [
+      'a key in DER',
+      { key: privateKey.export({ type: 'sec1', format: 'der' }) },
+      '--key: key is a private key in DER form, not PEM: convert it, and name the new file: (umask 077; openssl pkey -inform der -in key > key.pem)',
+    ],
+    [
+      'swapped',
+      { cert: key, key: cert },
+      '--cert: cert is a private key, and key (--key) is a certificate: they are swapped',
+    ],
+    ['a key as CA', { ca: key }, '--ca: ca holds no certificate: it is a private key: name the certificate of the CA'],
+    ['the certificate twice', { key: cert }, '--key: key holds no private key: it is a certificate'],
+    ['encrypted', { key: privateKey.export({ type: 'pkcs8', ...locked }) }, '--key: key is an encrypted key'],
+    ['encrypted, old form', { key: privateKey.export({ type: 'sec1', ...locked }) }, '--key: key is an encrypted key'],
+    [
+      'a public key',
+      { key: createPublicKey(key).export({ type: 'spki', format: 'pem' }) },
+      '--key: key holds no private key: it is a public key',
+    ],
+    ['OpenSSH', { key: key.replaceAll('PRIVATE', 'OPENSSH PRIVATE') }, 'holds no private key: it is a key of OpenSSH'],
+    ['empty', { key: ' \n' }, '--key: key holds no private key in PEM form: it is empty'],
+    ['binary', { cert: Buffer.from([1, 0, 0, 7, 9]) }, '--cert: cert holds no certificate in PEM form: it is no text'],
+    [
+      'packed',
+      { key: gzipSync(key) },
+      '--key: key is a gzip file: unpack it first: (umask 077; gzip -dc key > key-plain)',
+    ],
+    ['base64', { ca: base64(ca) }, '--ca: ca is PEM in base64'],
+    ['written line ends', { key: JSON.stringify(key) }, '--key: key is PEM whose line ends are written out as \\n'],
+    [
+      'a Secret without it',
+      { ca: `kind: Secret\ndata:\n  tls.key: ${base64(key)}\n` },
+      'holds no certificate: it is a Secret',
+    ],
+    ['of another certificate', { cert: ca }, '--key: key is not the key of cert: '],
+    ['a chain upside down', { cert: ca + cert }, '--cert: cert has the certificate of key as number 2 of 2'],
+    [
+      'cut off',
+      { key: key.slice(0, 100) },
+      '--key: key is damaged: the key in lines 1 to 3 has no END line, it is cut off',
+    ],
+    [
+      'a line lost',
+      between(lines.toSpliced(2, 1)),
+      `the certificate in lines ${second} to ${end - 1} has lost or gained`,
+    ],
+    ['no base64', between(lines.with(2, '...')), `lines ${second} to ${end} has characters that are no base64`],
+    ['no BEGIN', between(lines.slice(1)), `line ${end - 1} has no BEGIN line`],
+    ['no END', between(lines.slice(0, -1)), `lines ${second} to ${end - 1} has no END line`],
+    [
+      'other dashes',
+      between(lines.map((line) => line.replaceAll('-----', '\u2014\u2013'))),
+      'END line that was changed',
+    ],
+    [
+      'no certificate inside',
+      between(lines.with(1, `${lines[1]?.slice(0, 8)}${'A'.repeat(56)}`)),
+      'was changed, or is of a kind',
+    ],
+  ])('%s', (_, given, text) => {
+    const said = refusal(given);
+    expect(said).toContain(text);
+    expect(said).not.toMatch(/\n|error:|OPENSSL/);
+    expect(said).not.toContain(key.split('\n')[2]?.slice(0, 12));
+  });
+
+  test('the new file gets a name that none has', () => {
+    file('taken-ca.pem', '');
+    expect(() => readCertificates(file('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
+  });
+});
+
+test('whatever is cut out of a bundle or put into it, no certificate is dropped without a word', () => {
+  const bundle = ca + otherCa + cert;
+  const place = fc.nat(bundle.length);
+  fc.assert(
+    fc.property(place, fc.nat(200), fc.string({ maxLength: 5 }), (at, lost, put) => {
+      const changed = bundle.slice(0, at) + put + bundle.slice(at + lost);
+      const said = refusal({ ca: changed });
+      if (said === 'read') expect(subjects(changed)).toHaveLength(3);
+      else expect(said).toMatch(/^--ca: ca (is damaged|cannot be used): /);
+    }),
+    { seed: 30, numRuns: 500 },
+  );
+});
+
+test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\', '\n', 'LS0tLS1CRUdJT '])(
+  'a large file of %j is judged without delay',
+  (piece) => {
+    const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(500_000 / piece.length)}x`;
+    expect(refusal({ ca: content })).toContain('is damaged');
+    expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
+    expect(notForEtcdctl({ ca: file('ca', content).path })).toEqual([]);
+  },
+  10_000,
+);

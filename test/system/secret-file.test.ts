@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterAll, expect, test } from 'vitest';
+import { readDaemonToken, readSecret } from '../../src/system/secret-file.ts';
+import { savedTexts } from '../lab/saved-as.ts';
+
+const directory = mkdtempSync(join(tmpdir(), 'etcdoc-secret-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+function file(content: Buffer | string) {
+  writeFileSync(join(directory, 'token'), content);
+  return { path: join(directory, 'token'), from: '--token-file' };
+}
+
+test.each(Object.entries(savedTexts))('a token and a password are read from %s', (_, save) => {
+  expect(readDaemonToken(file(save(' hidden-0123\u00a0\n\n')))).toBe('hidden-0123');
+  expect(readSecret(file(save('two words, gr\u00fcn\n')), 'password')).toBe('two words, gr\u00fcn');
+});
+
+test.each<[Buffer | string, string]>([
+  ['\ufeff\r\n', 'holds no token: it is empty'],
+  ['hidden\r\n\r\nhidden\r\n', 'holds no token: it has 2 lines'],
+  ['hidden\0\x01\x02', 'holds no token: it is no text'],
+  ['hidden\x1b', 'holds no token: it is no text'],
+  ['hidden\u200bhidden', 'holds no token: its character 7 is no printable ASCII'],
+  ['Bearer hidden', 'holds no token: it begins with the word Bearer'],
+  ['token: hidden', 'holds no token: it has several words'],
+  ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'holds no token: it is a certificate or a key'],
+  [gzipSync('hidden'), 'is a gzip file: unpack it first: (umask 077; gzip -dc '],
+])('%j is refused with its cause, and not repeated', (content, cause) => {
+  const given = file(content);
+  expect(() => readDaemonToken(given)).toThrow(`--token-file: ${given.path} ${cause}`);
+  expect(() => readDaemonToken(given)).not.toThrow('hidden');
+});
