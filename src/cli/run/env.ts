@@ -6,6 +6,7 @@ import { measure } from '../../loop/measure.ts';
 import { endpointOf } from '../../model/commands/endpoint.ts';
 import { leaderLast } from '../../model/view/member-order.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
 import { clean, cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
@@ -30,6 +31,10 @@ export async function printExports(flags: EnvFlags): Promise<number> {
   }
   if (problem !== undefined)
     printError(`no voter answers, the endpoints are those that were given or found: ${problem}`);
+  const unread = endpoints.some((endpoint) => !endpoint.startsWith('http:')) ? notForEtcdctl(plan.tls) : [];
+  for (const why of unread) printError(why);
+  // Without a look at the members nothing is said to work, and the files may be meant for etcdoc alone.
+  if (unread.length > 0 && plan.expand) return 2;
   const shell = shells[flags.shell ?? callingShell(await parentProgram(), process.env)];
   const lines = [
     ...exportLines(plan, endpoints, process.env, shell),

@@ -108,6 +108,7 @@ export function commandsFor(
       short: `${call} ${words}`,
       needsExports: true,
       ...(row.lacksEtcdctl && { where: `with an etcdctl that you bring, as ${row.name} has none` }),
+      ...(reach.isNotForEtcdctl && { where: `${placeOf(first).where ?? ''} ${withPlainCopies}`.trimStart() }),
     };
   }
 
@@ -218,6 +219,8 @@ const nowhere: CommandPlace = { label: 'NODE', sample: { endpoint: '' } };
 /** The number of objects of each kind, from the metrics of the API server. */
 const countObjects = "get --raw /metrics | grep -E '^apiserver_(storage|resource)_objects' | sort -k2 -gr | head";
 const countRequests = `get --raw /metrics | grep -E '^apiserver_request_total.*verb="(POST|PUT|PATCH|DELETE)"' | sort -k2 -gr | head`;
+
+const withPlainCopies = 'with plain copies of the TLS files (etcdoc env says how)';
 
 /**
  * Without a known endpoint etcdctl runs on the host of the member and asks the member there; where that is ambiguous,

@@ -9,6 +9,8 @@ export type ConnectionSettings = {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
+  /** Whether one of these three is in a form that etcdoc reads and etcdctl does not. */
+  readonly isNotForEtcdctl?: boolean | undefined;
   readonly insecureSkipVerify?: boolean | undefined;
   readonly user?: string | undefined;
   /** The endpoints come from SRV records. etcdctl prefers these to given endpoints. */

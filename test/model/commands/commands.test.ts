@@ -24,6 +24,14 @@ const byHand = (step: Step) => (typeof step === 'object' ? textsOf(step.byHand) 
 describe('a command', () => {
   const { etcdctl, etcdoc } = commandsFor(undefined, { ...pki, user: 'root' }, { members: [one] });
 
+  test('of etcdctl says when that cannot read the TLS files as they are', () => {
+    const step = commandsFor(undefined, { ...pki, isNotForEtcdctl: true }, { members: [one] }).etcdctl(
+      one,
+      'member list',
+    );
+    expect(stepText(step)).toContain('with plain copies of the TLS files (etcdoc env says how)');
+  });
+
   test('names the user and never a password', () => {
     // etcdctl would count the time in which it is typed as time in which etcd does not answer.
     const { command } = etcdctl(one, 'member list');

@@ -1,0 +1,153 @@
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { programCommand, programFile } from '../cli/program.ts';
+import { startCluster } from '../lab/cluster.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { pastedPem } from '../system/pem/pasted.ts';
+
+// Each command that a refusal prints is run, and etcdoc and etcdctl then reach a real etcd with what it has made.
+
+type Role = 'ca' | 'cert' | 'key';
+const roles = ['ca', 'cert', 'key'] as const;
+
+let cluster: LabCluster;
+let forms: readonly (readonly string[])[] = [];
+beforeAll(async () => {
+  cluster = await startCluster({ members: 1, tls: 'mtls' });
+  forms = [await programCommand(), [process.execPath, await programFile('bundle.mjs')]];
+});
+afterAll(() => cluster.stop());
+
+/** A new directory with the good files `ca`, `cert` and `key`, and what runs in it. */
+function place() {
+  const cwd = mkdtempSync(join(cluster.directory, 'files-'));
+  for (const role of roles) copyFileSync(cluster.tls?.[role] ?? '', join(cwd, role));
+  const env = { PATH: process.env.PATH, HOME: cwd, ETCDOC_HOST_ROOT: cwd };
+  const run = ([program = '', ...words]: readonly string[]) =>
+    spawnSync(program, words, { cwd, env, encoding: 'utf8' });
+  const flags = (role: Role, path: string) => {
+    const files = { ca: 'ca', cert: 'cert', key: 'key', [role]: path };
+    return ['--endpoints', cluster.endpoints.join(), '--cacert', files.ca, '--cert', files.cert, '--key', files.key];
+  };
+  return {
+    cwd,
+    /** Without a terminal, so that each password is read from standard input. */
+    shell: (line: string) => {
+      const { status, stderr } = run(['setsid', '-w', 'sh', '-c', `umask 022; yes secret1 | { ${line}; }`]);
+      expect(status, `${line}: ${stderr}`).toBe(0);
+    },
+    etcdoc: (command: string, role: Role, path: string, form = forms[0] ?? []) =>
+      run([...form, ...command.split(' '), ...flags(role, path)]),
+    etcdctl: (role: Role, path: string) => run(['etcdctl', ...flags(role, path), 'member', 'list']).status,
+  };
+}
+
+type Place = ReturnType<typeof place>;
+const wrong = "it's wrong";
+const flagOf = { ca: '--cacert', cert: '--cert', key: '--key' };
+
+function expectMended({ cwd, shell, etcdoc, etcdctl }: Place, role: Role, said: string): void {
+  const [, command = expect.fail(said)] = /: ((?:\(umask|openssl|mkdir|cat) .*)\n$/.exec(said) ?? [];
+  const [before, original] = [readdirSync(cwd), readFileSync(join(cwd, wrong))];
+  shell(command);
+  expect(readFileSync(join(cwd, wrong))).toEqual(original);
+  const made = readdirSync(cwd).filter((name) => !before.includes(name) && !name.startsWith('.'));
+  if (role === 'key') for (const name of made) expect(statSync(join(cwd, name)).mode & 0o077).toBe(0);
+  const [name = ''] = made.filter((one) => !one.endsWith('.p12'));
+  const path = statSync(join(cwd, name)).isDirectory() ? join(name, role) : name;
+  expect(etcdoc('env', role, path)).toMatchObject({ status: 0, stderr: '' });
+  expect(etcdctl(role, path)).toBe(0);
+}
+
+/** The line with which the file is refused, which is the same on both runtimes. */
+function refusalOf({ shell, etcdoc }: Place, role: Role, make: string): string {
+  shell(`{ ${make.replaceAll('FILE', role)}; } > "${wrong}"`);
+  const [first, second] = forms.map((form) => etcdoc('check', role, wrong, form));
+  expect(first).toMatchObject({ status: 2, stdout: '', stderr: second?.stderr });
+  expect(first?.stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n$`));
+  return first?.stderr ?? '';
+}
+
+const p12 = 'openssl pkcs12 -export -in cert -inkey key -certfile ca -name etcd -passout pass:secret1';
+const pkcs7 = 'openssl crl2pkcs7 -nocrl -certfile FILE';
+const locked = '-in key -passout pass:secret1';
+const value = (name: string) => `$(base64 -w0 ${name})`;
+const secret = `printf 'kind: Secret\\ndata:\\n  ca.crt: %s\\n  tls.crt: %s\\n  tls.key: %s\\n' ${roles.map(value).join(' ')}`;
+const kubeconfig = `printf '{"kind":"Config","clusters":[{"cluster":{"certificate-authority-data":"%s"}}],"users":[{"user":{"client-certificate-data":"%s","client-key-data":"%s"}}]}' ${roles.map(value).join(' ')}`;
+const has = (program: string) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
+const jks = `${p12} > all.p12; keytool -importkeystore -srckeystore all.p12 -srcstorepass secret1 -destkeystore all.jks -deststoretype jks -deststorepass secret1 >&2; cat all.jks`;
+
+const mendable: readonly (readonly [cause: string, roles: readonly Role[], make: string])[] = [
+  ['a certificate in DER form', ['ca', 'cert'], 'openssl x509 -in FILE -outform der'],
+  ['a private key in DER form', ['key'], 'openssl pkey -in key -outform der'],
+  ['a private key in DER form', ['key'], 'openssl pkcs8 -topk8 -nocrypt -in key -outform der'],
+  ['a PKCS#12 file (.p12, .pfx), not', roles, p12],
+  ['with an old cipher', roles, `${p12} -legacy`],
+  ['PKCS#7', ['ca', 'cert'], pkcs7],
+  ['PKCS#7', ['ca'], `${pkcs7} -outform der`],
+  ['a key store of Java', has('keytool') ? roles : [], jks],
+  ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked}`],
+  ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked} -outform der`],
+  ['an encrypted key', ['key'], `openssl ec -aes128 ${locked}`],
+  ['PEM in base64', ['ca', 'key'], 'base64 FILE'],
+  ['PEM in base64', ['key'], 'base64 -w0 FILE | iconv -t UTF-16'],
+  ['the base64 of a certificate', ['ca'], 'grep -v -e ----- FILE'],
+  ['the base64 of a private key', ['key'], 'grep -v -e ----- FILE'],
+  ['a Secret of Kubernetes', roles, secret],
+  ['a Secret of Kubernetes', ['key'], `${secret} | sed 's/$/\\r/' | iconv -t UTF-16`],
+  ['a kubeconfig', roles, kubeconfig],
+  ['written out as \\n', ['ca', 'key'], `awk '{ printf "%s\\\\n", $0 }' FILE`],
+  ['written out as \\n', ['cert'], `printf '{"pem":"'; awk '{ printf "%s\\\\r\\\\n", $0 }' FILE; echo '"}'`],
+  ['a gzip file', ['ca', 'key'], 'gzip -c FILE'],
+  ['a tar archive', ['key'], 'chmod 644 key; tar -c ca cert key'],
+  ['a zip archive', has('unzip') ? ['key'] : [], 'zip -q - ca cert key'],
+];
+
+test.each(mendable.flatMap(([cause, some, make]) => some.map((role) => [cause, role, make] as const)))(
+  '%s as %s',
+  (cause, role, make) => {
+    const here = place();
+    const said = refusalOf(here, role, make);
+    expect(said).toContain(cause);
+    expectMended(here, role, said);
+  },
+);
+
+test.each<[string, Role, string]>([
+  ['it is a request for a certificate (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a'],
+  ['it is a request for a certificate (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a -outform der'],
+  ['it is a public key', 'key', 'openssl pkey -in key -pubout -outform der'],
+  ['it is a private key in DER form', 'ca', 'openssl genrsa 2048 | openssl rsa -traditional -outform der'],
+  ['it is a certificate in DER form', 'key', 'openssl x509 -in cert -outform der'],
+  ['is not the key of cert', 'key', 'openssl genrsa 2048'],
+  ['has no END line', 'key', 'head -2 key'],
+])('%s, as %s, cannot be converted', (cause, role, make) => {
+  const said = refusalOf(place(), role, make);
+  expect(said).toContain(cause);
+  expect(said).not.toContain('openssl');
+});
+
+test.each(
+  Object.entries(pastedPem).flatMap(([name, save]) =>
+    (['ca', 'key'] as const).map((role) => [name, role, save] as const),
+  ),
+)('%s as %s is read, and exported only where etcdctl reads it too', (_, role, save) => {
+  const here = place();
+  writeFileSync(join(here.cwd, wrong), save(readFileSync(join(here.cwd, role), 'utf8')));
+  const { status, stdout, stderr } = here.etcdoc('env', role, wrong);
+  expect(stderr).not.toContain('no voter answers');
+  if (here.etcdctl(role, wrong) === 0) return expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
+  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+  expect(stderr).toContain(`etcdoc: ${flagOf[role]}: etcdctl cannot read ${wrong}`);
+  expectMended(here, role, stderr);
+});
+
+test.each(['cat ca key', 'openssl x509 -in ca -trustout -addtrust serverAuth'])('so is a CA that %s writes', (make) => {
+  const here = place();
+  here.shell(`${make} > "${wrong}"`);
+  const { status, stderr } = here.etcdoc('env', 'ca', wrong);
+  expect([status, here.etcdctl('ca', wrong) === 0]).toEqual([2, false]);
+  expectMended(here, 'ca', stderr);
+});
