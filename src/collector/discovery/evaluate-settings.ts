@@ -1,8 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-import { dirname, join } from 'node:path';
 import { type CertificateFile, type Found, type Outcome, unread } from './candidate.ts';
+import { type ClientPair, choosePair, pairsBeside } from './client-pairs.ts';
 import { type EtcdServer, serverOf } from './etcd-server.ts';
-import type { HostFiles } from './host-files.ts';
+import { type HostFiles, isThere } from './host-files.ts';
 import { connectableUrl, reachableUrls, splitUrls } from './urls.ts';
 import { readYaml, textsOf, valueAt } from './yaml-values.ts';
 
@@ -42,8 +41,7 @@ function reachedBy(
   if (choice?.state === 'denied') return { state: 'denied', reason: `permission denied: ${choice.path}` };
   // etcd asks its clients for a certificate as soon as it has a CA for them.
   const wanted = secure && (settings['client-cert-auth'] === 'true' || ca !== undefined);
-  if (choice?.state === 'none' && wanted)
-    return { state: 'unusable', reason: `no client certificate is here: looked for ${choice.tried.join(', ')}` };
+  if (choice?.state === 'none' && wanted) return { state: 'unusable', reason: choice.reason };
   const pair = choice?.state === 'pair' ? choice.pair : undefined;
   const { sameNetwork } = options;
   const metrics = [settings['listen-metrics-urls'], settings['listen-client-http-urls']];
@@ -101,10 +99,11 @@ function filesWhere(host: HostFiles, files: readonly Named[], matches: (path: st
 function refuseFile(host: HostFiles, path: string): Outcome | undefined {
   const read = host.read(path);
   if (read.state === 'text') return undefined;
-  return read.state === 'absent'
-    ? { state: 'unusable', reason: `${path} is named, but not there` }
-    : unread(path, read);
+  return read.state === 'absent' ? notThere(path) : unread(path, read);
 }
+
+/** The outcome for a file that the description of an etcd names, and that does not exist. */
+export const notThere = (what: string): Outcome => ({ state: 'unusable', reason: `${what} is named, but not there` });
 
 function clientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
   const listen = reachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
@@ -130,7 +129,9 @@ export function effectiveSettings(
   environment: Readonly<Record<string, string>> = {},
   hostPath: (path: string) => string = (path) => path,
 ): SettingsRead {
-  const file = flags['config-file'] ?? environment.ETCD_CONFIG_FILE;
+  const file = nonEmpty(flags['config-file'] ?? environment.ETCD_CONFIG_FILE);
+  if (file !== undefined && !isThere(host, hostPath(file)))
+    return { state: 'none', outcome: notThere(`the config file ${hostPath(file)}`) };
   const read: SettingsRead =
     file === undefined
       ? { state: 'settings', settings: { ...fromEnvironment(environment), ...flags } }
@@ -162,69 +163,4 @@ function withPaths(settings: EtcdSettings, hostPath: (path: string) => string): 
   return Object.fromEntries(
     Object.entries(settings).map(([name, value]) => [name, isPath(name) && value !== '' ? hostPath(value) : value]),
   );
-}
-
-/** A client certificate and its key, as paths on the host. */
-export type ClientPair = { readonly cert: string; readonly key: string };
-
-type PairChoice =
-  /** `denied`: a better pair, which we may not read. */
-  | { readonly state: 'pair'; readonly pair: ClientPair; readonly denied?: string | undefined }
-  | { readonly state: 'denied'; readonly path: string }
-  | { readonly state: 'none'; readonly tried: readonly string[] };
-
-/** ★ Client certificates that installers put beside the server's, best first. */
-const names = [
-  'client',
-  'healthcheck-client',
-  '../apiserver-etcd-client',
-  'etcdctl-etcd-client',
-  'admin',
-  'server-client',
-] as const;
-
-/** A certificate and its key, which are named alike. */
-export const pairAt = (stem: string): ClientPair => ({ cert: `${stem}.crt`, key: `${stem}.key` });
-
-/** The pair that settings name, if they name both files. */
-export function namedPair(cert: string | undefined, key: string | undefined): ClientPair[] {
-  return cert !== undefined && key !== undefined ? [{ cert, key }] : [];
-}
-
-/** The pairs that may be in the directory of etcd's own certificate. That one comes last: most server certificates work for clients too. */
-function pairsBeside(cert: string | undefined, key: string | undefined): ClientPair[] {
-  if (cert === undefined || cert === '') return [];
-  const stem = (name: string) => join(dirname(cert), name);
-  const beside = names.flatMap((name) => [
-    pairAt(stem(name)),
-    { cert: `${stem(name)}.pem`, key: `${stem(name)}-key.pem` },
-  ]);
-  return key === undefined ? beside : [...beside, { cert, key }];
-}
-
-/** The first pair that exists, that we may read and that is valid for clients. Keys are never read, only their permissions. */
-function choosePair(host: HostFiles, pairs: readonly ClientPair[]): PairChoice {
-  let denied: string | undefined;
-  for (const pair of pairs) {
-    const read = host.read(pair.cert);
-    const key = host.check(pair.key);
-    if (read.state === 'denied') denied ??= pair.cert;
-    if (read.state !== 'text' || key === 'absent' || !isForClients(read.text)) continue;
-    if (key === 'readable') return { state: 'pair', pair, denied };
-    denied ??= pair.key;
-  }
-  return denied === undefined
-    ? { state: 'none', tried: pairs.map(({ cert }) => cert) }
-    : { state: 'denied', path: denied };
-}
-
-const clientAuthentication = '1.3.6.1.5.5.7.3.2';
-
-function isForClients(pem: string): boolean {
-  try {
-    const { keyUsage } = new X509Certificate(pem);
-    return (keyUsage as readonly string[] | undefined)?.includes(clientAuthentication) ?? true;
-  } catch {
-    return false;
-  }
 }

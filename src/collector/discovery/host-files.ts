@@ -11,6 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { decodeText } from '../../system/input/text.ts';
 
 export type Unread =
   | { readonly state: 'absent' }
@@ -26,16 +27,19 @@ const mostBytes = 1 << 20;
 /** The host whose `/` is mounted at `root`. */
 export function openHost(root = '/') {
   const path = (wanted: string) => (root === '/' ? wanted : pathUnder(root, wanted));
+  // What the kernel writes is taken as it is: a command line of short words would look like UTF-16.
+  const readText = (wanted: string) =>
+    readBounded(path(wanted), /^\/(?:proc|sys)\//.test(wanted) ? String : decodeText);
   return {
     /** Where the `/` of the host is mounted. */
     root,
     /** The path by which a file of the host can be opened from here. Links are followed within the host. */
     path,
-    /** Reads a regular file of at most 1 MiB. */
-    read: (wanted: string) => readBounded(path(wanted)),
+    /** Reads a regular file of at most 1 MiB, whatever its encoding and its line ends are. */
+    read: readText,
     /** The text of such a file; undefined when it cannot be read. */
     text: (wanted: string): string | undefined => {
-      const read = readBounded(path(wanted));
+      const read = readText(wanted);
       return read.state === 'text' ? read.text : undefined;
     },
     /** Whether we may read a file. It is not read: this is for keys. */
@@ -61,7 +65,7 @@ export function isThere(host: HostFiles, path: string): boolean {
   return host.check(path) !== 'absent';
 }
 
-function readBounded(file: string): FileRead {
+function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead {
   let handle: number | undefined;
   try {
     // Without O_NONBLOCK, opening a pipe would wait for its writer.
@@ -72,7 +76,7 @@ function readBounded(file: string): FileRead {
     // Files in /proc have the size 0, so only reading shows how long they are.
     for (let total = 0; ; ) {
       const count = readSync(handle, buffer);
-      if (count === 0) return { state: 'text', text: Buffer.concat(chunks).toString() };
+      if (count === 0) return { state: 'text', text: decode(Buffer.concat(chunks)) };
       total += count;
       if (total > mostBytes) return { state: 'unusable', reason: 'is larger than 1 MiB' };
       chunks.push(Buffer.from(buffer.subarray(0, count)));

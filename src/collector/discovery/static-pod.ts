@@ -1,5 +1,6 @@
 import { type Outcome, unread } from './candidate.ts';
 import type { HostFiles } from './host-files.ts';
+import { type Mount, pathOnHost } from './mounts.ts';
 import { listOf, readYaml, textOf, valueAt } from './yaml-values.ts';
 
 type PodContainer = {
@@ -44,16 +45,9 @@ const textPairs = (list: unknown, one: readonly string[], other: readonly string
   });
 
 function toHostPath(mounts: readonly TextPair[], volumes: ReadonlyMap<string, string>): (path: string) => string {
-  const pairs = mounts.flatMap(([inside, volume]) => {
+  const known = mounts.flatMap(([inside, volume]): Mount[] => {
     const outside = volumes.get(volume);
-    return outside === undefined ? [] : { inside: trimmed(inside), outside: trimmed(outside) };
+    return outside === undefined ? [] : [[inside, outside]];
   });
-  // Where mounts are nested, the container sees the innermost one.
-  const innermost = pairs.toSorted((a, b) => b.inside.length - a.inside.length);
-  return (path) => {
-    const mount = innermost.find(({ inside }) => path === inside || path.startsWith(`${inside}/`));
-    return mount === undefined ? path : `${mount.outside}${path.slice(mount.inside.length)}`;
-  };
+  return (path) => pathOnHost(known, path) ?? path;
 }
-
-const trimmed = (path: string): string => path.replace(/\/+$/, '');

@@ -1,6 +1,7 @@
 import { type Distribution, notEtcd, type Outcome, type Place, unread } from '../candidate.ts';
+import { namedPair, pairAt } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { type EtcdSettings, evaluateSettings, namedPair, pairAt } from '../evaluate-settings.ts';
+import { type EtcdSettings, evaluateSettings } from '../evaluate-settings.ts';
 import { type HostFiles, isThere } from '../host-files.ts';
 import { trustedEtcd } from '../process-owner.ts';
 import { readUnit } from '../systemd/read-unit.ts';

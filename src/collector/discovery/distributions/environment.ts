@@ -1,7 +1,8 @@
 import type { DistributionId } from '../../../model/commands/distributions.ts';
 import { type Distribution, type Outcome, placeAt } from '../candidate.ts';
+import { namedPair } from '../client-pairs.ts';
 import { readEnvironment } from '../command-line.ts';
-import { certificateFiles, effectiveSettings, evaluateRead, namedPair } from '../evaluate-settings.ts';
+import { certificateFiles, effectiveSettings, evaluateRead } from '../evaluate-settings.ts';
 import type { HostFiles } from '../host-files.ts';
 import { endpointsFromList } from '../urls.ts';
 

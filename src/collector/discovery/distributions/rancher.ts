@@ -1,7 +1,8 @@
 import { distributions as rows } from '../../../model/commands/distributions.ts';
 import { type Distribution, notEtcd, type Outcome, type Place, unread } from '../candidate.ts';
+import { namedPair, pairAt } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { evaluateSettings, namedPair, pairAt, readEtcdConfigFile } from '../evaluate-settings.ts';
+import { evaluateSettings, readEtcdConfigFile } from '../evaluate-settings.ts';
 import { type HostFiles, isThere } from '../host-files.ts';
 import { readUnit } from '../systemd/read-unit.ts';
 import { endpointsFromList } from '../urls.ts';

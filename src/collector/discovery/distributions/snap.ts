@@ -1,7 +1,8 @@
 import { type DistributionId, distributions as rows } from '../../../model/commands/distributions.ts';
 import { type Distribution, notEtcd, placeAt } from '../candidate.ts';
+import { type ClientPair, pairAt } from '../client-pairs.ts';
 import { readFlags, splitWords } from '../command-line.ts';
-import { type ClientPair, effectiveSettings, evaluateRead, pairAt } from '../evaluate-settings.ts';
+import { effectiveSettings, evaluateRead } from '../evaluate-settings.ts';
 import { type HostFiles, isThere } from '../host-files.ts';
 
 /** Canonical Kubernetes: a file with the arguments of etcd, one per line. */

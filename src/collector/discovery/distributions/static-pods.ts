@@ -1,7 +1,8 @@
 import type { DistributionId } from '../../../model/commands/distributions.ts';
 import { absent, type Distribution, notEtcd, type Outcome, type Place, presentOf } from '../candidate.ts';
+import { namedPair, pairAt } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
-import { effectiveSettings, evaluateRead, evaluateSettings, namedPair, pairAt } from '../evaluate-settings.ts';
+import { effectiveSettings, evaluateRead, evaluateSettings } from '../evaluate-settings.ts';
 import { type HostFiles, isThere } from '../host-files.ts';
 import { ownerOf, withOwner } from '../process-owner.ts';
 import { fileSystemOf, processesOf } from '../processes.ts';

@@ -1,4 +1,4 @@
-import type { HostFiles } from '../host-files.ts';
+import { type HostFiles, isThere } from '../host-files.ts';
 import { matchingFiles } from '../matching-files.ts';
 import { commandWords } from './command-words.ts';
 import { readEnvironmentFile } from './environment-file.ts';
@@ -16,6 +16,8 @@ export type SystemdUnit = {
   readonly directory: string;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];
+  /** The first environment file that the unit cannot do without and that is not there, as it is written. */
+  readonly missing?: string | undefined;
   /** The first file that we may not read. */
   readonly denied?: string | undefined;
 };
@@ -41,9 +43,9 @@ export function readUnit(host: HostFiles, asked: string): SystemdUnit | undefine
     .flatMap((value) => unitWords(value, true))
     .flatMap(replaced)
     .flatMap(variableIn);
-  const files = valuesOf('EnvironmentFile')
-    .flatMap((value) => replaced(value.replace(/^-/, '')))
-    .flatMap((pattern) => matchingFiles(host, pattern));
+  const filesOf = (value: string) =>
+    [replaced(value.replace(/^-/, ''))].flat().flatMap((pattern) => matchingFiles(host, pattern));
+  const files = valuesOf('EnvironmentFile').flatMap(filesOf);
   const read = textsOf(files);
   const variables = [...given, ...read.map(({ text }) => readEnvironmentFile(text))];
   const environment = Object.assign({}, ...variables) as Record<string, string>;
@@ -54,6 +56,9 @@ export function readUnit(host: HostFiles, asked: string): SystemdUnit | undefine
     environment,
     directory: directory?.startsWith('/') ? directory : '/',
     environmentFiles: read.map(({ file }) => file),
+    missing: valuesOf('EnvironmentFile').find(
+      (value) => !value.startsWith('-') && !filesOf(value).some((file) => isThere(host, file)),
+    ),
     denied: denied[0],
   };
 }

@@ -1,0 +1,147 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { discover, whatToDo } from '../../../src/collector/discovery/discover.ts';
+import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
+import { savedTexts } from '../../lab/saved-as.ts';
+import { layOutProcess, write } from './lay-out.ts';
+
+let root = '';
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'etcdoc-units-'));
+});
+afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+const authority = await createAuthority();
+const client = await clientCertificate(authority);
+const unitFile = '/etc/systemd/system/etcd.service';
+
+function put(path: string, content: Buffer | string): void {
+  write(join(root, path), '');
+  writeFileSync(join(root, path), content);
+}
+
+const unit = (...lines: readonly string[]) => put(unitFile, `[Service]\n${lines.join('\n')}\n`);
+const found = () => discover({ hostRoot: root }).chosen?.found;
+const advice = () => whatToDo(discover({ hostRoot: root }).candidates).replaceAll(root, '');
+const listens = 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:12379\n';
+
+function certificates(directory: string, save: (text: string) => Buffer | string = String): void {
+  put(`${directory}/ca.crt`, save(authority.pem));
+  put(`${directory}/client.crt`, save(client.cert));
+  put(`${directory}/client.key`, save(client.key));
+}
+
+describe('what a unit names', () => {
+  test('a config file that is not there is said to be missing', () => {
+    unit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
+    expect(advice()).toContain(`${unitFile}, but the config file /etc/etcd/gone.yml is named, but not there`);
+  });
+
+  test.each(['/etc/etcd/gone.env', '/etc/etcd/*.env', '/etc/etcd/%H.env'])(
+    'without %s no address is guessed',
+    (file) => {
+      unit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
+      expect(advice()).toContain(`the environment file ${file} is named, but not there`);
+      unit(`EnvironmentFile=-${file}`, 'ExecStart=/usr/bin/etcd');
+      expect(found()?.endpoints).toEqual(['http://127.0.0.1:2379']);
+    },
+  );
+
+  test.each(['/etc/etcd/*.env', '/etc/etcd/%H.env', '-/etc/%p/m1.env'])('%s is read', (file) => {
+    put('/etc/hostname', 'm1\n');
+    put('/etc/etcd/m1.env', listens);
+    unit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
+    expect(found()?.endpoints).toEqual(['http://127.0.0.1:12379']);
+  });
+});
+
+describe('the files of a host', () => {
+  const secure =
+    'ETCD_LISTEN_CLIENT_URLS=https://127.0.0.1:12379\nETCD_TRUSTED_CA_FILE=/pki/ca.crt\nETCD_CERT_FILE=/pki/server.crt\n';
+
+  test.each(Object.entries(savedTexts))('are read from %s', (_, save) => {
+    put(unitFile, save('[Service]\nEnvironmentFile=/etc/etcd/env\nExecStart=/usr/bin/etcd \\\n --data-dir /data\n'));
+    put('/etc/etcd/env', save(secure));
+    certificates('/pki', save);
+    expect(found()).toMatchObject({
+      endpoints: ['https://127.0.0.1:12379'],
+      dataDir: join(root, 'data'),
+      tls: { cert: join(root, 'pki/client.crt') },
+    });
+  });
+
+  test('a client certificate that cannot be used is named with its cause', () => {
+    put('/etc/default/etcd', secure);
+    certificates('/pki');
+    put('/pki/client.crt', new X509Certificate(client.cert).raw);
+    expect(advice()).toContain('but /pki/client.crt is a certificate in DER form');
+  });
+
+  test('what the kernel writes is not decoded', () => {
+    layOutProcess(root, { pid: 7, words: ['etcd', '--data-dir=/a\rb', '--listen-client-urls=http://127.0.0.1:1'] });
+    expect(found()?.dataDir).toBe(join(root, 'a\rb'));
+  });
+});
+
+describe('a unit that runs a container', () => {
+  const run = (options: string, flags = '') =>
+    unit(`ExecStart=/usr/bin/docker run --rm --name etcd ${options} etcd:v3 etcd ${flags}`);
+
+  test.each([
+    '-v /data/etcd:/var/lib/etcd',
+    '-v/data/etcd/:/var/lib/etcd/:rw,Z',
+    '--volume=/data:/var/lib',
+    '-v /other:/var -it --volume /data/etcd:/var/lib/etcd',
+    '--mount type=bind,source=/data/etcd,target=/var/lib/etcd',
+  ])('has its data on the host: %s', (mount) => {
+    run(`--net=host ${mount}`, '--data-dir /var/lib/etcd');
+    expect(found()?.dataDir).toBe(join(root, 'data/etcd'));
+  });
+
+  test('a directory that is not mounted, or a volume that is not found, is no directory of the host', () => {
+    for (const mount of ['', '-v data:/var/lib/etcd']) {
+      run(`--network host ${mount}`, '--data-dir /var/lib/etcd');
+      expect(found()).toEqual({ endpoints: ['http://127.0.0.1:2379'], metricsUrls: [], tls: {}, certificateFiles: [] });
+    }
+    mkdirSync(join(root, 'var/lib/docker/volumes/data/_data'), { recursive: true });
+    expect(found()?.dataDir).toBe(join(root, 'var/lib/docker/volumes/data/_data'));
+  });
+
+  test('its config file and certificates are those of the mounts', () => {
+    certificates('/srv/etcd');
+    const security = 'client-transport-security: { trusted-ca-file: /c/ca.crt, cert-file: /c/server.crt }';
+    put('/srv/etcd/etcd.yml', `listen-client-urls: https://0.0.0.0:2379\n${security}\n`);
+    run('-p 2379:2379 -v /srv/etcd:/c:ro', '--config-file /c/etcd.yml');
+    expect(found()?.tls).toMatchObject({ ca: join(root, 'srv/etcd/ca.crt'), key: join(root, 'srv/etcd/client.key') });
+    run('-p 2379:2379', '--config-file /c/etcd.yml');
+    expect(advice()).toContain('the config file container:/c/etcd.yml is named, but not there');
+  });
+
+  test.each([
+    ['-p 12379:2379', 'http://127.0.0.1:12379'],
+    ['-p 2380:2380 --publish=10.0.0.1:2379:2379/tcp', 'http://10.0.0.1:2379'],
+    ['-p 12378-12380:2378-2380', 'http://127.0.0.1:12379'],
+    ['-p 2380:2380', 'http://etcd.example:2379'],
+  ])('is reached where its port is published: %s', (ports, endpoint) => {
+    run(ports, '--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://etcd.example:2379');
+    expect(found()?.endpoints).toEqual([endpoint]);
+  });
+
+  test('only the variables that are handed in count', () => {
+    put('/etc/etcd/env', listens);
+    const endpointWith = (options: string) => {
+      unit(
+        'Environment=ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:3',
+        `ExecStart=/bin/podman run --net host ${options} etcd`,
+      );
+      return found()?.endpoints.join();
+    };
+    expect(endpointWith('')).toBe('http://127.0.0.1:2379');
+    expect(endpointWith('-e ETCD_LISTEN_CLIENT_URLS')).toBe('http://127.0.0.1:3');
+    expect(endpointWith('--env-file /etc/etcd/env')).toBe('http://127.0.0.1:12379');
+    expect(endpointWith('--env ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:4')).toBe('http://127.0.0.1:4');
+  });
+});
