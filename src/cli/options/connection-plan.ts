@@ -1,6 +1,7 @@
 import type { Connection, TlsFiles } from '../../collector/wire/connection.ts';
 import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
+import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
 import { UsageError } from '../../text/errors.ts';
 import { commandReach } from './command-reach.ts';
 import type { Discovered } from './discovery.ts';
@@ -46,7 +47,10 @@ export function planConnection(
     hostRoot: settings.hostRoot?.value,
     ...placeOf(settings, discovered),
     distribution: discovered?.distribution,
-    reach: commandReach(settings, discovered, { endpoints, tls, configFile }),
+    reach: {
+      ...commandReach(settings, discovered, { endpoints, tls, configFile }),
+      ...(notForEtcdctl(tls).length > 0 && { isNotForEtcdctl: true }),
+    },
     srv,
     tls,
     certificateFiles: certificateFilesOf(tls, discovered),
@@ -86,6 +90,9 @@ function tlsOf(settings: GivenConnection, discovered: Discovered | undefined): T
     ca: settings.cacert?.value ?? found?.ca,
     cert: settings.cert?.value ?? pair?.cert,
     key: settings.key?.value ?? pair?.key,
+    caFrom: settings.cacert?.from,
+    certFrom: settings.cert?.from,
+    keyFrom: settings.key?.from,
     insecureSkipVerify: settingValue(settings, 'insecureSkipTlsVerify'),
   };
 }
@@ -100,7 +107,8 @@ function daemonsOf(settings: GivenConnection): Connection['daemons'] {
   const { daemonCacert, daemonTokenFile } = settings;
   for (const file of [daemonCacert, daemonTokenFile]) if (file !== undefined) checkReadable(file);
   const port = settingValue(settings, 'daemonPort');
-  return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value };
+  const from = { caFrom: daemonCacert?.from, tokenFrom: daemonTokenFile?.from };
+  return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value, ...from };
 }
 
 /** Those in use, then those that were found beside them. */

@@ -56,6 +56,9 @@ export function readServeSettings(
     tlsCertFile: settingValue(given, 'tlsCertFile'),
     tlsKeyFile: settingValue(given, 'tlsKeyFile'),
     tokenFile: settingValue(given, 'tokenFile'),
+    certFrom: given.tlsCertFile?.from,
+    keyFrom: given.tlsKeyFile?.from,
+    tokenFrom: given.tokenFile?.from,
     peers: settingValue(given, 'peers'),
   };
 }

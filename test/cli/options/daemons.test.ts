@@ -24,7 +24,13 @@ test('the daemons are asked on their own port unless another is given, or none',
 });
 
 test('a CA and a token go with it', () => {
-  expect(daemons({ daemonCacert: token, daemonTokenFile: token })).toEqual({ port: 8080, ca: token, tokenFile: token });
+  expect(daemons({ daemonCacert: token, daemonTokenFile: token })).toEqual({
+    port: 8080,
+    ca: token,
+    tokenFile: token,
+    caFrom: '--daemon-cacert',
+    tokenFrom: '--daemon-token-file',
+  });
 });
 
 test.each([

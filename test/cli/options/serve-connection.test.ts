@@ -20,11 +20,17 @@ test('the daemons on other hosts are asked with the settings of this one, unless
   expect(await daemons({ listen: ':9443', tokenFile: token, daemonPort: '9000', daemonTokenFile: other })).toEqual({
     port: 9000,
     tokenFile: other,
+    tokenFrom: '--daemon-token-file',
   });
   expect(await daemons({ listen: ':9443', daemonPort: '8080' })).toEqual({ port: 8080 });
   const secured = { tlsCertFile: other, tlsKeyFile: other, tokenFile: token };
   expect(await daemons(secured)).toEqual({ port: 8080 });
-  expect(await daemons({ ...secured, daemonCacert: other })).toEqual({ port: 8080, ca: other, tokenFile: token });
+  expect(await daemons({ ...secured, daemonCacert: other })).toEqual({
+    port: 8080,
+    ca: other,
+    caFrom: '--daemon-cacert',
+    tokenFile: token,
+  });
   expect(await daemons({ daemonPort: '0' })).toBeUndefined();
 });
 
