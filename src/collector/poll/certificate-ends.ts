@@ -1,5 +1,5 @@
 import type { CertificateSample } from '../../model/sample/sample.ts';
-import { readCertificates } from '../../system/pem/pem-files.ts';
+import { readCertificates, readTrusted, type Trusted } from '../../system/pem/pem-files.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
 import { openHost } from '../discovery/host-files.ts';
@@ -61,8 +61,8 @@ function endsIn({ what, path }: CertificateFile): { readonly ends: readonly numb
   if (read.state !== 'text')
     return { ends: [], problem: `${path} ${read.state === 'unusable' ? read.reason : refusals[read.state]}` };
   try {
-    const { all } = readCertificates({ path }, what.endsWith('CA') ? 'ca' : 'cert');
-    return { ends: all.map(({ validTo }) => Date.parse(validTo)) };
+    const { all, leftOut }: Trusted = what.endsWith('CA') ? readTrusted({ path }) : readCertificates({ path }, 'cert');
+    return { ends: all.map(({ validTo }) => Date.parse(validTo)), ...(leftOut && { problem: leftOut }) };
   } catch (error) {
     return { ends: [], problem: errorMessage(error) };
   }

@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import { namedFile } from '../../system/named-file.ts';
-import { readCertificates, readKeyPair } from '../../system/pem/pem-files.ts';
+import { readCertificates, readKeyPair, readTrusted, type Trusted } from '../../system/pem/pem-files.ts';
 import { secureContext } from '../../system/pem/secure-context.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -14,6 +14,8 @@ export type TlsMaterial = {
   /** Undefined when no file is named: then Node's own CAs count, and there is no client certificate. */
   readonly context: SecureContext | undefined;
   readonly ownCertificate: X509Certificate | undefined;
+  /** Whether no block of the CA's file had to be left out. */
+  readonly isWhole: boolean;
 };
 
 /** The TLS files, read again when they change on disk. The last good ones stay in use while the new ones cannot be used. */
@@ -25,9 +27,12 @@ export function openTlsStore(files: TlsFiles): TlsStore {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
     throw new EtcdError('tls', `a client ${present} is given without its ${missing}: --cert and --key go together`);
   }
+  let wasWhole = false;
   const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
     try {
-      return materialOf(files, isFirst ? files : {});
+      const material = materialOf(files, isFirst ? files : {}, wasWhole);
+      wasWhole = material.isWhole;
+      return material;
     } catch (error) {
       throw new EtcdError('tls', errorMessage(error), { cause: error });
     }
@@ -41,10 +46,16 @@ export function openTlsStore(files: TlsFiles): TlsStore {
   };
 }
 
-function materialOf(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>): TlsMaterial {
+/** `wasWhole`: a bundle that was whole and is no more may be half written. */
+function materialOf(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>, wasWhole: boolean): TlsMaterial {
   const [ca, cert, key] = [namedFile(files.ca, caFrom), namedFile(files.cert, certFrom), namedFile(files.key, keyFrom)];
-  const trusted = ca && readCertificates(ca).pem;
+  const trusted: Trusted | undefined = ca && (wasWhole ? readCertificates(ca) : readTrusted(ca));
   const pair = cert && key && readKeyPair(cert, key);
   const named = cert ?? ca;
-  return { files, context: named && secureContext({ ca: trusted, ...pair }, named), ownCertificate: pair?.own };
+  return {
+    files,
+    context: named && secureContext({ ca: trusted?.pem, ...pair }, named),
+    ownCertificate: pair?.own,
+    isWhole: trusted?.leftOut === undefined,
+  };
 }

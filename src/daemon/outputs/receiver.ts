@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type HttpAnswer, requestOnce } from '../../system/http-request.ts';
-import { readCertificates } from '../../system/pem/pem-files.ts';
+import { readTrusted } from '../../system/pem/pem-files.ts';
 import { readSecret } from '../../system/secret-file.ts';
 import { clean } from '../../text/clean.ts';
 import { asUsage, errorMessage } from '../../text/errors.ts';
@@ -50,7 +50,7 @@ export function checkReceiver(key: string, receiver: Receiver): void {
     const path = receiver[name];
     if (path === undefined) continue;
     const file = { path, from: `serve.${key}.${name}` };
-    if (name === 'ca_file') asUsage(() => readCertificates(file));
+    if (name === 'ca_file') asUsage(() => readTrusted(file));
     else asUsage(() => readSecret(file, name === 'password_file' ? 'password' : 'token'));
   }
 }
@@ -64,10 +64,12 @@ export async function postTo(
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
-    const ca = receiver.ca_file === undefined ? undefined : readCertificates({ path: receiver.ca_file }).pem;
+    const ca = receiver.ca_file === undefined ? undefined : readTrusted({ path: receiver.ca_file });
     const { header, secrets } = identity(receiver);
     const headers = { 'user-agent': agent, ...(header !== undefined && { authorization: header }) };
-    return await post({ url, ...content, headers, ca, secrets }, signal);
+    const result = await post({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
+    const mayLackCa = result.kind === 'later' && ca?.leftOut !== undefined;
+    return mayLackCa ? { ...result, why: clean(`${result.why}; ${ca.leftOut}`) } : result;
   } catch (error) {
     // A file that is just being replaced: the next attempt reads it again.
     return { kind: 'later', why: clean(errorMessage(error)) };

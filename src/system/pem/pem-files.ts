@@ -16,6 +16,37 @@ export function readCertificates(file: NamedFile, role: 'ca' | 'cert' = 'ca'): C
   return { pem: blocks.map(pemText).join(''), all };
 }
 
+/** The CAs to trust; `leftOut` says which block of their bundle is damaged. */
+export type Trusted = Certificates & { readonly leftOut?: string | undefined };
+
+/** Reads CAs to trust them. etcdctl goes on with the sound ones of a damaged bundle, and so does this. */
+export function readTrusted(file: NamedFile): Trusted {
+  try {
+    return readCertificates(file);
+  } catch (error) {
+    const sound = pemBlocks(decodeText(bytesIn(file))).filter((block) => isSound(file, block));
+    if (sound.length === 0) throw error;
+    const pems = sound.map(pemText);
+    return {
+      pem: pems.join(''),
+      all: pems.map((pem) => new X509Certificate(pem)),
+      leftOut: `${(error as Error).message} (the others in it are used)`,
+    };
+  }
+}
+
+function isSound(file: NamedFile, block: PemBlock): boolean {
+  try {
+    return (
+      isCertificate(block) &&
+      block.fault === undefined &&
+      Boolean(parsed(file, block, (pem) => new X509Certificate(pem)))
+    );
+  } catch {
+    return false;
+  }
+}
+
 /** A certificate with its chain and its key, as plain PEM; `own` is the first certificate. */
 export type KeyPair = { readonly cert: string; readonly key: string; readonly own: X509Certificate };
 

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
+import { unreadCertificates } from '../../../src/collector/poll/certificate-ends.ts';
 import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
 import { notForEtcdctl } from '../../../src/system/pem/for-etcdctl.ts';
-import { readCertificates, readKeyPair } from '../../../src/system/pem/pem-files.ts';
+import { readCertificates, readKeyPair, readTrusted } from '../../../src/system/pem/pem-files.ts';
 import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
 import { pastedPem } from './pasted.ts';
 
@@ -146,6 +147,20 @@ describe('the wrong file is named, with its cause', () => {
     file('taken-ca.pem', '');
     expect(() => readCertificates(file('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
   });
+});
+
+test('the sound CAs of a damaged bundle are used, and that is said; a whole bundle stays while its file is half written', () => {
+  const { path } = file('ca', ca + otherCa.slice(0, 200));
+  const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
+  expect(readTrusted({ path }).pem).toBe(ca);
+  expect(unreadCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
+    /is damaged: .* it is cut off: .*others in it are used/,
+  );
+  file('ca', ca + otherCa);
+  expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
+  file('ca', ca + otherCa.slice(0, 300));
+  expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the last good ones stay')]);
+  expect(() => readTrusted(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 
 test('whatever is cut out of a bundle or put into it, no certificate is dropped without a word', () => {
