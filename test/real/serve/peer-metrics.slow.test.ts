@@ -125,7 +125,8 @@ test('top on one host shows the disks of all three by their daemons, and says so
   if (second === undefined) throw new Error('no second daemon');
   await endChild(second);
   const without = await until('cp-2 without metrics', (members) =>
-    members.some(({ name, source }) => name === 'cp-2' && source === 'api-only'),
+    // The first request may still meet the connection that has just ended.
+    members.some(({ name, source, error }) => name === 'cp-2' && source === 'api-only' && /refused/.test(`${error}`)),
   );
   const blind = without.find(({ name }) => name === 'cp-2');
   expect(blind?.metricsFrom).toBeNull();
