@@ -1,31 +1,62 @@
-import { linesOf } from '../../../system/input/lines.ts';
-import { readLine, timeOf } from '../line.ts';
-import { isCutOff, longestLine } from '../lines.ts';
+import { copyOf } from './around.ts';
+import { createLayout, type TextReader } from './layout.ts';
 import type { LogEntry } from './log-entry.ts';
+import { programOf } from './programs.ts';
+import { createSettler } from './settle.ts';
+import { createTimes, type LogOrigin } from './times.ts';
+import { createUnwrapper } from './unwrap.ts';
 
-/** What is known of a log beside its text. */
-export type LogOrigin = {
-  /** When it was last written, wall ms. */
-  readonly changedAt?: number | undefined;
-  /** Whether this host wrote it, so that a time without a zone may be in the zone of this host. */
-  readonly isOfHost: boolean;
-};
+export type { LogOrigin };
 
-/** Gives each line of one log to `take`, in the order of the text. Returns what it had to fill in, such as a year, in sentences. */
+/**
+ * Gives each line of one log to `take`, in the order of the text; when the text fails, all up to there. Returns what it had to fill in, such as a
+ * year, in sentences.
+ */
 export async function readEntries(
   text: AsyncIterable<string>,
-  _origin: LogOrigin,
+  origin: LogOrigin,
   take: (entry: LogEntry) => void,
 ): Promise<readonly string[]> {
-  let lineNumber = 0;
-  for await (const { texts } of linesOf(text, longestLine))
-    for (const one of texts) {
-      lineNumber += 1;
-      const line = readLine(one);
-      const [, program, said = one] = /\s([\w.-]+)(?:\[\d+\])?: (.*)$/.exec(one) ?? [];
-      if (line !== undefined) take({ kind: 'etcd', line });
-      else if (isCutOff(one)) take({ kind: 'unread', why: 'cut', lineNumber });
-      else take({ kind: 'other', text: said, program, at: timeOf(one) });
-    }
-  return [];
+  const reader = createEntryReader(origin, take);
+  try {
+    for await (const piece of text) reader.write(piece);
+  } finally {
+    reader.end();
+  }
+  return reader.notes();
+}
+
+/** The same for one who has the pieces at hand. A text is parted into records, they are unwrapped, and what is inside is settled. */
+export function createEntryReader(
+  origin: LogOrigin,
+  take: (entry: LogEntry) => void,
+): TextReader & { readonly notes: () => readonly string[] } {
+  const times = createTimes(origin);
+  const names = { programOf: remembered(programOf), sourceOf: remembered((name) => name) };
+  const settler = createSettler(times, names, take);
+  const layout = createLayout(createUnwrapper(names.programOf, settler.add));
+  return {
+    write: layout.write,
+    end() {
+      layout.end();
+      settler.end();
+    },
+    notes: times.notes,
+  };
+}
+
+const mostNames = 1000;
+
+/** A log has few names and many lines. */
+function remembered<Value>(make: (name: string) => Value): (name: string) => Value {
+  const known = new Map<string, Value>();
+  return (name) => {
+    const found = known.get(name);
+    if (found !== undefined) return found;
+    if (known.size >= mostNames) known.clear();
+    const copy = copyOf(name);
+    const value = make(copy);
+    known.set(copy, value);
+    return value;
+  };
 }

@@ -1,0 +1,171 @@
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { longestLine } from '../../../../src/diagnostics/server-log/parse/around.ts';
+import { createEntryReader, readEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
+import { entriesOf, etcdLines, gistOf, iso, older, olderMessage, read, slow } from './entries.ts';
+
+const apply = `{"level":"warn","ts":"${iso}","caller":"txn/util.go:93","msg":"apply request took too long","took":"150ms","request":"put:<key:\\"/a b\\" > {x} ","detail":{"read_only":true},"size":12345}`;
+const prefixes = fc.constantFrom('', 'Dec 22 07:19:19 cp-1 etcd[8]: ', `${iso} stderr F `, '[pod/etcd-cp-1/etcd] ');
+const seeded = { seed: 1, numRuns: 600 };
+
+describe('lines that a terminal has wrapped', () => {
+  const wrap = (line: string, width: number) => line.match(new RegExp(`.{1,${width}}`, 'g')) ?? [];
+
+  test('are joined at any width', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 40, max: 220 }), prefixes, (width, prefix) => {
+        const lines = [apply, older, slow, older, apply].map((line) => prefix + line);
+        expect(entriesOf(...lines.flatMap((line) => wrap(line, width)))).toEqual(entriesOf(...lines));
+      }),
+      seeded,
+    );
+  });
+
+  test('get back the space that copying has dropped', () => {
+    const rows = [apply, apply].flatMap((line) => wrap(line, apply.indexOf(' request') + 1));
+    expect(etcdLines(...rows.map((row) => row.trimEnd()))).toEqual(etcdLines(apply, apply));
+  });
+
+  test('do not take in a line of another program', () =>
+    expect(gistOf(entriesOf(older, 'backup: no space left on device'))).toEqual([`warning: ${olderMessage}`]));
+});
+
+describe('a line that is cut off', () => {
+  const marks = fc.constantFrom('>', '...', '…', '$');
+
+  test('is never lost, and has no value that is cut', () => {
+    const [whole] = etcdLines(apply);
+    fc.assert(
+      fc.property(
+        fc.integer({ min: 9, max: apply.length - 1 }),
+        fc.oneof(marks, fc.constant('')),
+        prefixes,
+        (length, mark, prefix) => {
+          const cut = prefix + apply.slice(0, length) + mark;
+          const entries = entriesOf(cut, cut, prefix + slow);
+          expect(entries).toHaveLength(3);
+          const [first] = entries;
+          if (length < apply.indexOf(',"took"')) expect(first).toMatchObject({ kind: 'unread', lineNumber: 1 });
+          else expect(first).toMatchObject({ kind: 'etcd', isCut: true, line: { message: whole?.message } });
+          if (first?.kind === 'etcd') expect(whole?.fields).toMatchObject(first.line.fields);
+        },
+      ),
+      seeded,
+    );
+  });
+
+  test('is never lost in the older form, and has no duration that is cut', () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 28, max: older.length - 1 }), marks, prefixes, (length, mark, prefix) => {
+        const [gist, ...more] = gistOf(entriesOf(prefix + older.slice(0, length) + mark));
+        expect(more).toEqual([]);
+        expect(gist).toMatch(/^unread|^cut .*(?:[a-z]|\(150ms\))$/);
+        expect(gist).not.toMatch(/\(\d*m?s?$/);
+      }),
+      seeded,
+    );
+  });
+
+  test.each([
+    [older.slice(0, older.indexOf('s) to')), `cut warning: ${olderMessage.replace(/ \(.*/, '')}`],
+    [older.slice(0, 90), 'unread: cut'],
+    [`${slow.slice(0, 70)}>`, 'unread: pager'],
+    [`${slow.slice(0, 108)}…s"}`, 'cut warning: slow fdatasync'],
+    [JSON.stringify({ log: slow }).slice(0, 135), 'cut warning: slow fdatasync'],
+    [JSON.stringify(JSON.parse(slow), null, 2).slice(0, 130), 'cut warning: slow fdatasync'],
+    ['2026-12-22 07:19:19.631000 I | rafthttp: stopping peer aa4f...', 'info: rafthttp: stopping peer aa4f...'],
+    [slow.replaceAll('"', '&quot;'), 'unread: form'],
+    [slow.replaceAll('"', '“'), 'unread: form'],
+    [`level=warn ts=${iso} caller=wal/wal.go:808 msg="slow fdatasync"`, 'unread: form'],
+    ['{"SYSLOG_IDENTIFIER":"etcd","MESSAGE":null}', 'unread: too-long'],
+  ])('%s', (text, gist) => expect(gistOf(entriesOf(text, slow))).toEqual([gist, 'warning: slow fdatasync']));
+
+  test('as its last part is lost does not take in the next line', () =>
+    expect(gistOf(entriesOf(`${iso} stderr P ${slow.slice(0, 110)}`, `${iso} stderr F ${slow}`))).toEqual([
+      'cut warning: slow fdatasync',
+      'warning: slow fdatasync',
+    ]));
+
+  test('at its beginning is harmless as the first one', () => {
+    for (let from = slow.indexOf('":'); from < slow.length; from++)
+      expect(gistOf(entriesOf(slow.slice(from), slow))).toEqual(['warning: slow fdatasync']);
+  });
+
+  test('is not named when another program wrote it', () =>
+    expect(gistOf(entriesOf('Dec 22 07:19:19 cp-1 shop[1]: {"level":"warn","ts":"2026>'))).toEqual([]));
+});
+
+describe('a long line', () => {
+  const long = (length: number) => slow.replace('"took"', `"stacktrace":"${'a'.repeat(length)}","took"`);
+  const inParts = (line: string) =>
+    (line.match(/.{1,16384}/g) ?? [])
+      .map((part, at, all) => `${iso} stderr ${at < all.length - 1 ? 'P' : 'F'} ${part}`)
+      .join('\n');
+
+  test.each([
+    ['whole', (line: string) => line],
+    ['behind a prefix', (line: string) => `${iso} ${line}`],
+    ['in parts', inParts],
+  ])('is read up to a limit, %s', (_, wrap) => {
+    expect(gistOf(entriesOf(wrap(long(2_000_000)), wrap(long(longestLine)), wrap(slow)))).toEqual([
+      'warning: slow fdatasync',
+      'unread: too-long',
+      'warning: slow fdatasync',
+    ]);
+  });
+
+  test('that is a list is read while it comes', () => {
+    let count = 0;
+    const reader = createEntryReader({ isOfHost: false }, ({ kind }) => (count += kind === 'etcd' ? 1 : 0));
+    reader.write('{"hits":{"hits":[');
+    for (let piece = 0; piece < 400; piece++) reader.write(`{"_source":${slow}},`.repeat(100));
+    expect(count).toBeGreaterThan(37_000);
+    reader.end();
+    expect(count).toBe(40_000);
+  });
+});
+
+test('what was read before the text fails counts', async () => {
+  async function* failing() {
+    yield `${slow}\n`;
+    throw new Error('cut off');
+  }
+  const kinds: string[] = [];
+  await expect(readEntries(failing(), { isOfHost: false }, ({ kind }) => kinds.push(kind))).rejects.toThrow('cut off');
+  expect(kinds).toEqual(['etcd']);
+});
+
+test.each([
+  ...[
+    '{',
+    '[',
+    '{"a":',
+    '{"a":1}',
+    '"',
+    '\\',
+    ' ',
+    'a ',
+    '1:',
+    '{"level":',
+    '{"level":"}',
+    'msg="',
+    '\tinfo\t',
+    ' etcd: ',
+  ],
+  ...['value:\\', '\x1b[', '> ', `${iso} `, '"hits":[{', '{\n', 'a\n', '"a"=>'],
+])('no text takes long: %j again and again', (part) => {
+  const started = process.cpuUsage().user;
+  const text = part.repeat((part.includes('\n') ? 5000 : 100_000) / part.length);
+  for (const before of [
+    '',
+    '{"',
+    '[',
+    older,
+    `${iso}\twarn\t`,
+    'Dec 22 07:19:19 cp-1 etcd[8]: ',
+    'log,a\n"',
+    'panic: ',
+  ])
+    read(before + text);
+  expect(process.cpuUsage().user - started).toBeLessThan(3_000_000);
+});

@@ -1,0 +1,41 @@
+import type { LogLine } from '../../../../src/diagnostics/server-log/line.ts';
+import type { LogEntry } from '../../../../src/diagnostics/server-log/parse/log-entry.ts';
+import { createEntryReader, type LogOrigin } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
+
+const named: LogOrigin = { isOfHost: false, changedAt: Date.parse('2026-12-24T00:00:00Z') };
+
+/** What is read of a log that comes whole, or in these pieces. */
+export function read(
+  text: string | readonly string[],
+  origin = named,
+): { entries: LogEntry[]; notes: readonly string[] } {
+  const entries: LogEntry[] = [];
+  const reader = createEntryReader(origin, (entry) => entries.push(entry));
+  for (const piece of [text].flat()) reader.write(piece);
+  reader.end();
+  return { entries, notes: reader.notes() };
+}
+
+export const entriesOf = (...lines: readonly string[]): LogEntry[] => read(`${lines.join('\n')}\n`).entries;
+
+/** The lines of etcd among these. */
+export const etcdLines = (...lines: readonly string[]): LogLine[] =>
+  entriesOf(...lines).flatMap((entry) => (entry.kind === 'etcd' ? entry.line : []));
+
+/** All but the lines of other programs, each in a few words. */
+export const gistOf = (entries: readonly LogEntry[]): string[] =>
+  entries.flatMap((entry) => {
+    if (entry.kind === 'other') return [];
+    return entry.kind === 'unread'
+      ? `unread: ${entry.why}`
+      : `${entry.isCut ? 'cut ' : ''}${entry.line.level}: ${entry.line.message}`;
+  });
+
+export const iso = '2026-12-22T07:19:19.631Z';
+export const at = Date.parse(iso);
+export const slow = `{"level":"warn","ts":"${iso}","caller":"wal/wal.go:808","msg":"slow fdatasync","took":"1.300960047s","expected-duration":"1s"}`;
+export const olderMessage =
+  'etcdserver: read-only range request "key:\\"/registry/health\\" " with result "size:4" took too long (150ms) to execute';
+export const older = `2026-12-22 07:19:19.631000 W | ${olderMessage}`;
+export const panic = 'panic: tocommit(11) is out of range [lastIndex(9)]';
+export const trace = ['', 'goroutine 99 [running]:', 'go.etcd.io/bbolt.(*DB).freepages.func2()', '\t/go/db.go:1 +0x1'];

@@ -1,0 +1,131 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { decodeText } from '../../../../src/system/input/text.ts';
+import { at, entriesOf, etcdLines, gistOf, iso, olderMessage, panic, read, slow, trace } from './entries.ts';
+
+const inJournal = (tag: string, ...lines: readonly string[]) =>
+  lines.map((line) => `${at / 1000} cp-1 ${tag}: ${line}`);
+const usage = ['Usage:', '', '  etcd [flags]', '    Start an etcd server.', 'Member:', "  --name 'default'"];
+const flag = 'flag provided but not defined: -enable-v2';
+
+describe('one crash is one line', () => {
+  const loggedPanic = `{"level":"panic","ts":"${iso}","caller":"backend/backend.go:1","msg":"failed to open database"}`;
+
+  test.each([
+    [
+      [loggedPanic, 'panic: failed to open database', '\tpanic: runtime error: nil', ...trace],
+      'failed to open database',
+    ],
+    [
+      ['2026-12-22 07:19:19.631000 C | raft: tocommit(9) is out', 'panic: tocommit(9) is out'],
+      'raft: tocommit(9) is out',
+    ],
+    [['panic: a b [recovered]', 'panic: a b', '[signal SIGSEGV: segmentation violation]'], 'panic: a b [recovered]'],
+    [
+      ['unexpected fault address 0x7f', 'fatal error: fault', '[signal SIGBUS: bus error code=0x2]'],
+      'fatal error: fault',
+    ],
+    [
+      ['runtime: out of memory: cannot allocate 8-byte block', 'fatal error: out of memory'],
+      'fatal error: out of memory',
+    ],
+    [['SIGILL: illegal instruction', 'PC=0x4 m=0 sigcode=2', ...trace, 'rax    0x0'], 'SIGILL: illegal instruction'],
+    [[flag, ...usage], flag],
+    [
+      ['invalid value "x" for flag -snapshot-count: parse error', ...usage],
+      'invalid value "x" for flag -snapshot-count: parse error',
+    ],
+  ])('%j', (lines, message) => {
+    for (const all of [
+      lines,
+      inJournal('etcd[8]', ...lines),
+      inJournal('etcd[8]', ...lines).toReversed(),
+      inJournal('k3s[8]', ...lines),
+    ])
+      expect(gistOf(entriesOf(...all))).toEqual([`fatal: ${message}`]);
+  });
+
+  test('and the next crash is another one', () => {
+    expect(etcdLines(flag, ...usage, flag, ...usage, panic, ...trace, panic, ...trace)).toHaveLength(4);
+    expect(etcdLines(...[1, 2].flatMap(() => [loggedPanic, 'panic: failed to open database']))).toHaveLength(2);
+  });
+});
+
+test('a program whose name says nothing is etcd when its usage text or its stack says so', () => {
+  expect(etcdLines(...inJournal('bash[8]', flag, ...usage))).toHaveLength(1);
+  expect(etcdLines(...inJournal('bash[8]', panic, 'go.etcd.io/etcd/server/v3/etcdmain.Main()'))).toHaveLength(1);
+  expect(etcdLines(...inJournal('bash[8]', panic, 'go.etcd.io/etcd/client/v3.New()'))).toEqual([]);
+  expect(etcdLines(...inJournal('bash[8]', slow), ...inJournal('bash[9]', panic))).toHaveLength(1);
+});
+
+test('of the containers that dockerd writes for, only etcd counts', () => {
+  const shop = `{"level":"error","ts":"${iso}","caller":"cart/cart.go:8","msg":"no"}`;
+  expect(gistOf(entriesOf(...inJournal('dockerd[8]', slow, shop)))).toEqual(['warning: slow fdatasync']);
+});
+
+test.each(['etcd[8]', 'etcd2[8]', 'etcd'])('old releases write the message alone to the journal of %s', (tag) =>
+  expect(etcdLines(...inJournal(tag, olderMessage))).toEqual([
+    { at, level: 'unknown', message: olderMessage, fields: {} },
+  ]),
+);
+
+test.each([
+  ['k3s[8]', `{"level":"warn","ts":"${iso}","logger":"etcd-client","msg":"retrying of unary invoker failed"}`],
+  ['k3s[8]', `time="${iso}" level=info msg="Starting k3s v1.31.1"`],
+  ['k3s[8]', 'I1222 07:19:19.631000 8 trace.go:236] Trace[1]: "List" url:/api (total time: 1s):'],
+  ['k3s[8]', 'E1222 07:19:19.631000 8 runtime.go:79] Observed a panic: etcd: no space left on device'],
+  ['k3s[8]', '{"ts":1797923959.631,"caller":"a/b.go:1","msg":"a line of klog","v":0}'],
+  ['systemd-journald[8]', 'Suppressed 43120 messages from etcd.service'],
+  ['backup[8]', 'fetching snapshot from etcd: panic: no space left on device'],
+])('a line of %s stays whole: %s', (tag, text) =>
+  expect(entriesOf(...inJournal(tag, text))).toEqual([
+    { kind: 'other', text, program: tag.slice(0, -3), source: 'cp-1', at },
+  ]),
+);
+
+test.each([
+  '{"time":"2026-12-01T10:00:04Z","message":"fetching snapshot from etcd: no space left on device"}',
+  '{"time":"2026-12-01T10:00:04Z","level":"ERROR","msg":"no space left on device"}',
+  '{"level":"error","ts":1797923959.7,"caller":"cart/cart.go:8","msg":"no space left on device"}',
+  'we have recovered from a panic: nothing is lost',
+])('without any name it is no line of etcd: %s', (text) => expect(entriesOf(text)).toMatchObject([{ kind: 'other' }]));
+
+test('no value of a key is kept, which old releases wrote out', () => {
+  const request = 'put:<key:\\"a\\" value:\\"secret \\\\\\" took too long\\" > ';
+  const line = `2026-12-22 07:19:19.631000 W | etcdserver: request "${request}" with result "size:4" took too long (1s) to execute`;
+  const lines = etcdLines(line, JSON.stringify({ level: 'warn', msg: 'a', request }));
+  expect(JSON.stringify(lines)).not.toContain('secret');
+  expect(lines.map(({ message }) => message)).toEqual([expect.stringContaining('took too long (1s)'), 'a']);
+});
+
+describe('the files that were misread', () => {
+  const gistsIn = (name: string) =>
+    gistOf(read(decodeText(readFileSync(join(import.meta.dirname, `../../../fixtures/files/${name}.log`)))).entries);
+
+  test.each([
+    ['01-crash-plain', 'info info fatal', ['01-crash-kubectl-prefix', '01-crash-kubectl-timestamps']],
+    ['01-oom-killed-journal', 'info info', []],
+    ['01-removed-flag-journal', 'fatal', []],
+    ['01-restart-loop', 'info '.repeat(16).trim(), []],
+    ['02-journal-lines-cut-by-pager', `${'cut warning '.repeat(40)}info`, []],
+    ['03-text-log-lf', 'info warning warning warning info', ['03-text-log-crlf', '09-journal-prefix-of-other-year']],
+    [
+      '04-json',
+      'info warning warning info',
+      [
+        '02-terminal-wrapped',
+        '04-json-utf16',
+        '05-fluent-bit',
+        '05-journalctl-o-json',
+        '05-keys-in-other-order',
+        '05-loki-export',
+      ],
+    ],
+    ['06-syslog-with-other-program', 'info info', []],
+  ])('%s', (name, levels, alike) => {
+    const gists = gistsIn(name);
+    expect(gists.map((gist) => gist.split(':')[0]).join(' ')).toBe(levels);
+    for (const other of alike) expect(gistsIn(other)).toEqual(gists);
+  });
+});
