@@ -75,6 +75,7 @@ const colours = /(?:\x1b|#033)\[[\d;?]{0,40}[A-Za-z]/g;
 
 /** Without colours, and with plain spaces for those that a wiki makes. */
 export function plainText(text: string): string {
-  const bare = text.includes('\x1b') || text.includes('#033[') ? text.replace(colours, '') : text;
+  const bare =
+    text.includes('\x1b') || (text.includes('#') && text.includes('#033[')) ? text.replace(colours, '') : text;
   return bare.includes('\u00a0') ? bare.replaceAll('\u00a0', ' ') : bare;
 }

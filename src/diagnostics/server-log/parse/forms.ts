@@ -22,11 +22,11 @@ export type Said = {
 
 const levels = new Map<string, LogLine['level']>([
   // The letters are of the older form: debug, trace, information, notice, warning, error, critical.
-  ...['debug', 'd', 't'].map((name) => [name, 'debug'] as const),
-  ...['info', 'i', 'n'].map((name) => [name, 'info'] as const),
-  ...['warn', 'warning', 'w'].map((name) => [name, 'warning'] as const),
-  ...['error', 'e'].map((name) => [name, 'error'] as const),
-  ...['dpanic', 'panic', 'fatal', 'c'].map((name) => [name, 'fatal'] as const),
+  ...['debug', 'D', 'T'].map((name) => [name, 'debug'] as const),
+  ...['info', 'I', 'N'].map((name) => [name, 'info'] as const),
+  ...['warn', 'warning', 'W'].map((name) => [name, 'warning'] as const),
+  ...['error', 'E'].map((name) => [name, 'error'] as const),
+  ...['dpanic', 'panic', 'fatal', 'C'].map((name) => [name, 'fatal'] as const),
 ]);
 
 const levelOf = (name: string): LogLine['level'] => levels.get(name) ?? levels.get(name.toLowerCase()) ?? 'unknown';

@@ -10,7 +10,7 @@ const withList = new RegExp(`${listKeys}\\[\\s{0,9}[[{]`);
 
 /** Whether a line begins JSON that is more than one record on one line: a list, an answer with a list in it, or what is printed for people. */
 export function beginsDocument(line: string): boolean {
-  if (line.startsWith('{"level"') || !/^\s{0,99}[[{]/.test(line)) return false;
+  if (line.startsWith('{"level"') || line.startsWith('{"log":"') || !/^\s{0,99}[[{]/.test(line)) return false;
   if (/^\s*(?:[[{]\s*$|\[\s*(?:\{\s*(?:"|$)|\[\s*"|"))/.test(line)) return true;
   const beginning = beginningOf(line);
   return /^\s*\{/.test(beginning) && withList.test(beginning) && !beginning.includes('"msg"');

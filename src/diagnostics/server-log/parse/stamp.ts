@@ -28,6 +28,7 @@ const since1970 = /^(\d{9,10})(?:\.(\d{1,9})|(\d{3})(?:\d{3}){0,2})?\b/;
 
 /** The first time in a short text: of ISO 8601, of klog, as the system log writes it, or in seconds, ms, µs or ns since 1970. */
 export function stampIn(text: string): Stamp | undefined {
+  if (usual.test(text)) return usualStamp(text);
   const count = since1970.exec(text);
   if (count) return { shown: Number(count[1]) * 1000 + msOf(count[2] ?? count[3]), hasYear: true, offset: 0 };
   const date = withDate.exec(text);
@@ -35,6 +36,21 @@ export function stampIn(text: string): Stamp | undefined {
   const named = withMonth.exec(text);
   if (named) return stampOf(named[3], months.indexOf(named[1] ?? '') + 1, named[2], named, 4);
   return klogStamp(text);
+}
+
+const usual = /^\d{4}-\d\d-\d\d[T ](?:[01]\d|2[0-3]):\d\d:\d\d\.\d{3,9}Z?$/;
+let lastDay = { text: '?', shown: 0 };
+
+/** Nearly each line has one or two of these, and of the same day as the line before: they are read by their digits. */
+function usualStamp(text: string): Stamp | undefined {
+  if (!text.startsWith(lastDay.text)) {
+    const shown = Date.parse(text.slice(0, 10));
+    if (Number.isNaN(shown)) return undefined;
+    lastDay = { text: text.slice(0, 10), shown };
+  }
+  const two = (at: number) => (text.charCodeAt(at) - 48) * 10 + text.charCodeAt(at + 1) - 48;
+  const ms = ((two(11) * 60 + two(14)) * 60 + two(17)) * 1000 + two(20) * 10 + text.charCodeAt(22) - 48;
+  return { shown: lastDay.shown + ms, hasYear: true, offset: text.endsWith('Z') ? 0 : undefined };
 }
 
 /** The time with which a line of klog begins. */
@@ -58,7 +74,7 @@ function stampOf(
   return { shown, hasYear: year !== undefined, offset };
 }
 
-const msOf = (fraction = ''): number => Number(fraction.slice(0, 3).padEnd(3, '0'));
+const msOf = (fraction: string | undefined): number => (fraction ? Number(fraction.slice(0, 3).padEnd(3, '0')) : 0);
 
 function offsetOf(zone: string | undefined): number | undefined {
   if (zone === undefined) return undefined;

@@ -38,8 +38,10 @@ export function createUnwrapper(
         read(one, { ...around, cut: at === 0 ? around.cut : undefined }, depth);
   }
 
-  function inside(inner: string, around: Around, depth: number): void {
-    if (!parts.keep(inner, around)) text(inner, around, depth + 1);
+  function inside(inner: string, around: Around, depth: number, isPlain = false): void {
+    if (parts.keep(inner, around)) return;
+    if (isPlain) read(inner.trimEnd(), around, depth + 1);
+    else text(inner, around, depth + 1);
   }
 
   function read(line: string, around: Around, depth: number): void {
@@ -48,7 +50,7 @@ export function createUnwrapper(
     else if (!(line.startsWith('{') && readObjects(line, around, depth))) {
       const said = readText(line, around);
       const inner = said === undefined ? (peel(line, around) ?? peelUnknown(line, around)) : undefined;
-      if (typeof inner === 'string') inside(inner, around, depth);
+      if (typeof inner === 'string') inside(inner, around, depth, line.endsWith(inner));
       else if (inner !== undefined) record(inner, around, line, depth + 1);
       else take(line, around, said ?? withoutForm(line, around));
     }
