@@ -22,6 +22,9 @@ export const entriesOf = (...lines: readonly string[]): LogEntry[] => read(`${li
 export const etcdLines = (...lines: readonly string[]): LogLine[] =>
   entriesOf(...lines).flatMap((entry) => (entry.kind === 'etcd' ? entry.line : []));
 
+/** One line by itself; undefined when it is not etcd's. */
+export const readLine = (text: string): LogLine | undefined => etcdLines(text)[0];
+
 /** All but the lines of other programs, each in a few words. */
 export const gistOf = (entries: readonly LogEntry[]): string[] =>
   entries.flatMap((entry) => {
