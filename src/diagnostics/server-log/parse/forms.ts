@@ -60,19 +60,22 @@ export function readText(text: string, around: Around): Said | undefined {
 }
 
 /** The message alone, as 3.3 and older write it to the journal, which has time and level for itself. */
-export const readBare = (text: string, around: Around): Said | undefined =>
-  isTrace(text) || text.includes('":') || likeEtcd.test(text.slice(0, 99))
-    ? undefined
+export function readBare(text: string, around: Around): Said | undefined {
+  if (isTrace(text) || likeEtcd.test(text.slice(0, 99))) return undefined;
+  // A piece of a line of JSON.
+  return /","[\w -]{1,40}":/.test(text)
+    ? { line: undefined, why: around.cut ?? 'form' }
     : readMessage(text, '', '', around);
+}
 
 /** The marks of less, journalctl, nano and others. Some whole messages end so too. */
-const pagerMark = /(?:(?<!<nil)>|\$|(?<!peer \w{1,16}|shutting down|ing)\.\.\.)$|…/;
+const pagerMark = /(?:(?<!<nil)>|\$|(?<!peer \w{1,16}|shutting down|etcd (?:member|proxy)|ing)\.\.\.)$|…/;
 const inDuration = /(?:too long [([]|too high \[|duration of |timeout for )[^\s,)\]]*$/;
 
 function readMessage(rest: string, name: string, written: string, around: Around): Said {
   const text = rest.trimEnd();
   const tail = text.slice(-60);
-  const mark = tail.search(pagerMark);
+  const mark = levelOf(name) === 'info' && tail.endsWith('...') ? -1 : tail.search(pagerMark);
   const why = mark >= 0 ? 'pager' : (around.cut ?? (inDuration.test(tail) ? 'cut' : undefined));
   const end = mark < 0 ? text.length : text.length - tail.length + mark;
   // The last word may be the beginning of a number.
@@ -109,8 +112,8 @@ function readColumns(rest: string, level: string, ts: string, around: Around): S
 export const cutWhy = (text: string): UnreadWhy =>
   /(?:[>$]|\.\.\.)\s{0,9}$|…/.test(text.slice(-60)) ? 'pager' : 'cut';
 
-/** A line of zap, which etcd writes since 3.4; `why` says that it is cut off. */
-export function readZap(object: LogObject, why: UnreadWhy | undefined): Said | undefined {
+/** A line of zap, which etcd writes since 3.4; `why` says that it is cut off, `isOfEtcd` that its envelope names etcd. */
+export function readZap(object: LogObject, why: UnreadWhy | undefined, isOfEtcd = false): Said | undefined {
   const { level, ts, msg, logger } = object;
   const fields: Record<string, string> = {};
   for (const name in object) {
@@ -125,7 +128,7 @@ export function readZap(object: LogObject, why: UnreadWhy | undefined): Said | u
     typeof level === 'string' && levels.has(level) && (ts === undefined ? !fields.time : typeof ts === 'string');
   const sign = hasSignOfEtcd(fields) ? 'etcd' : isUsual ? undefined : 'other';
   if (typeof level !== 'string' || typeof msg !== 'string' || msg === '') {
-    const isLike = sign === 'etcd' || (why !== undefined && (level ?? ts) !== undefined);
+    const isLike = sign === 'etcd' || (why === undefined ? isOfEtcd && ts !== undefined : (level ?? ts) !== undefined);
     return isLike ? { line: undefined, time, why: why ?? 'form', sign: sign === 'etcd' ? sign : undefined } : undefined;
   }
   const line = { level: levelOf(level), message: kept(msg), fields };

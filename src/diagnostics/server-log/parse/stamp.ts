@@ -26,7 +26,7 @@ const withMonth = /\b([A-Z][a-z]{2}) {1,2}(\d\d?),? (?:(\d{4}) (?:@ )?)?(\d\d):(
 const ofKlog = /^[IWEF](\d\d)(\d\d) (\d\d):(\d\d):(\d\d)\.(\d{1,9})/;
 const since1970 = /^(\d{9,10})(?:\.(\d{1,9})|(\d{3})(?:\d{3}){0,2})?\b/;
 
-/** The first time in a short text: of ISO 8601, of klog, as the system log writes it, or in seconds, ms, µs or ns since 1970. */
+/** The first time in a short text: of ISO 8601, as the system log writes it, or in seconds, ms, µs or ns since 1970. */
 export function stampIn(text: string): Stamp | undefined {
   if (usual.test(text)) return usualStamp(text);
   const count = since1970.exec(text);
@@ -34,8 +34,7 @@ export function stampIn(text: string): Stamp | undefined {
   const date = withDate.exec(text);
   if (date) return stampOf(date[1], Number(date[2]), date[3], date, 4, offsetOf(date[8]));
   const named = withMonth.exec(text);
-  if (named) return stampOf(named[3], months.indexOf(named[1] ?? '') + 1, named[2], named, 4);
-  return klogStamp(text);
+  return named ? stampOf(named[3], months.indexOf(named[1] ?? '') + 1, named[2], named, 4) : undefined;
 }
 
 const usual = /^\d{4}-\d\d-\d\d[T ](?:[01]\d|2[0-3]):\d\d:\d\d\.\d{3,9}Z?$/;

@@ -99,7 +99,11 @@ export function createUnwrapper(
     if (typeof inner === 'string') inside(inner, around, depth);
     else {
       const isKnown = (inner.msg ?? inner.level) !== undefined;
-      take(written, around, readZap(inner, around.cut) ?? (isKnown ? undefined : readUnknown(written, around)));
+      take(
+        written,
+        around,
+        readZap(inner, around.cut, kindOf(around) === 'etcd') ?? (isKnown ? undefined : readUnknown(written, around)),
+      );
     }
   }
 

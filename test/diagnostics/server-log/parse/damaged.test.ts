@@ -77,6 +77,10 @@ describe('a line that is cut off', () => {
     [slow.replaceAll('"', '&quot;'), 'unread: form'],
     [slow.replaceAll('"', '“'), 'unread: form'],
     [`level=warn ts=${iso} caller=wal/wal.go:808 msg="slow fdatasync"`, 'unread: form'],
+    [`${iso} cp-1 etcd[8]: {"ts":"${iso}","severity":"warn"}`, 'unread: form'],
+    [`${iso} cp-1 etcd[8]: ${slow.slice(80)}`, 'unread: form'],
+    [`${iso} cp-1 etcd[8]: Get "http://a": refused`, 'unknown: Get "http://a": refused'],
+    [`${iso} cp-1 etcd[8]: starting as etcd member...`, 'unknown: starting as etcd member...'],
     ['{"SYSLOG_IDENTIFIER":"etcd","MESSAGE":null}', 'unread: too-long'],
   ])('%s', (text, gist) => expect(gistOf(entriesOf(text, slow))).toEqual([gist, 'warning: slow fdatasync']));
 
