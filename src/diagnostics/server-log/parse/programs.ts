@@ -2,7 +2,7 @@
  * What a name says of the lines below it. `etcd`: they are its own. `around`: the program has etcd inside, and writes lines of its own too.
  * `other`: none is etcd's. `open`: nothing; the lines have to show it.
  */
-export type ProgramKind = 'etcd' | 'around' | 'other' | 'open';
+type ProgramKind = 'etcd' | 'around' | 'other' | 'open';
 
 /** ★ The names of programs, units, containers and pods. The first that fits counts. */
 const kinds: readonly (readonly [name: RegExp, kind: ProgramKind])[] = [
