@@ -16,7 +16,18 @@ import {
   nameOf,
 } from './server-log/api-server.ts';
 import type { LogLine } from './server-log/line.ts';
-import { endOf, isRecent, type LogRead, readingNotes, readServerLog, recentWords } from './server-log/read.ts';
+import { type LogRead, readServerLog } from './server-log/read.ts';
+import {
+  endOf,
+  isOfCluster,
+  isRecent,
+  missingNotes,
+  missingText,
+  noLineText,
+  readingData,
+  readingNotes,
+  recentWords,
+} from './server-log/reading-words.ts';
 import { createTally, requestIn, type SlowRequests } from './server-log/request.ts';
 
 /** Who is connected to the etcd of this host, whose requests are slow or heavy by etcd's own log, and what is refused. */
@@ -52,12 +63,15 @@ export const clients: Diagnostic = {
         client === undefined ? method : `${method} by ${client}`,
       );
     };
-    const read = yield* readServerLog(context, take, apiServerLog.take);
+    const read = yield* readServerLog(context, { line: take, trace: apiServerLog.take });
     const apiServer = yield* apiServerLog.finish();
     if (read === undefined || signal.aborted) return undefined;
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
-    const refusals = { counted: context.view ? countedRefusals(context.view) : [], logged: refused.groups() };
-    return conclude({ connections, byClient: byClient.groups(), byResource, apiServer, refusals, read }, context);
+    const isOwn = isOfCluster(read, context);
+    const view = isOwn ? context.view : undefined;
+    const refusals = { counted: view ? countedRefusals(view) : [], logged: refused.groups() };
+    const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, refusals, read, isOwn };
+    return conclude(evidence, { ...context, view });
   },
   elsewhere(view, why) {
     const refusals = { counted: countedRefusals(view), logged: [] };
@@ -86,13 +100,15 @@ type Evidence = {
   readonly apiServer: ApiServerRead;
   readonly refusals: Refusals;
   readonly read: LogRead;
+  /** Whether the log is of the cluster that was asked. */
+  readonly isOwn: boolean;
 };
 
 const mostRows = 30;
 const mostResources = 8;
 
 function conclude(
-  { connections, byClient, byResource, apiServer, refusals, read }: Evidence,
+  { connections, byClient, byResource, apiServer, refusals, read, isOwn }: Evidence,
   { view, place, log }: HostContext,
 ): Conclusion {
   const known = Map.groupBy(connections ?? [], ({ from, process }) => clientName(from.address, process?.name));
@@ -104,12 +120,14 @@ function conclude(
   const end = endOf(read, log, lasts);
   const isSlowNow = lasts.some((last) => isRecent(last, end));
   const ports = place.clientPorts.join(', ');
+  const missing = missingText(read);
   return {
-    verdict: isSlowNow ? 'warning' : connections === undefined && read.lines === 0 ? 'unknown' : 'ok',
+    verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
     summary: [
-      connectedText(connections, known.size, ports),
+      ...(connections === undefined && log.files !== undefined ? [] : [connectedText(connections, known.size, ports)]),
       ...[refusedSummary(refusals, view) ?? []].flat(),
-      read.lines === 0 ? 'its log was not found' : slowText(byClient, byResource),
+      read.lines === 0 ? noLineText(read) : slowText(byClient, byResource),
+      ...(missing === undefined || read.lines === 0 ? [] : [missing]),
       ...apiServer.slow.slice(0, 1).map((most) => `slow in the API server is mostly ${nameOf(most)}`),
     ].join('; '),
     table: {
@@ -126,6 +144,7 @@ function conclude(
         ]),
     },
     notes: [
+      ...missingNotes(read),
       rows.length > mostRows && `${rows.length - mostRows} more clients are not shown.`,
       ...[...byResource].slice(0, mostResources).map(resourceText),
       byClient.size === 0 && byResource.size > 0 && `Whose they are is not in this log: ${whyNoClient(view)}.`,
@@ -133,8 +152,12 @@ function conclude(
       isSlowNow &&
         `Slow requests stand in ${recentWords}. Large lists are made smaller by a limit, or by a watch in their place.`,
       ...refusalNotes(refusals, view),
-      ...readingNotes(read),
-      nowLine(view),
+      ...readingNotes(
+        read,
+        read.members.map(({ label }) => label),
+        log,
+      ),
+      isOwn && nowLine(view),
     ],
     data: {
       connections: connections?.length ?? null,
@@ -143,6 +166,7 @@ function conclude(
       apiServer: apiServerData(apiServer),
       refused: refusals.counted,
       refusedInLog: refusals.logged,
+      ...readingData(read),
     },
   };
 }

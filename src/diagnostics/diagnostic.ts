@@ -77,13 +77,15 @@ export type LoadChoice = { readonly size?: LoadSize | undefined; readonly second
 
 /** What a person said of the log to read; nothing of it has to be said. */
 export type LogChoice = {
-  /** A file, or `-` for standard input. */
-  readonly file?: string | undefined;
+  /** Files, directories, or `-` for standard input; at least one. */
+  readonly files?: readonly string[] | undefined;
   /** Whether nobody has said which cluster it is of: the one that was found may be another. */
   readonly isOfAnyCluster?: boolean | undefined;
-  /** How far back to read. */
-  readonly sinceSeconds?: number | undefined;
+  readonly since?: Since | undefined;
 };
+
+/** From when on lines count: so many seconds before now, for named files before their end; or from a moment on, wall ms. */
+export type Since = { readonly seconds: number } | { readonly at: number };
 
 /** How far a run is. */
 export type Progress = Extract<DiagnosticEvent, { kind: 'progress' }>;

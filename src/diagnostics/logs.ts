@@ -1,6 +1,5 @@
 import { dayTime } from '../model/basics/clock.ts';
 import { formatSeconds } from '../model/basics/format.ts';
-import { compareSeverity, type Level, type Severity } from '../model/basics/severity.ts';
 import { shortStep, stepText } from '../model/basics/step.ts';
 import { rejoinSteps } from '../model/causes/lost-data.ts';
 import { commandsFor } from '../model/commands/commands.ts';
@@ -10,11 +9,18 @@ import { nowLine, seenThen } from './now-line.ts';
 import { apiServerData, apiServerNotes, isoTime } from './server-log/api-server.ts';
 import { type Counted, exampleText } from './server-log/counted.ts';
 import { type Ending, endingText } from './server-log/ending.ts';
-import { type LogEvidence, readEvidence, slowInApiServer } from './server-log/evidence.ts';
-import type { LogKind } from './server-log/log-pattern.ts';
+import {
+  type LogEvidence,
+  type MemberEvidence,
+  readEvidence,
+  restarted,
+  slowInApiServer,
+  suppressed,
+} from './server-log/evidence.ts';
+import { type Row, rowsOf, timesText, verdictOn } from './server-log/judge.ts';
 import { otherError } from './server-log/pattern-of.ts';
-import { dataLost } from './server-log/patterns.ts';
-import { endOf, isRecent, type LogRead, readingNotes, recentWords } from './server-log/read.ts';
+import { dataLost, started } from './server-log/patterns.ts';
+import { endOf, isOfCluster, missingNotes, readingData, readingNotes } from './server-log/reading-words.ts';
 
 /** What etcd has written to its own log on this host, counted by kinds of messages; how it has ended; what was slow for the API server. */
 export const logs: Diagnostic = {
@@ -29,45 +35,33 @@ export const logs: Diagnostic = {
   },
 };
 
-type Row = Counted & { readonly pattern: LogKind; readonly severity: Severity; readonly isRecent: boolean };
-
-/** What is harmless once is a warning when it comes again and again. */
-function severityOf({ severity, often }: LogKind, { count, first, last }: Counted): Severity {
-  const minutes = ((last ?? 0) - (first ?? 0)) / 60_000;
-  return often !== undefined && count >= often.times && minutes <= often.minutes * (count - 1) ? 'warning' : severity;
-}
-
 const mostErrors = 5;
 const mostEndings = 20;
+const mostShares = 7;
 
-function conclude({ kinds, errors, endings, apiServer, read, owner }: LogEvidence, context: HostContext): Conclusion {
+function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
+  const { kinds, errors, apiServer, read } = evidence;
   const { log } = context;
-  const isOwn = isOfCluster(owner, context);
+  const isOwn = isOfCluster(read, context);
   const view = isOwn ? context.view : undefined;
-  const end = endOf(
-    read,
-    log,
-    [...kinds.values()].map(({ last }) => last),
-  );
-  const rows = [...kinds]
-    .map(
-      ([pattern, kind]): Row => ({
-        ...kind,
-        pattern,
-        severity: severityOf(pattern, kind),
-        isRecent: isRecent(kind.last, end),
-      }),
-    )
-    .toSorted(
-      (a, b) => Number(b.isRecent) - Number(a.isRecent) || compareSeverity(a.severity, b.severity) || b.count - a.count,
-    );
-  const { verdict, summary } = verdictOn(rows, read);
+  const members = evidence.members.map((one) => ({ ...one, label: labelOf(one, view) }));
+  const down = members.filter((one) => one.lastEnd !== undefined && !runsNow(one, view, context));
+  const lasts = [...kinds.values()].map(({ last }) => last);
+  const rows = rowsOf({ ...evidence, members }, endOf(read, log, lasts), down);
+  const { verdict, summary } = verdictOn(rows, evidence, down);
+  const whose = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
+  const endings = members
+    .flatMap((one) => one.endings.map((ending) => ({ ...ending, member: whose(one) })))
+    .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
   const rowNotes = ({ pattern, severity, example, last, isRecent: isNow }: Row): readonly string[] => {
     const told = `${pattern.title}: ${pattern.means}`;
+    if (pattern === suppressed) return [];
+    if (pattern === restarted || pattern === started) return [told];
     if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
     const seen = severity === 'info' ? '' : seenThen(view, last);
-    const steps = pattern === dataLost && isNow ? rejoinNotes(view, owner.memberId, context) : [];
+    const lost = pattern === dataLost && isNow ? members.find((one) => one.kinds.has(dataLost)) : undefined;
+    const steps = rejoinNotes(view, lost?.id, context);
     if (pattern !== otherError) return [`${told}${seen} Example: ${exampleText(example, view)}`, ...steps];
     const each = errors
       .slice(0, mostErrors)
@@ -82,29 +76,32 @@ function conclude({ kinds, errors, endings, apiServer, read, owner }: LogEvidenc
     summary: summary + lastEndText(endings.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
-      rows: rows.map(({ pattern, count, first, last, seconds }) => [
-        pattern.title,
-        String(count),
-        time(first),
-        time(last),
-        seconds === undefined ? '-' : formatSeconds(seconds),
+      rows: rows.flatMap((row) => [
+        cellsOf(row.pattern.title, row),
+        ...row.shares.slice(0, mostShares).map((share) => cellsOf(`  on ${share.label}`, share)),
       ]),
     },
     notes: [
+      ...missingNotes(read),
       ...rows.flatMap(rowNotes),
       ...(kinds.has(slowInApiServer) ? [] : apiServerNotes(apiServer)),
       isOneDown &&
         endings.length === 0 &&
-        log.file === undefined &&
+        log.files === undefined &&
         'No end of the etcd of this host was found in what systemd, the container runtime and the kernel tell; most hosts let only root read that.',
-      ...readingNotes(read),
+      ...readingNotes(
+        read,
+        members.map(({ label }) => label),
+        log,
+      ),
       isOwn && nowLine(view),
     ],
     data: {
       lines: read.lines,
       from: isoTime(read.from),
       to: isoTime(read.to),
-      kinds: rows.map(({ pattern, severity, count, first, last, seconds, example }) => ({
+      ...readingData(read),
+      kinds: rows.map(({ pattern, severity, count, first, last, seconds, example, shares }) => ({
         id: pattern.id,
         severity,
         count,
@@ -112,6 +109,7 @@ function conclude({ kinds, errors, endings, apiServer, read, owner }: LogEvidenc
         last: isoTime(last),
         longestSeconds: seconds ?? null,
         example: exampleText(example, view),
+        members: shares.map((share) => ({ name: share.label, count: share.count })),
       })),
       otherErrors: errors.map(({ count, first, last, example }) => ({
         count,
@@ -124,19 +122,37 @@ function conclude({ kinds, errors, endings, apiServer, read, owner }: LogEvidenc
         id: ending.kind.id,
         exitCode: ending.exitCode ?? null,
         told: endingText(ending),
+        member: ending.member,
       })),
+      endsDown: down.length > 0,
       apiServer: apiServerData(apiServer),
     },
   };
 }
 
-/** A file may come from anywhere: what the members say now stands beside it only where it is theirs. */
-function isOfCluster({ memberId, clusterId }: LogEvidence['owner'], { view, log }: HostContext): boolean {
-  if (log.file === undefined) return true;
-  if (view?.members.some(({ id }) => id === memberId)) return true;
-  if (view?.clusterId !== undefined && clusterId !== undefined) return view.clusterId === clusterId;
-  return log.isOfAnyCluster !== true;
+const longestLabel = 22;
+
+/** The name that the cluster has for it, or else the end of what the log has. */
+function labelOf({ id, label }: MemberEvidence, view: ClusterView | undefined): string {
+  const name = view?.members.find((one) => one.id === id)?.label ?? label;
+  return name.length > longestLabel ? `...${name.slice(3 - longestLabel)}` : name;
 }
+
+/** A log may end before a start: that of a container does, and etcd may be told to write no more than warnings. */
+function runsNow({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+  const member = view?.members.find((one) => one.id === id);
+  if (member !== undefined && member.access !== 'down') return true;
+  if (log.files !== undefined) return false;
+  return place.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
+}
+
+const cellsOf = (title: string, { count, first, last, seconds }: Counted): readonly string[] => [
+  title,
+  String(count),
+  time(first),
+  time(last),
+  seconds === undefined ? '-' : formatSeconds(seconds),
+];
 
 /** Only for a member that is still listed under the id in its log, and does not run. */
 function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly string[] {
@@ -155,33 +171,4 @@ function lastEndText(ending: Ending | undefined): string {
   return `; the process last ended with code ${ending.exitCode}${ending.at === undefined ? '' : ` at ${dayTime(ending.at)}`}`;
 }
 
-function verdictOn(rows: readonly Row[], { lines, cut }: LogRead): Pick<Conclusion, 'verdict' | 'summary'> {
-  const verdict = verdictOf(rows);
-  if (lines + cut === 0 && verdict === 'ok') return { verdict: 'unknown', summary: "no line of etcd's log was found" };
-  // The trouble may stand in what could not be read.
-  if (verdict === 'ok' && cut > lines / 10)
-    return { verdict: 'unknown', summary: `${cut} of ${cut + lines} lines are cut off; no trouble in the others` };
-  return { verdict, summary: summaryOf(rows) };
-}
-
-/** What happened lately counts as it is; what is over is a warning at most. */
-function verdictOf(rows: readonly Row[]): Level {
-  const has = (severity: Severity, isRecent: boolean) =>
-    rows.some((row) => row.severity === severity && row.isRecent === isRecent);
-  if (has('critical', true)) return 'critical';
-  return has('warning', true) || has('critical', false) ? 'warning' : 'ok';
-}
-
-function summaryOf(rows: readonly Row[]): string {
-  const troubles = rows.filter(({ severity }) => severity !== 'info');
-  const [first, ...others] = troubles.filter(({ isRecent }) => isRecent);
-  const earlier = troubles.filter(({ isRecent }) => !isRecent);
-  const before = earlier.length === 0 ? '' : `; before that: ${earlier.map(({ pattern }) => pattern.title).join(', ')}`;
-  if (first === undefined) return `no trouble in ${recentWords}${before}`;
-  const also = others.length === 0 ? '' : `; also: ${others.map(({ pattern }) => pattern.title).join(', ')}`;
-  const longest = first.seconds === undefined ? '' : `, the longest ${formatSeconds(first.seconds)}`;
-  return `${first.pattern.title} ${timesText(first.count)}${longest}${also}${before}`;
-}
-
-const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 const time = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));

@@ -51,7 +51,7 @@ async function planOf(
   if (diagnostic.needs === 'host') {
     const place = await placeOf(connection, view?.clusterId);
     // What a person names is read wherever etcd is.
-    if (place.why !== undefined && log.file === undefined && backups === undefined) {
+    if (place.why !== undefined && log.files === undefined && backups === undefined) {
       const told = view && diagnostic.effect === 'read' ? diagnostic.elsewhere?.(view, place.why) : undefined;
       const result = Promise.resolve(told ?? notKnown(place.why));
       return { question: undefined, run: () => withResult(diagnostic, result) };

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { clients } from '../../src/diagnostics/clients.ts';
 import { logs } from '../../src/diagnostics/logs.ts';
-import { endingsOf, witnessIn } from '../../src/diagnostics/server-log/ending.ts';
+import { newsIn } from '../../src/diagnostics/server-log/witness.ts';
 import { write } from '../collector/discovery/lay-out.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
@@ -27,7 +27,13 @@ async function run(lines?: readonly string[], diagnostic = logs) {
   const file = lines && join(root, 'named.log');
   if (file !== undefined) write(file, `${lines?.join('\n')}\n`);
   const place = { root, distribution: 'kubeadm', clientPorts: [] } as const;
-  return (await runAll(diagnostic, { ...fakeContext(healthyView()), place, log: { file } })).result;
+  return (
+    await runAll(diagnostic, {
+      ...fakeContext(healthyView()),
+      place,
+      log: { files: file === undefined ? undefined : [file] },
+    })
+  ).result;
 }
 
 const killedByKernel = (seconds: number, name = 'etcd') =>
@@ -107,7 +113,9 @@ describe('how etcd has ended', () => {
       .tuple(whole, fc.nat(150), fc.string())
       .map(([line, at, put]) => line.slice(0, at) + put + line.slice(at + 1));
     const isSound = (lines: readonly string[]) =>
-      endingsOf(lines.flatMap((line) => witnessIn(line) ?? [])).every(({ exitCode }) => Number.isInteger(exitCode));
+      lines
+        .map((text) => newsIn({ text }))
+        .every((news) => news?.is !== 'end' || Number.isInteger(news.witness.exitCode));
     fc.assert(fc.property(fc.array(damaged), isSound), { seed: 28 });
   });
 });

@@ -52,13 +52,36 @@ describe('the log of a pod', () => {
     const old = write(`${pod}/0.log.20260101-000000`, linesOf([fsync('9s')], dayBefore - 1000));
     utimesSync(old, dayBefore / 1000, dayBefore / 1000);
     expect((await run())?.table?.rows[0]?.[1]).toBe('1');
-    expect((await run({ sinceSeconds: 48 * 3600 }))?.table?.rows[0]?.[1]).toBe('3');
+    expect((await run({ since: { seconds: 48 * 3600 } }))?.table?.rows[0]?.[1]).toBe('3');
   });
 
   test('is read with the files that kubelet has compressed', async () => {
     write(`${pod}/0.log`, linesOf([fsync('1.3s')]));
     write(`${pod}/0.log.20260101-000000.gz`, gzipSync(linesOf([fsync('9s')], Date.now() - 60_000)));
     expect(await run({}, 'rke2')).toMatchObject({ summary: 'slow fdatasync 2 times, the longest 9 s' });
+  });
+
+  describe('that is longer than what is read', () => {
+    const filler = `${'x'.repeat(1023)}\n`.repeat(65 * 1024);
+
+    test('is not called free of trouble', async () => {
+      write(`${pod}/0.log`, linesOf([fsync('9s')]) + filler + linesOf(['"msg":"quiet"']));
+      const result = await run({}, 'rke2');
+      expect(result?.verdict).toBe('unknown');
+      expect(result?.notes[0]).toMatch(/^Only the newest 64M of 65M were read\. All of it: .* --log-file /);
+    });
+
+    test('is whole where the part that was read reaches back far enough', async () => {
+      write(`${pod}/0.log`, filler + linesOf(['"msg":"old"'], Date.now() - 30 * 3_600_000) + linesOf(['"msg":"new"']));
+      expect((await run({}, 'rke2'))?.verdict).toBe('ok');
+    });
+
+    test('has the compressed file at its limit read from the beginning', async () => {
+      write(`${pod}/0.log`, `${filler.slice(0, 64 * 1024 * 1024 - 20)}`);
+      const old = write(`${pod}/0.log.1.gz`, gzipSync(linesOf([fsync('9s')])));
+      utimesSync(old, Date.now() / 1000 - 60, Date.now() / 1000 - 60);
+      expect((await run({}, 'rke2'))?.summary).toMatch(/^slow fdatasync once/);
+    });
   });
 
   test('without a line of etcd tells nothing', async () => {
@@ -73,43 +96,12 @@ test('what is over is told, and no worse than a warning', async () => {
     'a.log',
     linesOf(['"msg":"alarm raised","alarm":"NOSPACE"'], hourAgo) + linesOf(['"msg":"quiet"']),
   );
-  expect(await run({ file })).toMatchObject({
+  expect(await run({ files: [file] })).toMatchObject({
     verdict: 'warning',
     summary: 'no trouble in the last 15 minutes of the log; before that: quota exceeded',
   });
   const now = write('b.log', linesOf(['"msg":"alarm raised","alarm":"NOSPACE"']));
-  expect(await run({ file: now })).toMatchObject({ verdict: 'critical', summary: 'quota exceeded once' });
-});
-
-test('a log that is compressed is read', async () => {
-  const file = join(directory, 'a.log.gz');
-  writeFileSync(file, gzipSync(linesOf([fsync('1.3s')])));
-  expect(await run({ file })).toMatchObject({ summary: 'slow fdatasync once, the longest 1.3 s' });
-});
-
-test('lines that are cut off are no sign of health', async () => {
-  const cut = linesOf([fsync('1.3s'), fsync('1.4s')]).replace(/,"took".*$/gm, '>');
-  const file = write('a.log', cut + linesOf(['"msg":"quiet"']));
-  expect(await run({ file })).toMatchObject({
-    verdict: 'unknown',
-    summary: '2 of 3 lines are cut off; no trouble in the others',
-    notes: expect.arrayContaining([expect.stringContaining('2 more lines of etcd are cut off')]),
-  });
-});
-
-test('an etcd that starts again and again is in trouble', async () => {
-  const start = '"msg":"starting an etcd server"';
-  const few = write('a.log', linesOf([start, start, start]));
-  expect(await run({ file: few })).toMatchObject({ verdict: 'ok' });
-  const many = write('b.log', linesOf([start, start, start, start]));
-  expect(await run({ file: many })).toMatchObject({ verdict: 'warning', summary: 'etcd started 4 times' });
-});
-
-test('a log that ends before the time that is asked for says so', async () => {
-  const file = write('a.log', linesOf([fsync('1.3s'), fsync('1.4s')], Date.now() - 3 * 3_600_000));
-  const { verdict, notes } = (await run({ file, sinceSeconds: 3600 })) ?? {};
-  expect(verdict).toBe('unknown');
-  expect(notes?.[0]).toContain('All 2 lines of etcd in it are from before that time');
+  expect(await run({ files: [now] })).toMatchObject({ verdict: 'critical', summary: 'quota exceeded once' });
 });
 
 test('members are called by their names', async () => {
@@ -119,7 +111,7 @@ test('members are called by their names', async () => {
     'a.log',
     linesOf([`"msg":"peer became inactive (message send to peer failed)","peer-id":"${member?.id}"`]),
   );
-  expect((await run({ file }))?.notes[0]).toContain(`peer ${member?.label}`);
+  expect((await run({ files: [file] }))?.notes[0]).toContain(`peer ${member?.label}`);
 });
 
 const older = (message: string) => readLine(`2026-12-22 07:19:19.631000 W | ${message}`);
@@ -199,7 +191,7 @@ test('no two patterns have one id', () => {
 test('a panic that Go prints once more counts once', async () => {
   const said = 'tocommit(11) is out of range [lastIndex(0)]';
   const file = write('a.log', `${linesOf([`"msg":"${said}"`]).replace('warn', 'panic')}panic: ${said}\n`);
-  expect((await run({ file }))?.summary).toBe('data lost once');
+  expect((await run({ files: [file] }))?.summary).toBe('data lost once; the log ends with etcd down');
 });
 
 describe('what the members say now stands beside a file', () => {
@@ -211,7 +203,7 @@ describe('what the members say now stands beside a file', () => {
     ['that names no cluster, nowhere else', '', true, false],
   ])('%s', async (_, field, isOfAnyCluster, isTold) => {
     const file = write('a.log', linesOf([fsync('1.3s') + field]));
-    const result = await run({ file, isOfAnyCluster });
+    const result = await run({ files: [file], isOfAnyCluster });
     expect(JSON.stringify(result?.notes).includes('Now: ')).toBe(isTold);
   });
 });

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import type { WantedDiagnostic } from '../../diagnostics/diagnostics.ts';
 import {
@@ -13,6 +14,7 @@ import { suggestion } from '../../model/basics/did-you-mean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { addConnectionFlags } from '../options/connection-flags.ts';
 import { oneOf, seconds } from '../options/parsers.ts';
+import { since } from '../options/since.ts';
 import type { DiagnoseFlags } from '../run/diagnose.ts';
 
 export function diagnoseCommand(): Command {
@@ -33,12 +35,20 @@ export function diagnoseCommand(): Command {
     .option('--load <size>', `what perf writes: ${loadSizes.join(', ')}`, oneOf(loadSizes)('--load'), 's')
     .option('--duration <time>', 'how long perf writes, as 30s (60s)', seconds(1)('--duration'))
     .option('--yes', 'agree to what a diagnostic asks before it runs')
-    .option('--log-file <file>', "etcd's own log, - for standard input; otherwise it is looked for on this host")
-    .option('--since <time>', 'how far back the log is read, as 2h (a day; a named file: all)', seconds(1)('--since'))
+    .option(
+      '--log-file <file>',
+      "etcd's own log: files, directories, archives, - for standard input; otherwise it is looked for on this host",
+      (file: string, before: readonly string[] = []) => [...before, file],
+    )
+    .option(
+      '--since <time>',
+      'how far back the log is read, as 2h, 7d or 2026-12-01 (a day; named files: all, and 2h counts from their end)',
+      since('--since'),
+    )
     .option('--compare <file>', 'an earlier keyspace -o json, or a recording: what has changed since')
     .option('--backups <dir>', 'where the snapshots are; otherwise they are looked for on this host');
   return addConnectionFlags(command).action(async (words: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
-    const wanted = wantedIn(words);
+    const { wanted, files } = wantedIn(words, flags.logFile !== undefined);
     refuseUnused(command, wanted);
     if (flags.encode || flags.encoding) {
       const file = fileToEncode(wanted, flags);
@@ -47,7 +57,7 @@ export function diagnoseCommand(): Command {
     }
     const { diagnose, listDiagnostics } = await import('../run/diagnose.ts');
     if (wanted.length === 0) await listDiagnostics(flags);
-    else process.exitCode = await diagnose(wanted, flags);
+    else process.exitCode = await diagnose(wanted, { ...flags, logFile: flags.logFile?.concat(files) });
   });
 }
 
@@ -89,17 +99,28 @@ function refuseUnused(command: Command, wanted: readonly WantedDiagnostic[]): vo
   }
 }
 
-/** Ids, each followed by its argument if it has one. */
-function wantedIn(words: readonly string[]): WantedDiagnostic[] {
-  const [word, next, ...rest] = words;
-  if (word === undefined) return [];
-  const id = diagnosticIds.find((one) => one === word) ?? unknown(word);
-  const name = diagnosticArguments[id];
-  if (name === undefined) return [{ id }, ...wantedIn(words.slice(1))];
-  if (!next) throw new UsageError(`diagnose ${id}`, `no ${name} is given`, `write diagnose ${id} ${name}`);
-  return [{ id, argument: next }, ...wantedIn(rest)];
+/** Ids, each followed by its argument if it has one; and the files that a shell has made of a wildcard after --log-file. */
+function wantedIn(words: readonly string[], takesFiles: boolean) {
+  const [wanted, files]: [WantedDiagnostic[], string[]] = [[], []];
+  const rest = words.values();
+  for (const word of rest) {
+    const id = diagnosticIds.find((one) => one === word);
+    const name = id && diagnosticArguments[id];
+    if (id === undefined) files.push(takesFiles && (existsSync(word) || /[/.]/.test(word)) ? word : unknown(word));
+    else if (name === undefined) wanted.push({ id });
+    else {
+      const argument = rest.next().value;
+      if (!argument) throw new UsageError(`diagnose ${id}`, `no ${name} is given`, `write diagnose ${id} ${name}`);
+      wanted.push({ id, argument });
+    }
+  }
+  return { wanted, files };
 }
 
-function unknown(id: string): DiagnosticId {
-  throw new UsageError(`unknown diagnostic ${id}`, suggestion(id, diagnosticIds));
+function unknown(id: string): never {
+  const isFile = /[/.]/.test(id) && existsSync(id);
+  throw new UsageError(
+    `unknown diagnostic ${id}`,
+    isFile ? 'name a log with --log-file' : suggestion(id, diagnosticIds),
+  );
 }

@@ -1,5 +1,9 @@
+import { constants } from 'node:fs';
+import { resolve } from 'node:path';
+import { isThere, openHost } from '../../collector/discovery/host-files.ts';
+import { matchingFiles } from '../../collector/discovery/matching-files.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
-import { type Diagnostic, notKnown } from '../../diagnostics/diagnostic.ts';
+import { type Diagnostic, notKnown, type Since } from '../../diagnostics/diagnostic.ts';
 import { diagnosticEntries, diagnosticFor, type WantedDiagnostic } from '../../diagnostics/diagnostics.ts';
 import { type DiagnosticRun, prepareDiagnostic, type Subject } from '../../diagnostics/run.ts';
 import { longestAnswerMs, windowFeed } from '../../loop/feed.ts';
@@ -34,9 +38,8 @@ export type DiagnoseFlags = ConnectionFlags & {
   readonly file?: string | undefined;
   /** Agrees to all that is asked. */
   readonly yes?: boolean | undefined;
-  readonly logFile?: string | undefined;
-  /** Seconds. */
-  readonly since?: number | undefined;
+  readonly logFile?: readonly string[] | undefined;
+  readonly since?: Since | undefined;
   readonly backups?: string | undefined;
   readonly compare?: string | undefined;
 };
@@ -47,9 +50,8 @@ export async function listDiagnostics({ output }: DiagnoseFlags): Promise<void> 
 
 /** Looks at the cluster for a moment, then runs each diagnostic after the other; each prints as it ends. A signal cancels them. */
 export async function diagnose(wanted: readonly WantedDiagnostic[], flags: DiagnoseFlags): Promise<number> {
-  const { logFile } = flags;
   const file = flags.file === undefined ? undefined : await fileFor(wanted, flags.file);
-  if (logFile !== undefined && logFile !== '-') checkReadable({ value: logFile, from: '--log-file' }, true);
+  const logFiles = flags.logFile?.flatMap(logFilesOf);
   if (flags.backups !== undefined)
     checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory in which the snapshots are');
   const earlier = flags.compare === undefined ? undefined : await earlierKeys(flags.compare);
@@ -71,7 +73,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     const subject = {
       view,
       connection,
-      log: { file: logFile, sinceSeconds: flags.since, isOfAnyCluster: logFile !== undefined && !isNamed },
+      log: { files: logFiles, since: flags.since, isOfAnyCluster: logFiles !== undefined && !isNamed },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
       earlier,
@@ -102,6 +104,19 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     return exitCode;
   });
 }
+
+/** A wildcard arrives as it was typed where it stood in quotes, or where only sudo may look into the directory. */
+function logFilesOf(path: string): readonly string[] {
+  if (path === '-') return [path];
+  const host = openHost();
+  const isWildcard = /[*?[]/.test(path) && !isThere(host, path);
+  const matches = isWildcard ? matchingFiles(host, resolve(path)).filter((one) => isThere(host, one)) : [];
+  if (matches.length > 0) return matches;
+  if (!isDirectory(host.stat(path)?.mode)) checkReadable({ value: path, from: '--log-file' }, true);
+  return [path];
+}
+
+const isDirectory = (mode = 0): boolean => (mode & constants.S_IFMT) === constants.S_IFDIR;
 
 /** With the key `-` the file holds what etcdctl printed; else it is a database. */
 async function fileFor(wanted: readonly WantedDiagnostic[], path: string): Promise<string> {

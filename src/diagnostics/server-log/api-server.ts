@@ -2,7 +2,8 @@ import { dayTime } from '../../model/basics/clock.ts';
 import { formatSeconds } from '../../model/basics/format.ts';
 import type { Progress } from '../diagnostic.ts';
 import { type ApiTrace, traceIn } from './api-trace.ts';
-import { type OtherLogRead, type Reading, readOtherLog, sinceOf } from './read.ts';
+import { type OtherLogRead, type Reading, readOtherLog } from './read.ts';
+import type { OtherLine } from './witness.ts';
 
 /** Slow requests of one client, with one verb, for one resource. */
 type SlowInApi = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
@@ -28,12 +29,12 @@ const others = { verb: 'other', resource: 'requests', client: undefined };
 
 /** Sums up the traces of the API server: those among the lines that `take` gets, and unless a file is named, those in its log on this host. */
 export function createApiServerLog(reading: Reading) {
-  const since = sinceOf(reading.log);
   const groups = { request: new Map<string, SlowInApi>(), storage: new Map<string, SlowInApi>() };
-  const take = (text: string): void => {
-    const trace = traceIn(text);
-    if (trace === undefined || (trace.at ?? since) < since) return;
-    const { at, seconds, of, ...named } = trace;
+  const take = (line: OtherLine): void => {
+    const trace = traceIn(line.text);
+    if (trace === undefined) return;
+    const { at: own, seconds, of, ...named } = trace;
+    const at = line.at ?? own;
     const all = groups[of];
     const what = all.size < mostGroups || all.has(nameOf(named)) ? named : others;
     const { count = 0, longestSeconds = 0, first = at, last = at } = all.get(nameOf(what)) ?? {};
@@ -48,7 +49,7 @@ export function createApiServerLog(reading: Reading) {
   return {
     take,
     async *finish(): AsyncGenerator<Progress, ApiServerRead> {
-      const isOfHost = reading.log.file === undefined;
+      const isOfHost = reading.log.files === undefined;
       const read = isOfHost ? yield* readOtherLog(logFiles, reading, take) : { names: [], notes: [] };
       // A request and its call to etcd are not added up.
       const slow = [...(groups.request.size > 0 ? groups.request : groups.storage).values()];

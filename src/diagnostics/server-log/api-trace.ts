@@ -21,9 +21,11 @@ const heading =
 
 const requestVerbs = new Set(['Get', 'List', 'Create', 'Update', 'Patch', 'Delete', 'DeleteCollection']);
 
+export const mayBeTrace = (text: string): boolean => text.includes(' (total time: ');
+
 /** The trace that begins in this line; undefined for all other lines, and for traces of other work, such as a webhook. */
 export function traceIn(text: string): ApiTrace | undefined {
-  const match = text.includes(' (total time: ') ? heading.exec(text) : null;
+  const match = mayBeTrace(text) ? heading.exec(text) : null;
   if (match === null) return undefined;
   const [, name = '', fields = '', started = '', total = ''] = match;
   const ms = parseDuration(total);

@@ -3,31 +3,32 @@ import { matchingFiles } from '../../collector/discovery/matching-files.ts';
 import { valueAt } from '../../collector/discovery/yaml-values.ts';
 import type { LogPlace } from '../../model/commands/distribution.ts';
 import type { Progress } from '../diagnostic.ts';
-import { kindOfCode, stopped, type Witness, witnessIn } from './ending.ts';
+import { endKinds, kindOfCode, type Witness } from './ending.ts';
+import { journalSource } from './journal.ts';
 import { timeOf } from './line.ts';
-import { outOfMemory } from './patterns.ts';
-import { readJournal } from './places.ts';
-import { logPlacesOf, type Reading, readOtherLog, readParts, sinceOf } from './read.ts';
+import { logPlacesOf } from './places.ts';
+import { type Reading, readOtherLog, sinceOnHost } from './read.ts';
+import { newsIn, type OtherLine } from './witness.ts';
 
 /** What the container runtime and the kernel of this host tell of the ends of etcd. Returns what could not be read, in sentences. */
 export async function* readHostEndings(
   reading: Reading,
   take: (witness: Witness) => void,
 ): AsyncGenerator<Progress, readonly string[]> {
-  const { place, log, signal } = reading;
+  const { place, log } = reading;
+  const since = sinceOnHost(log);
   const host = openHost(place.root);
   const ids = logPlacesOf(place).flatMap((one) => containersOf(host, one));
   const ended = ids.map((id) => endOf(host, id));
-  for (const one of ended) if (typeof one === 'object') take(one);
+  for (const one of ended) if (typeof one === 'object' && (one.at ?? since) >= since) take(one);
   const denied = ended.includes('denied') ? ['Only root can read how the container of etcd has ended.'] : [];
-  const takeKill = (text: string) => {
-    const witness = witnessIn(text);
-    if (witness?.by === 'the kernel') take(witness);
+  const takeKill = (line: OtherLine) => {
+    const news = newsIn(line);
+    if (news?.is === 'end' && news.witness.by === 'the kernel') take(news.witness);
   };
-  const { names, notes } = yield* readOtherLog(kernelFiles, reading, takeKill);
-  if (names.length > 0 || !journals.some((path) => isThere(host, path))) return [...denied, ...notes];
-  const journal = { name: "the kernel's log", open: () => readJournal(undefined, place.root, sinceOf(log)) };
-  return [...denied, ...(yield* readParts([journal], signal, takeKill))];
+  const journal = journals.some((path) => isThere(host, path)) ? [journalSource(undefined, place.root, since)] : [];
+  const { notes } = yield* readOtherLog(kernelFiles, reading, takeKill, journal);
+  return [...denied, ...notes];
 }
 
 const kernelFiles = ['/var/log/kern.log*', '/var/log/kernel.log*'];
@@ -86,10 +87,11 @@ function endOf(host: HostFiles, id: string): Witness | 'denied' | undefined {
 function witnessBy({ at, exitCode, reason }: Status, id: string): Witness | undefined {
   if (typeof at !== 'number' || !(at > 0 && at < lastDate) || typeof exitCode !== 'number') return undefined;
   // `Unknown`: containerd has not seen the end, as after a restart of the host.
+  const { outOfMemory, stopped } = endKinds;
   const kind = reason === 'OOMKilled' ? outOfMemory : reason === 'Unknown' ? stopped : kindOfCode(exitCode);
   const why = typeof reason === 'string' && /^\w{1,40}$/.test(reason) ? ` (${reason})` : '';
   const text = `container ${id.slice(0, 13)} ended with code ${exitCode}${why}`;
-  return { by: 'the container runtime', at, exitCode, kind, text };
+  return { by: 'the container runtime', role: 'status', at, exitCode, kind, text };
 }
 
 /** The last moment that a `Date` can hold. */

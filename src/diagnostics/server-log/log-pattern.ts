@@ -9,8 +9,6 @@ export type LogPattern = {
   readonly severity: Severity;
   /** The fields that may have the duration, and where the older form has it in the message. The first of at least so many seconds counts. */
   readonly took?: { readonly fields: readonly string[]; readonly text?: RegExp; readonly least?: number } | undefined;
-  /** From so many on it is a warning, when there are no more minutes than this between them. */
-  readonly often?: { readonly times: number; readonly minutes: number } | undefined;
   /** What it means, and what to do. */
   readonly means: string;
 };

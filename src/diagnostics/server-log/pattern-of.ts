@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { parseDuration } from '../../text/duration.ts';
 import type { LogLine } from './line.ts';
 import type { LogPattern } from './log-pattern.ts';
@@ -5,7 +6,7 @@ import { patterns } from './patterns.ts';
 import { requestIn } from './request.ts';
 
 /** Any other message with which etcd ends. */
-const ending: LogPattern = {
+export const fatal: LogPattern = {
   id: 'fatal',
   title: 'etcd ended',
   says: /^/,
@@ -33,7 +34,7 @@ const closing: LogPattern = {
 };
 
 const byLevel: Readonly<Partial<Record<LogLine['level'], readonly LogPattern[]>>> = {
-  fatal: [ending],
+  fatal: [fatal],
   error: [closing, otherError],
 };
 
@@ -47,8 +48,13 @@ export function patternOf(line: LogLine): LogPattern | undefined {
   if (level === 'debug' && requestIn(line) === undefined) return undefined;
   const text = [message, ...telling.flatMap((name) => fields[name] ?? [])].join(' ');
   const fits = ({ says }: LogPattern) => says.test(text);
-  return patterns.find(fits) ?? byLevel[level]?.find(fits);
+  if (known.size >= mostKnown) known.clear();
+  return getOrCreate(known, text, () => patterns.find(fits)) ?? byLevel[level]?.find(fits);
 }
+
+/** Most lines of a long log say one of a few things. */
+const known = new Map<string, LogPattern | undefined>();
+const mostKnown = 200;
 
 /** The duration that a line of this pattern tells, in seconds. */
 export function secondsIn({ took }: LogPattern, { message, fields }: LogLine): number | undefined {

@@ -1,23 +1,6 @@
 import { connectionPatterns } from './connection-patterns.ts';
 import { anyOf, type LogPattern } from './log-pattern.ts';
 
-export const outOfMemory: LogPattern = {
-  id: 'out-of-memory',
-  title: 'killed for memory',
-  says: /Failed with result 'oom-kill'/,
-  severity: 'critical',
-  means:
-    'The kernel ended etcd as memory ran out: on the host, or up to the limit of its service or container. Give it more, or ask it for less at once: etcdoc diagnose clients.',
-};
-
-export const serviceFailed: LogPattern = {
-  id: 'service-failed',
-  title: 'service failed',
-  says: /Failed with result /,
-  severity: 'warning',
-  means: 'The service ended otherwise than by a stop in order. Why, its last lines before say.',
-};
-
 export const dataLost: LogPattern = {
   id: 'data-lost',
   title: 'data lost',
@@ -25,6 +8,15 @@ export const dataLost: LogPattern = {
   severity: 'critical',
   means:
     'The others know this member with data that it has no more: its data directory is new, another one, or an older copy. No start mends that. Look for the one that it had: --data-dir, a volume that is not mounted. Without that one it has to leave the cluster and join anew, with --initial-cluster-state existing.',
+};
+
+export const started: LogPattern = {
+  id: 'start',
+  title: 'etcd started',
+  says: /starting an etcd server|^etcdmain: etcd Version:|^etcd Version:/i,
+  severity: 'info',
+  means:
+    'Each start of the process. Where nobody asked for them, its last lines before say why it ended. Without last words it was killed from outside: for memory (dmesg | grep -i oom), or after a probe that failed.',
 };
 
 /** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
@@ -105,8 +97,6 @@ export const patterns: readonly LogPattern[] = [
     means:
       'This release has no such flag, and etcd does not start with it. 3.6 removed those of the second API and of the proxy, 3.7 every --experimental-... flag. Take it out of the arguments.',
   },
-  outOfMemory,
-  serviceFailed,
   {
     id: 'slow-fsync',
     title: 'slow fdatasync',
@@ -189,21 +179,5 @@ export const patterns: readonly LogPattern[] = [
     severity: 'info',
     means: 'One belongs to each start. More of them without a restart are the trouble that the other rows explain.',
   },
-  {
-    id: 'suppressed',
-    title: 'lines not kept',
-    says: /^Suppressed \d+ messages from/,
-    severity: 'info',
-    means:
-      'The journal keeps only so many lines of a service in a short time (RateLimitBurst= in journald.conf): there was more of everything than is counted here.',
-  },
-  {
-    id: 'start',
-    title: 'etcd started',
-    says: /starting an etcd server|^etcdmain: etcd Version:|^etcd Version:/i,
-    severity: 'info',
-    often: { times: 4, minutes: 10 },
-    means:
-      'Each start of the process. Where nobody asked for them, its last lines before say why it ended. Without last words it was killed from outside: for memory (dmesg | grep -i oom), or after a probe that failed.',
-  },
+  started,
 ];

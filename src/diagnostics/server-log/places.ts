@@ -1,65 +1,85 @@
-import { spawn } from 'node:child_process';
 import { statSync } from 'node:fs';
-import { PassThrough, type Readable } from 'node:stream';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { matchingFiles } from '../../collector/discovery/matching-files.ts';
+import { formatBytes } from '../../model/basics/format.ts';
+import type { LogPlace } from '../../model/commands/distribution.ts';
+import { distributionOf } from '../../model/commands/distributions.ts';
+import { contentsOf } from '../../system/input/contents.ts';
+import { shellWord } from '../../system/input/file-kinds.ts';
+import { bytesOf } from '../../system/input/open-file.ts';
 import type { HostPlace } from '../diagnostic.ts';
+import { journalSource } from './journal.ts';
+import { type FoundLogs, fileSource, type LogSource } from './log-source.ts';
 
-export type LogFile = { readonly path: string; readonly bytes: number; readonly changedAt: number };
+/** Where the etcd of this host writes its log. */
+export const logPlacesOf = (place: HostPlace): readonly LogPlace[] =>
+  place.logs ?? distributionOf(place.distribution).logs;
 
-/** The files that fit a pattern, newest first. Their paths can be opened from here. */
-export function filesLike(pattern: string, { root }: Pick<HostPlace, 'root'>): LogFile[] {
+/** The first of these places that has a log since a time (wall ms). */
+export function findLog(places: readonly LogPlace[], { root }: HostPlace, since: number): FoundLogs {
+  for (const one of places) {
+    const found =
+      'unit' in one ? { sources: [journalSource(one.unit, root, since)] } : logFiles(one.files, root, since);
+    if (found.sources.length > 0) return found;
+  }
+  return { sources: [] };
+}
+
+export function noLogText(places: readonly LogPlace[]): string {
+  const looked =
+    places.length > 0
+      ? `Looked for ${places.map((one) => ('unit' in one ? `the journal of ${one.unit}` : one.files)).join(', ')}`
+      : 'It is seen neither in a file that etcd writes nor in the journal of a service';
+  return `No log was found. ${looked}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
+}
+
+/** More than kubelet keeps. Nobody has asked for gigabytes to be read from the disk that etcd may wait for. */
+const mostBytes = 64 * 1024 * 1024;
+
+function logFiles(pattern: string, root: string, since: number): FoundLogs {
   const host = openHost(root);
-  return matchingFiles(host, pattern)
-    .flatMap((path) => logFileAt(host.path(path)) ?? [])
+  const files = matchingFiles(host, pattern)
+    .flatMap((path) => fileAt(host.path(path)) ?? [])
+    .filter(({ changedAt }) => changedAt >= since)
     .toSorted((a, b) => b.changedAt - a.changedAt);
+  let room = mostBytes;
+  const sources = files.flatMap(({ path, bytes }) => {
+    const left = room;
+    room -= bytes;
+    if (left <= 0) return [];
+    return bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
+  });
+  const all = shellWord(root === '/' ? pattern : root + pattern);
+  const limit = `Only the newest ${formatBytes(mostBytes)} of ${formatBytes(mostBytes - room)} were read. All of it: etcdoc diagnose logs --log-file ${all}`;
+  // Oldest first, as the lines are.
+  return { sources: sources.reverse(), limit: room < 0 ? limit : undefined };
 }
 
-function logFileAt(path: string): LogFile | undefined {
-  const stat = statSync(path, { throwIfNoEntry: false });
-  return stat?.isFile() ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;
+function fileAt(path: string) {
+  try {
+    const stat = statSync(path);
+    return stat.isFile() ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
-/** The newest lines, so that reading takes a few seconds also where others write into the same journal. */
-const mostLines = 200_000;
-const limitMs = 20_000;
+/** A file from the first line after `start` on. One that is packed can only be read from its beginning. */
+const endOfFile = (path: string, start: number, bytes: number): LogSource => ({
+  ...fileSource(path, bytes, true),
+  async *open(options) {
+    for await (const content of contentsOf(path, options))
+      yield content.packing.length > 0 || content.kind !== undefined
+        ? content
+        : { ...content, bytes: afterLineEnd(bytesOf(path, options, start)) };
+  },
+});
 
-/**
- * The log of a systemd unit, or without one that of the kernel, since a time (wall ms), newest line first, by the journalctl of the host whose `/` is mounted at `root`. The stream
- * fails at its end when not all could be read. journalctl ends with the stream.
- */
-export function readJournal(unit: string | undefined, root: string, since: number): Readable {
-  const inRoot = root === '/' ? [] : ['chroot', root];
-  const from = `@${Math.floor(since / 1000)}`;
-  // Lines of 3.3 and older have no time of their own here.
-  const form = ['-q', '-r', '-n', String(mostLines), '-o', 'short-unix'];
-  // -k would leave out what was before the last start of the host.
-  const whose = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
-  const [program = '', ...words] = [...inRoot, 'journalctl', ...whose, '--since', from, ...form];
-  const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'] });
-  const lines = new PassThrough();
-  let said = '';
-  const late = setTimeout(() => {
-    lines.destroy(new Error(`reading it took longer than ${limitMs / 1000} s: its oldest part is missing here`));
-  }, limitMs);
-  child.stdout.pipe(lines, { end: false });
-  child.stderr.on('data', (text: Buffer) => {
-    said = (said + text.toString()).slice(0, 1000);
-  });
-  child.once('error', () =>
-    lines.destroy(
-      new Error(
-        `${program} cannot be started here; where it can: journalctl ${whose.join(' ')} --since -1d | etcdoc diagnose logs --log-file -`,
-      ),
-    ),
-  );
-  child.once('close', (code) => {
-    if (code === 0) lines.end();
-    else lines.destroy(new Error(said.trim().split('\n', 1)[0] || `journalctl ended with code ${code}`));
-  });
-  lines.once('close', () => {
-    clearTimeout(late);
-    child.kill('SIGKILL');
-  });
-  return lines;
+async function* afterLineEnd(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+  let isAfter = false;
+  for await (const piece of bytes) {
+    const from: number = isAfter ? 0 : piece.indexOf('\n') + 1;
+    isAfter ||= from > 0;
+    if (isAfter) yield piece.subarray(from);
+  }
 }

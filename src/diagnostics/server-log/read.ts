@@ -1,212 +1,176 @@
-import { closeSync, constants, openSync, statSync } from 'node:fs';
-import { addAbortSignal, type Readable } from 'node:stream';
-import { formatBytes } from '../../model/basics/format.ts';
-import type { LogPlace } from '../../model/commands/distribution.ts';
-import { distributionOf } from '../../model/commands/distributions.ts';
-import { errorMessage } from '../../text/errors.ts';
-import {
-  type Conclusion,
-  type HostContext,
-  type HostPlace,
-  type LogChoice,
-  type Progress,
-  progress,
-} from '../diagnostic.ts';
-import { type LogLine, readLine } from './line.ts';
-import { isCutOff, linesOf, openLog } from './lines.ts';
-import { filesLike, readJournal } from './places.ts';
+import { dayMs } from '../../model/basics/clock.ts';
+import type { HostContext, LogChoice, Progress } from '../diagnostic.ts';
+import { mayBeTrace } from './api-trace.ts';
+import { createLastPart } from './last-part.ts';
+import type { LogLine } from './line.ts';
+import { type LogSource, readSources, type SourcesRead } from './log-source.ts';
+import { createMembers, type LogMember, memberOf, originOfFile, type Writer } from './members.ts';
+import { namedLogs } from './named-logs.ts';
+import { onlyOfEtcd } from './of-etcd.ts';
+import type { LogEntry, UnreadWhy } from './parse/log-entry.ts';
+import { findLog, logPlacesOf, noLogText } from './places.ts';
+import { newsIn, type OtherLine, type ServiceNews } from './witness.ts';
+
+/** Lines that look like etcd's and were not understood, for one reason; and where the first of them stands. */
+export type Unread = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
 
 /** What was read of the log. */
-export type LogRead = {
-  /** The files, or the unit, by name. */
-  readonly names: readonly string[];
-  /** How many lines of etcd. */
+export type LogRead = SourcesRead & {
+  /** The logs that have something of etcd. */
+  readonly withLines: readonly string[];
+  /** How many lines of etcd, and how many of them lack their end. */
   readonly lines: number;
-  /** How many more lines are cut off, so that nobody knows what they say. */
   readonly cut: number;
-  /** The times of the first and the last of them, wall ms. */
+  readonly unread: readonly Unread[];
+  /** How many lines journald has thrown away. */
+  readonly dropped: number;
+  /** The times of the first and the last line of etcd, wall ms. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
-  /** What was left out or could not be read, in sentences. */
+  /** From when on lines count, how many were older, and the end of the log where that was counted back from. Wall ms. */
+  readonly window: { readonly since: number; readonly older: number; readonly end?: number | undefined };
+  readonly members: readonly LogMember[];
+  /** Whether nothing tells which of the members wrote a line. */
+  readonly isMixed: boolean;
+  /** What else has to be said, in sentences. */
   readonly notes: readonly string[];
 };
 
-/** Where it was read, or why nothing was, and what was left out. */
-export const readingNotes = ({ names, lines, cut, notes }: LogRead): Conclusion['notes'] => [
-  ...notes,
-  // The last line may be one that is being written.
-  cut > 1 &&
-    `${cut} more lines of etcd are cut off, as a pager and a terminal do it, and were not counted: write the log into a file and name that.`,
-  names.length > 0 && `Read: ${names.join(', ')}: ${lines === 1 ? '1 line' : `${lines} lines`} of etcd; times are UTC.`,
-  lines === 0 && 'Another log can be given with --log-file FILE, or - for standard input.',
-];
-
-/** What is older than this before the end of the log is over, as far as the log tells. */
-const recentMs = 900_000;
-
-export const recentWords = `the last ${recentMs / 60_000} minutes of the log`;
-
-/** Where the log ends. Without a line of etcd that is now, and for a file the last of these times, of what else it tells. */
-export const endOf = (
-  { to }: LogRead,
-  { file }: LogChoice,
-  times: readonly (number | undefined)[],
-): Pick<LogRead, 'to'> => ({
-  to: to ?? (file === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0))),
-});
-
-/** Whether something of this time (wall ms) may still go on where the log ends. */
-export const isRecent = (at: number | undefined, { to = 0 }: Pick<LogRead, 'to'>): boolean =>
-  (at ?? to) >= to - recentMs;
-
-/** A part of the log that is read as a stream. */
-type Part = { readonly name: string; readonly open: () => Readable; readonly isJournal?: boolean };
-
-type Found = { readonly parts: readonly Part[]; readonly notes: readonly string[] };
-
-/** The newest part of the log, so that reading it takes a few seconds. */
-const mostBytes = 64 * 1024 * 1024;
-const usualSinceSeconds = 86_400;
-
 export type Reading = Pick<HostContext, 'place' | 'log' | 'signal'>;
 
-/** From when on lines count, wall ms. Of a file that was named all counts: it may be of another day. */
-export function sinceOf({ sinceSeconds, file }: LogChoice): number {
-  const seconds = sinceSeconds ?? (file === undefined ? usualSinceSeconds : undefined);
-  return seconds === undefined ? Number.NEGATIVE_INFINITY : Date.now() - seconds * 1000;
+/** Who is told of what a log has. `log` is the name of the file. */
+export type Listener = {
+  readonly line: (line: LogLine, writer: Writer, log: string) => void;
+  readonly news?: (news: ServiceNews, at: number | undefined, writer: Writer, log: string) => void;
+  /** A line that may be a trace of the API server. */
+  readonly trace: (line: OtherLine) => void;
+};
+
+/** From when on the lines of this host count, wall ms. */
+export function sinceOnHost({ since }: LogChoice): number {
+  if (since === undefined) return Date.now() - dayMs;
+  return 'at' in since ? since.at : Date.now() - since.seconds * 1000;
 }
 
-/**
- * Reads etcd's own log: the file that a person names, or the newest part of the one that is found, by default of one day. Gives each line of
- * etcd to `take`, and those of other programs to `takeOther`. Returns undefined when it is cancelled.
- */
+/** An entry with where it stands. One without a time has that of the entry before it. */
+type Placed = {
+  readonly entry: LogEntry;
+  readonly log: string;
+  readonly origin: string;
+  readonly at?: number | undefined;
+};
+
+/** Reads etcd's own log: all of the files that a person names, or the one that is found, by default of one day. Undefined when it is cancelled. */
 export async function* readServerLog(
   { place, log, signal }: Reading,
-  take: (line: LogLine) => void,
-  takeOther: (text: string) => void,
+  listener: Listener,
 ): AsyncGenerator<Progress, LogRead | undefined> {
-  const since = sinceOf(log);
-  const found = log.file === undefined ? findLog(logPlacesOf(place), place, since) : namedLog(log.file, signal);
-  let [lines, older, cut, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  const problems = yield* readParts(found.parts, signal, (text) => {
-    const line = readLine(text);
-    if (line === undefined) {
-      if (isCutOff(text)) cut += 1;
-      else takeOther(text);
-    } else if ((line.at ?? Number.POSITIVE_INFINITY) < since) older += 1;
-    else {
-      lines += 1;
-      from = Math.min(from, line.at ?? from);
-      to = Math.max(to, line.at ?? to);
-      take(line);
+  const { files, since: wanted } = log;
+  const places = files === undefined ? logPlacesOf(place) : [];
+  const units = places.flatMap((one) => ('unit' in one ? one.unit : []));
+  let since = files === undefined || (wanted && 'at' in wanted) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
+  const { sources, gaps = [], limit } = files === undefined ? findLog(places, place, since) : namedLogs(files);
+  const tally = createTally(listener, units);
+  const withLines = new Set<string>();
+  let older = 0;
+  const drop = () => {
+    older += 1;
+  };
+  const takeSince = (one: Placed) => ((one.at ?? since) < since ? drop() : tally.take(one));
+  const readAll = (take: (one: Placed) => void) =>
+    readSources(sources, signal, ({ name, entry: inArchive }) => {
+      const ofFile = originOfFile(
+        inArchive === undefined ? name : `${name.slice(`${inArchive} in `.length)}/${inArchive}`,
+      );
+      let before: number | undefined;
+      const pass = (entry: LogEntry) => {
+        const at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? before;
+        before = at;
+        if (entry.kind === 'other' && !mayBeTrace(entry.text) && newsIn(entry, units) === undefined) return;
+        withLines.add(name);
+        take({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? ofFile), at });
+      };
+      const isOneOfMany = files !== undefined && (sources.length > 1 || inArchive !== undefined);
+      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, pass) : pass;
+    });
+  let read: SourcesRead;
+  let end: number | undefined;
+  if (files !== undefined && wanted !== undefined && 'seconds' in wanted) {
+    const canReadAgain = sources.every(({ bytes }) => bytes !== undefined);
+    const last = createLastPart(wanted.seconds * 1000, canReadAgain, tally.take, drop);
+    read = yield* readAll((one) => last.add(one, one.at));
+    const part = last.finish();
+    [since, end] = [part.since, known(part.end)];
+    if (part.readsAgain && !signal.aborted) {
+      older = 0;
+      read = yield* readAll(takeSince);
     }
-  });
+  } else read = yield* readAll(takeSince);
   if (signal.aborted) return undefined;
-  const notes = [...found.notes, ...problems];
-  if (lines === 0 && found.parts.some(({ isJournal }) => isJournal) && process.geteuid?.() !== 0)
-    notes.push('Only root and members of the group systemd-journal see what services write into the journal.');
-  if (lines === 0 && older > 0) notes.push(`All ${older} lines of etcd in it are from before that time: see --since.`);
-  const known = (at: number) => (Number.isFinite(at) ? at : undefined);
-  return { names: found.parts.map(({ name }) => name), lines, cut, from: known(from), to: known(to), notes };
+  const counts = tally.finish();
+  return {
+    ...read,
+    ...counts,
+    withLines: [...withLines],
+    ...(files === undefined && { members: [memberOf(counts.members.flatMap(({ writers }) => writers))] }),
+    // Where older lines were met, what is left out is older still.
+    failures: [...gaps, ...read.failures, ...(limit === undefined || older > 0 ? [] : [limit])],
+    window: { since, older, end },
+    notes: files === undefined && sources.length === 0 ? [noLogText(places)] : [],
+  };
 }
 
-/** Where the etcd of this host writes its log. */
-export const logPlacesOf = (place: HostPlace): readonly LogPlace[] =>
-  place.logs ?? distributionOf(place.distribution).logs;
+const known = (at: number) => (Number.isFinite(at) ? at : undefined);
+
+/** Counts the entries, and hands them on. */
+function createTally(listener: Listener, units: readonly string[]) {
+  const { writerOf, members, isMixed } = createMembers();
+  const unread = new Map<UnreadWhy, Unread>();
+  let [lines, cut, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  return {
+    take({ entry, log, origin, at }: Placed): void {
+      if (entry.kind === 'etcd') {
+        const line = entry.line.at === at ? entry.line : { ...entry.line, at };
+        lines += 1;
+        if (entry.isCut) cut += 1;
+        from = Math.min(from, at ?? from);
+        to = Math.max(to, at ?? to);
+        listener.line(line, writerOf(origin, line), log);
+      } else if (entry.kind === 'unread') {
+        const first = unread.get(entry.why) ?? { why: entry.why, count: 0, log, line: entry.lineNumber };
+        unread.set(entry.why, { ...first, count: first.count + 1 });
+      } else {
+        const news = newsIn({ ...entry, at }, units);
+        if (news?.is === 'dropped') dropped += news.count;
+        if (news === undefined) listener.trace(entry);
+        else listener.news?.(news, at, writerOf(origin), log);
+      }
+    },
+    finish: () => ({
+      ...{ lines, cut, unread: [...unread.values()], dropped },
+      ...{ from: known(from), to: known(to), members: members(), isMixed: isMixed() },
+    }),
+  };
+}
 
 /** What was read of the log of another program: nothing where it has none on this host. */
 export type OtherLogRead = Pick<LogRead, 'names' | 'notes'>;
 
-/** Reads the newest part of the first of these files that are there. */
+/** Reads the newest part of the first of these files that are there, or else `instead`. */
 export async function* readOtherLog(
   patterns: readonly string[],
   { place, log, signal }: Reading,
-  take: (text: string) => void,
+  take: (line: OtherLine) => void,
+  instead: readonly LogSource[] = [],
 ): AsyncGenerator<Progress, OtherLogRead> {
+  const since = sinceOnHost(log);
   const places = patterns.map((files) => ({ files }));
-  const { parts, notes } = findLog(places, place, sinceOf(log));
-  const problems = yield* readParts(parts, signal, take);
-  const limits = parts.length === 0 ? [] : notes.map((note) => `${parts.at(-1)?.name}: ${note}`);
-  return { names: parts.map(({ name }) => name), notes: [...limits, ...problems] };
-}
-
-/** Gives each line to `take`, until it is cancelled. Returns what could not be read, in sentences. */
-export async function* readParts(
-  parts: readonly Part[],
-  signal: AbortSignal,
-  take: (text: string) => void,
-): AsyncGenerator<Progress, readonly string[]> {
-  const problems: string[] = [];
-  for (const [done, part] of parts.entries()) {
-    if (signal.aborted) break;
-    yield progress(done, parts.length, `reading ${part.name}`);
-    try {
-      for await (const texts of linesOf(addAbortSignal(signal, part.open()))) {
-        if (signal.aborted) break;
-        for (const text of texts) take(text);
-      }
-    } catch (error) {
-      problems.push(`${part.name}: ${errorMessage(error)}`);
-    }
-  }
-  return problems;
-}
-
-/** The first of these places that has a log. */
-function findLog(places: readonly LogPlace[], place: HostPlace, since: number): Found {
-  for (const one of places) {
-    const found = 'unit' in one ? journal(one.unit, place, since) : logFiles(one.files, place, since);
-    if (found.parts.length > 0) return found;
-  }
-  const looked =
-    places.length > 0
-      ? `Looked for ${places.map(placeText).join(', ')}`
-      : 'It is seen neither in a file that etcd writes nor in the journal of a service';
-  const asRoot = process.geteuid?.() === 0 ? '' : '; most hosts let only root read it';
-  return { parts: [], notes: [`No log was found. ${looked}${asRoot}.`] };
-}
-
-function journal(unit: string, { root }: HostPlace, since: number): Found {
-  return {
-    parts: [{ name: `the journal of ${unit}`, open: () => readJournal(unit, root, since), isJournal: true }],
-    notes: [],
-  };
-}
-
-const placeText = (place: LogPlace) => ('unit' in place ? `the journal of ${place.unit}` : place.files);
-
-function logFiles(pattern: string, place: HostPlace, since: number): Found {
-  const files = filesLike(pattern, place).filter(({ changedAt }) => changedAt >= since);
-  let room = mostBytes;
-  const parts = files.flatMap(({ path, bytes }) => {
-    if (room <= 0) return [];
-    const start = Math.max(0, bytes - room);
-    room -= bytes;
-    return [{ name: path, open: () => openLog(path, start) }];
+  const { sources, limit } = findLog(places, place, since);
+  let hasOlder = false;
+  const { names, failures } = yield* readSources(sources.length > 0 ? sources : instead, signal, () => (entry) => {
+    if (entry.kind !== 'other') return;
+    if ((entry.at ?? since) < since) hasOlder = true;
+    else take(entry);
   });
-  // Oldest first, as the lines are.
-  return { parts: parts.reverse(), notes: room < 0 ? [newestOnly(mostBytes - room)] : [] };
-}
-
-const newestOnly = (bytes: number) => `Only the newest ${formatBytes(mostBytes)} of ${formatBytes(bytes)} were read.`;
-
-function namedLog(file: string, signal: AbortSignal): Found {
-  if (file === '-') return { parts: [{ name: 'standard input', open: () => process.stdin }], notes: [] };
-  const stat = statSync(file);
-  if (stat.isFIFO()) signal.addEventListener('abort', () => freePipe(file), { once: true });
-  // A pipe has no size, and no end to begin at.
-  const start = stat.isFile() ? Math.max(0, stat.size - mostBytes) : 0;
-  return {
-    parts: [{ name: file, open: () => openLog(file, start) }],
-    notes: start > 0 ? [newestOnly(stat.size)] : [],
-  };
-}
-
-/** Opening a pipe waits for its writer. Nothing else ends that than a writer, which therefore we are for a moment. */
-function freePipe(path: string): void {
-  try {
-    closeSync(openSync(path, constants.O_WRONLY | constants.O_NONBLOCK));
-  } catch {
-    // Nobody waits any more.
-  }
+  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures] };
 }

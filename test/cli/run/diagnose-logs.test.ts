@@ -111,6 +111,19 @@ test('the journal is asked for the unit and the time', async () => {
   expect(readFileSync(join(directory, 'asked'), 'utf8')).toMatch(/^\/.* journalctl -u etcd --since @\d+ /);
 });
 
+test.each([
+  [
+    'hides a part from this user',
+    'echo "Hint: You are currently not seeing messages from other users and the system." >&2',
+    'group systemd-journal',
+  ],
+  ['has more lines than are read', 'seq 200000', 'only its newest 200,000 lines were read'],
+])('a journal that %s is not called free of trouble', async (_, script, told) => {
+  const env = journalctl(`date +"%s.000000 cp-1 etcd[1]: mvcc: store.index: compact 5"; ${script}`);
+  const { code, stdout } = await runProgram(['diagnose', 'logs', ...nobody], { env });
+  expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toEqual({ code: 3, stdout: expect.stringContaining(told) });
+});
+
 test('Ctrl-C ends journalctl, too', async () => {
   const env = journalctl(`echo $$ > ${directory}/pid.part; mv ${directory}/pid.part ${directory}/pid; exec sleep 600`);
   const interrupt = new AbortController();

@@ -9,9 +9,6 @@ import { patterns } from '../../../src/diagnostics/server-log/patterns.ts';
 const fixtures = join(import.meta.dirname, '../../fixtures/server-logs');
 const releases = readdirSync(fixtures).map((name) => name.replace('.txt', ''));
 
-/** What systemd says of the service, whichever etcd runs in it. */
-const ofSystemd = ['out-of-memory', 'service-failed', 'suppressed'];
-
 function linesOf(release: string): { readonly id: string; readonly text: string }[] {
   let id = '';
   return readFileSync(join(fixtures, `${release}.txt`), 'utf8')
@@ -37,7 +34,7 @@ describe.each(releases)('the log of etcd %s', (release) => {
 
   test('has a line for each pattern', () => {
     // 3.4 tells of slow requests at level debug alone.
-    const others = [...ofSystemd, ...(release.startsWith('3.4') ? ['slow-request'] : [])];
+    const others = release.startsWith('3.4') ? ['slow-request'] : [];
     const expected = patterns.map(({ id }) => id).filter((id) => !others.includes(id));
     expect(expected.filter((wanted) => !lines.some(({ id }) => id === wanted))).toEqual([]);
   });

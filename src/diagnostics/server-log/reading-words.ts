@@ -1,0 +1,123 @@
+import { dayTime } from '../../model/basics/clock.ts';
+import { formatInteger } from '../../model/basics/format.ts';
+import type { Conclusion, HostContext, LogChoice } from '../diagnostic.ts';
+import { isoTime } from './api-server.ts';
+import { whoSeesJournal } from './journal.ts';
+import type { UnreadWhy } from './parse/log-entry.ts';
+import type { LogRead } from './read.ts';
+
+const many = (count: number, what: string): string => `${formatInteger(count)} ${what}${count === 1 ? '' : 's'}`;
+
+/** ★ Why lines were not understood, and what to do. */
+const unreadWords: Readonly<Record<UnreadWhy, string>> = {
+  pager: 'cut off by a pager: use journalctl --no-pager, and write it into a file',
+  cut: 'cut off: write the log into a file instead of copying it from a terminal',
+  'too-long': 'too long to be read: look at it with less',
+  form: 'in a form that is not known: give the log as etcd wrote it',
+};
+
+/** What is missing of the log, in a few words; undefined when all was read. The trouble may stand there, so no verdict is then ok. */
+export function missingText({ unread, dropped, failures }: LogRead): string | undefined {
+  const count = unread.reduce((sum, one) => sum + one.count, 0);
+  const all = [
+    count > 0 && `${many(count, 'line')} could not be read`,
+    dropped > 0 && `journald dropped ${many(dropped, 'line')}`,
+    failures.length > 0 && 'not all of the log was read',
+  ];
+  return all.filter((text) => text !== false).join(', ') || undefined;
+}
+
+const mostNamed = 5;
+const some = (names: readonly string[]): string =>
+  names.slice(0, mostNamed).join(', ') + (names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '');
+
+/** The same with where, and what to do. */
+export const missingNotes = ({ unread, dropped, failures }: LogRead): Conclusion['notes'] => [
+  ...unread.map(
+    ({ why, count, log, line }) =>
+      `Not counted: ${many(count, 'line')} of etcd, ${count === 1 ? '' : 'from '}line ${line} of ${log}${count === 1 ? '' : ' on'}, ${unreadWords[why]}.`,
+  ),
+  dropped > 0 &&
+    `journald dropped ${many(dropped, 'line')} of the service, so there was more than is counted here. It keeps more with a higher LogRateLimitBurst= in the unit.`,
+  ...failures.slice(0, mostNamed).map((text) => (text.endsWith(': permission denied') ? `${text}, run as root` : text)),
+  failures.length > mostNamed && `${failures.length - mostNamed} more files that were not read stand in -o json.`,
+];
+
+/** Why there is no line of etcd: what the one file is that was named, or that none was found. */
+export function noLineText(read: LogRead): string {
+  const { names, noLogs, failures, unread, window } = read;
+  const [only] = names.length === 0 && noLogs.length === 1 ? noLogs : [];
+  if (only !== undefined) return `${only.name} is no log: ${only.why}`;
+  if (unread.length + failures.length > 0) return "no line of etcd's log could be read";
+  return `no line of etcd's log was found${window.older > 0 ? ` since ${dayTime(window.since)}` : ''}`;
+}
+
+/** Where it was read, or why nothing was, and what was left out as it was asked. */
+export function readingNotes(read: LogRead, members: readonly string[], log: LogChoice): Conclusion['notes'] {
+  const { names, withLines, noLogs, lines, cut, failures } = read;
+  const shown = withLines.length > 0 ? withLines : names;
+  const passed = names.length - shown.length + (names.length > 0 || noLogs.length > 1 ? noLogs.length : 0);
+  const isEmpty = withLines.length + failures.length === 0;
+  return [
+    ...read.notes,
+    isEmpty &&
+      names.some((name) => name.startsWith('the journal of ')) &&
+      process.geteuid?.() !== 0 &&
+      `The journal may have more: ${whoSeesJournal}.`,
+    cut > 0 &&
+      `${many(cut, 'line')} ${cut === 1 ? 'is' : 'are'} cut off, and counted by what is left: figures may be missing. journalctl --no-pager cuts none.`,
+    windowText(read, log),
+    ...read.filledIn.slice(0, mostNamed),
+    members.length > 1 &&
+      `Lines of ${members.length} members: ${some(members.toSorted())}.${read.isMixed ? ' Most do not say whose they are: name a file for each member, or use kubectl logs --prefix.' : ''}`,
+    shown.length > 0 &&
+      (withLines.length > 0 || failures.length === 0) &&
+      `Read: ${some(shown)}: ${lines === 1 ? '1 line' : `${lines} lines`} of etcd; times are UTC.`,
+    passed > 0 && `Passed over: ${many(passed, 'file')} without a line of etcd.`,
+    isEmpty && log.files === undefined && 'Another log can be given with --log-file FILE, or - for standard input.',
+  ];
+}
+
+function windowText({ window: { since, older, end }, lines }: LogRead, log: LogChoice): string | false {
+  const left = older === 0 ? 'no line is older' : `${many(older, 'older line')} ${older === 1 ? 'is' : 'are'} left out`;
+  if (end === undefined || log.since === undefined || 'at' in log.since) {
+    if (lines === 0)
+      return older > 0 && `All ${many(older, 'line')} of etcd in it are from before that time: see --since.`;
+    return log.since !== undefined && older > 0 && `Counted from ${dayTime(since)} on: ${left}.`;
+  }
+  if (since < end - log.since.seconds * 1000)
+    return `Counted from ${dayTime(since)} on, which is more than --since asks for: so much of a pipe cannot be kept until its end is known. Name a file, or give --since a date.`;
+  return `--since counts back from the end of the log, ${dayTime(end)}: ${left}.`;
+}
+
+/** The same for scripts. */
+export const readingData = (read: LogRead) => ({
+  files: read.withLines,
+  since: isoTime(Number.isFinite(read.window.since) ? read.window.since : undefined),
+  isComplete: missingText(read) === undefined,
+  cutLines: read.cut,
+  unreadLines: read.unread.map(({ why, count, log, line }) => ({ why, count, file: log, firstLine: line })),
+  droppedLines: read.dropped,
+  notRead: read.failures,
+});
+
+/** What is older than this before the end of the log is over, as far as the log tells. */
+const recentMs = 900_000;
+
+export const recentWords = `the last ${recentMs / 60_000} minutes of the log`;
+
+/** Where the log ends, wall ms. Without a line of etcd that is now, and for a file the last of these times, of what else it tells. */
+export const endOf = ({ to }: LogRead, { files }: LogChoice, times: readonly (number | undefined)[]): number =>
+  to ?? (files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0)));
+
+/** Whether something of this time may still go on where the log ends. */
+export const isRecent = (at: number | undefined, end: number): boolean => (at ?? end) >= end - recentMs;
+
+/** A file may come from anywhere: what the members say now stands beside it only where it is theirs. */
+export function isOfCluster({ members }: LogRead, { view, log }: HostContext): boolean {
+  if (log.files === undefined) return true;
+  if (members.some((one) => view?.members.some(({ id }) => id === one.id))) return true;
+  const clusters = members.flatMap(({ clusterId }) => clusterId ?? []);
+  if (view?.clusterId !== undefined && clusters.length > 0) return clusters.includes(view.clusterId);
+  return log.isOfAnyCluster !== true;
+}

@@ -1,0 +1,170 @@
+import { describe, expect, test } from 'vitest';
+import { at, diagnosed, quiet, said, slow, start } from './named-log.ts';
+
+const by = (program: string, seconds: number, text: string) =>
+  `${at(seconds).replace(/\.\d+Z/, '+0000')} cp-1 ${program}: ${text.trimEnd()}\n`;
+const etcd = (seconds: number, line = quiet(seconds)) => by('etcd[7]', seconds, line);
+const unit = (seconds: number, texts: readonly string[], name = 'etcd') =>
+  texts.map((text) => by('systemd[1]', seconds, `${name}.service: ${text}`)).join('');
+const exited = (status: string, how = 'exited') => `Main process exited, code=${how}, status=${status}`;
+const result = (word: string) => `Failed with result '${word}'.`;
+const failed = [exited('1/FAILURE'), result('exit-code')];
+const rows = async (log: Parameters<typeof diagnosed>[0]) =>
+  (await diagnosed(log)).table?.rows.map(([title, count]) => `${title} ${count}`);
+
+describe('what systemd says', () => {
+  test.each([
+    [
+      ['A process of this unit has been killed by the OOM killer.', exited('9/KILL', 'killed'), result('oom-kill')],
+      'killed for memory',
+    ],
+    [
+      [
+        'Failed at step EXEC spawning /usr/bin/etcd: No such file or directory',
+        exited('203/EXEC'),
+        result('exit-code'),
+      ],
+      'could not be started',
+    ],
+    [['start operation timed out. Terminating.', result('timeout')], 'service timed out'],
+    [['Watchdog timeout (limit 30s)!', exited('6/ABRT', 'dumped'), result('watchdog')], 'ended by the watchdog'],
+    [['Start request repeated too quickly.', result('exit-code')], 'systemd gave up'],
+    [[exited('9/KILL', 'killed'), result('signal')], 'killed'],
+    [failed, 'service failed'],
+  ])('%j is one end', async (texts, title) => {
+    const { verdict, summary } = await diagnosed(etcd(0) + unit(9, texts));
+    expect(verdict).toBe('critical');
+    expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
+  });
+
+  test.each(['etcd-backup', 'etcdoc', 'docker', 'my-etcd', 'rke2-server'])('of %s is not about etcd', async (name) => {
+    const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
+    expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
+  });
+
+  test('is not believed of another program', async () => {
+    const log = etcd(0) + by('sudo[3]', 9, `etcd.service: ${result('oom-kill')}`);
+    expect((await diagnosed(log)).verdict).toBe('ok');
+  });
+
+  test('is read without anything around it', async () => {
+    expect(await rows(`${quiet(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['killed for memory 1']);
+  });
+
+  test('of its restart counter is a warning when that is high', async () => {
+    const counted = (count: number) =>
+      diagnosed(etcd(0) + unit(1, [`Scheduled restart job, restart counter is at ${count}.`]));
+    expect((await counted(1)).verdict).toBe('ok');
+    expect(await counted(57)).toMatchObject({ verdict: 'warning', summary: "systemd's restart counter is at 57" });
+  });
+
+  test('of lines that were dropped is added up', async () => {
+    const dropped = (count: number, name: string) =>
+      by('systemd-journald[2]', 1, `Suppressed ${count} messages from ${name}.service`);
+    expect(
+      await diagnosed(etcd(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
+    ).toMatchObject({
+      verdict: 'unknown',
+      summary: 'journald dropped 43,120 lines; no trouble in the rest',
+      data: { droppedLines: 43_120, isComplete: false },
+    });
+  });
+});
+
+describe('one end counts once', () => {
+  const crash = (seconds: number) =>
+    etcd(seconds, said(seconds + 0.1, 'failed to open database', {}, 'panic')) +
+    etcd(seconds, 'panic: failed to open database') +
+    unit(seconds, [exited('2/INVALIDARGUMENT'), result('exit-code')]);
+
+  test('when etcd, Go and systemd tell of it', async () => {
+    expect(await diagnosed(crash(0))).toMatchObject({
+      table: { rows: [['etcd ended', '1', '2025-03-04 10:00', '2025-03-04 10:00', '-']] },
+      data: { endings: [{ id: 'fatal', exitCode: 2 }], endsDown: true },
+    });
+  });
+
+  test('when it stands in two files', async () => {
+    expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd ended 1']);
+  });
+
+  test('when systemd gives up after it', async () => {
+    const log = crash(0) + crash(1) + unit(1, ['Start request repeated too quickly.', result('exit-code')]);
+    expect(await rows(log)).toEqual(['etcd ended 2', 'systemd gave up 1']);
+  });
+
+  test('among more than are kept', async () => {
+    const log = Array.from({ length: 3000 }, (_, index) => crash(index * 2)).join('');
+    expect(await rows(log)).toEqual(['etcd ended 3000']);
+  });
+});
+
+describe('a log that ends with the end of etcd', () => {
+  const stop = (seconds: number) =>
+    said(seconds, 'received signal; shutting down') + said(seconds + 1, 'closed etcd server');
+
+  test('says so, also of a stop in order', async () => {
+    expect(await diagnosed(quiet(0) + stop(5))).toMatchObject({
+      verdict: 'warning',
+      summary: 'the log ends with etcd stopped',
+    });
+    expect((await diagnosed(stop(5) + start(9))).verdict).toBe('ok');
+  });
+
+  test('is critical however long the other members go on', async () => {
+    const files = { 'etcd-1.log': said(0, 'gone', {}, 'fatal'), 'etcd-2.log': quiet(9000) };
+    expect(await diagnosed(files)).toMatchObject({
+      verdict: 'critical',
+      summary: expect.stringMatching(/down on etcd-1\.log$/),
+    });
+  });
+});
+
+describe('starts', () => {
+  const day = 86_400;
+
+  test('are a finding where four come within half an hour, however long the log is', async () => {
+    const log = [0, day, day + 300, day + 600, day + 900, 9 * day].map((seconds) => start(seconds)).join('');
+    expect(await diagnosed(log)).toMatchObject({
+      verdict: 'warning',
+      summary: expect.stringMatching(/before that: etcd started 4 times within 15m00s, until 2025-03-05 10:15$/),
+    });
+    expect((await diagnosed([0, 700, 1400, 2100, 2800].map((seconds) => start(seconds)).join(''))).verdict).toBe('ok');
+  });
+
+  const five = [1, 2, 3, 4, 5];
+  test.each([
+    ['their pods', five.map((one) => `[pod/etcd-${one}/etcd] ${start(one)}`).join('')],
+    ['their names', five.map((one) => start(one, `m${one}`)).join('')],
+    ['their files', Object.fromEntries(five.map((one) => [`etcd-${one}.log`, start(one)]))],
+  ])('of members that are told apart by %s are not', async (_, log) => {
+    expect((await diagnosed(log)).verdict).toBe('ok');
+  });
+
+  test.each([
+    ['kubelet', (one: number) => `kube-system_etcd-cp-1_0a/etcd/${one}.log`],
+    ['logrotate', (one: number) => `etcd.log.${one}`],
+  ])('in the files of %s are those of one member', async (_, name) => {
+    const files = Object.fromEntries(five.map((one) => [name(one), start(one)]));
+    expect((await diagnosed(files)).summary).toBe('etcd started 5 times within 4s');
+  });
+});
+
+describe('a log of several members', () => {
+  test('says whose lines they are', async () => {
+    const files = {
+      'a.log': start(0, 'm1') + slow(1),
+      'b.log': start(0, 'm2') + slow(1) + slow(2),
+      'c.log': start(0, 'm3'),
+    };
+    expect((await diagnosed(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, the longest 2 s');
+    expect((await rows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
+  });
+
+  test('does not guess where they are merged without names', async () => {
+    const log = Array.from({ length: 60 }, (_, index) => said(index, 'tick', { 'local-member-id': `a${index % 3}` }));
+    const { summary, notes } = await diagnosed(log.join('') + slow(60));
+    expect(summary).toBe('slow fdatasync once, the longest 2 s');
+    expect(notes).toContainEqual(expect.stringContaining('Most do not say whose they are'));
+  });
+});

@@ -1,0 +1,166 @@
+import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { since } from '../../src/cli/options/since.ts';
+import { clients } from '../../src/diagnostics/clients.ts';
+import { logs } from '../../src/diagnostics/logs.ts';
+import { createLastPart } from '../../src/diagnostics/server-log/last-part.ts';
+import { archived, compressed } from '../lab/saved-as.ts';
+import { healthyView } from '../model/views.ts';
+import { fakeContext, runAll } from './fake-context.ts';
+import { at, diagnosed, directoryOf, quiet, slow } from './named-log.ts';
+
+const snapshot = readFileSync(new URL('../fixtures/files/07-snapshot.db.gz', import.meta.url));
+const picture = Buffer.from('\x89PNG\r\n\x1a\n\0\0', 'latin1');
+const run = async (...files: readonly string[]) =>
+  (await runAll(logs, { ...fakeContext(healthyView()), log: { files } })).result;
+
+describe('a bundle', () => {
+  const files = {
+    'pods/kube-system_etcd-cp-1_0a/etcd/0.log': slow(9),
+    'pods/kube-system_etcd-cp-1_0a/etcd/0.log.20250304-100000.gz': compressed('gzip', slow(1)),
+    'pods/shop_api-1_0b/api/0.log': `{"level":"error","ts":"${at(3)}","caller":"shop/a.go:1","msg":"no"}\npanic: no\n`,
+    'snapshot.db.gz': snapshot,
+    'screen.png': picture,
+  };
+
+  test.each([
+    ['a directory', files],
+    ['a tar', { 'etcd.tgz': compressed('gzip', archived('tar', files)) }],
+    ['a zip', { 'etcd.zip': archived('zip', files) }],
+  ])('as %s has the lines of etcd read, and the rest passed over', async (_, bundle) => {
+    const { summary, notes } = await diagnosed(bundle);
+    expect(summary).toBe('slow fdatasync 2 times, the longest 2 s');
+    expect(notes.slice(-2)).toEqual([
+      expect.stringMatching(/^Read: pods\/kube-system_etcd.*0\.log\.20250304-100000\.gz.*: 2 lines of etcd/),
+      'Passed over: 3 files without a line of etcd.',
+    ]);
+  });
+
+  test('with a file that cannot be opened is not called free of trouble', async () => {
+    const { verdict, notes } = await diagnosed({ 'etcd.log': quiet(0), 'system.journal': 'LPKSHHRH\0\0' });
+    expect(verdict).toBe('unknown');
+    expect(notes[0]).toMatch(/^system\.journal: it is a file of systemd's journal: .*journalctl --file /);
+  });
+
+  test('has each file read once, by whatever links', async () => {
+    const directory = directoryOf({ 'a.log': slow(0) });
+    symlinkSync('a.log', join(directory, 'b.log'));
+    symlinkSync('.', join(directory, 'again'));
+    expect((await run(directory, join(directory, 'a.log')))?.summary).toMatch(/^slow fdatasync once/);
+  });
+});
+
+test.each([
+  [snapshot, 'a is no log: it is a database or a snapshot: etcdoc inspect a'],
+  [
+    readFileSync(new URL('../../recordings/demo.ndjson.gz', import.meta.url)),
+    'a is no log: it is a recording: etcdoc top --replay a',
+  ],
+  [picture, 'a is no log: it is a picture'],
+  [Buffer.from([1, 0, 2, 3, 0, 0]), 'a is no log: it is no text file'],
+])('a file that is no log is told as what it is: %#', async (a, summary) => {
+  expect(await diagnosed({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
+});
+
+describe.each([logs, clients])('silence is no health for $id', (diagnostic) => {
+  const cut = `${slow(1).slice(0, 50)}\n`;
+
+  test('where lines were not understood', async () => {
+    const { verdict, notes, data } = await diagnosed(quiet(0) + cut + quiet(2) + cut + quiet(3), {}, diagnostic);
+    expect(verdict).toBe('unknown');
+    expect(notes[0]).toMatch(/^Not counted: 2 lines of etcd, from line 2 of a\.log on, cut off: /);
+    expect(data).toMatchObject({
+      isComplete: false,
+      unreadLines: [{ why: 'cut', count: 2, file: 'a.log', firstLine: 2 }],
+    });
+  });
+
+  test('where a file ends too early', async () => {
+    const files = { 'a.gz': compressed('gzip', quiet(0).repeat(9)).subarray(0, -4) };
+    expect(await diagnosed(files, {}, diagnostic)).toMatchObject({
+      verdict: 'unknown',
+      data: { notRead: [expect.stringMatching(/^a\.gz: its gzip data ends too early/)] },
+    });
+  });
+
+  test('and nothing is said of a cluster that the file may not be of', async () => {
+    const { verdict, notes } = await diagnosed(quiet(0), {}, diagnostic);
+    expect({ verdict, now: notes.filter((note) => note.startsWith('Now')) }).toEqual({ verdict: 'ok', now: [] });
+  });
+});
+
+test('half a last line is harmless only while the file is being written', async () => {
+  const file = join(directoryOf({ 'a.log': quiet(0) + slow(1).slice(0, 50) }), 'a.log');
+  expect((await run(file))?.verdict).toBe('ok');
+  utimesSync(file, 1e9, 1e9);
+  expect((await run(file))?.verdict).toBe('unknown');
+});
+
+describe('--since', () => {
+  const log = slow(0) + slow(7000) + quiet(9000);
+
+  test('counts back from the end of all named files', async () => {
+    const { data, notes } = await diagnosed({ 'a.log': slow(0), 'b.log': log }, { since: { seconds: 3600 } });
+    expect(data).toMatchObject({ lines: 2, since: at(5400) });
+    expect(notes).toContain(
+      '--since counts back from the end of the log, 2025-03-04 12:30: 2 older lines are left out.',
+    );
+  });
+
+  test('says so when all lines are older than its moment', async () => {
+    expect(await diagnosed(log, { since: { at: Date.parse(at(9001)) } })).toMatchObject({
+      verdict: 'unknown',
+      notes: expect.arrayContaining([expect.stringContaining('All 3 lines of etcd in it are from before that time')]),
+    });
+  });
+
+  test('is exact in a file that has more in that time than is kept in memory', async () => {
+    const long = Array.from({ length: 100_000 }, (_, index) => slow(index)).join('');
+    expect((await diagnosed(long, { since: { seconds: 95_000 } })).data).toMatchObject({ lines: 95_001 });
+  });
+
+  test('loses nothing of a pipe, in whatever order it comes, and tells from when on it has counted', () => {
+    const large = 'x'.repeat(3_000_000);
+    const isSound = (times: readonly number[], span: number) => {
+      const taken: number[] = [];
+      let dropped = 0;
+      const part = createLastPart<[number, string]>(
+        span,
+        false,
+        ([one]) => taken.push(one),
+        () => (dropped += 1),
+      );
+      for (const one of times) part.add([one, large], one);
+      const { since: from } = part.finish();
+      const isWanted = (one: number) => one >= Math.max(...times) - span;
+      expect(taken.filter(isWanted).toSorted()).toEqual(times.filter(isWanted).toSorted());
+      expect([taken.length + dropped, taken.filter((one) => one < from)]).toEqual([times.length, []]);
+    };
+    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isSound), { seed: 30, numRuns: 10 });
+  });
+
+  test.each([
+    ['90', { seconds: 90 }],
+    ['7d', { seconds: 604_800 }],
+    ['-1d12h', { seconds: 129_600 }],
+    ['30d', { seconds: 2_592_000 }],
+    ['2026-12-01', { at: Date.UTC(2026, 11, 1) }],
+    ['2026-12-01 10:05', { at: Date.UTC(2026, 11, 1, 10, 5) }],
+    ['2026-12-01T10:05:07.5+0530', { at: Date.UTC(2026, 11, 1, 4, 35, 7, 500) }],
+    ['@1795234404', { at: 1_795_234_404_000 }],
+  ])('takes %s', (text, meant) => expect(since('--since')(text)).toEqual(meant));
+
+  test.each(['', '0', '-5', 'yesterday', '2026-02-30', '2026-13-01', '2026-12-01T25:00'])('refuses "%s"', (text) =>
+    expect(() => since('--since')(text)).toThrow(/^--since: /),
+  );
+
+  test('takes each moment as it is printed', () => {
+    const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
+    fc.assert(
+      fc.property(date, (one) => void expect(since('')(one.toISOString())).toEqual({ at: one.getTime() })),
+      { seed: 30 },
+    );
+  });
+});

@@ -1,0 +1,41 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import type { Diagnostic, LogChoice } from '../../src/diagnostics/diagnostic.ts';
+import { logs } from '../../src/diagnostics/logs.ts';
+import type { DiagnosticResult } from '../../src/model/basics/diagnostic.ts';
+import { healthyView } from '../model/views.ts';
+import { fakeContext, runAll } from './fake-context.ts';
+
+/** A moment so many seconds after the beginning of a log of another day. */
+export const at = (seconds: number): string => new Date(Date.UTC(2025, 2, 4, 10) + seconds * 1000).toISOString();
+
+export const said = (seconds: number, msg: string, fields: object = {}, level = 'info'): string =>
+  `${JSON.stringify({ level, ts: at(seconds), caller: 'etcdserver/server.go:1', msg, ...fields })}\n`;
+
+export const quiet = (seconds: number): string => said(seconds, 'compact tree index');
+export const slow = (seconds: number): string => said(seconds, 'slow fdatasync', { took: '2s' }, 'warn');
+export const start = (seconds: number, name?: string): string => said(seconds, 'starting an etcd server', { name });
+
+type Files = Readonly<Record<string, string | Buffer>>;
+
+/** A directory with these files, for one test. */
+export function directoryOf(files: Files): string {
+  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-named-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
+  }
+  return directory;
+}
+
+/** What is made of a text, or of a directory with these files, that may be of any cluster. The paths are without the directory. */
+export async function diagnosed(files: Files | string, log: LogChoice = {}, diagnostic: Diagnostic = logs) {
+  const directory = directoryOf(typeof files === 'string' ? { 'a.log': files } : files);
+  const paths = (log.files ?? ['']).map((name) => join(directory, name));
+  const context = { ...fakeContext(healthyView()), log: { ...log, files: paths, isOfAnyCluster: true } };
+  const { result = expect.fail('no result') } = await runAll(diagnostic, context);
+  return JSON.parse(JSON.stringify(result).replaceAll(`${directory}/`, '')) as DiagnosticResult;
+}
