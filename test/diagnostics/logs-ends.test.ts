@@ -84,6 +84,12 @@ describe('one end counts once', () => {
     });
   });
 
+  test('when etcd takes its time to stop', async () => {
+    expect(
+      await rows(etcd(0, said(0, 'received signal; shutting down')) + unit(8, ['Deactivated successfully.'])),
+    ).toEqual(['stopped 1']);
+  });
+
   test('when it stands in two files', async () => {
     expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd ended 1']);
   });

@@ -32,9 +32,10 @@ describe('a bundle', () => {
   ])('as %s has the lines of etcd read, and the rest passed over', async (_, bundle) => {
     const { summary, notes } = await diagnosed(bundle);
     expect(summary).toBe('slow fdatasync 2 times, the longest 2 s');
-    expect(notes.slice(-2)).toEqual([
+    expect(notes.slice(-3)).toEqual([
       expect.stringMatching(/^Read: pods\/kube-system_etcd.*0\.log\.20250304-100000\.gz.*: 2 lines of etcd/),
       'Passed over: 3 files without a line of etcd.',
+      expect.stringMatching(/^Nothing shows that etcd wrote pods\/shop_api-1_0b\/api\/0\.log/),
     ]);
   });
 
@@ -42,6 +43,11 @@ describe('a bundle', () => {
     const { verdict, notes } = await diagnosed({ 'etcd.log': quiet(0), 'system.journal': 'LPKSHHRH\0\0' });
     expect(verdict).toBe('unknown');
     expect(notes[0]).toMatch(/^system\.journal: it is a file of systemd's journal: .*journalctl --file /);
+  });
+
+  test('has the last words of etcd read, whatever their file is called', async () => {
+    const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
+    expect((await diagnosed(files)).summary).toMatch(/^flag not known once on m2\.log; /);
   });
 
   test('has each file read once, by whatever links', async () => {

@@ -95,12 +95,14 @@ export function kindOfCode(exitCode: number): LogKind {
 
 /** Those who tell of one end do so within this time. */
 const togetherMs = 5000;
+/** etcd goes on for a while when it is told to stop. */
+export const stoppingMs = 30_000;
 /** More ends than these do not fit into that time. */
 const mostOpen = 50;
 
 function isSameEnd(one: Witness, other: Witness): boolean {
   const apart = Math.abs((one.at ?? 0) - (other.at ?? 0));
-  if (apart > togetherMs) return false;
+  if (apart > (one.kind === stopped && other.kind === stopped ? stoppingMs : togetherMs)) return false;
   // A bundle has the same lines in the journal and in the system log.
   if (one.role === other.role) return one.log !== other.log && one.kind === other.kind && apart < 1000;
   const isWith = (kind: LogKind, fits: (witness: Witness) => boolean) =>

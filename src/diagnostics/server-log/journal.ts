@@ -58,7 +58,9 @@ async function* readJournal(
     if (/not seeing messages from|insufficient permissions/.test(said)) throw new Error(whoSeesJournal);
     if (code !== 0) throw new Error(said.trim().split('\n', 1)[0] || `journalctl ended with code ${code}`);
     if (lines >= mostLines)
-      throw new Error(`only its newest ${formatInteger(mostLines)} lines were read. All of it: ${byHand}`);
+      throw new Error(
+        `only its newest ${formatInteger(mostLines)} lines were read. Give a shorter --since, or read all of it: ${byHand}`,
+      );
   } catch (error) {
     throw isLate ? new Error(`its oldest part was not read within ${limitMs / 1000} s. All of it: ${byHand}`) : error;
   } finally {

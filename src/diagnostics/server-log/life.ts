@@ -1,5 +1,5 @@
 import { type Counted, oneLine, together } from './counted.ts';
-import { type Ending, endingsOf, endingText, type Witness } from './ending.ts';
+import { type Ending, endingsOf, endingText, stoppingMs, type Witness } from './ending.ts';
 import type { LogLine } from './line.ts';
 import type { LogKind } from './log-pattern.ts';
 
@@ -70,9 +70,6 @@ export type Life = Pick<Gathered, 'restartCounter'> & {
   /** The end after which the log has no sign of life. */
   readonly lastEnd: Ending | undefined;
 };
-
-/** etcd goes on writing while it stops. */
-const stoppingMs = 30_000;
 
 export function lifeOf(parts: readonly Gathered[]): Life {
   const all = { kinds: new Map<LogKind, Counted>() };

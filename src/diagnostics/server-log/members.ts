@@ -1,5 +1,6 @@
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import type { LogLine } from './line.ts';
+import { copyOf } from './parse/around.ts';
 
 /** Those lines of one pod, host or file that are of one member. It learns its name and id from them. */
 export type Writer = {
@@ -31,7 +32,7 @@ export function createMembers() {
   const current = new Map<string, Writer>();
   const returns = new Map<string, number>();
   const create = (origin: string): Writer => {
-    const writer = { origin: copyOf(origin) };
+    const writer = { origin };
     if (writers.length < mostWriters) writers.push(writer);
     return writers.at(-1) ?? writer;
   };
@@ -70,9 +71,6 @@ export function createMembers() {
 
 const namesOwner = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster ([0-9a-f]+)/;
 const bootstrapped = /member ([0-9a-f]{1,16}) has already been bootstrapped/;
-
-/** A part of a text keeps the whole of it in memory. */
-const copyOf = (text: string): string => Buffer.from(text.slice(-200)).toString();
 
 /** One member for all of a host, and for the writers that are the same one. */
 export function memberOf(writers: readonly Writer[]): LogMember {

@@ -18,6 +18,8 @@ export type Unread = { readonly why: UnreadWhy; readonly count: number; readonly
 export type LogRead = SourcesRead & {
   /** The logs that have something of etcd. */
   readonly withLines: readonly string[];
+  /** Those among many whose lines may as well be of another program of Go, and do not count. */
+  readonly doubted: readonly string[];
   /** How many lines of etcd, and how many of them lack their end. */
   readonly lines: number;
   readonly cut: number;
@@ -71,7 +73,7 @@ export async function* readServerLog(
   let since = files === undefined || (wanted && 'at' in wanted) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
   const { sources, gaps = [], limit } = files === undefined ? findLog(places, place, since) : namedLogs(files);
   const tally = createTally(listener, units);
-  const withLines = new Set<string>();
+  const [withLines, doubted] = [new Set<string>(), new Set<string>()];
   let older = 0;
   const drop = () => {
     older += 1;
@@ -91,7 +93,8 @@ export async function* readServerLog(
         take({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? ofFile), at });
       };
       const isOneOfMany = files !== undefined && (sources.length > 1 || inArchive !== undefined);
-      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, pass) : pass;
+      const doubts = (isHeld: boolean) => (isHeld ? doubted.add(name) : doubted.delete(name));
+      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, pass, doubts) : pass;
     });
   let read: SourcesRead;
   let end: number | undefined;
@@ -112,6 +115,7 @@ export async function* readServerLog(
     ...read,
     ...counts,
     withLines: [...withLines],
+    doubted: [...doubted],
     ...(files === undefined && { members: [memberOf(counts.members.flatMap(({ writers }) => writers))] }),
     // Where older lines were met, what is left out is older still.
     failures: [...gaps, ...read.failures, ...(limit === undefined || older > 0 ? [] : [limit])],

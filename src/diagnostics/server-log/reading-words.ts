@@ -74,6 +74,8 @@ export function readingNotes(read: LogRead, members: readonly string[], log: Log
       (withLines.length > 0 || failures.length === 0) &&
       `Read: ${some(shown)}: ${lines === 1 ? '1 line' : `${lines} lines`} of etcd; times are UTC.`,
     passed > 0 && `Passed over: ${many(passed, 'file')} without a line of etcd.`,
+    read.doubted.length > 0 &&
+      `Nothing shows that etcd wrote ${some(read.doubted)}. A file counts as etcd's when it is the only one that is named.`,
     isEmpty && log.files === undefined && 'Another log can be given with --log-file FILE, or - for standard input.',
   ];
 }

@@ -19,7 +19,7 @@ export type OtherLine = {
 
 /** ★ Units whose main process is etcd or has it inside; not `etcd-backup` or `etcdoc`. */
 const etcdUnit =
-  /^(?:etcd(?:-member|-events|-server|-container|[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
+  /^(?:(?:container-|docker-|podman-|k8s-)?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
 const unitIn = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
 
 const results: Readonly<Record<string, LogKind>> = {
@@ -65,6 +65,7 @@ const signs: readonly Sign[] = [
   // In the unit of K3s and k0s it may be another process.
   endBy(/(?<=^\S{0,40}etcd\S{0,99} ).{0,60}(?:OOM killer|systemd-oomd killed)/, 'cause', endKinds.outOfMemory),
   endBy(/start request repeated too quickly/i, 'cause', endKinds.givenUp),
+  endBy(/Deactivated successfully|(?<=: )Succeeded(?=\.)/, 'result', endKinds.stopped),
   [/restart counter is at (\d{1,9})/, ([, count]) => ({ is: 'restart', count: Number(count) })],
   [/Suppressed (\d{1,12}) messages from/, ([, count]) => ({ is: 'dropped', count: Number(count) })],
   [/^Started /, () => ({ is: 'start' })],
@@ -83,8 +84,7 @@ export function newsIn({ text, program, at }: OtherLine, units: readonly string[
   if (!etcdUnit.test(unit) && !units.includes(unit) && !units.includes(full)) return undefined;
   for (const [says, tells] of signs) {
     const found = says.exec(short);
-    // A part of a text keeps the whole of it in memory; a copy does not.
-    if (found !== null) return tells(found.with(0, Buffer.from(found[0]).toString()), at);
+    if (found !== null) return tells(found, at);
   }
   return undefined;
 }
