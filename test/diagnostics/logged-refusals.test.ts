@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createRefusalTally } from '../../src/diagnostics/clients/logged-refusals.ts';
-import { readLine } from '../../src/diagnostics/server-log/line.ts';
+import { readLine } from './server-log/parse/entries.ts';
 
 const applied = (request: string, error: string) => ({ msg: 'failed to apply request', request, error });
 const put = 'put:<key:"/registry/pods/default/web" value_size:1 >';

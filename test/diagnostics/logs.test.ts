@@ -5,12 +5,12 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import type { LogChoice } from '../../src/diagnostics/diagnostic.ts';
 import { logs } from '../../src/diagnostics/logs.ts';
-import { readLine } from '../../src/diagnostics/server-log/line.ts';
 import { patternOf, secondsIn } from '../../src/diagnostics/server-log/pattern-of.ts';
 import { patterns } from '../../src/diagnostics/server-log/patterns.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { healthyView } from '../model/views.ts';
 import { fakeContext, runAll } from './fake-context.ts';
+import { readLine } from './server-log/parse/entries.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-logs-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { traceIn } from '../../../src/diagnostics/server-log/api-trace.ts';
-import { longestLine } from '../../../src/diagnostics/server-log/lines.ts';
 
 const head = 'I1222 07:19:19.631000       1 trace.go:236] Trace[482913]: ';
 const started = '(started: 2026-12-22 08:19:17.131 +0100 CET m=+80.8)';
@@ -61,5 +60,5 @@ test('whatever stands in a trace, what is kept of it is short and has numbers', 
 
 test('the longest line of beginnings is read to its end', () => {
   const beginning = 'Trace[1]: "List" (';
-  expect(traceIn(`${beginning.repeat(longestLine / beginning.length)} (total time: `)).toBeUndefined();
+  expect(traceIn(`${beginning.repeat(65_536 / beginning.length)} (total time: `)).toBeUndefined();
 });

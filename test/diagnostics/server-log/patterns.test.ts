@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readLine } from '../../../src/diagnostics/server-log/line.ts';
 import { patternOf, secondsIn } from '../../../src/diagnostics/server-log/pattern-of.ts';
 import { patterns } from '../../../src/diagnostics/server-log/patterns.ts';
+import { readLine } from './parse/entries.ts';
 
 // Lines of real servers, each below the id of its pattern; below "none" are warnings that stand for no trouble of their own.
 const fixtures = join(import.meta.dirname, '../../fixtures/server-logs');

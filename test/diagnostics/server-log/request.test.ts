@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readLine } from '../../../src/diagnostics/server-log/line.ts';
 import { requestIn } from '../../../src/diagnostics/server-log/request.ts';
+import { readLine } from './parse/entries.ts';
 
 const requestOf = (text: string) => {
   const line = readLine(text);
