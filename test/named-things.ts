@@ -77,7 +77,7 @@ const otherFlags = new Set([
   // kube-apiserver
   ...['--etcd-compaction-interval', '--etcd-servers', '--v'],
   // etcdctl, journalctl, crictl, kubectl
-  ...['--learner', '--peer-urls'],
+  ...['--learner', '--no-pager', '--peer-urls'],
   // etcdutl, talosctl, k0s, cluster-backup.sh of OpenShift, docker, grep
   ...['--bump-revision', '--mark-compacted', '--graceful', '--reboot', '--system-labels-to-wipe', '--recover-from'],
   ...['--recover-skip-hash-check', '--save-path', '--role', '--force', '--cpus', '--include'],

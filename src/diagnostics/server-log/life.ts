@@ -58,7 +58,7 @@ export function addStart(into: Gathered, at: number): void {
 }
 
 /** Many starts, one soon after the other. Wall ms. */
-export type Burst = { readonly count: number; readonly from: number; readonly to: number };
+type Burst = { readonly count: number; readonly from: number; readonly to: number };
 
 /** What the log tells of one member. */
 export type Life = Pick<Gathered, 'restartCounter'> & {

@@ -25,7 +25,7 @@ export type FoundLogs = {
 };
 
 /** A file as it is unpacked. Of a journal nothing is known but its bytes. */
-export type LogContent = Pick<Content, 'name' | 'bytes'> & Partial<Content>;
+type LogContent = Pick<Content, 'name' | 'bytes'> & Partial<Content>;
 
 export const fileSource = (path: string, bytes: number | undefined, isOfHost: boolean): LogSource => ({
   name: path === '-' ? 'standard input' : path,

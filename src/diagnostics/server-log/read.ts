@@ -12,7 +12,7 @@ import { findLog, logPlacesOf, noLogText } from './places.ts';
 import { newsIn, type OtherLine, type ServiceNews } from './witness.ts';
 
 /** Lines that look like etcd's and were not understood, for one reason; and where the first of them stands. */
-export type Unread = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
+type Unread = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
 
 /** What was read of the log. */
 export type LogRead = SourcesRead & {
