@@ -45,10 +45,10 @@ export const missingNotes = ({ unread, dropped, failures }: LogRead): Conclusion
 
 /** Why there is no line of etcd: what the one file is that was named, or that none was found. */
 export function noLineText(read: LogRead): string {
-  const { names, noLogs, failures, unread, window } = read;
+  const { names, noLogs, unread, window } = read;
   const [only] = names.length === 0 && noLogs.length === 1 ? noLogs : [];
   if (only !== undefined) return `${only.name} is no log: ${only.why}`;
-  if (unread.length + failures.length > 0) return "no line of etcd's log could be read";
+  if (unread.length > 0) return "no line of etcd's log could be read";
   return `no line of etcd's log was found${window.older > 0 ? ` since ${dayTime(window.since)}` : ''}`;
 }
 
@@ -76,7 +76,9 @@ export function readingNotes(read: LogRead, members: readonly string[], log: Log
     passed > 0 && `Passed over: ${many(passed, 'file')} without a line of etcd.`,
     read.doubted.length > 0 &&
       `Nothing shows that etcd wrote ${some(read.doubted)}. A file counts as etcd's when it is the only one that is named.`,
-    isEmpty && log.files === undefined && 'Another log can be given with --log-file FILE, or - for standard input.',
+    withLines.length === 0 &&
+      log.files === undefined &&
+      'Another log can be given with --log-file FILE, or - for standard input.',
   ];
 }
 
