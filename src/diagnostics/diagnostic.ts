@@ -2,6 +2,7 @@ import type { EtcdClient } from '../collector/wire/grpc/etcd-client.ts';
 import type { WritingClient } from '../collector/wire/grpc/writing-client.ts';
 import type { ConnectionHere } from '../collector/write-log/connection-here.ts';
 import type { DiagnosticEntry, DiagnosticEvent, DiagnosticResult, LoadSize } from '../model/basics/diagnostic.ts';
+import { isGiven, type Optional, type Step, stepText } from '../model/basics/step.ts';
 import type { LogPlace } from '../model/commands/distribution.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -110,9 +111,9 @@ export async function* whileRunning<T>(
   }
 }
 
-/** What a run has found out. Of the notes only the texts count, so that each can stand behind its condition. */
-export type Conclusion = Omit<DiagnosticResult, 'id' | 'notes'> & {
-  readonly notes: readonly (string | false | undefined)[];
+/** What a run has found out. Each note can stand behind its condition. */
+export type Conclusion = Omit<DiagnosticResult, 'id' | 'notes' | 'commands'> & {
+  readonly notes: readonly Optional<Step>[];
 };
 
 /** The conclusion of a run that could not find out anything. */
@@ -130,7 +131,14 @@ export type Running = AsyncGenerator<Progress, Conclusion | undefined> | Promise
 export async function* withResult({ id }: DiagnosticEntry, run: Running): AsyncGenerator<DiagnosticEvent, void> {
   const found = 'then' in run ? await run : yield* run;
   if (found === undefined) return;
-  yield { kind: 'result', result: { id, ...found, notes: found.notes.filter((note) => typeof note === 'string') } };
+  yield { kind: 'result', result: resultOf(id, found) };
+}
+
+/** A conclusion as it is printed. */
+export function resultOf(id: string, found: Conclusion): DiagnosticResult {
+  const notes = found.notes.filter(isGiven);
+  const commands = notes.filter((note) => typeof note !== 'string');
+  return { id, ...found, notes: notes.map(stepText), ...(commands.length > 0 && { commands }) };
 }
 
 type Run<Context> = (context: Context) => Running;

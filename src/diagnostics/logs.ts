@@ -1,6 +1,6 @@
 import { dayTime } from '../model/basics/clock.ts';
 import { formatSeconds } from '../model/basics/format.ts';
-import { shortStep, stepText } from '../model/basics/step.ts';
+import { type Step, shortStep } from '../model/basics/step.ts';
 import { rejoinSteps } from '../model/causes/lost-data.ts';
 import { commandsFor } from '../model/commands/commands.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -54,7 +54,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
     .flatMap((one) => one.endings.map((ending) => ({ ...ending, member: whose(one) })))
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const rowNotes = ({ pattern, severity, example, last, isRecent: isNow }: Row): readonly string[] => {
+  const rowNotes = ({ pattern, severity, example, last, isRecent: isNow }: Row): readonly Step[] => {
     const told = `${pattern.title}: ${pattern.means}`;
     if (pattern === suppressed) return [];
     if (pattern === restarted || pattern === started) return [told];
@@ -155,14 +155,14 @@ const cellsOf = (title: string, { count, first, last, seconds }: Counted): reado
 ];
 
 /** Only for a member that is still listed under the id in its log, and does not run. */
-function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly string[] {
+function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly Step[] {
   const member = view?.members.find((one) => one.id === id && one.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const steps = rejoinSteps(view, commandsFor(place.distribution, {}, view), member);
   const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
   return [
     ...(needsExports ? ['for etcdctl below: eval "$(etcdoc env)", with the flags that reach the cluster'] : []),
-    ...steps.map((step) => stepText(shortStep(step))),
+    ...steps.map(shortStep),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { type DiagnosticEntry, type DiagnosticResult, usageOf } from '../model/basics/diagnostic.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
+import { stepText } from '../model/basics/step.ts';
 import type { ExitCode } from '../model/summary/verdict.ts';
 import { cleanLines, jsonText, type PrintableText } from '../text/clean.ts';
 import { alignedRows } from './aligned-rows.ts';
@@ -7,11 +8,11 @@ import { paragraph, stepParagraph } from './paragraph.ts';
 
 /** One result for people: verdict, evidence as a table, notes. */
 export function diagnosticText(result: DiagnosticResult): PrintableText {
-  const { table, notes } = result;
+  const { table, notes, commands = [] } = result;
   const parts = [
     paragraph(result.summary, `${severityWords[result.verdict]} ${result.id}: `),
     table && table.rows.length > 0 ? alignedRows(table) : '',
-    ...notes.map((note) => stepParagraph(note, '- ')),
+    ...notes.map((note) => stepParagraph(commands.find((step) => stepText(step) === note) ?? note, '- ')),
   ];
   if (result.document === undefined) return cleanLines(parts.join(''));
   // All of it can be read as YAML, also several of them together.
@@ -29,9 +30,9 @@ export function diagnosticList(entries: readonly DiagnosticEntry[]): PrintableTe
 /** Results for scripts: the evidence as numbers under `data`, the same as a table beside it. */
 export function diagnosticJson(results: readonly DiagnosticResult[], at: number, exitCode: ExitCode): PrintableText {
   const schema = 'etcdoc.diagnose/v1';
-  // A document says the same as the data.
-  const withoutDocuments = results.map(({ document: _, ...result }) => result);
-  return jsonText({ schema, at: new Date(at).toISOString(), exitCode, results: withoutDocuments }, 2);
+  // A document says the same as the data, and the commands stand in the notes.
+  const once = results.map(({ document: _, commands: __, ...result }) => result);
+  return jsonText({ schema, at: new Date(at).toISOString(), exitCode, results: once }, 2);
 }
 
 /** What there is to run, for scripts. */

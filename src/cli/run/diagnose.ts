@@ -3,13 +3,14 @@ import { resolve } from 'node:path';
 import { isThere, openHost } from '../../collector/discovery/host-files.ts';
 import { matchingFiles } from '../../collector/discovery/matching-files.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
-import { type Diagnostic, notKnown, type Since } from '../../diagnostics/diagnostic.ts';
+import { type Diagnostic, notKnown, resultOf, type Since } from '../../diagnostics/diagnostic.ts';
 import { diagnosticEntries, diagnosticFor, type WantedDiagnostic } from '../../diagnostics/diagnostics.ts';
 import { type DiagnosticRun, prepareDiagnostic, type Subject } from '../../diagnostics/run.ts';
 import { longestAnswerMs, windowFeed } from '../../loop/feed.ts';
 import { measure } from '../../loop/measure.ts';
 import type { Ask } from '../../model/basics/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/basics/diagnostic.ts';
+import { refusalStep } from '../../model/basics/step.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { type FailOn, judgeLevels } from '../../model/summary/verdict.ts';
 import { whyNoMember } from '../../model/view/no-member.ts';
@@ -156,7 +157,13 @@ async function look(
   }
 }
 
-const notRun = ({ id }: Diagnostic, why: string) => ({ id, ...notKnown(`could not be run: ${why}`) });
+function notRun({ id }: Diagnostic, why: string): DiagnosticResult {
+  const step = refusalStep(why);
+  if (typeof step === 'string') return resultOf(id, notKnown(`could not be run: ${why}`));
+  const parts = step.where?.split(': ') ?? [];
+  const cure = { ...step, where: parts.pop() };
+  return resultOf(id, { ...notKnown(`could not be run: ${parts.join(': ')}`), notes: [cure] });
+}
 
 /** The run of a diagnostic, or why there is none. */
 async function prepare(

@@ -3,7 +3,7 @@ import { openHost } from '../../collector/discovery/host-files.ts';
 import { statOf } from '../../inspect/walk.ts';
 import { capitalised } from '../../model/basics/capitalised.ts';
 import { formatBytes, formatDuration, formatInteger } from '../../model/basics/format.ts';
-import { saidBefore, stepText, withWaysByHand } from '../../model/basics/step.ts';
+import { refusalStep, type Step, saidBefore, withWaysByHand } from '../../model/basics/step.ts';
 import { commandsFor } from '../../model/commands/commands.ts';
 import { backupPlacesOf } from '../../model/commands/distributions.ts';
 import { someOf } from '../../model/files/packed.ts';
@@ -107,7 +107,7 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
     },
     notes: [
       ...others.map(({ text }) => `${capitalised(text)}.`),
-      ...looked.map(({ path, why }) => why !== undefined && `${path}: ${why}`),
+      ...looked.map(({ path, why }) => why !== undefined && refusalStep(`${path}: ${why}`)),
       ...leftOutText(evidence),
       behindText(best, view),
       settings && settingsText(settings),
@@ -159,16 +159,14 @@ function settingsText({ schedule, kept, bucket }: NonNullable<BackupEvidence['se
     : `By the configuration one is taken at ${schedule} (cron), ${kept} are kept, and they are ${copies}.`;
 }
 
-function nextText({ distribution, dataDir }: HostPlace, view: ClusterView | undefined): string[] {
+function nextText({ distribution, dataDir }: HostPlace, view: ClusterView | undefined): Step[] {
   const member = view?.members.find(({ access }) => access === 'full' || access === 'api-only');
   const now =
     view === undefined || member === undefined
       ? [
           `No member answers, so that no snapshot can be taken now: copy ${dataDir ?? 'the data directory of each member'} before anything is changed.`,
         ]
-      : withWaysByHand([saidBefore('Take one now', commandsFor(distribution, {}, view).snapshot(member))]).map(
-          stepText,
-        );
+      : withWaysByHand([saidBefore('Take one now', commandsFor(distribution, {}, view).snapshot(member))]);
   return [...now, 'Try a restore from time to time, on another host: nothing else shows that it works.'];
 }
 

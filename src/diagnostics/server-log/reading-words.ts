@@ -1,5 +1,6 @@
 import { dayTime } from '../../model/basics/clock.ts';
 import { formatInteger } from '../../model/basics/format.ts';
+import { refusalStep } from '../../model/basics/step.ts';
 import type { Conclusion, HostContext, LogChoice } from '../diagnostic.ts';
 import { isoTime } from './api-server.ts';
 import { whoSeesJournal } from './journal.ts';
@@ -39,7 +40,9 @@ export const missingNotes = ({ unread, dropped, failures }: LogRead): Conclusion
   ),
   dropped > 0 &&
     `journald dropped ${many(dropped, 'line')} of the service, so there was more than is counted here. It keeps more with a higher LogRateLimitBurst= in the unit.`,
-  ...failures.slice(0, mostNamed).map((text) => (text.endsWith(': permission denied') ? `${text}, run as root` : text)),
+  ...failures
+    .slice(0, mostNamed)
+    .map((text) => (text.endsWith(': permission denied') ? `${text}, run as root` : refusalStep(text))),
   failures.length > mostNamed && `${failures.length - mostNamed} more files that were not read stand in -o json.`,
 ];
 

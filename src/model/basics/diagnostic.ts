@@ -1,4 +1,5 @@
 import type { Level } from './severity.ts';
+import type { CommandStep } from './step.ts';
 
 /** ★ The ids of the diagnostics, in the order in which they are listed. Apart, so that help does not load what runs them. */
 export const diagnosticIds = [
@@ -60,6 +61,8 @@ export type DiagnosticResult = {
   readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | undefined;
   /** Further lines of evidence or advice. */
   readonly notes: readonly string[];
+  /** The notes that have a command, in their parts: a report breaks these so that they can still be pasted. */
+  readonly commands?: readonly CommandStep[] | undefined;
   /** YAML that is printed as it is; the rest then stands around it as comments. */
   readonly document?: string | undefined;
   /** The same as numbers, for -o json. */
