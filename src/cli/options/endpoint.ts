@@ -6,7 +6,8 @@ const defaultPort = '2379';
 /** One endpoint as a URL with scheme, host and port; `secure` chooses the scheme that was left out. */
 export function normaliseEndpoint(text: string, secure: boolean, from: string): string {
   const written = text.trim();
-  if (/^[^?]*["'“”‘’]/.test(written)) throw new UsageError(from, 'an endpoint has quotes in it', removeQuotes);
+  if (/^[^?]*["'\u201c\u201d\u2018\u2019]/.test(written))
+    throw new UsageError(from, 'an endpoint has quotes in it', removeQuotes);
   const [member] = /^[\w.-]+=(?=[^@]*$)/.exec(written) ?? [];
   if (member !== undefined)
     throw new UsageError(
@@ -39,7 +40,7 @@ export function normaliseEndpoint(text: string, secure: boolean, from: string): 
 /** A metrics URL as given, once it is seen to be http or https without a user name. */
 export function normaliseMetricsUrl(text: string, from: string): string {
   if (text.includes('@')) throw new UsageError(from, 'a metrics URL holds a user name or password', 'remove it');
-  if (/^["'“‘]/.test(text)) throw new UsageError(from, 'a metrics URL has quotes in it', removeQuotes);
+  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL has quotes in it', removeQuotes);
   const url = URL.parse(text.trim());
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(

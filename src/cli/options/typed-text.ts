@@ -39,7 +39,7 @@ export const variableIn = (env: Environment, name: string, kind: TextKind = 'tex
 
 export const removeQuotes = 'remove the quotes (only a shell takes them away, docker run --env-file does not)';
 
-const isQuoted = (text: string): boolean => /^["'“„‘].*["'”“’]$/s.test(text);
+const isQuoted = (text: string): boolean => /^["'\u201c\u201e\u2018].*["'\u201d\u201c\u2019]$/s.test(text);
 
 /** What may be wrong with a user or a password, to be said when etcd refuses them. */
 export function doubtOf(text: string): string | undefined {
@@ -73,7 +73,7 @@ export function numberOf(text: string): number | undefined {
 
 /** What to write for a text that is no number; `usual` where nothing special is wrong with it. */
 export const numberCure = (text: string, usual = 'write a number without a unit'): string =>
-  /\d[,_'’\s]\d|\.\d+\.\d/.test(text)
+  /\d[,_'\u2019\s]\d|\.\d+\.\d/.test(text)
     ? 'write decimals with a point and thousands without a sign, as 0.02 or 1000.5'
     : usual;
 

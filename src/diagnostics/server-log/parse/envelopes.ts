@@ -54,7 +54,7 @@ const envelopes: readonly Envelope[] = [
   // Fluentd in a file.
   { sign: at(raw`(?<time>${isoTime})\t\S{1,999}\t(?=\{")`) },
   // kubectl logs --timestamps, logcli, Grafana's download as text.
-  { sign: at(raw`\[?(?<time>${time})\]?(?: \| |[ \t]|$)(?![CEWNIDT] ?(?:[|>$….]|$))`) },
+  { sign: at(raw`\[?(?<time>${time})\]?(?: \| |[ \t]|$)(?![CEWNIDT] ?(?:[|>$\u2026.]|$))`) },
   // The labels of logcli.
   {
     sign: at(raw`\{(?:\w{1,99}="(?:[^"\\]|\\.){0,999}"(?:, )?){0,99}\} +`),

@@ -69,7 +69,7 @@ export function readBare(text: string, around: Around): Said | undefined {
 }
 
 /** The marks of less, journalctl, nano and others. Some whole messages end so too. */
-const pagerMark = /(?:(?<!<nil)>|\$|(?<!peer \w{1,16}|shutting down|etcd (?:member|proxy)|ing)\.\.\.)$|…/;
+const pagerMark = /(?:(?<!<nil)>|\$|(?<!peer \w{1,16}|shutting down|etcd (?:member|proxy)|ing)\.\.\.)$|\u2026/;
 const inDuration = /(?:too long [([]|too high \[|duration of |timeout for )[^\s,)\]]*$/;
 
 function readMessage(rest: string, name: string, written: string, around: Around): Said {
@@ -110,7 +110,7 @@ function readColumns(rest: string, level: string, ts: string, around: Around): S
 
 /** Why a line of JSON has no end. */
 export const cutWhy = (text: string): UnreadWhy =>
-  /(?:[>$]|\.\.\.)\s{0,9}$|…/.test(text.slice(-60)) ? 'pager' : 'cut';
+  /(?:[>$]|\.\.\.)\s{0,9}$|\u2026/.test(text.slice(-60)) ? 'pager' : 'cut';
 
 /** A line of zap, which etcd writes since 3.4; `why` says that it is cut off, `isOfEtcd` that its envelope names etcd. */
 export function readZap(object: LogObject, why: UnreadWhy | undefined, isOfEtcd = false): Said | undefined {
@@ -136,7 +136,7 @@ export function readZap(object: LogObject, why: UnreadWhy | undefined, isOfEtcd 
 }
 
 const likeEtcd =
-  /^\[[\w.]{1,12} blob data\]$|\blevel(?:&quot;|[\\"'“”]){1,9} ?(?::|=>)|\d\d:\d\d\.\d{6}\s{1,9}[CEWNID]\b|^\{\\{0,9}"l(?:e(?:v(?:el?)?)?)?\W{0,4}$/;
+  /^\[[\w.]{1,12} blob data\]$|\blevel(?:&quot;|[\\"'\u201c\u201d]){1,9} ?(?::|=>)|\d\d:\d\d\.\d{6}\s{1,9}[CEWNID]\b|^\{\\{0,9}"l(?:e(?:v(?:el?)?)?)?\W{0,4}$/;
 
 /** A line in none of the forms that may be etcd's all the same. */
 export function readUnknown(text: string, around: Around): Said | undefined {

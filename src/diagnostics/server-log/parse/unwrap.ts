@@ -73,7 +73,7 @@ export function createUnwrapper(
   function readObjects(line: string, around: Around, depth: number): boolean {
     if (!/^\{\s*"/.test(line)) return false;
     // journalctl may leave out the middle of a line.
-    const gap = line.indexOf('…', line.length - 60);
+    const gap = line.indexOf('\u2026', line.length - 60);
     let rest = gap < 0 ? line : line.slice(0, gap);
     for (let count = 0; ; count++) {
       const found = count < mostObjects ? objectAt(rest) : undefined;
