@@ -19,7 +19,8 @@ export async function* recordedLines(
   { name, beginning, kind, bytes }: Content,
   onCut?: () => void,
 ): AsyncGenerator<RecordedLine, void> {
-  if (kind === undefined && !isText(beginning))
+  // After a loss of power a file may end in zeros.
+  if (kind === undefined && !isText(beginning.subarray(0, 16)))
     throw new NoRecording(`${name}: not a recording of etcdoc: it is no text`);
   let [number, given] = [0, 0];
   try {

@@ -66,8 +66,10 @@ export async function* readSources(
   const readContent = async (content: LogContent, isOfHost: boolean) => {
     const why = whyNoLog(content);
     if (why !== undefined) return void noLogs.push({ name: content.name, why });
-    names.push(content.name);
     const { sentences, failure } = await readLog(content, isOfHost, signal, takeLog(content));
+    if (content.beginning?.length === 0 && failure === undefined && !isOfHost)
+      return void noLogs.push({ name: content.name, why: 'it is empty' });
+    names.push(content.name);
     for (const one of sentences) filledIn.add(one);
     if (failure !== undefined) failures.push(`${content.name}: ${failure}`);
   };
@@ -143,6 +145,13 @@ function whyNoLog({ name, entry, kind, beginning }: LogContent): string | undefi
   if (first.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
   if (first.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;
   // After logrotate's copytruncate a log may begin with zeros.
-  if (isText(first) || (first.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name))) return undefined;
+  if (isText(first) || isTextWithZeros(first) || (first.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name)))
+    return undefined;
   return name.endsWith('.wal') ? `it is a write log of etcd: etcdoc inspect ${path}` : 'it is no text file';
+}
+
+/** A loss of power leaves zeros in a log, and so do some exports. */
+function isTextWithZeros(first: Buffer): boolean {
+  const rest = first.toString().replaceAll('\0', '');
+  return rest.length >= 64 && !/[^\P{Cc}\t\r\n]/u.test(rest);
 }

@@ -2,6 +2,7 @@ import { formatBytes } from '../../model/basics/format.ts';
 import { bySignal, endKinds, kindOfCode, type Witness } from './ending.ts';
 import type { LogLine } from './line.ts';
 import type { LogKind } from './log-pattern.ts';
+import { programOf } from './parse/programs.ts';
 import { fatal } from './pattern-of.ts';
 
 /** What a line of systemd, its journal or the kernel tells of etcd. */
@@ -19,7 +20,7 @@ export type OtherLine = {
 
 /** ★ Units whose main process is etcd or has it inside; not `etcd-backup` or `etcdoc`. */
 const etcdUnit =
-  /^(?:(?:container-|docker-|podman-|k8s-)?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
+  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
 const unitIn = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
 
 const results: Readonly<Record<string, LogKind>> = {
@@ -76,6 +77,11 @@ const killedByKernel = /\bKilled process (\d{1,9}) \((etcd|k3s-server)\)(?:.{0,9
 /** `units` are those in which etcd is known to run, whatever they are called. */
 export function newsIn({ text, program, at }: OtherLine, units: readonly string[] = []): ServiceNews | undefined {
   if ((program ?? 'kernel') === 'kernel' && text.includes('Killed process ')) return killIn(text, at);
+  const [exited, code] = (text.startsWith('exited ') && /^exited with code (\d{1,3})/.exec(text)) || [];
+  if (exited !== undefined && program !== undefined && programOf(program).kind === 'etcd') {
+    const [exitCode, by] = [Number(code), 'the container runtime'] as const;
+    return { is: 'end', witness: { by, role: 'exit', at, exitCode, kind: kindOfCode(exitCode), text: exited } };
+  }
   // Between its fork and the start of a program systemd calls itself `(etcd)`.
   if (program !== undefined && !/^(?:systemd(?:-journald?)?$|\()/.test(program)) return undefined;
   if (!text.includes('.service') && !text.includes('.scope')) return undefined;

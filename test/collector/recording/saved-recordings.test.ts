@@ -29,6 +29,7 @@ test.each<[string, (text: string) => Buffer | string]>([
   ['a zip with other files', () => archived('zip', { 'notes.txt': 'hello', night: text })],
   ['a tar.gz', () => compressed('gzip', archived('tar', { night: text }))],
   ['without the last line end', () => text.trimEnd()],
+  ['with zeros at its end, as after a loss of power', () => text + '\0'.repeat(4096)],
   ['with empty lines and a comment', () => `# the night\n${lines.join('\n \n')}\n\n`],
   ['in a fence of Markdown', () => `\`\`\`json\n${text}\`\`\`\n`],
 ])('%s gives the same samples', async (_, save) => expect(await samplesOf(save(text))).toEqual(original));

@@ -68,6 +68,8 @@ const envelopes: readonly Envelope[] = [
   },
   // docker compose and goreman; docker service logs.
   { sign: at(raw`(?:\d\d:\d\d:\d\d +)?(?<container>\w[\w.-]{1,252})(?:@${name})? +\|(?: |$)`) },
+  // What docker compose says of the end of a container.
+  { sign: at(raw`(?<container>\w[\w.-]{1,252}) (?=exited with code \d)`) },
   // k0s, which writes each line of the programs that it runs as a text in one of its own.
   { sign: at(raw`time="(?<time>[^"]{1,40})" level=\w{1,9} msg=(?=")`), open: inLineOfK0s },
   // Fluent Bit on its standard output, and in a file.

@@ -47,12 +47,17 @@ const forms: readonly {
   { sign: /^(\d[\w:.+-]{9,40})(?:\t| {2,8})(debug|info|warn|error|d?panic|fatal)(?:\t| {1,8})/i, read: readColumns },
 ];
 
+/** K3s has etcd in its process, and ends with this. */
+const lastOfK3s = /^time="([^"]{1,40})" level=fatal msg="(.{1,2000})"/;
+
 /** A line in one of the forms of text, or one that Go prints at the end. */
 export function readText(text: string, around: Around): Said | undefined {
   for (const { sign, read } of forms) {
     const match = sign.exec(text);
     if (match !== null) return read(text.slice(match[0].length), match[2] ?? '', match[1] ?? '', around);
   }
+  const [, time = '', words] = (around.program === 'k3s' && lastOfK3s.exec(text)) || [];
+  if (words !== undefined) return readMessage(`k3s, and etcd in it: ${words}`, 'fatal', time, around);
   const crash = crashRank(text);
   if (crash === undefined) return undefined;
   const { line, why } = readMessage(text.trim(), 'fatal', '', around);
@@ -141,7 +146,11 @@ const likeEtcd =
 /** A line in none of the forms that may be etcd's all the same. */
 export function readUnknown(text: string, around: Around): Said | undefined {
   const beginning = text.slice(0, 2000);
-  const sign = namesCallerOfEtcd(beginning) ? 'etcd' : undefined;
+  // A collector may put much before the line.
+  const later = text.indexOf('caller', 1900);
+  const sign = namesCallerOfEtcd(later < 0 ? beginning : beginning + text.slice(later, later + 200))
+    ? 'etcd'
+    : undefined;
   if (around.cut === undefined && sign === undefined && !likeEtcd.test(beginning)) return undefined;
   const isCut = cutWhy(text) === 'pager' || (text.startsWith('{') && !text.includes('}'));
   return { line: undefined, sign, why: around.cut ?? (isCut ? cutWhy(text) : 'form') };

@@ -14,6 +14,9 @@ const mostLines = 256;
 /** Above a table there may be a few lines that say what it is. */
 const lastHeading = 20;
 
+/** What a loss of power and logrotate leave in a file. The journal's export has fewer in a row. */
+const zeros = '\0'.repeat(8);
+
 /** Finds the records of a text: most are one line, some have several, and one line may have millions. */
 export function createLayout(unwrapper: Unwrapper): TextReader {
   const wrapped = createWrapped((line, at) => unwrapper.line(line, aroundLine(at)));
@@ -68,7 +71,7 @@ export function createLayout(unwrapper: Unwrapper): TextReader {
 
   function endLine(): void {
     if (long === undefined) {
-      const line = plainText(rest);
+      const line = plainText(rest.includes(zeros) ? rest.replace(/\0{8,}/g, '') : rest);
       // As a mail and Markdown quote it; the rest of a wrapped line may begin so too.
       const quoted = line.startsWith('>') ? line.replace(/^(?:> ?){1,9}/, '') : undefined;
       isQuote =

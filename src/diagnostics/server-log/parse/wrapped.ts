@@ -1,3 +1,4 @@
+import { patterns } from '../patterns.ts';
 import { longestLine } from './around.ts';
 import { beginsLine } from './envelopes.ts';
 import { type Nesting, nextMark, noNesting } from './json-text.ts';
@@ -73,10 +74,26 @@ export function createWrapped(take: (line: string, lineNumber: number) => void):
     },
     end() {
       const all = rows;
-      if (all.length > 1 && !isOpen())
-        take(all.map((row, at) => (row.length === full - 1 && at < all.length - 1 ? `${row} ` : row)).join(''), first);
+      if (all.length > 1 && !isOpen()) take(joined(all, full), first);
       else for (const [at, row] of all.entries()) take(row, first + at);
       rows = [];
     },
   };
+}
+
+/**
+ * A terminal wraps at its width, and mail at a space, which it drops. Few rows do not tell which it was, so the way counts that gives a known message.
+ */
+function joined(rows: readonly string[], width: number): string {
+  const withSpaces = (lostOne: (length: number) => boolean) =>
+    rows.map((row, at) => (at < rows.length - 1 && lostOne(row.length) ? `${row} ` : row)).join('');
+  const usual = withSpaces((length) => length < width);
+  if (isKnown(usual)) return usual;
+  const atSpaces = withSpaces(() => true);
+  return isKnown(atSpaces) ? atSpaces : usual;
+}
+
+function isKnown(line: string): boolean {
+  const beginning = line.slice(0, 1000);
+  return patterns.some(({ says }) => says.test(beginning));
 }

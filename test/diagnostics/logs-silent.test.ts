@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { at, diagnosed, quiet, slow } from './named-log.ts';
+
+// Logs with a trouble in them, in forms that once passed for a log without any.
+
+const ofSystem = (program: string, text: string) => `${at(1)} cp-1 ${program}[9]: ${text.trimEnd()}\n`;
+const killed = (unit: string) =>
+  ofSystem('systemd', `${unit}.service: Main process exited, code=killed, status=9/KILL`);
+
+test.each<[string, string, RegExp]>([
+  ['zeros of a loss of power', quiet(0) + '\0'.repeat(4000) + slow(1), /^slow fdatasync once/],
+  ['a zero behind a line', quiet(0).replace('\n', '\0\n') + slow(1), /^slow fdatasync once/],
+  ['a line that mail has wrapped', quiet(0) + slow(1).replace('slow ', 'slow\n'), /^slow fdatasync once/],
+  [
+    'a line behind much else, under a key that is not known',
+    `${quiet(0)}${JSON.stringify({ labels: 'x'.repeat(3000), result: { raw: slow(1) } })}\n`,
+    /^1 line could not be read/,
+  ],
+  [
+    'a unit with a word before etcd',
+    ofSystem('etcd', quiet(0)) + killed('patroni-etcd'),
+    /^killed once; the log ends with etcd down/,
+  ],
+  [
+    'a container of docker compose',
+    `etcd-1  | ${quiet(0)}etcd-1 exited with code 137\n`,
+    /^killed once; the log ends with etcd down;/,
+  ],
+  [
+    'the last words of K3s',
+    ofSystem('k3s', quiet(0)) + ofSystem('k3s', `time="${at(1)}" level=fatal msg="etcd cluster join failed"`),
+    /^etcd ended once; the log ends with etcd down/,
+  ],
+  ['nothing at all', '', /^a is no log: it is empty$/],
+])('%s', async (_, a, summary) => {
+  const result = await diagnosed({ a });
+  expect(result.summary).toMatch(summary);
+  expect(result.verdict).not.toBe('ok');
+});
+
+test.each([
+  ofSystem('etcd', quiet(0)) + killed('backup-etcd'),
+  `etcd-1  | ${quiet(0)}shop-1 exited with code 137\n`,
+  ofSystem('etcd', quiet(0)) + ofSystem('dockerd', `time="${at(1)}" level=fatal msg="no"`),
+])('the same of another program is no trouble: %#', async (a) => expect((await diagnosed({ a })).verdict).toBe('ok'));
