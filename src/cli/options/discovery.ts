@@ -48,5 +48,5 @@ const isExported =
 
 /** The directory that is the host's `/`; one that is none is an error of usage. */
 export function checkedHostRoot({ hostRoot }: GivenConnection): string {
-  return hostRoot === undefined ? '/' : checkedDirectory(hostRoot, 'the directory where the host\u2019s / is mounted');
+  return hostRoot === undefined ? '/' : checkedDirectory(hostRoot, 'the directory where the host’s / is mounted');
 }

@@ -93,6 +93,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['any user can delete keys and change users', noStep],
   ['and back: a rule may drop one direction', noStep],
   ['OOM kill, panic', noStep],
+  ['then systemctl reset-failed, and start the unit', 'it resets a counter of systemd, and no data'],
 
   ['} is empty', noStep],
   ['with the empty fields of Kubernetes', noStep],
