@@ -1,0 +1,88 @@
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { removeAtExit } from '../lab/children.ts';
+import { freePort } from '../lab/ports.ts';
+import { eventually } from '../lab/wait.ts';
+import { isolationRefused, tellWhereRefused } from './packaging/isolation.ts';
+import { bootHost, type SystemdHost } from './packaging/systemd-host.ts';
+
+// The etcd of Debian as a service of a real systemd, and what a real journal keeps of its ends.
+
+tellWhereRefused('the journal');
+
+describe.skipIf(isolationRefused !== undefined)('the journal', () => {
+  let host: SystemdHost;
+  let endpoint = '';
+  let flags = '';
+  const shell = async (script: string) => (await host.run('sh', '-c', script)).stdout;
+  const untilJournalHas = (unit: string, words: string) =>
+    eventually(async () => (await shell(`journalctl -u ${unit} --no-pager`)).includes(words), {
+      what: `the journal has "${words}"`,
+      timeoutMs: 60_000,
+    });
+
+  async function diagnosed(unit: string, form: string) {
+    const read = `etcdoc diagnose logs --endpoints ${endpoint} --window 0.5 --log-file - -o json`;
+    const { verdict, data } = JSON.parse(
+      await shell(`journalctl --sync; journalctl -u ${unit} --all -o ${form} | ${read}`),
+    ).results[0];
+    const ends: string[] = data.endings.map(({ id }: { id: string }) => id);
+    return { verdict, ends, isComplete: data.isComplete };
+  }
+
+  beforeAll(async () => {
+    const directory = mkdtempSync(join(tmpdir(), 'etcdoc-journal-'));
+    removeAtExit(directory);
+    const none = join(directory, 'none');
+    writeFileSync(none, '');
+    host = await bootHost({ ca: none, cert: none, key: none }, '', directory);
+    const [client, peer] = [await freePort(), await freePort()];
+    endpoint = `http://127.0.0.1:${client}`;
+    const peerUrl = `http://127.0.0.1:${peer}`;
+    flags = [
+      `--data-dir /run/etcd --listen-client-urls ${endpoint} --advertise-client-urls ${endpoint}`,
+      `--listen-peer-urls ${peerUrl} --initial-advertise-peer-urls ${peerUrl} --initial-cluster default=${peerUrl}`,
+    ].join(' ');
+  });
+  afterAll(() => host?.stop());
+
+  const forms = [
+    'short',
+    'short-iso',
+    'short-full',
+    'short-monotonic',
+    'with-unit',
+    'cat',
+    'verbose',
+    'export',
+    'json',
+    'json-pretty',
+  ];
+
+  test('tells in every form that etcd was killed, once', async () => {
+    await shell(`systemd-run --unit etcd-member /usr/bin/etcd ${flags}`);
+    await untilJournalHas('etcd-member', 'ready to serve client requests');
+    await shell('kill -KILL "$(systemctl show --value -p MainPID etcd-member)"');
+    await untilJournalHas('etcd-member', 'Failed with result');
+    for (const form of forms)
+      expect
+        .soft(await diagnosed('etcd-member', form), form)
+        .toEqual({ verdict: 'critical', ends: ['killed'], isComplete: true });
+  });
+
+  test('tells in every form of each start with a wrong flag, and that systemd gave up', async () => {
+    const again = '-p Restart=always -p RestartSec=1 -p StartLimitBurst=3 -p StartLimitIntervalSec=1h';
+    await shell(`systemd-run --unit etcd-main ${again} /usr/bin/etcd --no-such-flag`);
+    await untilJournalHas('etcd-main', 'Failed to start');
+    for (const form of forms) {
+      const { verdict, ends, isComplete } = await diagnosed('etcd-main', form);
+      expect.soft({ verdict, ends: ends.toSorted(), isComplete }, form).toEqual({
+        verdict: 'critical',
+        ends: ['start-limit', 'unknown-flag', 'unknown-flag', 'unknown-flag'],
+        isComplete: true,
+      });
+    }
+  });
+});
