@@ -37,10 +37,13 @@ describe('what systemd says', () => {
     expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
   });
 
-  test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-server'])('of %s is not about etcd', async (name) => {
-    const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
-    expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
-  });
+  test.each(['etcd-backup', 'etcdoc', 'docker', 'backup-etcd', 'rke2-server'])(
+    'of %s is not about etcd',
+    async (name) => {
+      const log = etcd(0) + unit(9, [...failed, 'Scheduled restart job, restart counter is at 9.'], name);
+      expect(await diagnosed(log)).toMatchObject({ verdict: 'ok', table: { rows: [] } });
+    },
+  );
 
   test('is not believed of another program', async () => {
     const log = etcd(0) + by('sudo[3]', 9, `etcd.service: ${result('oom-kill')}`);

@@ -17,6 +17,7 @@ export function checkPair(cert: Given | undefined, key: Given | undefined, certF
 
 /** Refuses what cannot be read as a file; a pipe only where it is read once, from its beginning. */
 export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, alsoPipes = false): void {
+  if (value === '') throw new UsageError(from, 'the name is empty', 'name a file');
   try {
     accessSync(value, constants.R_OK);
     const stat = statSync(value);

@@ -113,7 +113,7 @@ function logFilesOf(path: string): readonly string[] {
   const isWildcard = /[*?[]/.test(path) && !isThere(host, path);
   const matches = isWildcard ? matchingFiles(host, resolve(path)).filter((one) => isThere(host, one)) : [];
   if (matches.length > 0) return matches;
-  if (!isDirectory(host.stat(path)?.mode)) checkReadable({ value: path, from: '--log-file' }, true);
+  if (path === '' || !isDirectory(host.stat(path)?.mode)) checkReadable({ value: path, from: '--log-file' }, true);
   return [path];
 }
 

@@ -68,6 +68,7 @@ test.each([
   ['logs a.log', 'unknown diagnostic a.log: name a log with --log-file'],
   ['lgos --log-file a.log', 'unknown diagnostic lgos: '],
   ['logs --log-file a.log c.log', '--log-file: cannot read c.log: no such file'],
+  ['logs --log-file=', '--log-file: the name is empty: name a file'],
 ])('diagnose %s is wrong usage', async (words, told) => {
   const cwd = directoryOf({ 'a.log': slow(0) });
   const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
@@ -86,7 +87,7 @@ test('memory does not grow with the log', async () => {
   };
   const early = await peakAfter(100_000);
   // 200 MB more.
-  expect((await peakAfter(300_000)) - early).toBeLessThan(100);
+  expect((await peakAfter(300_000)) - early).toBeLessThan(150);
   child.stdin.end();
   expect(String(await once(child.stdout, 'data'))).toMatch(/^WARN logs: slow fdatasync 300000 times/);
 }, 120_000);

@@ -94,7 +94,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['and back: a rule may drop one direction', noStep],
   ['OOM kill, panic', noStep],
   ['then systemctl reset-failed, and start the unit', 'it resets a counter of systemd, and no data'],
-
+  ['it is empty', noStep],
   ['} is empty', noStep],
   ['with the empty fields of Kubernetes', noStep],
   ['each put, delete or transaction', noStep],
