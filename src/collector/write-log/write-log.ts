@@ -9,6 +9,8 @@ import { createWriteCounter, type LogListener } from './write-counter.ts';
 
 /** The part of one core that may be spent on looking into entries. What comes beyond it is only counted. */
 const mostOfCore = 0.1;
+/** So many are looked into whatever the clock says: on a busy host the time may pass while etcdoc waits for a processor. */
+const leastEntries = 64;
 /** Other work, such as taking the time of an answer, waits no longer than this. */
 const sliceMs = 5;
 /** What is told while nothing can be. */
@@ -39,8 +41,8 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
     let unread: WritesSample['unread'];
     let endsAt = performance.now() + budgetMs;
     sliceEnds = performance.now() + sliceMs;
-    for (;;) {
-      const hasBudget = performance.now() < endsAt;
+    for (let count = 0; ; count += 1) {
+      const hasBudget = count < leastEntries || performance.now() < endsAt;
       const entry = follower.next(hasBudget);
       if (entry === undefined) return unread;
       // Elections and changes of the members are no requests.

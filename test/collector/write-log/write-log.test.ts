@@ -123,6 +123,13 @@ test('beyond its share of a core, entries are only counted', async () => {
   expect((unread?.entries ?? 0) + (writers[0]?.puts ?? 0)).toBe(800);
 });
 
+test('a few entries are looked into also when no time is left', async () => {
+  await read();
+  for (let index = 1; index <= 40; index += 1) etcd.put(index, `/a/a/${index}`, 'x');
+  const { unread, writers } = await log.read(1e-9, 'c1');
+  expect([unread, writers[0]?.puts]).toEqual([undefined, 40]);
+});
+
 test('the heaviest are told apart, and nothing is lost in the rest', async () => {
   await read();
   const apps = [...Array(600).keys(), ...Array(8).fill(321)];
