@@ -7,7 +7,13 @@ export function connectionFlags({ endpoints, tls }: Pick<LabCluster, 'endpoints'
   return ['--endpoints', endpoints.join(','), ...files];
 }
 
-/** Runs the bundled program on a lab cluster without a terminal; of a flag given twice the later one wins. */
+/** Those and more, which win: their endpoints stand in place of the cluster's, to which the program would add them. */
+export const flagsWith = (cluster: LabCluster, more: readonly string[]): string[] => [
+  ...connectionFlags(cluster).slice(more.includes('--endpoints') ? 2 : 0),
+  ...more,
+];
+
+/** Runs the bundled program on a lab cluster without a terminal. */
 export function runOn(cluster: LabCluster, command: string, flags: readonly string[] = []): Promise<Ended> {
-  return runProgram([command, ...connectionFlags(cluster), ...flags]);
+  return runProgram([command, ...flagsWith(cluster, flags)]);
 }

@@ -5,7 +5,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { heldOn, showsFrame, showsHelp, showsLog } from '../../terminal/screen-words.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { connectionFlags } from '../scenarios/program.ts';
+import { flagsWith } from '../scenarios/program.ts';
 import { roomForTheMachine } from '../scenarios/room.ts';
 
 /** `etcdoc top` of the bundled program on a lab cluster, on a terminal of 80x24, as a person has it. */
@@ -26,11 +26,11 @@ export type Top = Terminal & {
 /** How long a key may take on a busy machine; far less than the deadline of a member that does not answer would add up to. */
 const answerMs = 4_000;
 
-/** Starts it; later flags win. Nothing of the machine's own disk decides what is slow. */
+/** Starts it; these flags win, also over the endpoints of the cluster. Nothing of the machine's own disk decides what is slow. */
 export async function openTop(cluster: LabCluster, flags: readonly string[] = []): Promise<Top> {
   const config = join(cluster.directory, 'etcdoc.yaml');
   writeFileSync(config, JSON.stringify({ thresholds: { metrics: roomForTheMachine.metrics } }));
-  const words = ['top', '-d', '1', '-w', '8', '--config', config, ...connectionFlags(cluster), ...flags];
+  const words = ['top', '-d', '1', '-w', '8', '--config', config, ...flagsWith(cluster, flags)];
   const terminal = await openProgram(words);
   let written = '';
   const shows: Top['shows'] = (...wanted) =>
