@@ -45,6 +45,18 @@ export async function launchMember(member: LabMember, bootstrap: Bootstrap): Pro
   member.child = startChild(binary.etcd, argumentsOf(member, bootstrap), member.logFile);
 }
 
+/** Starts a member that has just been added, until it answers: it ends when it asks a peer that has not applied that yet. */
+export async function joinCluster(member: LabMember, initialCluster: string): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    await launchMember(member, { initialCluster, state: 'existing' });
+    try {
+      return await untilReady([member]);
+    } catch (error) {
+      if (isRunning(member) || tries === 10) throw error;
+    }
+  }
+}
+
 /** Resolves when its log says that it serves its peers. */
 export async function untilServesPeers(member: LabMember): Promise<void> {
   const serves = async () => /now serving peer|serving peer traffic/.test(await readFile(member.logFile, 'utf8'));

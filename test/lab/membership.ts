@@ -2,7 +2,7 @@ import type { EtcdVersion } from './binaries.ts';
 import { endChild } from './children.ts';
 import type { LabCluster } from './lab-cluster.ts';
 import { currentLeader } from './leadership.ts';
-import { type LabMember, launchMember, untilReady } from './member.ts';
+import { joinCluster, type LabMember } from './member.ts';
 import { prepareMember } from './prepare.ts';
 import { eventually } from './wait.ts';
 
@@ -23,13 +23,7 @@ export async function addMember(cluster: LabCluster, name: string, options: AddO
     { timeoutMs: 30_000, everyMs: 250, what: `adding ${JSON.stringify(name)}` },
   );
   member.id = added.id;
-  if (options.start !== false) {
-    await launchMember(member, {
-      initialCluster: [...existing, `${name}=${member.peerUrl}`].join(','),
-      state: 'existing',
-    });
-    await untilReady([member]);
-  }
+  if (options.start !== false) await joinCluster(member, [...existing, `${name}=${member.peerUrl}`].join(','));
   return member;
 }
 

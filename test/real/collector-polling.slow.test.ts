@@ -5,7 +5,7 @@ import { endChild } from '../lab/children.ts';
 import { connectionTo } from '../lab/connection-to.ts';
 import { kill9, pause, restart, resume } from '../lab/faults.ts';
 import { currentLeader, someFollower } from '../lab/leadership.ts';
-import { launchMember } from '../lab/member.ts';
+import { joinCluster, launchMember } from '../lab/member.ts';
 import { addLearner, addMember, promote, removeMember } from '../lab/membership.ts';
 import { eventually, sleep } from '../lab/wait.ts';
 import { allFull, pollingOfFile, rowOf } from './collector-polling.ts';
@@ -232,7 +232,7 @@ describe('members that come and go', () => {
     const again = { ...old, child: undefined };
     open.push({ stop: async () => again.child && endChild(again.child) });
     const peers = [...cluster.members, old].map(({ name, peerUrl }) => `${name}=${peerUrl}`);
-    await launchMember(again, { initialCluster: peers.join(','), state: 'existing' });
+    await joinCluster(again, peers.join(','));
     const replaced = await one.until(
       'the new one',
       (sample) => allFull(3)(sample) && rowOf(sample, old.name)?.id !== old.id,

@@ -6,7 +6,7 @@ import { etcdBinary } from '../../lab/binaries.ts';
 import { kill9, terminate } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { someFollower } from '../../lab/leadership.ts';
-import { launchMember, untilReady } from '../../lab/member.ts';
+import { joinCluster, launchMember, untilReady } from '../../lab/member.ts';
 import { addLearner } from '../../lab/membership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { commandOf, textsOf } from '../../model/steps.ts';
@@ -106,7 +106,7 @@ test.each(versions)(
     rmSync(lost.dataDir, { recursive: true });
     const printed = async () => /ETCD_INITIAL_CLUSTER="(.*)"/.exec((await runLine(add, env)).stdout)?.[1];
     const initialCluster = await eventually(printed, { what: 'the member added' });
-    await launchMember(lost, { initialCluster, state: 'existing' });
+    await joinCluster(lost, initialCluster);
     await watched.untilView('the member back', ({ members }) =>
       members.some(({ label, role, health }) => label === lost.name && role === 'learner' && health === 'ok'),
     );

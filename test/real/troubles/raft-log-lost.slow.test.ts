@@ -4,7 +4,7 @@ import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import { someFollower } from '../../lab/leadership.ts';
-import { launchMember, untilReady } from '../../lab/member.ts';
+import { joinCluster } from '../../lab/member.ts';
 import { supervise } from '../../lab/supervisor.ts';
 import { eventually } from '../../lab/wait.ts';
 import { programsInPath } from '../programs-in-path.ts';
@@ -61,7 +61,6 @@ test('a member without its log keeps restarting, and is a member again after the
     });
   const [, initialCluster = ''] =
     /--initial-cluster-state\s+existing\s+and\s+--initial-cluster\s+(\S+)/.exec(report) ?? [];
-  await launchMember(member, { initialCluster, state: 'existing' });
-  await untilReady([member]);
+  await joinCluster(member, initialCluster);
   await eventually(async () => (await member.api.status()).revision > 1n, { what: 'its data' });
 });
