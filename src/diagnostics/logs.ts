@@ -48,7 +48,9 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   const down = members.filter((one) => one.lastEnd !== undefined && !runsNow(one, view, context));
   const lasts = [...kinds.values()].map(({ last }) => last);
   const rows = rowsOf({ ...evidence, members }, endOf(read, log, lasts), down);
-  const { verdict, summary } = verdictOn(rows, evidence, down);
+  const judged = verdictOn(rows, evidence, down);
+  const isUnexplained = judged.verdict === 'ok' && members.some((one) => isGone(one, view, context));
+  const { verdict, summary } = isUnexplained ? unexplained : judged;
   const whose = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
   const endings = members
     .flatMap((one) => one.endings.map((ending) => ({ ...ending, member: whose(one) })))
@@ -144,6 +146,21 @@ function runsNow({ id }: MemberEvidence, view: ClusterView | undefined, { log, p
   if (member !== undefined && member.access !== 'down') return true;
   if (log.files !== undefined) return false;
   return place.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
+}
+
+/** SIGKILL and a loss of power leave no line. */
+const unexplained = {
+  verdict: 'unknown',
+  summary: 'etcd does not answer, and its log does not say why: it may have been killed without last words',
+} as const;
+
+/** Whether the etcd of this log gives no answer, and is not seen to run. */
+function isGone({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+  const isOfHost = log.files === undefined;
+  if (isOfHost && place.pid !== undefined) return false;
+  const member = view?.members.find((one) => one.id === id);
+  if (member !== undefined) return member.access === 'down';
+  return isOfHost && (view?.members.every(({ access }) => access === 'down') ?? true);
 }
 
 const cellsOf = (title: string, { count, first, last, seconds }: Counted): readonly string[] => [

@@ -1,5 +1,9 @@
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { at, diagnosed, quiet, slow } from './named-log.ts';
+import { logs } from '../../src/diagnostics/logs.ts';
+import { clusterView, downMember, memberView } from '../model/views.ts';
+import { fakeContext, runAll } from './fake-context.ts';
+import { at, diagnosed, directoryOf, quiet, said, slow } from './named-log.ts';
 
 // Logs with a trouble in them, in forms that once passed for a log without any.
 
@@ -43,3 +47,18 @@ test.each([
   `etcd-1  | ${quiet(0)}shop-1 exited with code 137\n`,
   ofSystem('etcd', quiet(0)) + ofSystem('dockerd', `time="${at(1)}" level=fatal msg="no"`),
 ])('the same of another program is no trouble: %#', async (a) => expect((await diagnosed({ a })).verdict).toBe('ok'));
+
+test('a log that just ends is not free of trouble while its member is down', async () => {
+  const [up, down] = [memberView('a', { id: 'a1' }), { ...downMember('b'), id: 'b2' }];
+  const verdictOf = async (id: string, given: object, pid?: number) => {
+    const root = directoryOf({ 'etcd.log': said(0, 'compact tree index', { 'local-member-id': id }) });
+    const context = { ...fakeContext(clusterView([up, down])), ...given };
+    const place = { root, clientPorts: [], logs: [{ files: '/etcd.log' }], pid };
+    const log = 'view' in given ? { since: { at: 0 } } : { files: [join(root, 'etcd.log')] };
+    return (await runAll(logs, { ...context, place, log })).result?.verdict;
+  };
+  expect([await verdictOf('a1', {}), await verdictOf('b2', {})]).toEqual(['ok', 'unknown']);
+  // On its host, where nobody answers: only a process shows that it runs.
+  const nobody = { view: undefined };
+  expect([await verdictOf('a1', nobody, 7), await verdictOf('a1', nobody)]).toEqual(['ok', 'unknown']);
+});
