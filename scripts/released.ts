@@ -6,6 +6,7 @@ import { startCluster } from '../test/lab/cluster.ts';
 import type { Offered } from '../test/released/offer/offered.ts';
 import { type Part, parts, releases } from '../test/released/offer/parts.ts';
 import { configOf } from '../test/released/offer/thresholds.ts';
+import { writeOwnFiles } from './released/own-files.ts';
 import { say, step } from './steps.ts';
 
 // Writes down what a release offers to those who build on it, for the tests to hold today's program to: npm run released -- COMMIT
@@ -36,6 +37,9 @@ try {
       filter: (path) => !path.endsWith('dashboard.json'),
     });
   copyNewRecordings(join(sources, 'test/fixtures/incidents'), join(folder, 'recordings'));
+  const { configExample } = await import(join(sources, 'scripts/package/config-example.ts'));
+  writeFileSync(join(folder, 'systemd/config.yaml'), configExample());
+  await step('Recording a node reboot', () => writeOwnFiles(folder));
   const cluster = await startCluster({ members: 3 });
   try {
     const offer: Partial<Record<Part, Offered>> = {};

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kustomize } from '../manifests/kubectl.ts';
+import { releaseCommits } from '../released/commits.ts';
 import { type ApiServer, apiServerMissing, startApiServer } from './api-server.ts';
 
 const missing = await apiServerMissing();
@@ -18,7 +19,7 @@ afterAll(async () => server?.stop());
 
 /** What the pages say to apply, by its earlier text: some folders stand for others, and some did not change between two releases. */
 const upgrades = new Map<string, readonly [from: string, to: string]>();
-for (const commit of ['bc3dece', '0e779bd']) {
+for (const commit of releaseCommits) {
   const released = `test/released/${commit}/manifests`;
   const add = (path: string, text: string) => {
     if (!upgrades.has(text)) upgrades.set(text, [join(released, path), join('manifests', path)]);

@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { runProgram } from '../cli/program.ts';
+import { releaseCommits } from '../released/commits.ts';
 
 test.each([
   ['systemd/etcdoc.env', /^#?(ETCDOC_\w+)=/gm],
   // Those of earlier releases lie in /etc/etcdoc, and stay there.
-  ['test/released/bc3dece/systemd/etcdoc.env', /^#?(ETCDOC_\w+)=/gm],
-  ['test/released/0e779bd/systemd/etcdoc.env', /^#?(ETCDOC_\w+)=/gm],
+  ...releaseCommits.map((commit): [string, RegExp] => [
+    `test/released/${commit}/systemd/etcdoc.env`,
+    /^#?(ETCDOC_\w+)=/gm,
+  ]),
   ['docker-compose.yml', /^ +(ETCDOC_\w+):/gm],
 ])('%s names only variables that the daemon has a flag for', async (file, pattern) => {
   const help = (await runProgram(['serve', '--help'])).stdout;

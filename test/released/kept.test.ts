@@ -7,3 +7,4 @@ testIsKept('manifests');
 testIsKept('schema');
 testIsKept('thresholds');
 testIsKept('recordings');
+testIsKept('own files');

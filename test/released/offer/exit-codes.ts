@@ -6,6 +6,7 @@ const replay = (name: string, folder = '../../fixtures/recordings') => [
   '--replay',
   join(import.meta.dirname, folder, `${name}.ndjson.gz`),
 ];
+const fixture = (path: string) => join(import.meta.dirname, '../../fixtures', path);
 const withLearner = replay('learner-catching-up', '../bc3dece/recordings');
 /** While two of three members are down. */
 const quorumLost = [...replay('quorum-lost-and-regained'), '--at', '2026-11-21T04:19:34Z'];
@@ -37,11 +38,28 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   help: ['--help'],
   version: ['--version'],
   '--once, quorum lost': ['--once', ...quorumLost],
+  '--once, nobody answers': ['--once', '--window', '0.5', ...nobody],
+  'check --no-nodes, nobody answers': ['check', '--no-nodes', '--window', '0.5', ...nobody],
+  'check --can-drain --wait, nobody answers': ['check', '--can-drain', 'all', '--wait', '1s', '-w', '0.5', ...nobody],
+  'serve, bad --boot-wait': ['serve', '--boot-wait', 'soon'],
+  'report, no recording': ['report', '/no/such/file'],
+  'report, no sample in that time': [
+    'report',
+    fixture('recordings/healthy-3.ndjson.gz'),
+    '--to',
+    '2020-01-01T00:00:00Z',
+  ],
+  'keys, nobody answers': ['keys', ...nobody],
+  'keys, no file': ['keys', '--file', '/no/such/file'],
+  'entries, no WAL': ['entries', '/no/such/folder'],
+  'inspect, not a snapshot': ['inspect', fixture('kubernetes/objects/lease-cp-1.pb')],
+  'defrag, nobody answers': ['defrag', '--dry-run', ...nobody],
+  'disarm, nobody answers': ['disarm', '--dry-run', ...nobody],
 };
 
 /** How each of them ends. */
 export async function exitCodes(): Promise<Offered> {
-  const ends: string[] = [];
-  for (const [what, words] of Object.entries(commands)) ends.push(`${what}: ${(await runProgram(words)).code}`);
-  return ends;
+  return Promise.all(
+    Object.entries(commands).map(async ([what, words]) => `${what}: ${(await runProgram(words)).code}`),
+  );
 }

@@ -11,6 +11,12 @@ export function fieldsOf(values: Iterable<unknown>): readonly string[] {
 export const fieldNamesOf = (values: Iterable<unknown>): readonly string[] =>
   fieldsOf(values).filter((field) => !field.includes(': '));
 
+/** Parses either one JSON document or one JSON value per line. */
+export function parseJsonOutput(text: string): readonly unknown[] {
+  const lines = text.trimEnd().split('\n');
+  return (lines[0]?.endsWith('}') ? lines : [text]).map((document) => JSON.parse(document));
+}
+
 function add(value: unknown, path: string, fields: Set<string>): void {
   // Whether there is a value is a matter of the moment.
   if (path !== '' && !path.endsWith('[]')) fields.add(path);

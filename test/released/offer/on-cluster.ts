@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { fieldNamesOf } from './json-fields.ts';
-import type { Offered } from './offered.ts';
+import { fieldNamesOf, parseJsonOutput } from './json-fields.ts';
+import { asSet, type Offered } from './offered.ts';
 
 /** ★ Commands that print JSON of a cluster, a member or its files; none of them changes anything. MEMBER, LOG and DATA stand for one member's. */
 const commands = [
@@ -22,6 +22,16 @@ const commands = [
   'drain-ready MEMBER --dry-run',
   'snapshot DATA.db --dry-run',
   'inspect DATA',
+  'diagnose writers --data-dir DATA --window 1',
+  'diagnose clients --log-file LOG',
+  'rescue nospace --dry-run',
+  'disarm --dry-run',
+  'keys',
+  'keys --long',
+  'keys --long --file DATA',
+  'keys --file DATA --buckets',
+  'keys --file DATA --bucket members',
+  'entries DATA --prefix registry/of/this',
 ];
 
 /** The fields of what is asked of a cluster, and of a recording of it. */
@@ -36,11 +46,18 @@ export async function askedOfCluster(cluster: LabCluster): Promise<Offered> {
   const offered: Record<string, Offered> = {};
   for (const command of commands) {
     const words = command.replace('MEMBER', name).replace('LOG', logFile).replaceAll('DATA', dataDir).split(' ');
-    const { stdout } = await runProgram([...words, '-o', 'json', ...(command.startsWith('inspect') ? [] : connection)]);
+    const readsFilesOnly = /^(inspect|entries) | --file /.test(command);
+    const { stdout } = await runProgram([...words, '-o', 'json', ...(readsFilesOnly ? [] : connection)]);
     // A release without this command offers nothing here.
-    if (stdout.startsWith('{')) offered[command] = fieldNamesOf([JSON.parse(stdout)]);
+    if (stdout.startsWith('{')) offered[command] = fieldNamesOf(parseJsonOutput(stdout));
   }
-  return { ...offered, record: await recordingOf(connection) };
+  const printed = async (...args: string[]) => (await runProgram([...args, ...connection])).stdout;
+  return {
+    ...offered,
+    'keys as text': (await printed('keys', 'registry/of/this')).trimEnd().split('\n'),
+    env: asSet((await printed('env', '--shell', 'sh')).match(/\bETCDCTL_\w+(?==)/g) ?? []),
+    record: await recordingOf(connection),
+  };
 }
 
 async function recordingOf(connection: readonly string[]): Promise<Offered> {
@@ -49,12 +66,8 @@ async function recordingOf(connection: readonly string[]): Promise<Offered> {
     const file = join(directory, 'recording.ndjson');
     const { code, stderr } = await runProgram(['record', file, '--count', '2', '--interval', '0.5', ...connection]);
     if (code !== 0) throw new Error(`nothing was recorded: ${stderr}`);
-    return fieldNamesOf(
-      readFileSync(file, 'utf8')
-        .trimEnd()
-        .split('\n')
-        .map((line) => JSON.parse(line)),
-    );
+    // The host fields depend on the machine. The release's own recording covers them.
+    return fieldNamesOf(parseJsonOutput(readFileSync(file, 'utf8'))).filter((field) => !field.includes('.host.'));
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -6,6 +6,7 @@ import { exitCodes } from './exit-codes.ts';
 import { manifests } from './manifests.ts';
 import type { Offered } from './offered.ts';
 import { askedOfCluster } from './on-cluster.ts';
+import { replayOwnFiles } from './own-files.ts';
 import { verdicts } from './recordings.ts';
 import { printedForPrograms } from './replays.ts';
 import { schemaWords } from './schema-words.ts';
@@ -37,9 +38,10 @@ export const parts = {
   daemon: ({ cluster }) => daemon(cluster()),
   recordings: ({ release }) => verdicts(join(releases, release, 'recordings')),
   thresholds: ({ release }) => judgedWith(join(releases, release, 'config.yaml')),
+  'own files': ({ release }) => replayOwnFiles(join(releases, release)),
 } as const satisfies Readonly<Record<string, (asked: Asked) => Promise<Offered>>>;
 
 export type Part = keyof typeof parts;
 
 /** ★ Parts for which the program reads files of the release. */
-export const readsFiles: readonly Part[] = ['recordings', 'thresholds'];
+export const readsFiles: readonly Part[] = ['recordings', 'thresholds', 'own files'];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { runProgram } from '../../cli/program.ts';
 import { hosts } from '../../collector/discovery/hosts.ts';
 import { layOut } from '../../collector/discovery/lay-out.ts';
-import { fieldsOf } from './json-fields.ts';
+import { fieldsOf, parseJsonOutput } from './json-fields.ts';
 import { asSet, inOrder, type Offered } from './offered.ts';
 
 const directory = join(import.meta.dirname, '../../fixtures/recordings');
@@ -44,12 +44,9 @@ async function foundOnHost(): Promise<Offered> {
 /** The fields that a command gives for these recordings; what is printed may be one value or one in each line. */
 async function fields(files: readonly string[], ...words: string[]): Promise<Offered> {
   const values: unknown[] = [];
-  for (const file of files) values.push(...valuesIn(await linesOf(file, ...words)));
+  for (const file of files) values.push(...parseJsonOutput((await linesOf(file, ...words)).join('\n')));
   return fieldsOf(values);
 }
-
-const valuesIn = (lines: readonly string[]): readonly unknown[] =>
-  lines[0] === '{' ? [JSON.parse(lines.join('\n'))] : lines.map((line) => JSON.parse(line));
 
 /** Who reads the status line by place needs the first words: cluster, voters, quorum, leader and term. */
 async function statusLine(file: string): Promise<Offered> {

@@ -1,4 +1,7 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeAtExit } from '../../lab/children.ts';
 import { bytesOf } from '../../terminal/press.ts';
 import { openProgram } from '../../terminal/program.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -53,6 +56,10 @@ const effects: readonly Effect[] = [
     undo: 'stays',
     shows: /^(?:== MEMBER|Member) cp-1/m,
   },
+  { keys: 'M', does: 'all metric families', shows: /etcd_server_|metrics pages?/ },
+  { keys: 'X', does: 'an action', shows: /^ *X: /m },
+  { keys: 'O', does: 'an HTML report', shows: /\.html/, undo: 'stays' },
+  { keys: 'o', does: 'the sample as JSON', undo: 'stays' },
   { keys: 'x', does: 'hide what is over', undo: 'stays' },
 ];
 
@@ -120,9 +127,13 @@ async function panesByDigit(): Promise<Offered> {
 const panesOn = (screen: string): readonly string[] => Object.keys(panes).filter((name) => panes[name]?.test(screen));
 
 async function atEnd(): Promise<Terminal> {
+  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-released-'));
+  removeAtExit(directory);
   const terminal = await openProgram(['top', '--replay', recording, '--speed', '100000'], {
     columns: 120,
     rows: 40,
+    // Some keys write files.
+    cwd: directory,
     env: { HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' },
   });
   await terminal.until((screen) => /replay ended/i.test(screen), 'the end of the recording');

@@ -1,0 +1,110 @@
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: etcdoc
+  namespace: kube-system
+  labels:
+    app.kubernetes.io/name: etcdoc
+    app.kubernetes.io/version: 0.8.0
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: etcdoc
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxUnavailable: 1
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: etcdoc
+        app.kubernetes.io/version: 0.8.0
+    spec:
+      serviceAccountName: etcdoc
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      # etcd's metrics are on the loopback of the node. The port of this pod is then open on every address of the node: a firewall
+      # or a token (`token_file` in the ConfigMap) says who may ask.
+      hostNetwork: true
+      dnsPolicy: ClusterFirstWithHostNet
+      priorityClassName: system-node-critical
+      terminationGracePeriodSeconds: 20
+      # One of these has to hold. kubeadm and k0s label their control plane, the value is "" or "true" and of no matter. RKE2 and K3s
+      # label etcd itself besides: of theirs, a server without that label runs none (split roles, or K3s on SQLite).
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - key: node-role.kubernetes.io/etcd
+                    operator: Exists
+              - matchExpressions:
+                  - key: node-role.kubernetes.io/control-plane
+                    operator: Exists
+                  - key: node.kubernetes.io/instance-type
+                    operator: NotIn
+                    values: [rke2, k3s]
+              - matchExpressions:
+                  - key: node-role.kubernetes.io/master
+                    operator: Exists
+                  - key: node.kubernetes.io/instance-type
+                    operator: NotIn
+                    values: [rke2, k3s]
+      # Whatever keeps other pods off these nodes, and while a node is not ready: that is when somebody has to look.
+      tolerations:
+        - operator: Exists
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: etcdoc
+          image: etcdoc:0.8.0
+          imagePullPolicy: IfNotPresent
+          args: [serve, --config, /etc/etcdoc/config.yaml]
+          env:
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
+          ports:
+            - name: http
+              containerPort: 8080
+              protocol: TCP
+          # Its own loop, not etcd: a restart of this pod mends no etcd.
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: http
+            initialDelaySeconds: 10
+            periodSeconds: 20
+            timeoutSeconds: 5
+            failureThreshold: 3
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: http
+            periodSeconds: 15
+            timeoutSeconds: 5
+          resources:
+            requests:
+              cpu: 20m
+              memory: 128Mi
+            # No limit on CPU: throttled, it would measure its own waiting.
+            limits:
+              memory: 256Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: config
+              mountPath: /etc/etcdoc
+              readOnly: true
+      volumes:
+        - name: config
+          configMap:
+            name: etcdoc

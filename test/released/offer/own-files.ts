@@ -1,0 +1,36 @@
+import { join } from 'node:path';
+import { runProgram } from '../../cli/program.ts';
+import { fieldsOf, parseJsonOutput } from './json-fields.ts';
+import { asSet, type Offered } from './offered.ts';
+
+/** The recording and the config file that a release wrote itself. `scripts/released/own-files.ts` makes them. */
+export const ownFiles = (releaseFolder: string) => ({
+  recording: join(releaseFolder, 'recordings/node-reboot.ndjson.gz'),
+  config: join(releaseFolder, 'saved-config.yaml'),
+});
+
+/** Replays a release's own recording with its own config file, and collects the JSON fields, CSV columns and exit codes. */
+export async function replayOwnFiles(releaseFolder: string): Promise<Offered> {
+  const { recording, config } = ownFiles(releaseFolder);
+  const replay = async (...args: string[]): Promise<string> => {
+    const { stdout, stderr } = await runProgram([...args, '--replay', recording, '--config', config]);
+    if (stdout === '') throw new Error(`${args.join(' ')} printed nothing: ${stderr}`);
+    return stdout.trimEnd();
+  };
+  const check = JSON.parse(await replay('check', '--can-drain', 'all', '-o', 'json'));
+  const frames = parseJsonOutput(await replay('top', '--batch', '-o', 'ndjson'));
+  const [header = ''] = (await replay('top', '--batch', '-o', 'csv')).split('\n');
+  const reports = ['text', 'md', 'html'].map(async (format) => {
+    const { code, stdout } = await runProgram(['report', recording, '-o', format, '--config', config]);
+    return `${format}: exit code ${code}${/^<!doctype html>/i.test(stdout) ? ', an HTML document' : ''}`;
+  });
+  return {
+    'check -o json': fieldsOf([check]),
+    'findings of custom limits': asSet(
+      check.findings.map(({ check: id }: { check: string }) => id).filter((id: string) => id.startsWith('limit-')),
+    ),
+    'top -o ndjson': fieldsOf(frames),
+    'top -o csv': asSet(header.split(',')),
+    report: await Promise.all(reports),
+  };
+}
