@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { build, type Metafile } from 'esbuild';
+import { build, type Metafile, type Plugin } from 'esbuild';
 import { bundleOptions } from './program-options.ts';
 
 /** ★ What executables are made for: the runtime's package on npm, and what Bun calls the target. */
@@ -25,6 +25,7 @@ const cache = join(root, '.cache');
 export async function buildExecutable(
   outfile: string,
   architecture: Architecture = hostArchitecture(),
+  plugins: readonly Plugin[] = [],
 ): Promise<Metafile> {
   await mkdir(cache, { recursive: true });
   const directory = await mkdtemp(join(cache, 'executable-'));
@@ -32,6 +33,7 @@ export async function buildExecutable(
     const parts = join(directory, 'parts');
     const { metafile } = await build({
       ...bundleOptions,
+      plugins: [...plugins, ...bundleOptions.plugins],
       target: 'esnext',
       entryPoints: { etcdoc: 'src/cli/main.ts' },
       splitting: true,

@@ -24,7 +24,7 @@ async function rebuild(file: string, [script = '', ...args]: readonly string[]):
   const built = statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   if (newestIn(['src', 'scripts', 'patches', 'package.json']) < built) return;
   const build = promisify(execFile);
-  const words = [join(root, 'scripts', script), ...args, '--for-development'];
+  const words = [join(root, 'scripts', script), ...args];
   await step(`Building ${relative(root, file)}`, () => build(process.execPath, words, { cwd: root }));
 }
 

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { type Architecture, architectures } from './executable.ts';
 import { formats } from './package/formats.ts';
 import { makeRelease } from './package/release.ts';
-import { endIfReleasedOtherwise } from './release/released-versions.ts';
+import { refuseReusedVersion } from './release/released-versions.ts';
 import { say } from './steps.ts';
 
 // Makes all files of a release in dist/, for every architecture or for those that are arguments.
@@ -15,7 +15,7 @@ const unknown = chosen.filter((name) => !all.includes(name));
 if (unknown.length > 0) fail(`no such architecture: ${unknown.join(', ')}; there are ${all.join(', ')}`);
 const missing = formats.filter(({ tool: [program] }) => spawnSync(program, ['--version']).error !== undefined);
 if (missing.length > 0) fail(`missing: apt-get install ${missing.map(({ tool: [, name] }) => name).join(' ')}`);
-await endIfReleasedOtherwise();
+await refuseReusedVersion();
 
 const directory = join(import.meta.dirname, '../dist');
 for (const file of await makeRelease(directory, chosen.length > 0 ? chosen : all, dateOfCommit()))

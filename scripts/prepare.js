@@ -14,7 +14,7 @@ if (existsSync('node_modules/patch-package')) {
   const node = existsSync('node_modules/.bin/node') ? 'node_modules/.bin/node' : process.execPath;
   run(node, 'node_modules/patch-package/index.js');
   // An image has the packages before it has the sources.
-  if (existsSync('src')) run(node, 'scripts/build.ts', '--for-development');
+  if (existsSync('src')) run(node, 'scripts/build.ts');
 }
 
 /**

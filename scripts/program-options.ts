@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { isBuiltin } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { BuildOptions, Plugin } from 'esbuild';
+import manifest from '../package.json' with { type: 'json' };
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -83,8 +84,8 @@ const leanOutput: Plugin = {
   name: 'lean-output',
   setup({ onResolve, onStart }) {
     onStart(async () => {
-      const manifest = await readFile(here('../node_modules/ink/package.json'), 'utf8');
-      checkInk(JSON.parse(manifest).version);
+      const ink = await readFile(here('../node_modules/ink/package.json'), 'utf8');
+      checkInk(JSON.parse(ink).version);
     });
     onResolve({ filter: /^\.\/[a-z-]+\.js$/ }, ({ path, importer }) => {
       const part = replacedParts[path.slice(2)];
@@ -94,17 +95,15 @@ const leanOutput: Plugin = {
   },
 };
 
-/** The program asks package.json for its version alone: what development needs stays out. */
-const versionAlone: Plugin = {
-  name: 'version-alone',
+/** Replaces package.json, of which the program needs only the version. The first such plugin in a build wins. */
+export const embedVersion = (version: string): Plugin => ({
+  name: 'embed-version',
   setup({ onLoad }) {
-    onLoad({ filter: /\/package\.json$/ }, async ({ path }) => {
-      if (path !== here('../package.json')) return undefined;
-      const { version } = JSON.parse(await readFile(path, 'utf8'));
-      return { contents: JSON.stringify({ version }), loader: 'json' };
-    });
+    onLoad({ filter: /\/package\.json$/ }, ({ path }) =>
+      path === here('../package.json') ? { contents: JSON.stringify({ version }), loader: 'json' } : undefined,
+    );
   },
-};
+});
 
 /** For the command line of Node, as nothing else takes them. */
 const engineFlags = '--v8-pool-size=1';
@@ -145,7 +144,7 @@ export const bundleOptions = {
     'string-width': here('../src/ui/ink/string-width.ts'),
     'widest-line': here('../src/ui/ink/widest-line.ts'),
   },
-  plugins: [withoutDevtools, withoutFetch, lessOfUndici, leanOutput, versionAlone],
+  plugins: [withoutDevtools, withoutFetch, lessOfUndici, leanOutput, embedVersion(manifest.version)],
 } satisfies BuildOptions;
 
 /** How it becomes one file that Node runs, without node_modules beside it. */

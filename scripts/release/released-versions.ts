@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 import { say } from '../steps.ts';
-import { whatShips } from './what-ships.ts';
+import { hashProgram, whatShips } from './what-ships.ts';
 
 const file = join(import.meta.dirname, 'released-versions.json');
 
@@ -17,26 +17,24 @@ export function writeReleased(version: string, hashes: Hashes): void {
   writeFileSync(file, `${JSON.stringify({ ...releasedVersions(), [version]: hashes }, null, 2)}\n`);
 }
 
-/** Why this checkout may not be called by the version that it has, and the command that helps; undefined where it may. */
-export async function whyAnotherVersion(): Promise<string | undefined> {
+/**
+ * The version that a build reports. Only the recorded program of a release gets the plain number. Any other build is
+ * stamped with a hash of its code, as in 1.2.3+dev.1a2b3c4.
+ */
+export async function resolveBuildVersion(): Promise<string> {
+  const program = await hashProgram();
+  return releasedVersions()[version]?.program === program ? version : `${version}+dev.${program.slice(0, 7)}`;
+}
+
+/** Exits if this checkout differs from what was already released under its version number. */
+export async function refuseReusedVersion(): Promise<void> {
   const released = releasedVersions()[version];
-  if (released === undefined) return undefined;
-  const changed = partsChanged(released, await whatShips());
-  if (changed.length === 0) return undefined;
-  return `etcdoc ${version} is released, and this is no longer the same (${changed.join(', ')}): \`npm version patch\` gives it the next number`;
+  const changed = released === undefined ? [] : partsChanged(released, await whatShips());
+  if (changed.length === 0) return;
+  say(`etcdoc ${version} is already released, and this checkout differs from it (${changed.join(', ')}).`);
+  say('Run `npm version patch` to release it under a new number, or `npm run build:binary` for a development build.');
+  process.exit(1);
 }
 
 export const partsChanged = (released: Hashes, now: Hashes): readonly string[] =>
   Object.keys(now).filter((part) => released[part] !== now[part]);
-
-/** The flag of a build for this checkout alone, which needs no version of its own. */
-export const forDevelopment = '--for-development';
-
-/** Ends a build that would make a released version again as something else. */
-export async function endIfReleasedOtherwise(): Promise<void> {
-  if (process.argv.includes(forDevelopment)) return;
-  const why = await whyAnotherVersion();
-  if (why === undefined) return;
-  say(why);
-  process.exit(1);
-}

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { debianScripts, rpmScripts } from '../package/maintainer-scripts.ts';
@@ -11,17 +11,18 @@ const root = join(import.meta.dirname, '../..');
 /** ★ Folders whose files users take as they are. */
 const folders = ['manifests', 'schema', 'systemd'];
 
-/**
- * A hash for each part of what users get: the same on every machine and in every folder. Tests, pages and comments in the code are no part of it.
- * Where an image is built only the program is there.
- */
+/** A hash for each part that users get. It is the same on every machine, and ignores tests, docs and comments. */
 export async function whatShips(): Promise<Readonly<Record<string, string>>> {
-  const there = folders.filter((name) => existsSync(join(root, name)));
   return {
-    program: sha256([await bundle(), runtimes.optionalDependencies['@oven/bun-linux-x64']]),
+    program: await hashProgram(),
     'scripts of the packages': sha256(Object.entries({ ...debianScripts, ...rpmScripts }).flat()),
-    ...Object.fromEntries(there.map((name) => [`${name}/`, sha256(filesIn(name))])),
+    ...Object.fromEntries(folders.map((name) => [`${name}/`, sha256(filesIn(name))])),
   };
+}
+
+/** Hashes the bundled code and the version of the runtime in the executable. */
+export async function hashProgram(): Promise<string> {
+  return sha256([await bundle(), runtimes.optionalDependencies['@oven/bun-linux-x64']]);
 }
 
 async function bundle(): Promise<string> {

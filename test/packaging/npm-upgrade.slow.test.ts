@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { version } from '../../src/cli/process/version.ts';
+import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { copyCheckout } from './copied-checkout.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-npm-'));
@@ -27,7 +27,7 @@ function install(file: string): string {
   return stderr;
 }
 
-test('npm installs the packed file over an earlier one, and has nothing to warn of', () => {
+test('npm installs the packed file over an earlier one, and has nothing to warn of', async () => {
   mkdirSync(inDirectory('earlier/dist'), { recursive: true });
   writeFileSync(inDirectory('earlier/dist/etcdoc.js'), '#!/bin/sh\necho 0.1.0\n');
   writeFileSync(inDirectory('earlier/dist/gone.js'), '');
@@ -44,6 +44,6 @@ test('npm installs the packed file over an earlier one, and has nothing to warn 
 
   copyCheckout(inDirectory('checkout'));
   expect(install(pack(inDirectory('checkout')))).not.toContain('warn');
-  expect(execFileSync(program, ['--version'], { env, encoding: 'utf8' })).toBe(`${version}\n`);
+  expect(execFileSync(program, ['--version'], { env, encoding: 'utf8' })).toBe(`${await resolveBuildVersion()}\n`);
   expect(existsSync(inDirectory('prefix/lib/node_modules/etcdoc/dist/gone.js'))).toBe(false);
 });

@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 
 const run = promisify(execFile);
 const checkout = fileURLToPath(new URL('../..', import.meta.url));
@@ -39,7 +40,7 @@ test('without the packages for development there is nothing to install', async (
 // It fetches all packages for development, if only from npm's cache.
 test('npm installs the program from its repository, for every user', { timeout: 900_000 }, async () => {
   const prefix = join(directory, 'global');
-  const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  const version = await resolveBuildVersion();
   await run('npm', ['install', '--global', '--prefix', prefix, `git+file://${sources}`], { cwd: directory, env });
   expect((await run(join(prefix, 'bin/etcdoc'), ['--version'], { env: withNode })).stdout).toBe(`${version}\n`);
   expect(existsSync(join(prefix, 'lib/node_modules/etcdoc/dist/THIRD-PARTY-NOTICES'))).toBe(true);

@@ -2,17 +2,16 @@ import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programOptions } from '../../scripts/program-options.ts';
+import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { thirdPartyNotices } from '../../scripts/third-party-notices.ts';
 import { eventually } from '../lab/wait.ts';
 import { copyCheckout } from '../packaging/copied-checkout.ts';
 
 const run = promisify(execFile);
-const checkout = fileURLToPath(new URL('../..', import.meta.url));
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-package-'));
 const installed = join(directory, 'node_modules');
 // The variables of the npm that runs the tests would make the others work for it.
@@ -33,7 +32,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('the installed package brings no other package, and runs', async () => {
   expect(readdirSync(installed).filter((name) => !name.startsWith('.'))).toEqual(['etcdoc']);
-  const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  const version = await resolveBuildVersion();
   const { stdout } = await run(join(installed, '.bin/etcdoc'), ['--version'], { cwd: directory, env });
   expect(stdout).toBe(`${version}\n`);
 });

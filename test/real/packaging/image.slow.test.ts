@@ -1,6 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { resolveBuildVersion } from '../../../scripts/release/released-versions.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { freePort } from '../../lab/ports.ts';
@@ -51,7 +52,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       StopSignal: 'SIGTERM',
       Labels: { 'org.opencontainers.image.licenses': 'Apache-2.0', 'org.opencontainers.image.version': version },
     });
-    expect(await run([], '--version')).toEqual({ code: 0, stdout: `${version}\n`, stderr: '' });
+    expect(await run([], '--version')).toEqual({ code: 0, stdout: `${await resolveBuildVersion()}\n`, stderr: '' });
   });
 
   test('has the program in it, its licence and those of what is bundled, and nothing of the build', async () => {
