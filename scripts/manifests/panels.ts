@@ -181,10 +181,3 @@ const grafanaUnits: Readonly<Record<Unit, string>> = {
   ratio: 'percentunit',
   cores: 'short',
 };
-
-/** The unit that Grafana knows by this name; of several, the first. */
-export function unitOf(name: string): Unit {
-  const found = (Object.keys(grafanaUnits) as Unit[]).find((unit) => grafanaUnits[unit] === name);
-  if (found === undefined) throw new Error(`no unit is called ${name}`);
-  return found;
-}
