@@ -1,7 +1,7 @@
 import { type EtcdBinary, type EtcdVersion, etcdBinary, etcdHere, isBuilt } from '../test/lab/binaries.ts';
-import { startCluster } from '../test/lab/cluster.ts';
 import type { LabCluster } from '../test/lab/lab-cluster.ts';
 import type { DemoOptions } from './demo-options.ts';
+import { startFaultCluster } from './faults/fault.ts';
 import { say, step } from './steps.ts';
 
 const preferred: readonly EtcdVersion[] = ['3.5', '3.4', '3.7', '3.6'];
@@ -16,13 +16,7 @@ export async function clusterForDemo({
   if (found === undefined) return undefined;
   const [version, binary] = found;
   return step(`Starting three members of etcd ${binary.version} with mutual TLS on loopback`, () =>
-    startCluster({
-      members: 3,
-      version,
-      tls: 'mtls',
-      names: ['cp-1', 'cp-2', 'cp-3'],
-      quotaBytes: fault === 'nospace' ? 16 * 1024 * 1024 : undefined,
-    }),
+    startFaultCluster({ ...fault, cluster: { ...fault?.cluster, version, tls: 'mtls' } }),
   );
 }
 

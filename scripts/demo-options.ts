@@ -1,12 +1,8 @@
 import { type EtcdVersion, releases } from '../test/lab/binaries.ts';
-
-/** The faults that the demo can make. */
-export const demoFaults = ['slow-disk', 'kill', 'pause', 'nospace', 'runaway'] as const;
-
-export type DemoFault = (typeof demoFaults)[number];
+import { demoFaults, findByName, type NamedFault } from './faults/catalogue.ts';
 
 export type DemoOptions = {
-  readonly fault: DemoFault | undefined;
+  readonly fault: NamedFault | undefined;
   readonly afterSeconds: number;
   /** The release of etcd; undefined takes the one that is at hand. */
   readonly etcd: EtcdVersion | undefined;
@@ -14,7 +10,7 @@ export type DemoOptions = {
   readonly passedOn: readonly string[];
 };
 
-/** Takes `--fault NAME`, `--after SECONDS` (20) and `--etcd RELEASE` out of the arguments; ends the process with code 2 on a bad one. */
+/** Takes `--fault NAME`, `--after SECONDS` (20) and `--etcd RELEASE` out of the arguments; throws on a bad one. */
 export function parseDemoOptions(args: readonly string[]): DemoOptions {
   const passedOn: string[] = [];
   const own = new Map<string, string>();
@@ -28,17 +24,11 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
     }
   }
   const named = own.get('fault');
-  const fault = demoFaults.find((one) => one === named);
-  if (named !== undefined && fault === undefined) refuse(`--fault is one of ${demoFaults.join(', ')}`);
+  const fault = named === undefined ? undefined : findByName(demoFaults, named);
   const afterSeconds = Number(own.get('after') ?? 20);
-  if (!(afterSeconds >= 0)) refuse('--after is a number of seconds');
+  if (!(afterSeconds >= 0)) throw new Error('--after is a number of seconds');
   const wanted = own.get('etcd');
   const etcd = releases.find((one) => one === wanted);
-  if (wanted !== undefined && etcd === undefined) refuse(`--etcd is one of ${releases.join(', ')}`);
+  if (wanted !== undefined && etcd === undefined) throw new Error(`--etcd is one of ${releases.join(', ')}`);
   return { fault, afterSeconds, etcd, passedOn };
-}
-
-function refuse(why: string): never {
-  process.stderr.write(`demo: ${why}\n`);
-  process.exit(2);
 }

@@ -6,12 +6,12 @@ import { scheduleFault } from './demo-fault.ts';
 import { parseDemoOptions } from './demo-options.ts';
 import { runProgram } from './demo-program.ts';
 import { buildIfOlder } from './fresh-build.ts';
-import { say, step } from './steps.ts';
+import { parseOrExit, say, step } from './steps.ts';
 
 // A real cluster of three with mutual TLS on loopback, a gentle load on it, and the program open on it. What is started here ends here.
 
 const recording = new URL('../recordings/demo.ndjson.gz', import.meta.url).pathname;
-const options = parseDemoOptions(process.argv.slice(2));
+const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2)));
 const onTerminal = process.stdout.isTTY === true;
 const shape = onTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
 

@@ -1,26 +1,25 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keepDataInMemory } from './data-in-memory.ts';
+import type { GalleryFault } from './faults/catalogue.ts';
 import { buildIfOlder } from './fresh-build.ts';
 import { type GalleryOptions, galleryOptions } from './gallery/options.ts';
 import { type Played, playState } from './gallery/play-state.ts';
-import type { State } from './gallery/state.ts';
-import { states } from './gallery/states.ts';
 import { type Result, timesPage } from './gallery/times.ts';
-import { screenOf, screenSvg } from './picture-svg.ts';
-import { say, step } from './steps.ts';
+import { screenOf, screenSvg } from './picture/screen-svg.ts';
+import { parseOrExit, say, step } from './steps.ts';
 
 // Plays states of real clusters and draws what `etcdoc top` shows of each, on a terminal of each size: STATE-SIZE.svg while it lasts,
 // STATE-after-SIZE.svg a minute after it is over, and times.md with how soon the headline was true. Slow disks need strace.
 // gallery.ts [STATE...] --out DIR [--sizes 80x24,...] [--runs N] [--calm SECONDS] [--light]
 
 keepDataInMemory();
-const options = optionsOrEnd();
+const options = parseOrExit('gallery', () => galleryOptions(process.argv.slice(2)));
 await buildIfOlder();
 mkdirSync(options.directory, { recursive: true });
 const results: Result[] = [];
-for (const [name, state] of Object.entries(states).filter(([one]) => options.names.includes(one))) {
-  results.push(await play(name, state, options));
+for (const fault of options.faults) {
+  results.push(await play(fault, options));
   // After each state: who ends it early has the times so far.
   writeFileSync(join(options.directory, 'times.md'), timesPage(results));
 }
@@ -29,36 +28,26 @@ say(`wrote ${join(options.directory, 'times.md')}`);
 process.exit(failed.length > 0 ? 1 : 0);
 
 async function play(
-  name: string,
-  state: State,
+  fault: GalleryFault,
   { sizes, directory, runs, calmSeconds, ground }: GalleryOptions,
 ): Promise<Result> {
-  const { words } = state;
+  const { name, description } = fault;
   const plays: Played[] = [];
   try {
     for (let run = 1; run <= runs; run += 1) {
       const draw: Parameters<typeof playState>[1]['draw'] = (terminal, { columns, rows }, moment) => {
         const file = `${name}${moment === 'after' ? '-after' : ''}-${columns}x${rows}.svg`;
-        const look = { title: `etcdoc top: ${words}`, ground };
+        const look = { title: `etcdoc top: ${description}`, ground };
         writeFileSync(join(directory, file), screenSvg(screenOf(terminal, columns, rows), look));
       };
       // The first run makes the pictures, the others repeat the times.
       const playing = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw };
-      plays.push(await step(`${name}, run ${run} of ${runs}: ${words}`, () => playState(state, playing)));
+      plays.push(await step(`${name}, run ${run} of ${runs}: ${description}`, () => playState(fault, playing)));
     }
-    return { name, words, plays };
+    return { name, description, plays };
   } catch (error) {
     const failure = error instanceof Error ? (error.message.split('\n')[0] ?? '') : String(error);
     say(`${name}: ${failure}`);
-    return { name, words, plays, failure };
-  }
-}
-
-function optionsOrEnd(): GalleryOptions {
-  try {
-    return galleryOptions(process.argv.slice(2));
-  } catch (error) {
-    say(`gallery: ${error instanceof Error ? error.message : error}`);
-    process.exit(2);
+    return { name, description, plays, failure };
   }
 }

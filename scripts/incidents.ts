@@ -1,58 +1,38 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { keepDataInMemory } from './data-in-memory.ts';
-import { expected } from './incidents/expected.ts';
-import { plays } from './incidents/plays.ts';
+import { incidents, selectByName } from './faults/catalogue.ts';
 import { runIncident } from './incidents/run-incident.ts';
-import { say } from './steps.ts';
+import { parseOrExit } from './steps.ts';
 
-// Makes incidents on real clusters and prints what was named first, after how long, and what was named falsely.
-// Names as arguments choose some; --record keeps the samples for the fast tests, with what comes after the healing. Slow disks need strace.
+// Injects faults into real clusters and prints the first cause that etcdoc reports, the delay, and any false alarms.
+// --record also records the recovery and saves the samples for the tests. A slow disk needs strace.
+// incidents.ts [NAME...] [--record]
 
 keepDataInMemory();
-
-const names = process.argv.slice(2).filter((word) => !word.startsWith('--'));
-const recording = process.argv.includes('--record');
-const directory = join(import.meta.dirname, '../test/fixtures/incidents');
-const unknown = names.filter((name) => expected.every((one) => one.name !== name));
-if (unknown.length > 0) {
-  say(`no such incident: ${unknown.join(', ')}; there are ${expected.map(({ name }) => name).join(', ')}`);
-  process.exit(2);
-}
-if (recording) mkdirSync(directory, { recursive: true });
-const line = (...cells: string[]) =>
-  process.stdout.write(
-    `${cells
-      .map((cell, at) => cell.padEnd([22, 20, 20, 8, 5][at] ?? 0))
-      .join(' ')
-      .trimEnd()}\n`,
-  );
+const { selected, record } = parseOrExit('incidents', () => {
+  const { values, positionals } = parseArgs({ allowPositionals: true, options: { record: { type: 'boolean' } } });
+  return { selected: selectByName(incidents, positionals), record: values.record };
+});
 let passed = 0;
-let played = 0;
-line('INCIDENT', 'EXPECTED', 'NAMED FIRST', 'AFTER s', 'OK', 'FALSE ALARMS');
-for (const one of expected) {
-  const play = plays[one.name];
-  if (play === undefined || (names.length > 0 && !names.includes(one.name))) continue;
-  played += 1;
+printRow('INCIDENT', 'EXPECTED', 'NAMED FIRST', 'AFTER s', 'OK', 'FALSE ALARMS');
+for (const incident of selected) {
+  const { name, expected } = incident;
+  const target = record ? join(import.meta.dirname, `../test/fixtures/incidents/${name}.ndjson.gz`) : undefined;
+  const cause = expected.cause ?? '-';
   try {
-    const { first, seconds, falseAlarms } = await runIncident(
-      one,
-      play,
-      recording ? join(directory, `${one.name}.ndjson.gz`) : undefined,
-    );
-    const ok = first === one.cause && falseAlarms.length === 0;
+    const { first, seconds, falseAlarms } = await runIncident(incident, target);
+    const ok = first === expected.cause && falseAlarms.length === 0;
     if (ok) passed += 1;
-    line(
-      one.name,
-      one.cause ?? '-',
-      first ?? '-',
-      seconds?.toFixed(1) ?? '-',
-      ok ? 'yes' : 'NO',
-      falseAlarms.join(' '),
-    );
+    printRow(name, cause, first ?? '-', seconds?.toFixed(1) ?? '-', ok ? 'yes' : 'NO', falseAlarms.join(' '));
   } catch (error) {
-    line(one.name, one.cause ?? '-', 'not played', '-', 'NO', error instanceof Error ? error.message : String(error));
+    printRow(name, cause, 'not played', '-', 'NO', error instanceof Error ? error.message : String(error));
   }
 }
-process.stdout.write(`${passed} of ${played} as expected\n`);
-process.exit(passed === played ? 0 : 1);
+process.stdout.write(`${passed} of ${selected.length} as expected\n`);
+process.exit(passed === selected.length ? 0 : 1);
+
+function printRow(...cells: string[]): void {
+  const padded = cells.map((cell, at) => cell.padEnd([22, 20, 20, 8, 5][at] ?? 0));
+  process.stdout.write(`${padded.join(' ').trimEnd()}\n`);
+}

@@ -1,21 +1,22 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runawayWriting, startKubernetesLoad } from '../test/lab/kubernetes-load.ts';
+import { startKubernetesLoad } from '../test/lab/kubernetes-load.ts';
 import { kubernetesIn } from '../test/lab/kubernetes-nodes.ts';
-import { someFollower } from '../test/lab/leadership.ts';
-import { slowDisk } from '../test/lab/slow-disk.ts';
 import { sleep } from '../test/lab/wait.ts';
 import type { Terminal } from '../test/terminal/terminal.ts';
 import { flagsFor } from './bench/bench-lab.ts';
 import { keepDataInMemory } from './data-in-memory.ts';
 import { clusterForDemo } from './demo-cluster.ts';
+import { faults } from './faults/catalogue.ts';
+import { createRunawayWriter } from './faults/clients.ts';
+import { injectFault } from './faults/fault.ts';
 import { buildIfOlder } from './fresh-build.ts';
 import { startCamera } from './picture/camera.ts';
 import { filmSvg } from './picture/film-svg.ts';
 import { startWaves } from './picture/load-in-waves.ts';
 import { playMaintenance } from './picture/maintenance.ts';
+import { screenOf, screenSvg } from './picture/screen-svg.ts';
 import { closeTop, headlineOf, openTop, type Size } from './picture/top.ts';
-import { screenOf, screenSvg } from './picture-svg.ts';
 import { say, step } from './steps.ts';
 
 // Draws the README's pictures from one run on a real cluster, in six minutes: all is well, a disk becomes slow, etcdoc names it, the
@@ -48,7 +49,7 @@ try {
   await step(`${seconds.before} s without a fault`, () => sleep(seconds.before * 1000));
   const camera = startCamera(film.terminal, film.size);
   await sleep(seconds.well * 1000);
-  const heal = await slowDisk(await someFollower(cluster), 60);
+  const slowDisk = await injectFault(faults['slow-disk-follower'], cluster);
   await step('A disk is slow', async () => {
     await headline(film.terminal, /slow disk/);
     await sleep(seconds.slow * 1000);
@@ -58,19 +59,19 @@ try {
     await headline(terminal, /slow disk/);
     write(`top-${size.columns}x${size.rows}.svg`, screenSvg(screenOf(terminal, size.columns, size.rows), look));
   }
-  await heal();
+  await slowDisk.recover();
   await step('It is well again', async () => {
     await headline(film.terminal, /^HEALTHY /);
     await sleep(seconds.wellAgain * 1000);
   });
   write('top.svg', filmSvg(await camera.stop(), look, telling));
-  const runaway = startKubernetesLoad(cluster, [{ ...runawayWriting, perSecond: 400 }]);
+  const runaway = await injectFault(createRunawayWriter(400), cluster);
   await step('A client writes too much', async () => {
     await headline(busy.terminal, /label-sync writes/);
     await sleep(seconds.well * 1000);
   });
   write('top-writers.svg', screenSvg(screenOf(busy.terminal, writersSize.columns, writersSize.rows), writersLook));
-  await runaway.stop();
+  await runaway.recover();
   await kubernetesIn(cluster).addNodes();
   const { terminal, size } = open({ columns: 120, rows: 30 });
   stills.push({ terminal, size });

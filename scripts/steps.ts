@@ -14,3 +14,13 @@ export async function step<T>(what: string, body: () => Promise<T>): Promise<T> 
     process.stderr.write(seconds > 1 ? ` ${seconds.toFixed(1)} s\n` : '\n');
   }
 }
+
+/** Runs an argument parser. If it throws, prints the message and exits with code 2. */
+export function parseOrExit<T>(command: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    say(`${command}: ${error instanceof Error ? error.message : error}`);
+    process.exit(2);
+  }
+}

@@ -110,6 +110,32 @@ export function impureModel(sources: Sources): Violation[] {
 
 /** Circles of imports, type imports included; each once, at its first file by name. */
 export function importCycles(sources: Sources): Violation[] {
+  return findCycles(buildImportGraph(sources, (path) => path));
+}
+
+/** Import cycles among the entries of scripts/. A folder counts as one entry, and so does a top-level file. */
+export function findScriptCycles(sources: Sources): Violation[] {
+  const graph = buildImportGraph(sources, (path) => path.split('/', 2).join('/'));
+  for (const [entry, imported] of graph) imported.delete(entry);
+  return findCycles(graph);
+}
+
+type ImportGraph = ReadonlyMap<string, Set<string>>;
+
+function buildImportGraph(sources: Sources, pickNode: (path: string) => string): ImportGraph {
+  const graph = new Map<string, Set<string>>();
+  for (const [path, text] of Object.entries(sources)) {
+    const imported = graph.get(pickNode(path)) ?? new Set();
+    graph.set(pickNode(path), imported);
+    for (const specifier of importsOf(text)) {
+      const target = resolve(path, specifier);
+      if (target !== undefined && target in sources) imported.add(pickNode(target));
+    }
+  }
+  return graph;
+}
+
+function findCycles(graph: ImportGraph): Violation[] {
   const found = new Map<string, Violation>();
   const done = new Set<string>();
   const visit = (path: string, trail: readonly string[]): void => {
@@ -122,13 +148,10 @@ export function importCycles(sources: Sources): Violation[] {
       found.set(shown, { path: first, problem: `imports itself: ${shown}` });
     }
     if (start >= 0 || done.has(path)) return;
-    for (const specifier of importsOf(sources[path] ?? '')) {
-      const target = resolve(path, specifier);
-      if (target !== undefined && target in sources) visit(target, [...trail, path]);
-    }
+    for (const target of graph.get(path) ?? []) visit(target, [...trail, path]);
     done.add(path);
   };
-  for (const path of Object.keys(sources)) visit(path, []);
+  for (const path of graph.keys()) visit(path, []);
   return [...found.values()];
 }
 

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import {
+  findScriptCycles,
   forbiddenImports,
   importCycles,
   importsOf,
@@ -14,17 +15,19 @@ import {
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-function readSources(): Sources {
-  const files = readdirSync(`${root}/src`, { recursive: true, encoding: 'utf8' }).filter((path) =>
+function readSources(folder: string): Sources {
+  const files = readdirSync(`${root}/${folder}`, { recursive: true, encoding: 'utf8' }).filter((path) =>
     /\.tsx?$/.test(path),
   );
-  return Object.fromEntries(files.map((path) => [`src/${path}`, readFileSync(`${root}/src/${path}`, 'utf8')]));
+  return Object.fromEntries(
+    files.map((path) => [`${folder}/${path}`, readFileSync(`${root}/${folder}/${path}`, 'utf8')]),
+  );
 }
 
 const problems = (violations: readonly Violation[]) => violations.map(({ path, problem }) => `${path}: ${problem}`);
 
 describe('this project', () => {
-  const sources = readSources();
+  const sources = readSources('src');
 
   test('is read at all', () => {
     expect(Object.keys(sources)).toContain('src/cli/main.ts');
@@ -46,6 +49,27 @@ describe('this project', () => {
         .map((target) => `${path}: ${target}`),
     );
     expect(missing).toEqual([]);
+  });
+});
+
+describe('scripts/', () => {
+  test('has no import cycle among its files or folders', () => {
+    const sources = readSources('scripts');
+    expect(Object.keys(sources)).toContain('scripts/faults/catalogue.ts');
+    expect(problems([...importCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
+  });
+
+  test('a cycle between folders is found even if no file is part of a cycle', () => {
+    const sources = {
+      'scripts/a/one.ts': "import '../b/one.ts'; import './two.ts';",
+      'scripts/a/two.ts': '',
+      'scripts/b/one.ts': '',
+      'scripts/b/two.ts': "import type { X } from '../a/two.ts';",
+    };
+    expect(importCycles(sources)).toEqual([]);
+    expect(problems(findScriptCycles(sources))).toEqual([
+      'scripts/a: imports itself: scripts/a -> scripts/b -> scripts/a',
+    ]);
   });
 });
 

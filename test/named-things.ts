@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { troubles } from '../scripts/troubles/troubles.ts';
+import { catalogue, listNames } from '../scripts/faults/catalogue.ts';
 import { keysUnder as keysOfSchema } from '../src/cli/options/config-keys.ts';
 import { configSchemaWith } from '../src/cli/options/config-schema.ts';
 import { variableNames } from '../src/cli/options/read-settings.ts';
@@ -30,7 +30,7 @@ const ids = new Set<string>([
   ...checkIds,
   ...metricIds.map(limitId),
   ...causeNames,
-  ...Object.keys(troubles),
+  ...catalogue.filter(({ reports }) => reports !== undefined).flatMap(listNames),
   ...chartIds,
   ...paneIds,
   ...diagnosticIds,

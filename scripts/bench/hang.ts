@@ -1,6 +1,6 @@
-import { pause, resume } from '../../test/lab/faults.ts';
-import { someFollower } from '../../test/lab/leadership.ts';
 import { sleep } from '../../test/lab/wait.ts';
+import { faults } from '../faults/catalogue.ts';
+import { type ActiveFault, injectFault } from '../faults/fault.ts';
 import { type BenchLab, flagsFor } from './bench-lab.ts';
 import type { Figure } from './figure.ts';
 import { openProbe } from './probe.ts';
@@ -11,11 +11,11 @@ const afterFrames = 12;
 /** Ms from a key to the redraw it causes while one member accepts connections and answers nothing, at any moment and right after a frame. */
 export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
-  const member = await someFollower(cluster);
+  let frozen: ActiveFault | undefined;
   const probe = openProbe(['top', ...flagsFor(cluster)]);
   try {
     await probe.saw(/All 3 members answer/);
-    pause(member);
+    frozen = await injectFault(faults.hang, cluster);
     await sleep(7_000);
     const values: number[] = [];
     for (let press = 0; press < presses; press += 1) {
@@ -38,7 +38,7 @@ export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
     yield { what: 'key to redraw right after a frame', unit: 'ms', values: afterFrame, budget: 50, judged: 'p95' };
     yield { what: 'key to redraw, one of 3 members hangs', unit: 'ms', values, budget: 50, judged: 'p95' };
   } finally {
-    resume(member);
+    await frozen?.recover();
     await probe.close();
   }
 }

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { pause, resume } from '../../test/lab/faults.ts';
+import { faults } from '../faults/catalogue.ts';
+import { injectFault } from '../faults/fault.ts';
 import { type BenchLab, connectionFlags } from './bench-lab.ts';
 import { type Figure, ratio } from './figure.ts';
 import { executable, inTurns, timeOf } from './program.ts';
@@ -23,14 +24,12 @@ export async function* quick(lab: BenchLab): AsyncGenerator<Figure> {
   yield ratio('etcdoc check --quick', healthy.check, etcdctl, healthy.etcdctl, 3);
   yield ratio('etcdoc top --quick', healthy.line, etcdctl, healthy.etcdctl, 3);
 
-  const frozen = cluster.members.at(-1);
-  if (frozen === undefined) throw new Error('the cluster has no members');
-  pause(frozen);
+  const frozen = await injectFault(faults.hang, cluster, cluster.members.at(-1));
   try {
     const sick = await inTurns(3, looks);
     yield { what: `${etcdctl}, one member frozen`, unit: 'ms', values: sick.etcdctl };
     yield ratio('etcdoc check --quick, one member frozen', sick.check, etcdctl, sick.etcdctl, 0.5);
   } finally {
-    resume(frozen);
+    await frozen.recover();
   }
 }

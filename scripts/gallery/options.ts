@@ -1,10 +1,10 @@
 import { parseArgs } from 'node:util';
+import { findByName, type GalleryFault, galleryFaults } from '../faults/catalogue.ts';
 import type { Look } from '../picture/canvas.ts';
 import type { Size } from '../picture/top.ts';
-import { states } from './states.ts';
 
 export type GalleryOptions = {
-  readonly names: readonly string[];
+  readonly faults: readonly GalleryFault[];
   readonly sizes: readonly Size[];
   readonly directory: string;
   readonly runs: number;
@@ -26,11 +26,10 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
     },
   });
   if (values.out === undefined) throw new Error('--out DIR says where the pictures go');
-  const all = Object.keys(states);
-  const unknown = positionals.filter((name) => !all.some((one) => one === name));
-  if (unknown.length > 0) throw new Error(`no such state: ${unknown.join(', ')}; there are ${all.join(', ')}`);
+  // The files are named as on the command line, even if that is an alias.
+  const named = positionals.map((name) => ({ ...findByName(galleryFaults, name), name }));
   return {
-    names: positionals.length === 0 ? all : all.filter((name) => positionals.includes(name)),
+    faults: named.length === 0 ? galleryFaults : named,
     sizes: values.sizes.split(',').map(sizeOf),
     directory: values.out,
     runs: numberOf('--runs', values.runs, 1),

@@ -1,15 +1,14 @@
 import { usualInterval } from '../../src/model/basics/screen-options.ts';
-import { startCluster } from '../../test/lab/cluster.ts';
 import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
 import { startLoad } from '../../test/lab/load.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import { flagsFor } from '../bench/bench-lab.ts';
+import type { GalleryFault } from '../faults/catalogue.ts';
+import { type ActiveFault, healthyHeadline, injectFault, startFaultCluster } from '../faults/fault.ts';
 import type { Look } from '../picture/canvas.ts';
 import { closeTop, openTop, type Size } from '../picture/top.ts';
 import { type HeadlineWatch, heldSince, type Said, watchHeadline } from './headline.ts';
-import type { Fault, State } from './state.ts';
-import { healthy } from './states.ts';
 
 /** Seconds within which the headline must be true, and from the end of the fault to the second picture. */
 const patienceSeconds = 60;
@@ -44,14 +43,16 @@ export type PlayOptions = {
 };
 
 /** Plays a state on a cluster of its own, with the program on a terminal of each size. */
-export async function playState(state: State, { sizes, ground, calmSeconds, draw }: PlayOptions): Promise<Played> {
-  const names = ['cp-1', 'cp-2', 'cp-3', 'cp-4', 'cp-5'];
-  const cluster = await startCluster({ members: 3, version: '3.5', names, ...state.cluster });
-  const load = startLoad(cluster, { putsPerSecond: 15, rangesPerSecond: 40, ...state.load, seconds: 3_600 });
-  const kubernetes = state.load === undefined ? startKubernetesLoad(cluster) : undefined;
-  let fault: Fault | undefined;
+export async function playState(
+  fault: GalleryFault,
+  { sizes, ground, calmSeconds, draw }: PlayOptions,
+): Promise<Played> {
+  const cluster = await startFaultCluster(fault);
+  const load = startLoad(cluster, { putsPerSecond: 15, rangesPerSecond: 40, ...fault.load, seconds: 3_600 });
+  const kubernetes = fault.load === undefined ? startKubernetesLoad(cluster) : undefined;
+  let active: ActiveFault | undefined;
   try {
-    if (state.isFound) fault = await state.begin(cluster);
+    if (fault.isPreexisting) active = await injectFault(fault, cluster);
   } catch (error) {
     void load.stop();
     void kubernetes?.stop();
@@ -59,8 +60,8 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     throw error;
   }
   const opened = performance.now();
-  const flags = flagsFor(cluster, fault?.endpoints);
-  const open = (size: Size) => ({ size, terminal: openTop(flags, size, ground, fault?.env) });
+  const flags = flagsFor(cluster, active?.endpoints);
+  const open = (size: Size) => ({ size, terminal: openTop(flags, size, ground, active?.env) });
   const watched = open(watchedSize);
   const pictured = sizes.map((size) => (isSame(size, watchedSize) ? watched : open(size)));
   const watch = watchHeadline(watched.terminal);
@@ -71,15 +72,15 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     }
   };
   try {
-    if (!state.isFound) await staysCalm(watch, calmSeconds);
-    const began = state.isFound ? opened : performance.now();
-    fault ??= await state.begin(cluster);
-    const there = state.isFound ? opened : performance.now();
-    const namedAt = await watch.since(began, fault.headline, patienceSeconds * 1000);
+    if (!fault.isPreexisting) await staysCalm(watch, calmSeconds);
+    const began = fault.isPreexisting ? opened : performance.now();
+    active ??= await injectFault(fault, cluster);
+    const there = fault.isPreexisting ? opened : performance.now();
+    const namedAt = await watch.since(began, fault.headline(...active.affected), patienceSeconds * 1000);
     await sleep(evidenceSeconds * 1000);
     await drawAll('during');
     await anyMoment();
-    await fault.heal();
+    await active.recover();
     const over = performance.now();
     await sleep((sizes.length > 0 ? patienceSeconds : settleSeconds) * 1000);
     await drawAll('after');
@@ -101,13 +102,13 @@ export async function playState(state: State, { sizes, ground, calmSeconds, draw
     // Calls under way end with the members, each at its own deadline at the latest.
     void load.stop();
     void kubernetes?.stop();
-    await fault?.close?.();
+    await active?.close();
     await cluster.stop();
   }
 }
 
 async function staysCalm(watch: HeadlineWatch, seconds: number): Promise<void> {
-  const isWell = await watch.since(0, healthy, patienceSeconds * 1000);
+  const isWell = await watch.since(0, healthyHeadline, patienceSeconds * 1000);
   if (isWell === undefined) throw new Error(`never HEALTHY before the fault, but: ${watch.said.at(-1)?.headline}`);
   await sleep(seconds * 1000);
   await anyMoment();

@@ -5,7 +5,7 @@ import type { Played } from './play-state.ts';
 /** A state with its plays, and why there are not more of them. */
 export type Result = {
   readonly name: string;
-  readonly words: string;
+  readonly description: string;
   readonly plays: readonly Played[];
   readonly failure?: string | undefined;
 };
@@ -27,9 +27,9 @@ export function timesPage(results: readonly Result[]): string {
   ].join('\n');
 }
 
-function rowOf({ name, words, plays, failure }: Result): string {
+function rowOf({ name, description, plays, failure }: Result): string {
   const times = [cellOf(plays.map(({ named }) => named)), cellOf(plays.map(({ well }) => well))];
-  return `| ${[name, failure === undefined ? words : `${words}; NOT PLAYED: ${failure}`, ...times].join(' | ')} |`;
+  return `| ${[name, failure === undefined ? description : `${description}; NOT PLAYED: ${failure}`, ...times].join(' | ')} |`;
 }
 
 function cellOf(times: readonly (number | undefined)[]): string {

@@ -1,112 +1,78 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
-import { createPoller } from '../../src/collector/poll/poller.ts';
-import { openRecorder } from '../../src/collector/recording/recorder.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { startCluster } from '../../test/lab/cluster.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { startLoad } from '../../test/lab/load.ts';
 import { eventually, sleep } from '../../test/lab/wait.ts';
-import { privateWords } from '../recordings/private-words.ts';
-import type { Expected } from './expected.ts';
-import { healed, healing, type Play, type PlayStage } from './play.ts';
-import { type Said, watchFor } from './watched.ts';
+import type { Incident } from '../faults/catalogue.ts';
+import { defaultSettleSeconds, injectFault, startFaultCluster } from '../faults/fault.ts';
+import { startRecording } from '../recordings/recorder.ts';
+import { healed, healing, type Said, watchFor } from './watched.ts';
 
-export type Outcome = Said & { readonly seconds: number | undefined };
+type Outcome = Said & { readonly seconds: number | undefined };
 
-/** Writes a second, unless a play has a load of its own. */
-const gentle = 20;
+const defaultPutsPerSecond = 20;
 
-const usual = { members: 3, version: '3.5', tls: 'none' } as const;
-
-/** Plays one incident on a cluster of its own and says what was named; where `target` is given it is healed then, and the samples go there. */
-export async function runIncident(expected: Expected, play: Play, target: string | undefined): Promise<Outcome> {
-  const cluster = await startCluster({ names: ['cp-1', 'cp-2', 'cp-3'], ...usual, ...play.cluster });
-  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-incident-'));
-  const file = join(directory, 'incident.ndjson');
-  const ends: (() => Promise<unknown> | undefined)[] = [];
-  const cures: typeof ends = [];
-  const cure = async () => {
-    for (let next = cures.shift(); next !== undefined; next = cures.shift()) await next();
+/** Runs one incident on a new cluster. With a `target` file, also records the recovery and saves the samples. */
+export async function runIncident(incident: Incident, target: string | undefined): Promise<Outcome> {
+  const { expected, isPreexisting, timing = {} } = incident;
+  const { baselineSeconds = isPreexisting ? 0 : 6, watchSeconds = expected.cause === undefined ? 20 : 60 } = timing;
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = await startFaultCluster(incident);
+  cleanup.defer(cluster.stop);
+  const load = startLoad(cluster, { putsPerSecond: defaultPutsPerSecond, ...incident.load, seconds: 600 });
+  cleanup.defer(load.stop);
+  let isRecovering = false;
+  const inject = async () => {
+    const active = await injectFault(incident, cluster);
+    cleanup.defer(active.close);
+    // Recovery also stops the clients and tracers that the fault started. Its failure must not hide the outcome.
+    cleanup.defer(() => (isRecovering ? undefined : active.recover().catch(() => undefined)));
+    return active;
   };
-  const stage: PlayStage = {
-    cluster,
-    wait: (seconds) => sleep(seconds * 1000),
-    heal: (end) => void cures.push(end),
-    later: (end) => void ends.push(end),
-  };
-  const load = startLoad(cluster, { putsPerSecond: gentle, ...play.load, seconds: 600 });
-  // A play that broke off is not healed in order, and its cluster must stop all the same.
-  ends.push(
-    () => load.stop(),
-    () => cure().catch(() => undefined),
-  );
-  try {
-    const more = (await play.prepare?.(stage)) ?? [];
-    const endpoints = (await play.endpoints?.(stage)) ?? [...cluster.endpoints, ...more];
-    const metricsUrls = (await play.pages?.(stage)) ?? [];
-    const { tls } = cluster;
-    const poller = createPoller(
-      {
-        endpoints,
-        endpointsGiven: play.endpoints !== undefined,
-        tls: { ...tls, insecureSkipVerify: false },
-        dialTimeoutMs: 2_000,
-        commandTimeoutMs: 5_000,
-        metricsUrls,
-        expand: true,
-      },
-      { intervalSeconds: play.intervalSeconds ?? 1 },
-    );
-    const recorder = openRecorder(file);
-    const watched = watchFor(expected);
-    let ending = false;
-    const later: ClusterSample[] = [];
-    let members = 0;
-    const reading = (async () => {
-      for await (const sample of poller) {
-        recorder.write(sample);
-        members = sample.members.length + sample.endpoints.length;
-        if (ending) continue;
-        if (play.judgedLater) later.push(sample);
-        else watched.take(sample);
-      }
-    })();
-    await eventually(() => members, { what: 'a first sample', timeoutMs: 20_000 });
-    await sleep((play.calmSeconds ?? 6) * 1000);
-    const began = Date.now();
-    await play.begin(stage);
-    const end = began + (play.seconds ?? 30) * 1000;
-    const isOver = () => play.judgedLater || (expected.cause !== undefined && watched.said().namedAt !== undefined);
-    while (Date.now() < end && !isOver()) await sleep(200);
-    await sleep(3_000);
-    if (target !== undefined) {
-      ending = true;
-      recorder.mark({ at: Date.now(), text: healing });
-      await load.stop();
-      await cure();
-      recorder.mark({ at: Date.now(), text: healed });
-      const putsPerSecond = Math.min(gentle, play.load?.putsPerSecond ?? gentle);
-      const after = startLoad(cluster, { putsPerSecond, seconds: play.healedSeconds ?? 45 });
-      await after.finished;
-    }
-    poller.close();
-    await reading.finally(recorder.close);
-    for (const sample of later) watched.take(sample);
-    if (target !== undefined) save(file, target, [cluster.directory, directory]);
-    const said = watched.said();
-    return { ...said, seconds: said.namedAt === undefined ? undefined : Math.max(0, (said.namedAt - began) / 1000) };
-  } finally {
-    for (const end of ends.reverse()) await end();
-    await cluster.stop();
-    rmSync(directory, { recursive: true, force: true });
+
+  const preexisting = isPreexisting ? await inject() : undefined;
+  const watched = watchFor(expected);
+  const deferred: ClusterSample[] = [];
+  let hasSample = false;
+  const recording = startRecording(cluster, {
+    endpoints: preexisting?.endpoints ?? [...cluster.endpoints],
+    endpointsGiven: preexisting?.endpoints !== undefined,
+    metricsUrls: preexisting?.metricsUrls,
+    intervalSeconds: timing.intervalSeconds,
+    onSample: (sample) => {
+      hasSample = true;
+      if (isRecovering) return;
+      // The peer proxies run in this process, so evaluating samples now would add latency to their links.
+      if (cluster.links !== undefined) deferred.push(sample);
+      else watched.take(sample);
+    },
+  });
+  cleanup.defer(recording.stop);
+  await eventually(() => hasSample, { what: 'a first sample', timeoutMs: 20_000 });
+  await sleep(baselineSeconds * 1000);
+
+  const injectedAt = Date.now();
+  const active = preexisting ?? (await inject());
+  const deadline = Date.now() + watchSeconds * 1000;
+  while (Date.now() < deadline && watched.said().namedAt === undefined) await sleep(200);
+  await sleep(3_000);
+
+  if (target !== undefined) {
+    isRecovering = true;
+    recording.mark(healing);
+    await load.stop();
+    await active.recover();
+    recording.mark(healed);
+    await runRecoveredLoad(cluster, incident);
   }
+  await recording.stop();
+  if (target !== undefined) recording.save(target);
+  for (const sample of deferred) watched.take(sample);
+  const said = watched.said();
+  return { ...said, seconds: said.namedAt && Math.max(0, (said.namedAt - injectedAt) / 1000) };
 }
 
-function save(file: string, target: string, paths: readonly string[]): void {
-  const text = readFileSync(file, 'utf8');
-  const leaked = privateWords(paths).filter((word) => text.includes(word));
-  if (leaked.length > 0) throw new Error(`the recording holds ${leaked.join(', ')}`);
-  writeFileSync(target, gzipSync(text, { level: 9 }));
+function runRecoveredLoad(cluster: LabCluster, { expected, load, timing }: Incident): Promise<void> {
+  const putsPerSecond = Math.min(defaultPutsPerSecond, load?.putsPerSecond ?? defaultPutsPerSecond);
+  const seconds = timing?.recoveredSeconds ?? (expected.settleSeconds ?? defaultSettleSeconds) + 25;
+  return startLoad(cluster, { putsPerSecond, seconds }).finished;
 }

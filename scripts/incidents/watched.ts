@@ -1,8 +1,11 @@
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { Cause, CauseId } from '../../src/model/view/cause.ts';
-import type { Expected } from './expected.ts';
-import { healing } from './play.ts';
+import type { Expectation } from '../faults/fault.ts';
+
+/** The marks in an incident's recording for the start and the end of recovery. */
+export const healing = 'healing';
+export const healed = 'healed';
 
 /** What was said of an incident: the cause named first and when, and what was named besides. */
 export type Said = {
@@ -14,8 +17,7 @@ export type Said = {
 };
 
 /** Judges samples as they come, live or from a recording. */
-export function watchFor(expected: Expected) {
-  const { cause, also = [], before = [], calm, thresholds } = expected;
+export function watchFor({ cause, precededBy = [], allowsInfo, thresholds }: Expectation) {
   const monitor = createMonitor({ windowSeconds: 20, thresholds });
   const alarms = new Set<CauseId>();
   let first: CauseId | undefined;
@@ -23,12 +25,12 @@ export function watchFor(expected: Expected) {
   return {
     take(sample: ClusterSample): void {
       const { causes, at } = monitor.push(sample);
-      const isTooEarly = (one: Cause) => namedAt === undefined && before.includes(one.cause);
+      const isTooEarly = (one: Cause) => namedAt === undefined && precededBy.includes(one.cause);
       const loud = causes.filter((one) => one.severity !== 'info' && !isTooEarly(one));
-      const leading = (calm === true ? causes : loud)[0]?.cause;
-      if (first === undefined || (calm === true && leading === cause)) first = leading;
+      const leading = (allowsInfo ? causes : loud)[0]?.cause;
+      if (first === undefined || (allowsInfo && leading === cause)) first = leading;
       if (leading !== undefined && leading === cause) namedAt ??= at;
-      for (const { cause: named } of loud) if (named !== cause && !also.includes(named)) alarms.add(named);
+      for (const { cause: named } of loud) if (named !== cause) alarms.add(named);
     },
     said: (): Said => ({ first, namedAt, falseAlarms: [...alarms] }),
     latest: () => monitor.latest,

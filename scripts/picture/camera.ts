@@ -1,7 +1,7 @@
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
-import { screenOf } from '../picture-svg.ts';
 import type { Screen } from './canvas.ts';
+import { screenOf } from './screen-svg.ts';
 import { headlineOf, type Size } from './top.ts';
 
 /** A screen, and how long a film shows it. */

@@ -1,9 +1,10 @@
-import { kill9, restart } from '../../test/lab/faults.ts';
 import { kubernetesIn } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { currentLeader } from '../../test/lab/leadership.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
+import { faults } from '../faults/catalogue.ts';
+import { injectFault } from '../faults/fault.ts';
 
 const rebootMs = 30_000;
 
@@ -20,10 +21,10 @@ export async function playMaintenance(cluster: LabCluster, terminal: Terminal): 
     await shows(/pods are left/);
     for (const pod of pods) await kubernetes.deletePod(pod);
     await shows(/GO +Reboot/);
-    await kill9(member);
+    const reboot = await injectFault(faults.crash, cluster, member);
     if (done > 0) return sleep(rebootMs / 2);
     await sleep(rebootMs);
-    await restart(cluster, member);
+    await reboot.recover();
     await shows(/Uncordon it/);
     await kubernetes.putNode(member.name, 'ready');
   }

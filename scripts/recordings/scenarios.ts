@@ -1,87 +1,82 @@
-import { kill9, pause, restart, resume } from '../../test/lab/faults.ts';
-import { currentLeader, moveLeader, someFollower } from '../../test/lab/leadership.ts';
-import { untilReady } from '../../test/lab/member.ts';
-import { addLearner, promote } from '../../test/lab/membership.ts';
-import { fillQuota, recoverQuota } from '../../test/lab/quota.ts';
-import { slowDisk } from '../../test/lab/slow-disk.ts';
-import { demo } from './demo-scenario.ts';
-import type { Scenario } from './scenario.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { currentLeader, someFollower } from '../../test/lab/leadership.ts';
+import { startLoad } from '../../test/lab/load.ts';
+import { sleep } from '../../test/lab/wait.ts';
+import { catalogue, faults, listNames, type NamedFault } from '../faults/catalogue.ts';
+import { type Fault, injectFault, type RecordingPlan, startFaultCluster } from '../faults/fault.ts';
+import { startRecording } from './recorder.ts';
 
-const three = { members: 3, version: '3.5', tls: 'mtls' } as const;
-const gentle = { putsPerSecond: 20, rangesPerSecond: 30 } as const;
+/** A timeline of faults that is recorded from start to end. */
+type Scenario = Pick<Fault, 'aliases' | 'cluster' | 'load' | 'prepare'> & {
+  readonly name: string;
+  /** Relative to the repository root. */
+  readonly directory: string;
+  readonly intervalSeconds?: number;
+  readonly play: (cluster: LabCluster, mark: (text: string) => void) => Promise<void>;
+};
 
-/** Every recording there is; all but the demo's are short, at one sample a second. */
+/** The demo replays this when no etcd is available. */
+const demo: Scenario = {
+  name: 'demo',
+  directory: 'recordings',
+  load: { putsPerSecond: 25, rangesPerSecond: 40 },
+  intervalSeconds: 2,
+  play: async (cluster, mark) => {
+    const leader = await currentLeader(cluster);
+    const follower = await someFollower(cluster);
+    await sleep(55_000);
+    mark(`nightly backup on ${follower.name}`);
+    await sleep(5_000);
+    const slowDisk = await injectFault(faults['slow-disk-follower'], cluster, follower);
+    await sleep(60_000);
+    await slowDisk.recover();
+    mark('backup done');
+    await sleep(40_000);
+    mark(`power off ${leader.name}`);
+    const crash = await injectFault(faults.crash, cluster, leader);
+    await sleep(20_000);
+    await crash.recover();
+    await sleep(20_000);
+    mark(`hand leadership back to ${leader.name}`);
+    await injectFault(faults['leader-moved'], cluster, leader);
+    await sleep(35_000);
+  },
+};
+
 export const scenarios: readonly Scenario[] = [
   demo,
-  short('healthy-3', async ({ wait }) => wait(20)),
-  short('slow-disk', async ({ cluster, wait }) => {
-    await wait(10);
-    await slowDisk(await someFollower(cluster), 80);
-    await wait(25);
-  }),
-  short('member-killed', async ({ cluster, wait }) => {
-    await wait(8);
-    const follower = await someFollower(cluster);
-    await kill9(follower);
-    await wait(12);
-    await restart(cluster, follower);
-    await wait(10);
-  }),
-  short('hung', async ({ cluster, wait }) => {
-    await wait(8);
-    const follower = await someFollower(cluster);
-    pause(follower);
-    await wait(15);
-    resume(follower);
-    await wait(6);
-  }),
-  short('quorum-lost-and-regained', async ({ cluster, wait }) => {
-    await wait(8);
-    const leader = await currentLeader(cluster);
-    const lost = [leader, await someFollower(cluster)];
-    for (const member of lost) await kill9(member);
-    await wait(15);
-    for (const member of lost) await restart(cluster, member, { wait: false });
-    await untilReady(lost);
-    await wait(10);
-  }),
-  {
-    ...short('nospace', async ({ cluster, wait }) => {
-      await wait(6);
-      await fillQuota(cluster);
-      await wait(12);
-      await recoverQuota(cluster);
-      await wait(8);
-    }),
-    cluster: { ...three, quotaBytes: 16 * 1024 * 1024 },
-  },
-  short('learner', async ({ cluster, wait }) => {
-    await wait(6);
-    const learner = await addLearner(cluster, 'cp-4');
-    await wait(12);
-    await promote(cluster, learner);
-    await wait(8);
-  }),
-  {
-    ...short('five-members', async ({ cluster, wait }) => {
-      await wait(10);
-      await moveLeader(cluster, await someFollower(cluster));
-      await wait(15);
-    }),
-    cluster: { ...three, members: 5 },
-  },
-  {
-    ...short('rolling-upgrade-3.4-3.5', async ({ cluster, wait }) => {
-      await wait(6);
-      for (const member of [...cluster.members]) {
-        await restart(cluster, member, { version: '3.5' });
-        await wait(8);
-      }
-    }),
-    cluster: { ...three, version: '3.4' },
-  },
+  ...catalogue.flatMap((fault) => (fault.recording ? [createScenario(fault, fault.recording)] : [])),
 ];
 
-function short(name: string, play: Scenario['play']): Scenario {
-  return { name, cluster: three, load: gentle, intervalSeconds: 1, play };
+/** Plays a scenario on a new cluster with mutual TLS and writes the compressed recording to `target`. */
+export async function recordScenario(scenario: Scenario, target: string): Promise<void> {
+  const cluster = await startFaultCluster({ ...scenario, cluster: { tls: 'mtls', ...scenario.cluster } });
+  const load = startLoad(cluster, { putsPerSecond: 20, rangesPerSecond: 30, ...scenario.load, seconds: 3_600 });
+  try {
+    const { intervalSeconds } = scenario;
+    const recording = startRecording(cluster, { endpoints: cluster.endpoints.slice(0, 1), intervalSeconds });
+    await scenario.play(cluster, recording.mark).finally(recording.stop);
+    recording.save(target);
+  } finally {
+    void load.stop();
+    await cluster.stop();
+  }
+}
+
+function createScenario(fault: NamedFault, { name, cluster: overrides, seconds }: RecordingPlan): Scenario {
+  return {
+    ...fault,
+    name,
+    aliases: listNames(fault).filter((alias) => alias !== name),
+    directory: 'test/fixtures/recordings',
+    cluster: { ...fault.cluster, ...overrides },
+    play: async (cluster) => {
+      await sleep(seconds.before * 1000);
+      const active = await injectFault(fault, cluster);
+      await sleep(seconds.during * 1000);
+      if (seconds.after === undefined) return;
+      await active.recover();
+      await sleep(seconds.after * 1000);
+    },
+  };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { healing } from '../../scripts/incidents/play.ts';
+import { healing } from '../../scripts/incidents/watched.ts';
 import { runProgram } from './program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));

@@ -14,7 +14,11 @@ test('a release of etcd can be named', () => {
 });
 
 test('its own flags are taken out, written with or without =', () => {
-  const options = { fault: 'kill', afterSeconds: 5, passedOn: ['--color', 'never'] };
+  const options = {
+    fault: expect.objectContaining({ name: 'crash' }),
+    afterSeconds: 5,
+    passedOn: ['--color', 'never'],
+  };
   expect(parseDemoOptions(['--fault', 'kill', '--color', 'never', '--after=5'])).toEqual(options);
   expect(parseDemoOptions(['--color', 'never', '--after', '5', '--fault=kill'])).toEqual(options);
 });

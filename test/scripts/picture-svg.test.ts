@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { grounds } from '../../scripts/picture/colours.ts';
 import { rowSvg } from '../../scripts/picture/row-svg.ts';
-import { screenOf, screenSvg } from '../../scripts/picture-svg.ts';
+import { screenOf, screenSvg } from '../../scripts/picture/screen-svg.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { cellsOf } from './cells.ts';
 

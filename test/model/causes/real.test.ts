@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { expected } from '../../../scripts/incidents/expected.ts';
+import { incidents } from '../../../scripts/faults/catalogue.ts';
 import { untilHealing, watchFor } from '../../../scripts/incidents/watched.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -61,19 +61,19 @@ test.each([
 
 describe('the recorded incident', () => {
   test('is there, each of them, and enough of both kinds', () => {
-    expect([...recorded].sort()).toEqual(expected.map(({ name }) => `${name}.ndjson.gz`).sort());
-    expect(expected.filter(({ cause }) => cause !== undefined).length).toBeGreaterThanOrEqual(16);
-    expect(expected.filter(({ cause }) => cause === undefined).length).toBeGreaterThanOrEqual(8);
+    expect([...recorded].sort()).toEqual(incidents.map(({ name }) => `${name}.ndjson.gz`).sort());
+    expect(incidents.filter(({ expected }) => expected.cause !== undefined).length).toBeGreaterThanOrEqual(16);
+    expect(incidents.filter(({ expected }) => expected.cause === undefined).length).toBeGreaterThanOrEqual(8);
   });
-  test.each(expected)('$name: $cause', async (incident) => {
+  test.each(incidents)('$name: $expected.cause', async ({ name, expected }) => {
     const evidence = new Set<string>();
-    const watched = watchFor(incident);
-    for await (const sample of untilHealing(readSamples(join(fixtures, 'incidents', `${incident.name}.ndjson.gz`)))) {
+    const watched = watchFor(expected);
+    for await (const sample of untilHealing(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`)))) {
       watched.take(sample);
       for (const named of watched.latest()?.causes ?? [])
-        if (named.cause === incident.cause) for (const said of named.evidence) evidence.add(said);
+        if (named.cause === expected.cause) for (const said of named.evidence) evidence.add(said);
     }
-    if (incident.cause !== undefined) expect([...evidence].join('; ')).toMatch(/\d/);
-    expect(watched.said()).toMatchObject({ first: incident.cause, falseAlarms: [] });
+    if (expected.cause !== undefined) expect([...evidence].join('; ')).toMatch(/\d/);
+    expect(watched.said()).toMatchObject({ first: expected.cause, falseAlarms: [] });
   });
 });

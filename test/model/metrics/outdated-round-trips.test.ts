@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { healed } from '../../../scripts/incidents/play.ts';
+import { healed } from '../../../scripts/incidents/watched.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { isRoundTripOutdated } from '../../../src/model/metrics/evaluate-round-trip.ts';

@@ -1,6 +1,6 @@
 import { renameSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
+import { forceNewCluster } from '../../../scripts/faults/membership.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import { launchMember, untilReady } from '../../lab/member.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forceNewCluster } from '../../../scripts/troubles/membership.ts';
+import { forceNewCluster } from '../../../scripts/faults/membership.ts';
 import { restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import { launchMember } from '../../lab/member.ts';

@@ -1,8 +1,8 @@
-import type { Terminal } from '../test/terminal/terminal.ts';
-import { canvas, type Look, padding, type Screen } from './picture/canvas.ts';
-import { grounds } from './picture/colours.ts';
-import { cell } from './picture/mark.ts';
-import { rowSvg } from './picture/row-svg.ts';
+import type { Terminal } from '../../test/terminal/terminal.ts';
+import { canvas, type Look, padding, type Screen } from './canvas.ts';
+import { grounds } from './colours.ts';
+import { cell } from './mark.ts';
+import { rowSvg } from './row-svg.ts';
 
 /** What a terminal shows now. */
 export function screenOf(terminal: Terminal, columns: number, rows: number): Screen {

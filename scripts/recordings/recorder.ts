@@ -1,0 +1,47 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { createPoller } from '../../src/collector/poll/poller.ts';
+import { openRecorder } from '../../src/collector/recording/recorder.ts';
+import type { Connection } from '../../src/collector/wire/connection.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { privateWords } from './private-words.ts';
+
+type RecordingOptions = Pick<Connection, 'endpoints' | 'endpointsGiven'> & {
+  readonly metricsUrls?: readonly string[] | undefined;
+  readonly intervalSeconds?: number | undefined;
+  readonly onSample?: (sample: ClusterSample) => void;
+};
+
+/** Polls a cluster into a file in the cluster's directory. Call `stop`, then `save`, before stopping the cluster. */
+export function startRecording(cluster: LabCluster, options: RecordingOptions) {
+  const { endpoints, endpointsGiven, metricsUrls = [], intervalSeconds = 1, onSample } = options;
+  const tls = { ...cluster.tls, insecureSkipVerify: false };
+  const poller = createPoller(
+    { endpoints, endpointsGiven, metricsUrls, tls, dialTimeoutMs: 2_000, commandTimeoutMs: 5_000, expand: true },
+    { intervalSeconds },
+  );
+  const file = join(cluster.directory, 'recording.ndjson');
+  const recorder = openRecorder(file);
+  const polling = (async () => {
+    for await (const sample of poller) {
+      recorder.write(sample);
+      onSample?.(sample);
+    }
+  })().finally(recorder.close);
+  return {
+    mark: (text: string) => recorder.mark({ at: Date.now(), text }),
+    stop: () => {
+      poller.close();
+      return polling;
+    },
+    save: (target: string) => {
+      const text = readFileSync(file, 'utf8');
+      const leaked = privateWords([cluster.directory]).filter((word) => text.includes(word));
+      if (leaked.length > 0) throw new Error(`the recording contains ${leaked.join(', ')}`);
+      mkdirSync(dirname(target), { recursive: true });
+      writeFileSync(target, gzipSync(text, { level: 9 }));
+    },
+  };
+}
