@@ -19,7 +19,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     cluster = await startCluster({ members: 1, version });
     [member] = cluster.members as [LabMember];
     const tls = openTlsStore({ insecureSkipVerify: false });
-    client = createEtcdClient(member.clientUrl, { dialTimeoutMs: 2_000, tls, tokens: createTokens(undefined) });
+    client = createEtcdClient(member.clientUrl, { dialTimeoutMs: 10_000, tls, tokens: createTokens(undefined) });
     for (let at = 0; at < 25; at += 1) await member.api.put(`/a/${at % 20}`, 'x'.repeat(100 * (1 + (at % 20))));
     await member.api.put('/b/1', '');
   });
@@ -53,7 +53,7 @@ describe.each(['3.4', '3.5'] as const)('the keys of a member of etcd %s', (versi
     };
     const first = setInterval(() => void member.api.put('/first', 'x').catch(() => undefined), 50);
     try {
-      await client.watch(all, onWrites, { forMs: 60_000, deadlineMs: 2_000, signal: stopping.signal });
+      await client.watch(all, onWrites, { forMs: 60_000, deadlineMs: 10_000, signal: stopping.signal });
       throw new Error('the watch has ended by itself');
     } catch (error) {
       return { seen, error: (error as Error).message };

@@ -10,7 +10,7 @@ import { currentLeader, someFollower } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
 import { addMember } from '../lab/membership.ts';
 
-const keepAlive = { everyMs: 10_000, timeoutMs: 1_000 };
+const keepAlive = { everyMs: 10_000, timeoutMs: 10_000 };
 let cluster: LabCluster;
 let other: LabCluster;
 /** Stands for a load balancer: where it leads changes with each connection. */
@@ -72,7 +72,7 @@ test('the leader is asked to hand over, and not who answers at its address', asy
   const { writer } = await behindBalancer(leader);
   balancer.leadTo(follower.clientUrl);
   await writer(leader.id).moveLeader(follower.id, 5_000);
-  await expect.poll(async () => (await currentLeader(cluster)).name).toBe(follower.name);
+  await expect.poll(async () => (await currentLeader(cluster)).name, { timeout: 30_000 }).toBe(follower.name);
 });
 
 test('a new connection is asked again who answers, and the error says what to do', async () => {
@@ -85,7 +85,7 @@ test('a new connection is asked again who answers, and the error says what to do
   await client(first.id).status(5_000);
   balancer.leadTo(second.clientUrl);
   const refused = `no known address leads to ${first.name} (${balancer.url} leads to ${second.name}): give its own address with --endpoints`;
-  const eventually = { timeout: 5_000 };
+  const eventually = { timeout: 30_000 };
   // The call that finds the old connection closed may fail with it.
   await expect.poll(() => client(first.id).status(5_000).catch(String), eventually).toContain(refused);
   await expect.poll(() => writer(first.id).defragment(5_000, keepAlive).catch(String), eventually).toContain(refused);

@@ -15,14 +15,16 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   await kubernetes.addNodes(['cp-1', 'cp-2', 'cp-3']);
   await kubernetes.renewLease('cp-2', 1_790_000_000_123);
   const leader = await currentLeader(cluster);
-  const { raftIndex } = await leader.api.status();
+  const before = await leader.api.status();
   const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
   expect(nodeIn(await sampling(connectionTo(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(expected);
   const watch = watchCluster(connectionTo(cluster), new AbortController().signal);
   expect((await watch.now().finally(watch.close))?.members.map(({ sample }) => sample.node)).toContainEqual(expected);
   const { next, until } = sampling(connectionTo(cluster));
   expect(nodeIn(await next(), 'cp-2')).toEqual(expected);
-  expect((await leader.api.status()).raftIndex).toBe(raftIndex);
+  // Only an election may have added an entry.
+  const after = await leader.api.status();
+  expect(after.raftIndex - before.raftIndex).toBeLessThanOrEqual(after.term - before.term);
 
   const follower = await someFollower(cluster);
   const name = follower.name.slice(0, 4);
@@ -32,7 +34,7 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   const node = nodeIn(await next(), name);
   expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000, podsLeft: undefined });
 
-  await kill9(leader);
+  await kill9(await currentLeader(cluster));
   const lost = await until(({ members }) => members.every(({ status }) => status?.leaderId === undefined));
   expect(nodeIn(lost, name)).toBe(node);
   expect(nodeIn(await sampling(connectionTo(cluster)).next(), name)).toEqual(node);

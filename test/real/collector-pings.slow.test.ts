@@ -12,7 +12,7 @@ test('a member that freezes during a compaction is noticed by its pings, and a p
   const cluster = await startCluster();
   const member = cluster.members[0] ?? expect.fail('it has a member');
   const context = {
-    dialTimeoutMs: 2_000,
+    dialTimeoutMs: 10_000,
     tls: openTlsStore({ insecureSkipVerify: false }),
     tokens: createTokens(undefined),
   };

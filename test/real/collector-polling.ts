@@ -20,9 +20,12 @@ export type Polling = {
   readonly stop: () => Promise<void>;
 };
 
+/** Long enough that a stalled process does not look like a hung member. */
+export const sampleDeadlineMs = 4_000;
+
 /** Starts polling in the background. */
 export function startPolling(connection: Connection, options: PollerOptions = { intervalSeconds: 0.5 }): Polling {
-  const poller = createPoller(connection, options);
+  const poller = createPoller(connection, { leastDeadlineMs: sampleDeadlineMs, ...options });
   const samples: ClusterSample[] = [];
   const arrivals: number[] = [];
   let arrived = () => {};

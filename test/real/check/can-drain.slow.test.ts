@@ -1,61 +1,55 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { currentLeader, someFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
-import type { LabMember } from '../../lab/member.ts';
 import { slowDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
-import { runOn } from '../scenarios/program.ts';
-import { patiently } from './cluster.ts';
+import { othersOf } from '../scenarios/lab.ts';
+import { connectionFlags, runOn } from '../scenarios/program.ts';
+import { checkedJson, patiently } from './cluster.ts';
 
 let cluster: LabCluster;
-let followers: LabMember[];
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.5' });
-  const leader = await currentLeader(cluster);
-  followers = cluster.members.filter((member) => member !== leader);
+  cluster = await startCluster({ members: 3, version: '3.5', electionMs: 3000 });
 });
 afterAll(() => cluster?.stop());
 
-const ask = async (name: string | undefined, ...more: string[]) => {
-  const { code, stdout } = await runOn(cluster, 'check', ['--can-drain', name ?? '', ...more]);
-  return { code, said: stdout.replaceAll(/\s+/g, ' ') };
-};
+const ask = (name: string, ...more: string[]) => checkedJson(...connectionFlags(cluster), '--can-drain', name, ...more);
 
 // The members count as sound a minute after their start: --can-drain waits for what it can see.
 test('in a quiet cluster the answer is not known, and with a write test it is yes', async () => {
-  const [one] = followers;
   const isYes = async () => {
-    const { code, said } = await ask(one?.name, '--write-test');
-    return code === 0 && / YES, 2 sound/.test(said);
+    const report = await ask((await someFollower(cluster)).name, '--write-test');
+    expect(report).toMatchObject({ exitCode: 0, maintenance: [{ answer: 'yes' }] });
+    return true;
   };
   await eventually(isYes, { timeoutMs: 150_000, everyMs: 1000, what: 'a member that may go' });
-  const { code, said } = await ask(one?.name);
-  expect({ code, said }).toMatchObject({
-    code: 3,
-    said: expect.stringMatching(/: UNKNOWN, too little was written while/),
+  await patiently(async () => {
+    const report = await ask((await someFollower(cluster)).name);
+    expect(report).toMatchObject({ exitCode: 3, maintenance: [{ answer: 'unknown' }] });
+    expect(JSON.stringify(report.maintenance)).toContain('--write-test');
   });
-  expect(said).toContain('--write-test');
 });
 
 test('beside a voter whose disk hangs the answer is no, and check says which disk', async () => {
-  const [one, other] = followers;
+  const [one, other] = othersOf(cluster, await currentLeader(cluster));
   if (one === undefined || other === undefined) throw new Error('the cluster has two followers');
   const heal = await slowDisk(other, 600_000);
   try {
-    expect(await ask(one.name, '--write-test')).toMatchObject({
-      code: 1,
-      said: expect.stringContaining(`${other.name} has taken no new entry`),
-    });
+    const refusal = await ask(one.name, '--write-test');
+    expect(refusal).toMatchObject({ exitCode: 1, maintenance: [{ answer: 'no' }] });
+    expect(refusal.maintenance[0].reasons.join()).toContain(other.name);
     const load = startLoad(cluster, { putsPerSecond: 1, seconds: 120 });
     try {
       await patiently(async () => {
-        const { code, stdout } = await runOn(cluster, 'check');
-        expect(code).toBe(1);
-        expect(stdout.replaceAll(/\s+/g, ' ')).toContain(`${other.name} stores no new entry`);
+        const report = await checkedJson(...connectionFlags(cluster));
+        expect(report.exitCode).toBe(1);
+        expect(report.causes).toContainEqual(
+          expect.objectContaining({ cause: 'entries-not-stored', subject: other.name }),
+        );
       });
-      expect((await ask(one.name)).code).toBe(1);
+      expect((await ask(one.name)).exitCode).toBe(1);
       const ready = await runOn(cluster, 'drain-ready', [one.name, '--yes', '--timeout', '20s']);
       expect(ready.code, ready.stdout).toBe(1);
     } finally {

@@ -18,6 +18,15 @@ export async function checkedText(...args: string[]): Promise<Ended> {
   return ended;
 }
 
+/** Runs `etcdoc check` as text until it gives this verdict. Assertions on the wording then fail at once, not after a timeout. */
+export async function checkUntilVerdict(verdict: string, ...args: string[]): Promise<Ended> {
+  return patiently(async () => {
+    const ended = await checkedText(...args);
+    expect(ended.stdout).toMatch(new RegExp(`^${verdict}\\b`));
+    return ended;
+  });
+}
+
 /** What a report says of `etcdoc check -o json`, once its shape and exit code are seen to be those promised. */
 // biome-ignore lint/suspicious/noExplicitAny: the shape has just been checked against the schema
 export async function checkedJson(...args: string[]): Promise<any> {
@@ -43,17 +52,8 @@ export function roomyConfig(directory: string, metrics: Readonly<Record<string, 
 }
 
 /** Tries again what a busy machine spoils, such as a member that got no time to answer within a window of a second. */
-export async function patiently(work: () => Promise<void>): Promise<void> {
-  const once = async () => {
-    await work();
-    return true;
-  };
-  await eventually(once, { timeoutMs: 90_000, everyMs: 1000, what: 'a run that the machine did not spoil' });
-}
-
-/** Runs `work` and gives its result and the seconds it took. */
-export async function timed<T>(work: () => Promise<T>): Promise<{ readonly result: T; readonly seconds: number }> {
-  const started = performance.now();
-  const result = await work();
-  return { result, seconds: (performance.now() - started) / 1000 };
+export async function patiently<T>(work: () => Promise<T>): Promise<T> {
+  const once = async () => ({ result: await work() });
+  const what = 'a run that the machine did not spoil';
+  return (await eventually(once, { timeoutMs: 90_000, everyMs: 250, what })).result;
 }

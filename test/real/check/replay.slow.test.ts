@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
@@ -10,7 +10,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { someFollower } from '../../lab/leadership.ts';
 import { type Load, startLoad } from '../../lab/load.ts';
 import { eventually } from '../../lab/wait.ts';
-import { checkedJson, checkedText, roomyConfig } from './cluster.ts';
+import { checkedJson, checkedText, patiently, roomyConfig } from './cluster.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 const file = join(directory, 'colleague.ndjson');
@@ -31,9 +31,11 @@ afterAll(async () => {
 const diagnosis = (report: any) => ({
   verdict: report.verdict,
   exitCode: report.exitCode,
-  findings: report.findings.map(({ check, subject, severity }: Record<string, string>) => [check, subject, severity]),
+  findings: report.findings
+    .filter(({ severity }: Record<string, string>) => severity !== 'info')
+    .map(({ check, subject, severity }: Record<string, string>) => [check, subject, severity]),
   // A recording has seen the fault begin, so that how sure it is may differ.
-  causes: report.causes.map(({ cause, subject }: Record<string, string>) => [cause, subject]),
+  cause: [report.causes[0]?.cause, report.causes[0]?.subject],
 });
 
 test('a recording gets the diagnosis that the live cluster got; --at the one of that moment', async () => {
@@ -41,28 +43,32 @@ test('a recording gets the diagnosis that the live cluster got; --at the one of 
   const reach = ['--endpoints', cluster.endpoints.join(',')];
   const recorder = new AbortController();
   const recording = runProgram(['record', file, '-d', '1', ...reach], { signal: recorder.signal });
+  onTestFinished(() => recorder.abort());
   await samplesIn(3);
-  const well = Date.now();
+  const well = await patiently(async () => {
+    const report = await checkedJson('--replay', file, ...flags);
+    expect(report.verdict).toBe('healthy');
+    return report.at;
+  });
   const gone = await someFollower(cluster);
   await kill9(gone);
   const taken = await samplesIn(0);
   // So long a member is gone that a check which looks only now sees the same as one that has looked on.
   await samplesIn(taken + 3);
-  const live = await checkedJson(...reach, ...flags);
-  await samplesIn((await samplesIn(0)) + 1);
+  await patiently(async () => {
+    const live = await checkedJson(...reach, ...flags);
+    expect(live.findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: gone.name }));
+    expect(live.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
+    const replayed = await checkedJson('--replay', file, ...flags);
+    expect(diagnosis(replayed)).toEqual(diagnosis(live));
+    expect(replayed.from).toMatchObject({ asked: [file], recorded: true });
+    expect(replayed.from.samples).toBeGreaterThan(6);
+  });
   recorder.abort();
   await recording;
 
-  const replayed = await checkedJson('--replay', file, ...flags);
-  expect(live.findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: gone.name }));
-  expect(live.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
-  expect(diagnosis(replayed)).toEqual(diagnosis(live));
-  expect(replayed.from).toMatchObject({ asked: [file], recorded: true });
-  expect(replayed.from.samples).toBeGreaterThan(6);
-
-  const before = await checkedJson('--replay', file, ...flags, '--at', new Date(well).toISOString());
-  expect(before).toMatchObject({ verdict: 'healthy', exitCode: 0 });
-  expect(Date.parse(before.at)).toBeLessThanOrEqual(well);
+  const before = await checkedJson('--replay', file, ...flags, '--at', well);
+  expect(before).toMatchObject({ verdict: 'healthy', exitCode: 0, at: well });
   const { stdout } = await checkedText('--replay', file, ...flags);
   expect(stdout.replaceAll('\n', ' ')).toMatch(/: recording \S+colleague\.ndjson, \d+ samples, window 2 s $/);
 

@@ -96,7 +96,7 @@ test.each(settings.filter(({ version }) => testedHere(version).length > 0))(
     await change?.(lab);
     const { tls } = lab;
     const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
-    const reach = ['--endpoints', lab.endpoints.join(), ...files, '--window', '2', '--config', roomyConfig(directory)];
+    const reach = ['--endpoints', lab.endpoints.join(), ...files, '--window', '1', '--config', roomyConfig(directory)];
     load = startLoad(lab, { putsPerSecond: 20, seconds: 120 });
     await patiently(async () => {
       const report = await checkedJson(...reach);

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { checkedJson, checkedText, patiently, roomyConfig } from './cluster.ts';
+import { checkedJson, patiently, roomyConfig } from './cluster.ts';
 
 let cluster: LabCluster;
 let reach: string[];
 
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, proxyPeers: true });
+  cluster = await startCluster({ members: 3, proxyPeers: true, electionMs: 3000 });
   // The disks of the machine that runs the tests are not the question.
   const config = roomyConfig(cluster.directory, { peerRttP99: { warning: 0.05, critical: 0.15 } });
   reach = ['--endpoints', cluster.endpoints[0] ?? '', '--config', config];
@@ -19,14 +19,14 @@ afterAll(() => cluster?.stop());
 
 test('a short look says that it has not judged the round trips, and which window does', () =>
   patiently(async () => {
-    const { code, stdout } = await checkedText(...reach, '--window', '2');
-    expect(stdout).toMatch(/^HEALTHY.*\n.*\nNot judged: .*; check --window 65 tells\.\n/);
-    expect(code).toBe(0);
+    const report = await checkedJson(...reach, '--window', '2');
+    expect(report).toMatchObject({ verdict: 'healthy', exitCode: 0 });
+    expect(report.diagnosis.unjudged).toMatchObject([{ check: 'peer-rtt-p99', windowSeconds: 65 }]);
   }));
 
 test('that window judges them', async () => {
   const report = await checkedJson(...reach, '--window', '65');
-  expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, from: { samples: 3 } });
-  expect(report.causes[0]).toMatchObject({ cause: 'slow-network', severity: 'critical' });
+  expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
+  expect(report.causes).toContainEqual(expect.objectContaining({ cause: 'slow-network', severity: 'critical' }));
   expect(report.diagnosis.unjudged).toEqual([]);
 });

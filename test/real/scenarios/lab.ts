@@ -1,12 +1,15 @@
 import { join } from 'node:path';
 import { afterEach, inject } from 'vitest';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 import { testedHere } from '../../lab/binaries.ts';
 import type { Authority, PemFiles } from '../../lab/certificates.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { currentLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
-import { isWell } from './view-words.ts';
+import { eventually } from '../../lab/wait.ts';
+import { isWell, rowOf } from './view-words.ts';
 import { type Watch, type WatchOptions, watch } from './watch.ts';
 
 declare module 'vitest' {
@@ -41,6 +44,16 @@ export function labOfFile() {
       return one;
     },
   };
+}
+
+/** Waits until the view names the same leader as etcd does, whichever member wins the election. */
+export function untilLeaderShown(watched: Watch, cluster: LabCluster): Promise<ClusterView> {
+  const compare = async () => {
+    const { name } = await currentLeader(cluster);
+    const view = await watched.nextSamples(1);
+    return view.leader.name === name && rowOf(view, name).role === 'leader' && view;
+  };
+  return eventually(compare, { what: 'the leader in the view', timeoutMs: 60_000 });
 }
 
 /** The members but these. */

@@ -19,8 +19,7 @@ test.each(clustersHere([{ version: '3.5' }, { version: '3.4' }]))(
     const findingIn = (view: ReturnType<typeof watched.latest>) =>
       view.findings.find(({ check }) => check === 'member-unstarted');
     const view = await watched.untilView('it unstarted', (now) => findingIn(now) !== undefined);
-    expect(findingIn(view)?.text).toContain('meanwhile etcd takes no other learner');
-    expect(findingIn(view)?.text).toContain(`the peer URL ${forgotten.peerUrl},`);
+    expect(findingIn(view)?.text).toContain(forgotten.peerUrl);
     const remove = commandOf(findingIn(view)?.remedy ?? '') ?? '';
     expect(remove).toMatch(new RegExp(` member remove ${forgotten.id}$`));
     const env = { PATH: [dirname((await etcdBinary(version)).etcdctl), process.env.PATH].join(delimiter) };

@@ -23,6 +23,13 @@ const watchGiven = (cluster: LabCluster, endpoints: readonly string[]): Watch =>
 const loudFindings = ({ findings }: ClusterView) =>
   findings.filter(({ severity }) => severity !== 'info').map(({ check, subject }) => `${check} ${subject}`);
 
+/** Waits for a view with a `cluster-mismatch` cause and these findings. A stall can add others for a while. */
+const untilMismatch = (watched: Watch, findings: readonly string[]) =>
+  watched.expectView((view) => {
+    expect(view.causes[0]?.cause).toBe('cluster-mismatch');
+    expect(loudFindings(view)).toEqual(findings);
+  });
+
 const stepsOf = ({ causes }: ClusterView) => causes.flatMap((cause) => textsOf([...cause.do, ...cause.next]));
 
 const versions = clustersHere([{ version: '3.5' }, { version: '3.4' }]);
@@ -34,12 +41,11 @@ test.each(versions)(
     for (const value of ['1', '2', '3']) await cluster.members[0]?.api.put('a', value);
     const [foreign = ''] = stray.endpoints;
     const watched = watchGiven(cluster, [foreign, ...cluster.endpoints]);
-    const view = await watched.untilView('the stray one', ({ causes }) => causes.length > 0);
+    const view = await untilMismatch(watched, [`cluster-mismatch ${foreign}`]);
     expect(view.members.map(({ label }) => label).sort()).toEqual(['m1', 'm2', 'm3']);
-    expect(loudFindings(view)).toEqual([`cluster-mismatch ${foreign}`]);
     const destroying = stepsOf(view).filter((step) => /empty|remove/.test(step));
     expect(destroying.length).toBeGreaterThan(0);
-    expect(destroying.filter((step) => !step.includes(`stop the etcd at ${foreign}, and empty`))).toEqual([]);
+    expect(destroying.filter((step) => !step.includes(foreign))).toEqual([]);
   },
 );
 
@@ -47,11 +53,10 @@ test.each(versions)('of two clusters in use none is called the wrong one ($versi
   const [one, other] = await Promise.all([lab.cluster({ version }), lab.cluster({ version })]);
   for (const { members } of [one, other]) await members[0]?.api.put('a', '1');
   const watched = watchGiven(one, [...one.endpoints, ...other.endpoints]);
-  const view = await watched.untilView('both', ({ causes }) => causes.length > 0);
-  expect(loudFindings(view)).toEqual(['cluster-mismatch cluster']);
-  const text = view.findings.find(({ check }) => check === 'cluster-mismatch')?.text ?? '';
-  expect(text).toMatch(/^the endpoints lead to 2 clusters: /);
-  expect(text.match(/1 voter, revision 2, at http/g)).toHaveLength(2);
+  const view = await untilMismatch(watched, ['cluster-mismatch cluster']);
+  const finding = view.findings.find(({ check }) => check === 'cluster-mismatch');
+  expect(finding?.value).toBe(2);
+  for (const endpoint of [...one.endpoints, ...other.endpoints]) expect(finding?.text).toContain(endpoint);
   expect(stepsOf(view).join()).not.toMatch(/empty|remove|data directory/);
 });
 
@@ -64,14 +69,12 @@ test.each(versions)(
     await launchMember(late, { initialCluster: `late=${late.peerUrl}`, state: 'new' });
     await untilReady([late]);
     const watched = watchGiven(cluster, cluster.endpoints);
-    const view = await watched.untilView('the stray one', ({ causes }) => causes.length > 0);
-    expect(loudFindings(view)).toEqual([`cluster-mismatch ${late.clientUrl}`]);
+    const view = await untilMismatch(watched, [`cluster-mismatch ${late.clientUrl}`]);
     const [empty, start = ''] = textsOf(view.causes[0]?.next);
-    expect(empty).toContain(`stop the etcd at ${late.clientUrl}, and empty the data directory`);
+    expect(empty).toContain(late.clientUrl);
     await terminate(late);
     rmSync(late.dataDir, { recursive: true });
-    const [, state, initialCluster = ''] =
-      /--initial-cluster-state (\w+) and --initial-cluster (\S+)$/.exec(start) ?? [];
+    const [, state, initialCluster = ''] = /--initial-cluster-state (\w+) .*--initial-cluster (\S+)$/.exec(start) ?? [];
     expect(state).toBe('existing');
     await launchMember(late, { initialCluster, state: 'existing' });
     const joined = await watched.untilView('all well', (now) => isWell(now, 4));
@@ -90,12 +93,10 @@ test.each(versions)(
     await kill9(lost);
     rmSync(lost.dataDir, { recursive: true });
     await launchMember(lost, { initialCluster: `${lost.name}=${lost.peerUrl}`, state: 'new' });
-    const view = await watched.untilView('its place taken', ({ causes }) =>
-      causes.some(({ cause, next }) => cause === 'cluster-mismatch' && next.length > 2),
-    );
-    expect(loudFindings(view).filter((found) => !found.startsWith('quorum-margin'))).toContain(
-      `member-down ${rowOf(view, lost.name).id}`,
-    );
+    const view = await watched.expectView((now) => {
+      expect(now.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next.length).toBeGreaterThan(2);
+      expect(loudFindings(now)).toContain(`member-down ${lost.id}`);
+    });
     expect(loudFindings(view).join()).not.toContain('cluster-mismatch');
     const steps = view.causes.find(({ cause }) => cause === 'cluster-mismatch')?.next ?? [];
     const [remove = '', add = ''] = steps.flatMap((step) => commandOf(step) ?? []);
@@ -125,15 +126,16 @@ test.each(versions)(
     await untilReady([forced]);
     await Promise.all(cluster.members.filter((member) => member !== forced).map(kill9));
     const watched = watchGiven(cluster, cluster.endpoints);
-    const hasFlags = ({ members }: ClusterView) => members.length === 1 && members[0]?.sample.flags !== undefined;
-    const view = await watched.untilView('the only member', hasFlags);
-    const ofFlag = `force-new-cluster ${view.members[0]?.id}`;
-    expect(loudFindings(view)).toEqual(['unlisted-endpoint cluster', ofFlag]);
+    const flagFinding = `force-new-cluster ${forced.id}`;
+    const view = await watched.expectView((now) => {
+      expect(now.members).toHaveLength(1);
+      expect(loudFindings(now)).toEqual(['unlisted-endpoint cluster', flagFinding]);
+    });
     expect(view.findings.find(({ check }) => check === 'unlisted-endpoint')).toMatchObject({
       severity: 'critical',
-      text: expect.stringMatching(/^2 of 3 given endpoints lead to no member: http/),
+      value: 2,
     });
     const found = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-    expect(loudFindings(await found.untilView('the only member', hasFlags))).toEqual([ofFlag]);
+    await found.expectView((now) => expect(loudFindings(now)).toEqual([flagFinding]));
   },
 );

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 import { currentLeader, someFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
+import type { LabMember } from '../../lab/member.ts';
 import { slowDisk } from '../../lab/slow-disk.ts';
 import { clustersHere, labOfFile, othersOf } from './lab.ts';
 import { foundIn, healthWords, isWell } from './view-words.ts';
@@ -8,9 +10,14 @@ import { foundIn, healthWords, isWell } from './view-words.ts';
 const lab = labOfFile();
 const load = { putsPerSecond: 2, valueBytes: 4096, seconds: 300 };
 
+const findStalledCause = ({ causes }: ClusterView, { id }: LabMember) =>
+  causes.find(({ cause, subject }) => cause === 'entries-not-stored' && subject === id);
+
+// These faults need the leader to stay where it is, so a stall must not cause an election.
+const electionMs = 3000;
 const clusters = clustersHere([
-  { members: 3, version: '3.5', tls: 'none' },
-  { members: 3, version: '3.4', tls: 'none' },
+  { members: 3, version: '3.5', tls: 'none', electionMs },
+  { members: 3, version: '3.4', tls: 'none', electionMs },
 ]);
 
 test.each(clusters)(
@@ -21,13 +28,13 @@ test.each(clusters)(
     const watched = await lab.watch(cluster);
     const hung = await someFollower(cluster);
     lab.keep({ stop: await slowDisk(hung, 600_000) });
-    const stalled = await watched.untilView('the cause', ({ causes }) =>
-      causes.some(({ cause, why }) => cause === 'entries-not-stored' && why.join().includes('fdatasync')),
-    );
-    // It hangs for its clients, too, when its database has something to store.
-    expect(healthWords(stalled)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
-    expect(stalled.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
-    expect(foundIn(stalled)).toContain(`no-new-entry ${hung.name}`);
+    await watched.expectView((view) => {
+      expect(findStalledCause(view, hung)?.why.join()).toContain('fdatasync');
+      // It hangs for its clients, too, when its database has something to store.
+      expect(healthWords(view)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
+      expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
+      expect(foundIn(view)).toContain(`no-new-entry ${hung.name}`);
+    });
   },
 );
 
@@ -37,11 +44,11 @@ test.each(clusters)('a voter that only small packets reach is STALLED, and well 
   const watched = await lab.watch(cluster);
   const far = await someFollower(cluster);
   cluster.links?.loseLargePackets([far]);
-  const stalled = await watched.untilView('the cause', ({ causes }) =>
-    causes.some(({ cause, why }) => cause === 'entries-not-stored' && why.join().includes('MTU')),
-  );
-  expect(healthWords(stalled)[far.name]).toBe('STALLED');
-  expect(stalled.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
+  await watched.expectView((view) => {
+    expect(findStalledCause(view, far)?.why.join()).toContain('MTU');
+    expect(healthWords(view)[far.name]).toBe('STALLED');
+    expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });
+  });
   cluster.links?.healAll();
   await watched.untilView('all well', (view) => isWell(view, options.members));
 });

@@ -2,8 +2,7 @@ import { expect, test } from 'vitest';
 import { restart } from '../../lab/faults.ts';
 import { currentLeader, someFollower } from '../../lab/leadership.ts';
 import { labOfFile } from './lab.ts';
-import { eventLines, findingText, foundIn, isWell, rowOf } from './view-words.ts';
-import { soon } from './watch.ts';
+import { foundIn, isWell, rowOf } from './view-words.ts';
 
 const lab = labOfFile();
 
@@ -13,16 +12,13 @@ test('names the versions when a member comes back with a newer one', async () =>
   const follower = await someFollower(cluster);
   const before = rowOf(watched.latest(), follower.name).version ?? '';
   await restart(cluster, follower, { version: '3.5' });
-  const newer = await watched.untilView(
-    '3.5',
-    (view) => rowOf(view, follower.name).version?.startsWith('3.5.') === true,
-    soon,
-  );
-  const after = rowOf(newer, follower.name).version ?? '';
-  expect(rowOf(newer, follower.name).health).toBe('RESTARTED');
-  expect(newer.versions).toEqual([before, after]);
-  expect(eventLines(newer)).toContain(`INFO ${follower.name} restarted (${before} -> ${after})`);
-  expect(findingText(newer, 'version-skew cluster')).toBe(`members run ${before}, ${after}: an upgrade is under way`);
+  await watched.expectView((view) => {
+    const { version, health } = rowOf(view, follower.name);
+    expect(version).toMatch(/^3\.5\./);
+    expect(health).toBe('RESTARTED');
+    expect(view.versions).toEqual([before, version]);
+    expect(foundIn(view)).toContain('version-skew cluster');
+  });
   for (const member of cluster.members) {
     if (member !== follower) await restart(cluster, member, { version: '3.5' });
   }

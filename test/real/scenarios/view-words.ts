@@ -1,3 +1,5 @@
+import type { CheckId } from '../../../src/model/basics/check-id.ts';
+import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView, HealthWord, MemberView } from '../../../src/model/view/view.ts';
 
 /** The HEALTH column: word by member label. */
@@ -10,9 +12,14 @@ export function foundIn(view: ClusterView): string[] {
   return view.findings.map(({ check, subjectName }) => `${check} ${subjectName}`);
 }
 
-/** What a finding says, by "check-id subject". */
-export function findingText(view: ClusterView, found: string): string | undefined {
-  return view.findings.find(({ check, subjectName }) => `${check} ${subjectName}` === found)?.text;
+/** The finding with this "check-id subject". */
+export function getFinding(view: ClusterView, found: string): Finding | undefined {
+  return view.findings.find(({ check, subjectName }) => `${check} ${subjectName}` === found);
+}
+
+/** Whether the event log records the end of an alert of this check. */
+export function hasResolved(view: ClusterView, check: CheckId, subject = 'cluster'): boolean {
+  return view.events.some(({ kind, alertKey }) => kind === 'OK' && alertKey === `${check} ${subject}`);
 }
 
 /** The event log, newest first, as "KIND subject text". */

@@ -4,6 +4,7 @@ import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { connectionTo } from '../../lab/connection-to.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { sampleDeadlineMs } from '../collector-polling.ts';
 import { roomForTheMachine } from './room.ts';
 import { summary } from './view-words.ts';
 
@@ -16,27 +17,25 @@ export type Watch = {
   readonly latest: () => ClusterView;
   /** The `count`-th view whose sample began after this call. */
   readonly nextSamples: (count: number) => Promise<ClusterView>;
-  /** The first view for which `wanted` holds, among the first `within` whose samples began after this call. */
-  readonly untilView: (what: string, wanted: (view: ClusterView) => boolean, within?: number) => Promise<ClusterView>;
+  /** The first view whose sample began after this call and for which `wanted` holds. */
+  readonly untilView: (what: string, wanted: (view: ClusterView) => boolean) => Promise<ClusterView>;
+  /** Like `untilView`, for the first view that passes the assertions. A stall or an election can fail earlier ones. */
+  readonly expectView: (assertions: (view: ClusterView) => void) => Promise<ClusterView>;
   readonly stop: () => Promise<void>;
 };
 
 export type WatchOptions = {
-  readonly intervalSeconds?: number | undefined;
   readonly windowSeconds?: number | undefined;
-  /** How long a sample may take where the test is about what is in it. */
-  readonly leastDeadlineMs?: number | undefined;
   readonly connection?: Partial<Connection> | undefined;
 };
 
-/** What "within two intervals" of a fault means here. */
-export const soon = 2;
 const patienceMs = 60_000;
 
 /** Starts watching in the background. */
 export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
-  const { intervalSeconds = 1, windowSeconds = 10, leastDeadlineMs } = options;
-  const poller = createPoller(connectionTo(cluster, options.connection), { intervalSeconds, leastDeadlineMs });
+  const { windowSeconds = 10 } = options;
+  const connection = connectionTo(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
+  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs: sampleDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: roomForTheMachine });
   const views: ClusterView[] = [];
   let arrived = () => {};
@@ -60,19 +59,17 @@ export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
     }
     return views[seen];
   };
-  const untilView: Watch['untilView'] = async (what, wanted, within = Number.POSITIVE_INFINITY) => {
+  const untilView: Watch['untilView'] = async (what, wanted) => {
     const began = Date.now();
     const giveUpAt = performance.now() + patienceMs;
-    let counted = 0;
-    for (let seen = views.length; counted < within; seen += 1) {
+    for (let seen = views.length; ; seen += 1) {
       const view = await viewAfter(seen, giveUpAt);
       if (view === undefined) break;
       // A sample that was under way when the fault came may have seen the time before it.
       if (view.at < began) continue;
-      counted += 1;
       if (wanted(view)) return view;
     }
-    throw new Error(`${what}: not within ${counted} samples; the last view said ${summary(views.at(-1))}`);
+    throw new Error(`${what}: timed out; the last view said ${summary(views.at(-1))}`);
   };
   return {
     poller,
@@ -88,6 +85,21 @@ export function watch(cluster: LabCluster, options: WatchOptions = {}): Watch {
       return untilView(`${count} samples`, () => --left <= 0);
     },
     untilView,
+    expectView: (assertions) => {
+      let failure: unknown;
+      const passes = (view: ClusterView) => {
+        try {
+          assertions(view);
+          return true;
+        } catch (error) {
+          failure = error;
+          return false;
+        }
+      };
+      return untilView('the expected view', passes).catch((error: Error) => {
+        throw new Error(error.message, { cause: failure });
+      });
+    },
     stop: async () => {
       poller.close();
       await reading;

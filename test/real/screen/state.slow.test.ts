@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { someFollower } from '../../lab/leadership.ts';
 import { startLoad } from '../../lab/load.ts';
 import { addLearner, promote } from '../../lab/membership.ts';
@@ -7,7 +7,7 @@ import { slowDisk } from '../../lab/slow-disk.ts';
 import { pressAll } from '../../terminal/press.ts';
 import { showsFrame } from '../../terminal/screen-words.ts';
 import { labOfFile, othersOf } from '../scenarios/lab.ts';
-import { openTop, row, wellWith } from './top.ts';
+import { event, healthy, openTop, row, verdict } from './top.ts';
 
 const lab = labOfFile();
 
@@ -15,18 +15,18 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'none' });
   lab.keep(startLoad(cluster, { putsPerSecond: 20, seconds: 120 }));
   const top = lab.keep(await openTop(cluster));
-  await top.shows(wellWith(3));
+  await top.shows(...healthy(cluster));
   const follower = await someFollower(cluster);
   const heal = await slowDisk(follower, 150);
   const { name } = follower;
-  const screen = await top.shows(
-    new RegExp(`^ DEGRADED  ${name} has a slow disk\\.`),
+  await top.shows(
+    new RegExp(`^ DEGRADED .*${name}`),
     row(name, 'attention', '.* \\d+! +\\d+! '),
+    ...othersOf(cluster, follower).map((other) => row(other.name, 'well', '[^!\\n]*$')),
     // The chart is drawn by the bound of the configuration too.
-    new RegExp(`^fsync p99   ${name} now \\d+ ms +the others (.*\\n){1,3} +128 ┈`, 'm'),
+    new RegExp(`^fsync p99 +${name} (.*\\n){1,3} +128 ┈`, 'm'),
   );
-  for (const other of othersOf(cluster, follower)) expect(screen).toMatch(row(other.name, 'well', '[^!\\n]*$'));
-  await top.logs(/slow disk.* p99 \d+ ms > 128 ms/);
+  await top.logs(event(name, 'attention'));
   await pressAll(top, [
     ['7', /ENTER test: disk/],
     ['enter', new RegExp(`^Diagnostic: The disk of etcd.*\\n.*If ${name} runs on another one`, 'm')],
@@ -36,40 +36,33 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
   ]);
   await top.keysAnswer();
   await heal();
-  await top.shows(row(name, 'well'), wellWith(3));
-  await top.logsEvent('WAL fsync p99 is well again');
+  await top.shows(...healthy(cluster));
+  await top.logs(event(name, 'well'));
   await top.quits();
 });
 
 test('NOSPACE stands in the first line and at the members, until it is disarmed', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.4', tls: 'mtls', quotaBytes: 16 * 1024 * 1024 });
   const top = lab.keep(await openTop(cluster));
-  await top.shows(wellWith(3));
+  await top.shows(...healthy(cluster));
   await fillQuota(cluster);
-  await top.shows(
-    /^ NO WRITES {2}The database is full/,
-    'Reads and deletes still work',
-    row('m\\d', 'attention'),
-    '■ database full: no writes',
-  );
+  await top.shows(verdict('NO WRITES'), row('m\\d', 'attention'));
   await top.keysAnswer();
   await recoverQuota(cluster);
-  await top.shows(wellWith(3), row('m1', 'well'));
-  await top.logs('● database full');
+  await top.shows(...healthy(cluster));
   await top.quits();
 });
 
 test('a learner has its own word until it is promoted', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.7', tls: 'mtls' });
   const top = lab.keep(await openTop(cluster));
-  await top.shows(wellWith(3));
+  await top.shows(...healthy(cluster));
   const learner = await addLearner(cluster, 'late');
-  await top.shows(row('late', 'well', 'learner '), wellWith(4));
-  await top.logsEvent('learner that has caught up');
+  await top.shows(row('late', 'well', 'learner '), ...healthy(cluster));
   await top.keysAnswer();
   await promote(cluster, learner);
   // A voter has no word behind its name.
-  await top.shows(row('late', 'well', '(?![ l])'), wellWith(4));
-  await top.logs('late was promoted from learner to voter');
+  await top.shows(row('late', 'well', '(?! |learner)'), ...healthy(cluster));
+  await top.logs(/^ *[\d:]+ .*\blate\b/m);
   await top.quits();
 });

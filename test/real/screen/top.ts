@@ -1,7 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { badgeWords } from '../../../src/model/summary/badge-row.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { currentLeader } from '../../lab/leadership.ts';
+import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { heldOn, showsFrame, showsHelp, showsLog } from '../../terminal/screen-words.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
@@ -12,10 +15,10 @@ import { roomForTheMachine } from '../scenarios/room.ts';
 export type Top = Terminal & {
   /** The screen with every one of these texts and patterns on it. */
   readonly shows: (...wanted: readonly (string | RegExp)[]) => Promise<string>;
+  /** Waits until the row of the member that etcd has as its leader says so. */
+  readonly showsLeader: () => Promise<void>;
   /** The page of all that happened with every one of these in it, at its key. */
   readonly logs: (...wanted: readonly (string | RegExp)[]) => Promise<void>;
-  /** That page with this text among the single events of one of its lines. */
-  readonly logsEvent: (text: string) => Promise<void>;
   /** Help, back, pause and live again: each key acts while the fault lasts. */
   readonly keysAnswer: () => Promise<void>;
   /** `q` ends with code 0 and gives the terminal back. */
@@ -23,21 +26,18 @@ export type Top = Terminal & {
   readonly stop: () => Promise<void>;
 };
 
-/** How long a key may take on a busy machine; far less than the deadline of a member that does not answer would add up to. */
-const answerMs = 4_000;
-
 /** Starts it; these flags win, also over the endpoints of the cluster. Nothing of the machine's own disk decides what is slow. */
 export async function openTop(cluster: LabCluster, flags: readonly string[] = []): Promise<Top> {
   const config = join(cluster.directory, 'etcdoc.yaml');
-  writeFileSync(config, JSON.stringify({ thresholds: { metrics: roomForTheMachine.metrics } }));
-  const words = ['top', '-d', '1', '-w', '8', '--config', config, ...flagsWith(cluster, flags)];
+  writeFileSync(config, JSON.stringify({ thresholds: roomForTheMachine }));
+  const words = ['top', '-d', '1', '-w', '6', '--config', config, ...flagsWith(cluster, flags)];
   const terminal = await openProgram(words);
   let written = '';
   const shows: Top['shows'] = (...wanted) =>
-    terminal.until((screen) => wanted.every((one) => has(screen, one)), wanted.map(String).join(', '), 30_000);
+    terminal.until((screen) => wanted.every((one) => has(screen, one)), wanted.map(String).join(', '), 60_000);
   const key = async (keys: string, wanted: (screen: string) => boolean, what: string) => {
     terminal.send(keys);
-    await terminal.until(wanted, what, answerMs);
+    await terminal.until(wanted, what);
   };
   const noTrace = () => {
     written += terminal.takeOutput();
@@ -45,23 +45,14 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
   };
   return Object.assign(terminal, {
     shows,
+    showsLeader: async () => {
+      const isShown = async () => row((await currentLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
+      await eventually(isShown, { what: 'the leader on the screen', timeoutMs: 60_000, everyMs: 250 });
+    },
     logs: async (...wanted: readonly (string | RegExp)[]) => {
       await key('l', showsLog, 'the event log');
       await shows(...wanted);
       await key('\x1b', showsFrame, 'the event log gone');
-    },
-    logsEvent: async (text: string) => {
-      await key('l', showsLog, 'the event log');
-      await key('/', (screen) => screen.includes('filter: _'), 'the prompt');
-      // Letter by letter: an ENTER right behind pasted text is a part of it.
-      for (const [at, letter] of [...text].entries())
-        await key(letter, (screen) => screen.includes(`filter: ${text.slice(0, at + 1)}_`), 'a letter');
-      await shows(/ [1-9] with /);
-      await key('\r', (screen) => screen.includes('open, close'), 'the prompt gone');
-      terminal.send('\r');
-      await shows(new RegExp(`^ +[\\d:]+ .*${text}`, 'm'));
-      await key('l', showsFrame, 'the event log gone');
-      await key('\x1b', (screen) => !screen.includes('clear filter'), 'the filter gone');
     },
     keysAnswer: async () => {
       await key('?', showsHelp, 'the help');
@@ -94,6 +85,15 @@ export function row(label: string, sign: keyof typeof signs, more = ''): RegExp 
   return new RegExp(`^${signs[sign]} ${label} +${more}`, 'm');
 }
 
-/** Line 1 while nothing is wrong. */
-export const wellWith = (members: number): RegExp =>
-  new RegExp(`^ HEALTHY  All ${members} members answer.* live `, 'm');
+/** The verdict in line 1. */
+export const verdict = (word: (typeof badgeWords)[number]): RegExp => new RegExp(`^ ${word} `);
+
+/** The verdict HEALTHY, with a healthy row for each member. */
+export const healthy = ({ members }: LabCluster): RegExp[] => [
+  verdict('HEALTHY'),
+  ...members.map(({ name }) => row(name, 'well')),
+];
+
+/** A line of the event log about this member. */
+export const event = (label: string, sign: keyof typeof signs): RegExp =>
+  new RegExp(`^ *[\\d:]+ +${signs[sign]} .*\\b${label}\\b`, 'm');

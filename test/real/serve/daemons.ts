@@ -22,6 +22,20 @@ export const told = (daemon: RunningDaemon, check: string, member: string): (str
 export const is = (line: Line, check: string, member: string, state?: Line['state']): boolean =>
   line.check === check && line.member === member && (state === undefined || line.state === state);
 
+/** Waits until the daemon has taken so many more samples. Use it before asserting that something was not reported. */
+export async function waitForSamples(daemon: RunningDaemon, count: number): Promise<void> {
+  const readTotal = async () => {
+    const metrics = await (await fetch(`${daemon.url}/metrics`)).text();
+    return Number(/^etcdoc_samples_total (\d+)$/m.exec(metrics)?.[1]);
+  };
+  const wanted = (await readTotal()) + count;
+  await eventually(async () => (await readTotal()) >= wanted, {
+    what: `${count} samples`,
+    timeoutMs: 60_000,
+    everyMs: 250,
+  });
+}
+
 /** The pages say together whether an alert fires: /health, its status code, and /metrics. */
 export async function pagesSay(daemon: RunningDaemon, check: string, member: string, fires: boolean): Promise<void> {
   // The two are asked one after the other: what comes between them is in one of them alone.

@@ -2,19 +2,23 @@ import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { askAgainMs } from '../../../src/daemon/peers/ask-daemon.ts';
 import { programCommand } from '../../cli/program.ts';
 import type { Line } from '../../daemon/start-daemon.ts';
 import { endChild } from '../../lab/children.ts';
 import { type LabHosts, openHosts } from '../../lab/hosts.ts';
-import { eventually, sleep } from '../../lab/wait.ts';
+import { eventually } from '../../lab/wait.ts';
 
-/** The page of a member that is connected to the others, on the loopback of its host; it sees a leader until there is a file. */
+/** The page of a member that is connected to the others, on the loopback of its host; it sees a leader until there is a file, and logs each request. */
 const page = `
   const [, file, id, ...peers] = process.argv;
   const links = peers.map((peer) => 'etcd_network_active_peers{Local="' + id + '",Remote="' + peer + '"} 1');
   const leader = () => 'etcd_server_has_leader ' + (require('node:fs').existsSync(file) ? 0 : 1);
   const text = () => ['etcd_server_id{server_id="' + id + '"} 1', leader(), ...links, ''].join('\\n');
-  require('node:http').createServer((_, answer) => answer.end(text())).listen(2381, '127.0.0.1');
+  require('node:http').createServer(({ url }, answer) => {
+    console.log(url);
+    answer.end(text());
+  }).listen(2381, '127.0.0.1');
 `;
 const ids = ['a1', 'b2', 'c3'];
 const name = 'etcdoc.lab';
@@ -42,12 +46,21 @@ beforeAll(async () => {
       timeoutMs: 30_000,
       what: 'a heartbeat',
     });
-  // Each has asked the others by then, who are asked every four seconds, even if a busy machine let one answer late.
-  await sleep(6000);
+  // A daemon that started before the others has to ask them again.
+  await waitForScrapes(lab.hosts, askAgainMs / 1000 + 2);
 });
 afterAll(() => lab?.stop());
 
 const leaderless = () => join(lab.directory, 'leaderless');
+
+/** Waits until the daemon on each of these hosts has read its metrics page so many more times. */
+async function waitForScrapes(hosts: LabHosts['hosts'], count: number): Promise<void> {
+  const countScrapes = () => hosts.map((host) => host.output('page').match(/^\/metrics$/gm)?.length ?? 0);
+  const before = countScrapes();
+  await eventually(() => countScrapes().every((now, index) => now >= (before[index] ?? 0) + count), {
+    what: `${count} scrapes`,
+  });
+}
 
 /** What each daemon said of the leader, as `raised`, `cleared`... in order. */
 const told = () =>
@@ -60,12 +73,12 @@ const told = () =>
 test('of daemons that read one metrics page each, one speaks for the cluster, and the next when it is dead', async () => {
   writeFileSync(leaderless(), '');
   await eventually(() => told()[0]?.length === 1, { timeoutMs: 30_000, what: 'no leader' });
-  await sleep(3000);
+  await waitForScrapes(lab.hosts, 2);
   expect(told()).toEqual([['raised'], [], []]);
 
   const [low] = daemons;
   if (low) await endChild(low);
   await eventually(() => told()[1]?.length === 1, { timeoutMs: 30_000, what: 'no leader, by the next' });
-  await sleep(3000);
+  await waitForScrapes(lab.hosts.slice(1), 2);
   expect(told()).toEqual([['raised'], ['raised'], []]);
 });

@@ -1,13 +1,14 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { askAgainMs } from '../../../src/daemon/peers/ask-daemon.ts';
 import type { RunningDaemon } from '../../daemon/start-daemon.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { freePort } from '../../lab/ports.ts';
-import { eventually, sleep } from '../../lab/wait.ts';
+import { eventually } from '../../lab/wait.ts';
 import { roomyConfig } from '../check/cluster.ts';
-import { daemonsOfFile, told } from './daemons.ts';
+import { daemonsOfFile, told, waitForSamples } from './daemons.ts';
 
 const start = daemonsOfFile();
 let cluster: LabCluster;
@@ -29,8 +30,8 @@ beforeAll(async () => {
   beside = [];
   for (const member of byId) beside.push({ member, daemon: await startOn(member) });
   for (const { daemon } of beside) await daemon.until('the heartbeat', ({ msg }) => msg === 'ETCD_HEARTBEAT');
-  // Each has asked the others by then, who are asked every four seconds, even if a busy machine let one answer late.
-  await sleep(6000);
+  // A daemon that started before the others has to ask them again.
+  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, askAgainMs / 1000 + 2)));
 });
 afterAll(() => cluster?.stop());
 
@@ -44,9 +45,9 @@ const margins = () => beside.map(({ daemon }) => told(daemon, 'quorum-margin', '
 test('of three daemons one speaks for the cluster, each for its own member, and all three show it', async () => {
   const [low, , high] = [at(0), at(1), at(2)];
   await kill9(high.member);
-  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 30_000);
-  await high.daemon.until('its own member', ({ check }) => check === 'member-down', 30_000);
-  await sleep(3000);
+  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
+  await high.daemon.until('its own member', ({ check }) => check === 'member-down', 60_000);
+  await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, 2)));
   expect(margins()).toEqual([['raised'], [], []]);
   expect(beside.map(({ daemon }) => told(daemon, 'member-down', high.member.name))).toEqual([[], [], ['raised']]);
   for (const { daemon } of beside) {
@@ -62,18 +63,18 @@ test('of three daemons one speaks for the cluster, each for its own member, and 
 test('when the speaker dies the next one says once what fires; when it is back, nobody ends anything falsely', async () => {
   const [low, middle] = [at(0), at(1)];
   await low.daemon.stop('SIGKILL');
-  await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 30_000);
-  await sleep(3000);
+  await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
+  await Promise.all([middle, at(2)].map(({ daemon }) => waitForSamples(daemon, 2)));
   expect(margins()).toEqual([['raised'], ['raised'], []]);
 
   low.daemon = await startOn(low.member);
-  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 30_000);
-  // The others ask it again within four seconds, or eight on a busy machine, and speak for two intervals more.
-  await sleep(12_000);
+  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
+  // The others ask it again, a second time if it answers late, and speak for two intervals more.
+  await waitForSamples(middle.daemon, (2 * askAgainMs) / 1000 + 3);
   expect(margins()).toEqual([['raised'], ['raised'], []]);
 
   await restart(cluster, at(2).member);
-  await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved', 30_000);
+  await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved', 60_000);
   await eventually(() => told(at(2).daemon, 'member-down', at(2).member.name).length === 2, { what: 'its own end' });
   expect(margins()).toEqual([['raised', 'cleared'], ['raised'], []]);
 });

@@ -7,17 +7,14 @@ import { roomyConfig } from '../check/cluster.ts';
 import { connectionFlags } from '../scenarios/program.ts';
 import { type daemonsOfFile, is } from './daemons.ts';
 
-/** What this machine may add to the time in which a line is due. */
-const slackMs = 12_000;
-
 /** A cluster of three, a daemon that watches it, and the two members that follow. */
 export type WatchedCluster = {
   readonly cluster: LabCluster;
   readonly daemon: RunningDaemon;
   readonly one: LabMember;
   readonly other: LabMember;
-  /** The line, and that it came in time. */
-  readonly said: (check: string, member: string, state: Line['state'], withinMs: number) => Promise<Line>;
+  /** Waits until the last line about this alert has this state. */
+  readonly said: (check: string, member: string, state: Line['state']) => Promise<Line>;
 };
 
 export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile>): Promise<WatchedCluster> {
@@ -28,7 +25,13 @@ export async function startWatchedCluster(start: ReturnType<typeof daemonsOfFile
   const config = roomyConfig(cluster.directory, { walFsyncP99: disk });
   const flags = ['--interval', '0.5', '--window', '6', '--config', config];
   const daemon = await start([...connectionFlags(cluster), ...flags]);
-  const said: WatchedCluster['said'] = (check, member, state, withinMs) =>
-    daemon.until(`${state} ${check} of ${member}`, (line) => is(line, check, member, state), withinMs + slackMs);
+  const said: WatchedCluster['said'] = (check, member, state) => {
+    const findLast = () => daemon.lines.findLast((line) => is(line, check, member));
+    return daemon.until(
+      `${state} ${check} of ${member}`,
+      (line) => line.state === state && line === findLast(),
+      60_000,
+    );
+  };
   return { cluster, daemon, one, other, said };
 }

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9 } from '../../lab/faults.ts';
 import { someFollower } from '../../lab/leadership.ts';
 import { moveToSmallDisk } from '../../lab/small-disk.ts';
+import { checkedJson, patiently } from '../check/cluster.ts';
 
 test.runIf(process.getuid?.() === 0)('a full disk is seen while its member runs, and when that is down', async () => {
   const cluster = await startCluster({ members: 3, version: '3.5' });
@@ -12,12 +12,17 @@ test.runIf(process.getuid?.() === 0)('a full disk is seen while its member runs,
   const disk = await moveToSmallDisk(cluster, member);
   onTestFinished(disk.close);
   const flags = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
-  const check = async (...more: string[]) => (await runProgram(['check', ...flags, ...more])).stdout;
+  // The cause of a member that is down has one id, whatever the reason: only the headline names the disk.
+  const expectHeadline = (headline: RegExp, ...more: string[]) =>
+    patiently(async () => {
+      const { diagnosis } = await checkedJson(...flags, ...more);
+      expect(diagnosis).toMatchObject({ subject: member.name, headline: expect.stringMatching(headline) });
+    });
 
   disk.fill();
-  expect(await check('--window', '0.5')).toMatch(new RegExp(`${member.name}(:| is down:) its disk is full`));
+  await expectHeadline(/disk.* full/, '--window', '0.5');
   await kill9(member);
-  expect(await check('--quick', '--data-dir', disk.dataDir)).toContain(`${member.name} is down: its disk is full.`);
+  await expectHeadline(/disk.* full/, '--quick', '--data-dir', disk.dataDir);
   disk.makeRoom();
-  expect(await check('--quick', '--data-dir', disk.dataDir)).toContain(`${member.name} is down.`);
+  await expectHeadline(/^(?!.*disk)/, '--quick', '--data-dir', disk.dataDir);
 });

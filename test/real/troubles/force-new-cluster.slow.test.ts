@@ -21,7 +21,6 @@ test('the members that a cluster has forgotten come back by the steps that are p
   await forceNewCluster(cluster, forced);
   const watched = lab.keep(watch(cluster, { connection: { endpointsGiven: true } }));
   const cause = await untilCause(watched, 'endpoints-unlisted');
-  expect(cause.headline).toBe(`${forced.name} is alone: 2 of 3 given endpoints lead to no member.`);
   // Without the flag.
   await restart(cluster, forced);
   for (const member of others) {

@@ -34,20 +34,19 @@ test('a member without its log keeps restarting, and is a member again after the
   const stop = supervise(cluster, member, 500);
   onTestFinished(stop);
 
+  const commandsIn = (text: string) =>
+    text.replaceAll(/ ?\\\n */g, ' ').match(/ETCDCTL_\w+=.* etcdctl member .*/g) ?? [];
   const keepsRestarting = async () => {
     const { stdout } = await runProgram(['check', '--window', '3', ...flags]);
-    return stdout.includes(`\nAT RISK: ${member.name} keeps restarting. `) ? stdout : undefined;
+    return /^AT RISK/m.test(stdout) && commandsIn(stdout).length === 2 ? stdout : undefined;
   };
-  const report = await eventually(keepsRestarting, { timeoutMs: 40_000, what: 'the headline' });
+  const report = await eventually(keepsRestarting, { timeoutMs: 90_000, what: 'the commands that replace the member' });
   await stop();
   await kill9(member);
   const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
   expect(logs.stdout).toMatch(/^CRIT logs: data lost /);
   expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files hold nothing/);
 
-  const commandsIn = (text: string) =>
-    text.replaceAll(/ ?\\\n */g, ' ').match(/ETCDCTL_\w+=.* etcdctl member .*/g) ?? [];
-  expect(commandsIn(report)).toHaveLength(2);
   for (const command of commandsIn(report))
     expect(logs.stdout).toContain(`- ${command.replace(/^.* (?=etcdctl)/, '')}\n`);
   rmSync(member.dataDir, { recursive: true });
@@ -60,7 +59,7 @@ test('a member without its log keeps restarting, and is a member again after the
       everyMs: 500,
     });
   const [, initialCluster = ''] =
-    /--initial-cluster-state\s+existing\s+and\s+--initial-cluster\s+(\S+)/.exec(report) ?? [];
+    /--initial-cluster-state\s+existing\s.*?--initial-cluster\s+(\S+)/s.exec(report) ?? [];
   await joinCluster(member, initialCluster);
   await eventually(async () => (await member.api.status()).revision > 1n, { what: 'its data' });
 });

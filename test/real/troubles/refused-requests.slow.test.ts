@@ -8,6 +8,7 @@ import type { LabMember } from '../../lab/member.ts';
 import { encodeMessage } from '../../lab/protobuf.ts';
 import { memberAt, type Repeating, repeat, writeTooMuch } from '../../lab/troubled-clients.ts';
 import { eventually } from '../../lab/wait.ts';
+import { patiently } from '../check/cluster.ts';
 import { labOfFile } from '../scenarios/lab.ts';
 
 const lab = labOfFile();
@@ -15,7 +16,15 @@ const versions = testedHere('3.4', '3.7');
 
 /** What a command prints of the cluster of this member, in one line. */
 async function printed({ clientUrl }: LabMember, ...words: readonly string[]): Promise<string> {
-  const { stdout } = await runProgram([...words, '--endpoints', clientUrl, '--daemon-port', '0']);
+  const { stdout } = await runProgram([
+    ...words,
+    '--endpoints',
+    clientUrl,
+    '--daemon-port',
+    '0',
+    '--command-timeout',
+    '30s',
+  ]);
   return stdout.replaceAll(/\s+/g, ' ');
 }
 
@@ -28,7 +37,7 @@ const untilChecked = (member: LabMember, clients: readonly Repeating[], words: r
       for (const error of clients.flatMap(({ errors }) => [...errors])) expect(said).toContain(`"${error}"`);
       return true;
     },
-    { what: 'the refusals in a check', timeoutMs: 40_000 },
+    { what: 'the refusals in a check', timeoutMs: 90_000 },
   );
 
 function channelTo({ clientUrl }: LabMember) {
@@ -57,12 +66,7 @@ test.each(versions)('etcd %s: what is too large or gone is told in the words tha
     repeat(9, () => watches.call('etcdserverpb.Watch/Watch', encodeMessage([[1, oldWatch]]), { deadlineMs: 50 })),
   );
 
-  await untilChecked(member, clients, [
-    /writes\/s: too large or too many operations/,
-    /reads\/s: compacted revision/,
-    /keepalives\/s: lease not found/,
-    /watches\/s end without an event/,
-  ]);
+  await untilChecked(member, clients, [/\[requests-refused/, /compacted revision/, /lease not found/, /watches/]);
   expect(clients.flatMap(({ errors }) => [...errors])).toHaveLength(3);
 });
 
@@ -77,9 +81,19 @@ test.each(versions)("etcd %s: clients without the right user are told, and etcdo
   const clients = [undefined, token, 'unknown.1'].map((one) =>
     lab.keep(repeat(9, () => etcdApi(channel, () => one).put('/app/config/a', 'v'))),
   );
-  await untilChecked(member, clients, [/no user/, /permission denied/, /invalid auth token/], '--user', 'root:secret');
+  await untilChecked(
+    member,
+    clients,
+    [/\[requests-refused/, /user name is empty/, /permission denied/, /invalid auth token/],
+    '--user',
+    'root:secret',
+  );
 
-  const said = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
+  const said = await patiently(async () => {
+    const text = await printed(member, 'diagnose', 'clients', '--log-file', member.logFile, '--user', 'root:secret');
+    expect(text).toMatch(/Put \d+ .*?"etcdserver: permission denied"/);
+    return text;
+  });
   expect(said).toMatch(/has refused Put \d+ times: "etcdserver: permission denied"/);
   expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", to the user guest, for \/app\/config\//);
   expect(said).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
@@ -92,6 +106,8 @@ test('the refusals of all members are told also where the host of none is at han
   const { api, name } = memberAt(cluster, 1);
   await expect(api.put('large', new Uint8Array(1_700_000))).rejects.toThrow();
   const endpoints = ['--endpoints', cluster.endpoints.join(), '--daemon-port', '0'];
-  const { stdout } = await runProgram(['diagnose', 'clients', ...endpoints]);
-  expect(stdout).toContain(`${name} has refused Put once: "etcdserver: request is too large".`);
+  await patiently(async () => {
+    const { stdout } = await runProgram(['diagnose', 'clients', ...endpoints]);
+    expect(stdout).toMatch(new RegExp(`${name} .*Put .*"etcdserver: request is too large"`));
+  });
 });

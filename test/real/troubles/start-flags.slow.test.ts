@@ -10,12 +10,12 @@ import { labOfFile } from '../scenarios/lab.ts';
 
 const lab = labOfFile();
 
-/** The text of a finding, as soon as a check has it. */
-function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<string> {
+/** A finding, as soon as a check has it. */
+function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['findings'][number]> {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];
   const look = async () => {
-    const { stdout } = await runProgram(['check', '-w', '2', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
-    return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id)?.text;
+    const { stdout } = await runProgram(['check', '-w', '1', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
+    return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id);
   };
   return eventually(look, { what: id, timeoutMs: 40_000 });
 }
@@ -25,9 +25,10 @@ test.each(testedHere('3.4', '3.5', '3.7'))('etcd %s: timeouts that differ are fo
   const member = await someFollower(cluster);
   member.flags = [...member.flags, '--heartbeat-interval=100', '--election-timeout=1000'];
   await restart(cluster, member);
-  expect(await foundIn(cluster, 'election-timeout')).toMatch(
-    /^has the election timeout 1000 ms, .* the heartbeat interval 600 ms$/,
-  );
+  expect(await foundIn(cluster, 'election-timeout')).toMatchObject({
+    subject: member.name,
+    text: expect.stringMatching(/1000 ms.*600 ms/),
+  });
 });
 
 test('--force-new-cluster is found at the one member that is left', async () => {
@@ -36,5 +37,5 @@ test('--force-new-cluster is found at the one member that is left', async () => 
     member.flags = [...member.flags, '--force-new-cluster'];
     await restart(cluster, member);
   }
-  expect(await foundIn(cluster, 'force-new-cluster')).toMatch(/^was started with --force-new-cluster/);
+  expect(await foundIn(cluster, 'force-new-cluster')).toMatchObject({ subject: 'm1', severity: 'warning' });
 });

@@ -19,13 +19,10 @@ import { commandOf } from '../../model/steps.ts';
 import { runLine } from '../run-line.ts';
 import { labOfFile } from '../scenarios/lab.ts';
 import { isWell, rowOf } from '../scenarios/view-words.ts';
-import { type Watch, watch } from '../scenarios/watch.ts';
+import { watch } from '../scenarios/watch.ts';
+import { untilCause } from './member-advice.ts';
 
 const lab = labOfFile();
-
-async function untilSaid(watched: Watch, headline: string) {
-  return diagnosisOf(await watched.untilView(headline, (view) => diagnosisOf(view).headline.includes(headline)));
-}
 
 /** Each peer port follows its client port, as 2380 does 2379. The lab gives them so, unless another process has taken one. */
 async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
@@ -36,15 +33,17 @@ async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
 }
 
 test.each<[string, () => Promise<PeerPair>, string]>([
-  ['lacks its address 127.0.0.1', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
-  ['expired on', async () => expired(), 'notAfter='],
+  ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
+  ['has expired', async () => expired(), 'notAfter='],
   ['is of another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
-])('a peer certificate that %s is named and shown, and a new file mends it', async (what, pair, shown) => {
+])('a peer certificate that %s is named and shown, and a new file mends it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const member = await someFollower(cluster);
   await startWithPeerCertificate(cluster, [member], await pair());
   const watched = lab.keep(watch(cluster));
-  const [, show = ''] = (await untilSaid(watched, `The peer certificate of ${member.name} ${what}`)).do;
+  const cause = await untilCause(watched, 'peer-certificate');
+  expect(cause.subject).toBe(member.id);
+  const [, show = ''] = cause.do;
   expect((await runLine(commandOf(show) ?? '', { PATH: process.env.PATH ?? '' })).stdout).toContain(shown);
   await givePeerCertificate(cluster, member);
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
@@ -54,7 +53,7 @@ test('all peer certificates without clientAuth are named without a member list',
   const cluster = await withUsualPorts({ tls: 'mtls' });
   await startWithPeerCertificate(cluster, cluster.members, { usage: ['server'] });
   const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-  await untilSaid(watched, 'All 3 peer certificates lack clientAuth.');
+  await watched.untilView('the missing key usage', (view) => /\b3\b.*clientAuth/.test(diagnosisOf(view).headline));
   for (const member of cluster.members) await givePeerCertificate(cluster, member);
   await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
 });
@@ -64,20 +63,24 @@ test('the one member that is back waits for the others, until it is frozen', asy
   const [back] = cluster.members as [LabMember];
   await startAlone(cluster, back);
   const watched = lab.keep(watch(cluster, { connection: { endpoints: cluster.endpoints } }));
-  await untilSaid(watched, 'm1 has started and waits for');
+  await untilCause(watched, 'member-starting');
   pause(back);
-  await untilSaid(watched, 'None of the 3 endpoints answers.');
+  await watched.untilView('no member that starts', ({ causes }) =>
+    causes.every(({ cause }) => cause !== 'member-starting'),
+  );
   resume(back);
 });
 
 test('no peer port is asked while all is well, and a frozen member is not taken for one that starts', async () => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const watched = await lab.watch(cluster);
-  expect((await watched.nextSamples(2)).members.flatMap(({ sample }) => sample.peerPort ?? [])).toEqual([]);
+  const well = await watched.untilView('a cluster that is well', (view) => isWell(view, 3));
+  expect(well.members.flatMap(({ sample }) => sample.peerPort ?? [])).toEqual([]);
   const member = await someFollower(cluster);
   pause(member);
-  const view = await watched.untilView('its peer port', (now) => rowOf(now, member.name).sample.peerPort !== undefined);
-  expect(rowOf(view, member.name)).toMatchObject({ health: 'HUNG', sample: { peerPort: { state: 'silent' } } });
+  await watched.expectView((view) =>
+    expect(rowOf(view, member.name)).toMatchObject({ health: 'HUNG', sample: { peerPort: { state: 'silent' } } }),
+  );
   resume(member);
 });
 
