@@ -260,13 +260,11 @@ describe('env', () => {
     expect(stderr).toMatch(/^etcdoc: no password is sent to what a process of uid 4000002 names: .*\n$/);
   });
 
-  test('ends soon where somebody accepts and never answers', async () => {
+  test('does not wait for the command timeout where a server accepts and never answers', async () => {
     const silent = await startSilentTcp();
     try {
-      const began = performance.now();
-      const { stdout } = await runProgram(['env', '--endpoints', silent.url, '--command-timeout', '1m']);
+      const { stdout } = await runProgram(['env', '--endpoints', silent.url, '--command-timeout', '1h']);
       expect(stdout).toBe(`export ETCDCTL_ENDPOINTS=${silent.url};\n`);
-      expect(performance.now() - began).toBeLessThan(10_000);
     } finally {
       await silent.close();
     }

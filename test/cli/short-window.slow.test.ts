@@ -9,11 +9,11 @@ import { runProgram } from './program.ts';
 const pageOf = (id: string, seesLeader: boolean, leads = false) =>
   `etcd_server_id{server_id="${id}"} 1\netcd_server_has_leader ${Number(seesLeader)}\netcd_server_is_leader ${Number(leads)}\n`;
 
-/** A config file for metrics pages alone, which take so long to come. */
+/** A config file for metrics pages alone, which take so long to come; Infinity means never. */
 async function configOf(pages: readonly string[], delayMs = 0): Promise<string> {
-  const server = createServer(
-    ({ url }, response) => void setTimeout(() => response.end(pages[Number(url?.split('/')[1])]), delayMs),
-  );
+  const server = createServer(({ url }, response) => {
+    if (Number.isFinite(delayMs)) setTimeout(() => response.end(pages[Number(url?.split('/')[1])]), delayMs);
+  });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-window-'));
   const config = join(directory, 'config.yaml');
@@ -34,12 +34,10 @@ test('a window shorter than an answer takes leaves time for it all the same, in 
   expect(code).toBe(0);
 });
 
-test('but not beyond the window and the command timeout', async () => {
-  const config = await configOf([pageOf('a1', true)], 30_000);
-  const began = performance.now();
+test('a page that never comes does not keep the check from ending', async () => {
+  const config = await configOf([pageOf('a1', true)], Number.POSITIVE_INFINITY);
   const flags = ['--window', '0.5', '--command-timeout', '1s'];
   const { code, stdout } = await runProgram(['check', '--config', config, ...flags]);
-  expect(performance.now() - began).toBeLessThan(1500 + 5000);
   expect({ code, stdout }).toMatchObject({ code: 3, stdout: expect.stringMatching(/^UNKNOWN: /) });
 });
 

@@ -48,19 +48,17 @@ test.runIf(mayMount)('names that DNS never answers hide no healthy localhost, an
     await server.close();
   });
   const [resolv, hosts] = [join(directory, 'resolv.conf'), join(directory, 'hosts')];
-  // The system's own lookup then takes two minutes.
-  writeFileSync(resolv, `nameserver ${nameServer}\noptions timeout:30 attempts:4\n`);
+  // The system's own lookup then takes longer than the timeout of this test.
+  writeFileSync(resolv, `${`nameserver ${nameServer}\n`.repeat(3)}options timeout:30 attempts:5\n`);
   writeFileSync(hosts, '127.0.0.1 localhost\n');
   const mounted = 'mount --bind "$1" /etc/resolv.conf && mount --bind "$2" /etc/hosts && shift 2 && exec "$@"';
   const endpoints = `http://one.invalid:2379,http://two.invalid:2379,http://localhost:${server.port}`;
   const check = await programCommand('check', '--window', '1', '-o', 'json', '--endpoints', endpoints);
   const command = ['--mount', 'sh', '-c', mounted, 'sh', resolv, hosts, ...check];
-  const started = performance.now();
   const child = spawn('unshare', command, { env: { PATH: process.env.PATH }, stdio: ['ignore', 'pipe', 'inherit'] });
   onTestFinished(() => void child.kill('SIGKILL'));
   const ended = once(child, 'exit');
   const report = JSON.parse(await text(child.stdout));
   await ended;
   expect(report.members.map(({ name }: { name: string }) => name)).toEqual(['cp-1']);
-  expect(performance.now() - started).toBeLessThan(40_000);
 });

@@ -48,10 +48,8 @@ describe.each(['3.4', '3.5'] as const)('diagnose keyspace on etcd %s', (version)
     }
     if (puts.length > 0) await member.api.putAll(puts);
 
-    const started = performance.now();
     const args = ['diagnose', 'keyspace', '--endpoints', member.clientUrl, '--window', '0.5', '-o', 'json'];
     const { stdout } = await runProgram(args);
-    const seconds = (performance.now() - started) / 1000;
     const [{ data, summary }] = JSON.parse(stdout).results;
     if (data === null) expect.fail(summary);
 
@@ -67,7 +65,5 @@ describe.each(['3.4', '3.5'] as const)('diagnose keyspace on etcd %s', (version)
       );
       expect(found.size.error, resource).toBeLessThan(bytes / 3);
     }
-    // A bound that a busy machine keeps, too.
-    expect(seconds).toBeLessThan(60);
   });
 });

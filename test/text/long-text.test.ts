@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { clean, withoutSecrets } from '../../src/text/clean.ts';
 import { longestText, shorten } from '../../src/text/shorten.ts';
+import { measureCpuSeconds } from '../cpu-time.ts';
 
 /** Texts that make a pattern look at the same characters again and again. */
 const shapes: Readonly<Record<string, string>> = {
@@ -15,21 +16,13 @@ const shapes: Readonly<Record<string, string>> = {
   blanks: ' \t',
 };
 
-/** CPU time, so that a busy machine does not count. */
-function secondsOf(work: () => void): number {
-  const before = process.cpuUsage();
-  work();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1e6;
-}
-
 describe.each(Object.entries(shapes))('a long text of %s', (_, piece) => {
   // The short one first: where time grows with the square, the long one would take hours.
   test.each([60_000, 1_000_000])('of %i characters is made safe in no time', (length) => {
     const run = piece.repeat(length / piece.length);
     // Behind a URL, and alone.
     for (const text of [run, `é http://a?${run}é`, `${run}!`]) {
-      const seconds = secondsOf(() => withoutSecrets(clean(text)) + withoutSecrets(text));
+      const seconds = measureCpuSeconds(() => withoutSecrets(clean(text)) + withoutSecrets(text));
       if (seconds > length / 60_000) throw new Error(`took ${seconds} s of CPU time`);
     }
   });

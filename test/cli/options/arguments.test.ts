@@ -56,7 +56,10 @@ describe('a moment in the past', () => {
   test('is a time, seconds since 1970, or an age', () => {
     expect(since('2026-11-21T14:02:11Z')).toBe(Date.UTC(2026, 10, 21, 14, 2, 11));
     expect(since('1795269731')).toBe(1_795_269_731_000);
-    expect(Math.abs(Date.now() - 600_000 - since('10m'))).toBeLessThan(1000);
+    const before = Date.now();
+    const now = since('10m') + 600_000;
+    expect(now).toBeGreaterThanOrEqual(before);
+    expect(now).toBeLessThanOrEqual(Date.now());
   });
   test.each(['10', '10 m', '', 'yesterday', '1795269731000', '2026-11-21T99'])('is not %j', (text) =>
     expect(() => since(text)).toThrow(`${text} is no time`),

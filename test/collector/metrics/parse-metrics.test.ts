@@ -4,6 +4,7 @@ import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
 import { type MetricSet, type Shape, seriesOf } from '../../../src/model/sample/metric-set.ts';
 import { total } from '../../../src/model/sample/series-index.ts';
+import { measureCpuSeconds } from '../../cpu-time.ts';
 import { histogramOf } from '../../model/histogram-of.ts';
 
 const wanted = new Set(['etcd_a', 'etcd_h', 'grpc_server_handled_total', 'process_x']);
@@ -242,9 +243,7 @@ describe('the gRPC counters that stay 0', () => {
 describe('a page of long lines', () => {
   test('is refused as fast as a short one', () => {
     const page = `etcd_a ${'1'.repeat(60_000)}x\n`;
-    const before = process.cpuUsage();
-    expect(() => parse(page)).toThrow('not a metrics line');
-    expect((process.cpuUsage(before).user + process.cpuUsage(before).system) / 1e6).toBeLessThan(0.5);
+    expect(measureCpuSeconds(() => expect(() => parse(page)).toThrow('not a metrics line'))).toBeLessThan(0.5);
   });
 
   test('has no series with long labels, and no number that etcd cannot have counted', () => {

@@ -201,10 +201,8 @@ describe('each failure is one error with a kind', () => {
 test('a handshake that never ends does not hold up the read beyond its deadline', async () => {
   const url = await serveBytes(() => undefined);
   scraper.drop();
-  scraper = openScraper(60_000);
-  const started = performance.now();
+  scraper = openScraper(3_600_000);
   expect(await failure(url.replace('http:', 'https:'), 100)).toMatchObject({ kind: 'timeout' });
-  expect(performance.now() - started).toBeLessThan(15_000);
 });
 
 describe('the Date of an answer', () => {

@@ -49,7 +49,7 @@ async function sampleOf(endpoint: string, metricsUrls: readonly string[], said =
     {
       endpoints: [endpoint],
       tls: { insecureSkipVerify: false },
-      dialTimeoutMs: 2_000,
+      dialTimeoutMs: 10_000,
       commandTimeoutMs: 5_000,
       metricsUrls,
       metricsUrlsGiven: said,

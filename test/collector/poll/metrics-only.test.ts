@@ -67,7 +67,7 @@ function pollerOf(page: string, intervalSeconds: number) {
   const connection = {
     endpoints: [],
     tls: { insecureSkipVerify: false },
-    dialTimeoutMs: 2_000,
+    dialTimeoutMs: 10_000,
     commandTimeoutMs: 5_000,
     metricsUrls: [page],
     expand: true,

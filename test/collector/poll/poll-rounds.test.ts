@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { createPollRounds } from '../../../src/collector/poll/poll-rounds.ts';
 import type { ListedMember } from '../../../src/collector/wire/grpc/etcd-client.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
@@ -11,6 +11,8 @@ function sampleOf(id: string, kind?: 'timeout' | 'refused'): MemberSample {
   const error = kind && { kind, text: kind };
   return { ...row, ...(error && { statusError: error }), metricsError: { kind: 'other', text: '-' } };
 }
+
+afterEach(() => vi.useRealTimers());
 
 /** `a` answers at once; `b` when it is told to. */
 function rounds() {
@@ -51,13 +53,14 @@ test('a round waits again for a member that answered late', async () => {
   await first;
   await take();
   answer();
-  await new Promise((resolve) => setTimeout(resolve));
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  await vi.advanceTimersByTimeAsync(0);
   let done = false;
   const third = take().then((samples) => {
     done = true;
     return samples;
   });
-  await new Promise((resolve) => setTimeout(resolve, 150));
+  await vi.advanceTimersByTimeAsync(150);
   expect(done).toBe(false);
   answer('refused');
   expect(kinds(await third)).toEqual([undefined, 'refused']);

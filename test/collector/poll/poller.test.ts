@@ -15,12 +15,12 @@ test('a notice says that changed TLS files cannot be used, also while the member
     {
       endpoints: [`https://127.0.0.1:${await freePort()}`],
       tls: { ca, ...files, insecureSkipVerify: false },
-      dialTimeoutMs: 200,
-      commandTimeoutMs: 400,
+      dialTimeoutMs: 10_000,
+      commandTimeoutMs: 10_000,
       metricsUrls: [],
       expand: true,
     },
-    { intervalSeconds: 0.5 },
+    { intervalSeconds: 0.5, leastDeadlineMs: 10_000 },
   );
   onTestFinished(() => {
     poller.close();

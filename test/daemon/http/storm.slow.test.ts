@@ -1,5 +1,6 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Worker } from 'node:worker_threads';
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
 import { troubledView } from '../../model/views.ts';
 import { daemonStateOf, noTotals } from './daemon-states.ts';
@@ -48,7 +49,7 @@ test('many scrapes and slow clients at once do not delay the loop, and share one
       return 2;
     },
   });
-  const { port, traffic } = await listenerFor(daemonState, { limits: { headersMs: 1000, answerMs: 2000 } });
+  const { port, traffic } = await listenerFor(daemonState, { limits: { headersMs: 5000, answerMs: 5000 } });
   // How often the board is asked for one page.
   await exchange(port, 'GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
   const perPage = made;
@@ -62,14 +63,18 @@ test('many scrapes and slow clients at once do not delay the loop, and share one
   ended.push(...readers);
 
   made = 0;
-  const tickMs = 50;
-  const late: number[] = [];
-  let due = performance.now() + tickMs;
+  let requests = 0;
+  const countRequest = () => {
+    requests += 1;
+  };
+  subscribe('http.server.request.start', countRequest);
+  onTestFinished(() => void unsubscribe('http.server.request.start', countRequest));
+  /** How many requests the listener had received at each tick of the loop. */
+  const requestsAtTick: number[] = [];
   const loop = setInterval(() => {
-    late.push(performance.now() - due);
-    due = performance.now() + tickMs;
-    daemonState.totals = { ...noTotals, samples: late.length };
-  }, tickMs);
+    requestsAtTick.push(requests);
+    daemonState.totals = { ...noTotals, samples: requestsAtTick.length };
+  }, 1);
   const begun = performance.now();
   const { ok } = await storm(port, 4000, 40);
   const seconds = (performance.now() - begun) / 1000;
@@ -77,9 +82,10 @@ test('many scrapes and slow clients at once do not delay the loop, and share one
 
   expect(ok).toBe(4000);
   expect(made / perPage).toBeLessThanOrEqual(seconds + 1);
-  expect(late.length).toBeGreaterThan(3);
-  // Half a second on a machine that does much else; without a storm it is a few milliseconds.
-  expect(late.toSorted((a, b) => a - b)[Math.floor(late.length / 2)]).toBeLessThan(500);
+  // The loop gets its turn between the requests, however slow the machine is.
+  const between = [...requestsAtTick, requests].map((count, tick) => count - (requestsAtTick[tick - 1] ?? 0));
+  expect(requests).toBeGreaterThanOrEqual(4000);
+  expect(Math.max(...between)).toBeLessThan(400);
   // What they did not read lies in the kernel: to the listener they are idle.
   for (const reader of readers) reader.destroy();
   await eventually(() => traffic.openConnections === 0, { what: 'slow clients end' });

@@ -30,7 +30,7 @@ function open(config: Partial<AlertmanagerConfig> = {}, context: OutputContext =
   return output;
 }
 
-const longWait = { timeoutMs: 20_000 };
+const longWait = { timeoutMs: 60_000 };
 
 /** The one active alert of a name, once there is one. */
 const theOne = (name: string) =>
@@ -40,7 +40,7 @@ const theOne = (name: string) =>
   }, longWait);
 const gone = (name: string) => eventually(async () => (await server.active(name)).length === 0, longWait);
 
-describe('a real Alertmanager', { timeout: 60_000 }, () => {
+describe('a real Alertmanager', () => {
   test('shows an alert with all its labels and annotations, and passes its end on', async () => {
     const firing: AlertNotice[] = [noticeOf({ cause: slowDisk })];
     const output = open(

@@ -8,7 +8,7 @@ import {
 import type { Message } from '../../../src/daemon/outputs/queue.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
 
-const quickLimits: DeliveryLimits = { ...deliveryLimits, timeoutMs: 200, firstMs: 5, mostMs: 20, tries: 3 };
+const quickLimits: DeliveryLimits = { ...deliveryLimits, timeoutMs: 30_000, firstMs: 5, mostMs: 20, tries: 3 };
 const later: AttemptResult = { kind: 'later', why: 'broken' };
 const sent: AttemptResult = { kind: 'sent' };
 

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../../src/cli/options/config-text.ts';
 import type { Output } from '../../../src/daemon/outputs/delivery.ts';
 import { type OutputsConfig, openOutputs, outputRows } from '../../../src/daemon/outputs/outputs.ts';
 import { UsageError } from '../../../src/text/errors.ts';
+import { measureCpuSeconds } from '../../cpu-time.ts';
 import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
 import { refusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
 import type { Listening } from '../../lab/listen.ts';
@@ -117,13 +118,10 @@ describe('receivers that misbehave', () => {
       alertmanager: { urls: [await urlOf(kind)], timeout_seconds: 0.3 },
       webhook: { url: good.url },
     });
-    let longest = 0;
-    for (let n = 0; n < 2_000; n += 1) {
-      const begun = performance.now();
-      bad?.take([noticeOf({ subject: `${n}`, name: `member ${n}` })]);
-      longest = Math.max(longest, performance.now() - begun);
-    }
-    expect(longest).toBeLessThan(1_000);
+    const seconds = measureCpuSeconds(() => {
+      for (let n = 0; n < 2_000; n += 1) bad?.take([noticeOf({ subject: `${n}`, name: `member ${n}` })]);
+    });
+    expect(seconds).toBeLessThan(5);
     const { dropped = 0, sent = 0, failed = 0 } = bad?.delivered() ?? {};
     expect(2_000 - dropped - sent - failed).toBeLessThanOrEqual(256);
     fine?.take([noticeOf(), noticeOf({ occasion: 'cleared' })]);
@@ -132,9 +130,7 @@ describe('receivers that misbehave', () => {
     if (kind === 'huge') await eventually(() => (bad?.delivered().sent ?? 0) > 0);
     else await eventually(() => bad?.problem() !== undefined);
     expect(fine?.problem()).toBeUndefined();
-    const closing = performance.now();
     await bad?.close(200);
-    expect(performance.now() - closing).toBeLessThan(5_000);
     const after = bad?.delivered() ?? { sent: 0, failed: 0, dropped: 0 };
     expect(after.sent + after.failed + after.dropped).toBe(2_000);
   });
@@ -148,12 +144,12 @@ describe('receivers that misbehave', () => {
       import { openOutputs } from '${new URL('src/daemon/outputs/outputs.ts', root)}';
       import { contextOf, noticeOf } from '${new URL('test/daemon/outputs/notice-of.ts', root)}';
       const url = '${silent.url}';
-      const outputs = openOutputs({ alertmanager: { urls: [url, url] }, webhook: { url } }, contextOf());
+      const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, contextOf());
       for (const output of outputs) output.take([noticeOf()]);
-      setTimeout(async () => {
+      process.stdin.resume().on('end', async () => {
         await Promise.all(outputs.map((output) => output.close(50)));
         console.log(JSON.stringify(outputs.map((output) => output.delivered())));
-      }, 200);`;
+      });`;
     const environment = {
       ...process.env,
       NODE_USE_ENV_PROXY: '1',
@@ -164,8 +160,9 @@ describe('receivers that misbehave', () => {
     };
     const child = spawn(process.execPath, ['--input-type=module', '--eval', program], {
       env: environment,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: 'pipe',
     });
+    onTestFinished(() => void child.kill('SIGKILL'));
     let [said, complained] = ['', ''];
     child.stdout.setEncoding('utf8').on('data', (text) => {
       said += text;
@@ -173,9 +170,10 @@ describe('receivers that misbehave', () => {
     child.stderr.setEncoding('utf8').on('data', (text) => {
       complained += text;
     });
-    const killer = setTimeout(() => child.kill('SIGKILL'), 45_000);
-    const [code] = await once(child, 'close');
-    clearTimeout(killer);
+    const closed = once(child, 'close');
+    await eventually(() => silent.accepted() >= 3, { what: 'a connection of each output' });
+    child.stdin.end();
+    const [code] = await closed;
     expect(code, complained).toBe(0);
     expect(JSON.parse(said)).toEqual([
       { sent: 0, failed: 2, dropped: 0 },

@@ -68,11 +68,14 @@ describe('one post', () => {
     ['escape-status', 'later'],
   ])('to one that is %s ends as %s', async (kind, expected) => {
     const url = await hostile(kind);
-    const begun = performance.now();
-    const endless = ['drip-feed', 'slow-headers', 'never-answers'].includes(kind);
-    const outcome = await post({ url, body: '{}' }, within(endless ? 1_000 : 10_000));
+    // Only a server that never finishes its answer may need the timeout to end the post.
+    const timeouts: Partial<Record<HostileKind, number>> = {
+      'drip-feed': 4_000,
+      'slow-headers': 300,
+      'never-answers': 300,
+    };
+    const outcome = await post({ url, body: '{}' }, within(timeouts[kind] ?? 3_600_000));
     expect(outcome.kind, why(outcome)).toBe(expected);
-    expect(performance.now() - begun).toBeLessThan(9_500);
     expect(why(outcome)).toMatch(/^[\x20-\x7e]{0,300}$/);
   });
 

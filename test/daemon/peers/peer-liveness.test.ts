@@ -154,7 +154,9 @@ describe('without a member list the daemons are found by their DNS name', () => 
 
   test('known hosts stay in use while DNS fails; without any there is a problem to report', async () => {
     let broken = true;
+    let lookups = 0;
     const addressesOf = async () => {
+      lookups += 1;
       if (broken) throw new Error('getaddrinfo ENOTFOUND etcdoc');
       return ['127.0.0.1'];
     };
@@ -169,11 +171,11 @@ describe('without a member list the daemons are found by their DNS name', () => 
       broken = false;
       await until(true, 'that it answers');
       broken = true;
-      const asked = performance.now();
-      while (performance.now() - asked < 100) {
+      const wanted = lookups + 3;
+      await eventually(() => {
         peers.ask(alone, idOf('c'));
-        await new Promise((resolve) => setTimeout(resolve, 10));
-      }
+        return lookups >= wanted;
+      });
       expect(peers.answers(idOf('a'))).toBe(true);
       expect(peers.problem()).toBeUndefined();
     });

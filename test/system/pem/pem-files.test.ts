@@ -9,6 +9,7 @@ import { unreadCertificates } from '../../../src/collector/poll/certificate-ends
 import { openTlsStore } from '../../../src/collector/wire/tls-store.ts';
 import { notForEtcdctl } from '../../../src/system/pem/for-etcdctl.ts';
 import { readCertificates, readKeyPair, readTrusted } from '../../../src/system/pem/pem-files.ts';
+import { measureCpuSeconds } from '../../cpu-time.ts';
 import { clientCertificate, createAuthority } from '../../lab/certificates.ts';
 import { pastedPem } from './pasted.ts';
 
@@ -181,9 +182,11 @@ test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\'
   'a large file of %j is judged without delay',
   (piece) => {
     const content = `${ca}-----BEGIN CERTIFICATE-----\n${piece.repeat(500_000 / piece.length)}x`;
-    expect(refusal({ ca: content })).toContain('is damaged');
-    expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
-    expect(notForEtcdctl({ ca: file('ca', content).path })).toEqual([]);
+    const seconds = measureCpuSeconds(() => {
+      expect(refusal({ ca: content })).toContain('is damaged');
+      expect(refusal({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
+      expect(notForEtcdctl({ ca: file('ca', content).path })).toEqual([]);
+    });
+    expect(seconds).toBeLessThan(10);
   },
-  10_000,
 );

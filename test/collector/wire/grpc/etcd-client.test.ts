@@ -12,9 +12,9 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 
-function clientOf(url: string, user?: { name: string; password: string }): EtcdClient {
+function clientOf(url: string, user?: { name: string; password: string }, dialTimeoutMs = 10_000): EtcdClient {
   const tls = openTlsStore({ insecureSkipVerify: false });
-  const client = createEtcdClient(url, { dialTimeoutMs: 1_000, tls, tokens: createTokens(user) });
+  const client = createEtcdClient(url, { dialTimeoutMs, tls, tokens: createTokens(user) });
   closers.push(() => client.close());
   return client;
 }
@@ -25,7 +25,7 @@ async function fake(answers: GrpcAnswers) {
   return server;
 }
 
-const failure = (client: EtcdClient, deadlineMs = 3_000) =>
+const failure = (client: EtcdClient, deadlineMs = 10_000) =>
   client.status(deadlineMs).then(
     () => undefined,
     (error: { kind: string; message: string }) => ({ kind: error.kind, text: error.message }),
@@ -49,7 +49,7 @@ test('whether a password is sent is decided once for each connection', async () 
     return ends.length === 1 ? 'another user listens there' : undefined;
   });
   const tls = openTlsStore({ insecureSkipVerify: false });
-  const client = createEtcdClient(server.url, { dialTimeoutMs: 1_000, tls, tokens });
+  const client = createEtcdClient(server.url, { dialTimeoutMs: 10_000, tls, tokens });
   closers.push(() => client.close());
   await client.status(3_000);
   await client.status(3_000);
@@ -176,10 +176,10 @@ describe('each failure is one error with a kind', () => {
     const silent = await startSilentTcp();
     closers.push(() => silent.close());
     expect(await failure(clientOf(silent.url), 200)).toMatchObject({ kind: 'timeout' });
-    const tls = await failure(clientOf(silent.url.replace('http:', 'https:')), 3_000);
+    const tls = await failure(clientOf(silent.url.replace('http:', 'https:'), undefined, 200));
     expect(tls).toEqual({
       kind: 'timeout',
-      text: expect.stringContaining('did not answer the TLS handshake within 1000 ms'),
+      text: expect.stringContaining('did not answer the TLS handshake within 200 ms'),
     });
   });
 

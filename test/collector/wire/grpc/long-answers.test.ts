@@ -28,7 +28,7 @@ async function firstSample(url: string) {
     {
       endpoints: [url],
       tls: { insecureSkipVerify: false },
-      dialTimeoutMs: 2000,
+      dialTimeoutMs: 10_000,
       commandTimeoutMs: 5000,
       metricsUrls: [],
       expand: true,

@@ -33,7 +33,7 @@ async function serverWith(answers: GrpcAnswers, refusal: GrpcAnswer = done, usel
 function clientsOf({ url }: FakeGrpc, member?: MeantMember) {
   const tls = openTlsStore({ insecureSkipVerify: false });
   const tokens = createTokens({ name: 'root', password: 'secret' });
-  const context = { dialTimeoutMs: 1_000, tls, tokens, member: member && (() => member) };
+  const context = { dialTimeoutMs: 10_000, tls, tokens, member: member && (() => member) };
   const clients = { reader: createEtcdClient(url, context), writer: createWritingClient(url, context) };
   closers.push(clients.reader.close, clients.writer.close);
   return clients;
@@ -47,8 +47,8 @@ describe('a call that is refused for its token', () => {
   ])('is made once more with a new one: %i %s', async (status, text) => {
     const server = await serverWith({ 'KV/Put': done, 'Maintenance/Status': done }, { status, text }, 1);
     const { reader, writer } = clientsOf(server);
-    await reader.status(3_000);
-    await writer.put(put, 3_000);
+    await reader.status(10_000);
+    await writer.put(put, 10_000);
     const renewed = ['Auth/Authenticate', 'Maintenance/Status', 'Auth/Authenticate', 'Maintenance/Status'];
     expect(server.calls).toEqual([...renewed, 'KV/Put']);
   });
@@ -57,7 +57,7 @@ describe('a call that is refused for its token', () => {
     const refusal = { status: 16, text: 'etcdserver: invalid auth token' };
     const server = await serverWith({ 'Maintenance/Status': done }, refusal, Number.POSITIVE_INFINITY);
     const { reader } = clientsOf(server);
-    for (let poll = 0; poll < 5; poll += 1) await expect(reader.status(3_000)).rejects.toThrow('invalid auth token');
+    for (let poll = 0; poll < 5; poll += 1) await expect(reader.status(10_000)).rejects.toThrow('invalid auth token');
     expect(server.calls.filter((method) => method === 'Auth/Authenticate')).toHaveLength(2);
   });
 });
@@ -69,7 +69,7 @@ test.each<[string, GrpcAnswer]>([
   ['the user may not', { status: 7, text: 'etcdserver: permission denied' }],
 ])('a write is not made again when %s', async (_, answer) => {
   const server = await serverWith({ 'KV/Put': answer });
-  await expect(clientsOf(server).writer.put(put, 3_000)).rejects.toThrow();
+  await expect(clientsOf(server).writer.put(put, 10_000)).rejects.toThrow();
   expect(server.calls).toEqual(['Auth/Authenticate', 'KV/Put']);
 });
 
@@ -79,9 +79,9 @@ test('a wrong password is tried once, however many calls there are', async () =>
   });
   closers.push(() => server.close());
   const { reader } = clientsOf(server);
-  const calls = [reader.status(3_000), reader.memberList(3_000), reader.read('linearizable', 3_000)];
+  const calls = [reader.status(10_000), reader.memberList(10_000), reader.read('linearizable', 10_000)];
   for (const { status } of await Promise.allSettled(calls)) expect(status).toBe('rejected');
-  await expect(reader.status(3_000)).rejects.toMatchObject({ kind: 'auth' });
+  await expect(reader.status(10_000)).rejects.toMatchObject({ kind: 'auth' });
   expect(server.calls).toEqual(['Auth/Authenticate']);
 });
 
@@ -95,16 +95,16 @@ test('a member that refuses its Status says who it is with its member list', asy
     'Cluster/MemberList': { message: encodeMessage([[1, header]]) },
     'KV/Range': done,
   });
-  const wanted = { clusterId: 'c1', addresses: [server.url], nameOf: (id: string) => id, withinMs: 1_000 };
-  await clientsOf(server, { ...wanted, id: 'a1' }).reader.read('serializable', 3_000);
+  const wanted = { clusterId: 'c1', addresses: [server.url], nameOf: (id: string) => id, withinMs: 10_000 };
+  await clientsOf(server, { ...wanted, id: 'a1' }).reader.read('serializable', 10_000);
   expect(server.calls).toContain('KV/Range');
-  await expect(clientsOf(server, { ...wanted, id: 'a2' }).reader.read('serializable', 3_000)).rejects.toThrow(
+  await expect(clientsOf(server, { ...wanted, id: 'a2' }).reader.read('serializable', 10_000)).rejects.toThrow(
     'leads to a1',
   );
 });
 
 test('who may not change the cluster reads which user may', async () => {
   const server = await serverWith({ 'KV/Compact': { status: 7, text: 'etcdserver: permission denied' } });
-  const compacted = clientsOf(server).writer.compact(7n, 3_000, { everyMs: 10_000, timeoutMs: 1_000 });
+  const compacted = clientsOf(server).writer.compact(7n, 10_000, { everyMs: 10_000, timeoutMs: 10_000 });
   await expect(compacted).rejects.toMatchObject({ kind: 'auth', message: expect.stringContaining('--user') });
 });

@@ -14,7 +14,7 @@ import { eventually, sleep } from '../../../lab/wait.ts';
 async function clientOf(answer: GrpcAnswer): Promise<EtcdClient> {
   const server = await startFakeGrpc({ 'Maintenance/Snapshot': answer });
   const tls = openTlsStore({ insecureSkipVerify: false });
-  const client = createEtcdClient(server.url, { dialTimeoutMs: 1_000, tls, tokens: createTokens(undefined) });
+  const client = createEtcdClient(server.url, { dialTimeoutMs: 10_000, tls, tokens: createTokens(undefined) });
   onTestFinished(async () => {
     client.close();
     await server.close();

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { longestLine } from '../../../../src/diagnostics/server-log/parse/around.ts';
 import { createEntryReader, readEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
+import { measureCpuSeconds } from '../../../cpu-time.ts';
 import { entriesOf, etcdLines, gistOf, iso, older, olderMessage, read, slow } from './entries.ts';
 
 const apply = `{"level":"warn","ts":"${iso}","caller":"txn/util.go:93","msg":"apply request took too long","took":"150ms","request":"put:<key:\\"/a b\\" > {x} ","detail":{"read_only":true},"size":12345}`;
@@ -158,18 +159,7 @@ test.each([
   ],
   ...['value:\\', '\x1b[', '> ', `${iso} `, '"hits":[{', '{\n', 'a\n', '"a"=>'],
 ])('no text takes long: %j again and again', (part) => {
-  const started = process.cpuUsage().user;
   const text = part.repeat((part.includes('\n') ? 5000 : 100_000) / part.length);
-  for (const before of [
-    '',
-    '{"',
-    '[',
-    older,
-    `${iso}\twarn\t`,
-    'Dec 22 07:19:19 cp-1 etcd[8]: ',
-    'log,a\n"',
-    'panic: ',
-  ])
-    read(before + text);
-  expect(process.cpuUsage().user - started).toBeLessThan(3_000_000);
+  const prefixes = ['', '{"', '[', older, `${iso}\twarn\t`, 'Dec 22 07:19:19 cp-1 etcd[8]: ', 'log,a\n"', 'panic: '];
+  expect(measureCpuSeconds(() => prefixes.map((prefix) => read(prefix + text)))).toBeLessThan(3);
 });
