@@ -61,7 +61,7 @@ test.each([
 
 test('nor in a recording', async () => {
   const file = join(directory, 'night.ndjson');
-  await runProgram(['record', file, '-d', '0.5', '--duration', '3s', ...flags()]);
+  await runProgram(['record', file, '-d', '0.5', '-n', '6', ...flags()]);
   clean(readFileSync(file, 'utf8'));
 });
 
