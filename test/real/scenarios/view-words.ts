@@ -23,7 +23,7 @@ export function hasResolved(view: ClusterView, check: CheckId, subject = 'cluste
 }
 
 /** The event log, newest first, as "KIND subject text". */
-export function eventLines(view: ClusterView): string[] {
+function eventLines(view: ClusterView): string[] {
   return view.events.map(({ kind, subjectName, text }) => [kind, subjectName, text].filter(Boolean).join(' '));
 }
 
