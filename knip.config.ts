@@ -7,7 +7,9 @@ const config: KnipConfig = ({ production }) => ({
     // The build puts these in place of parts of Ink.
     'src/ui/ink/{log-update,measure-text,output,squash-text-nodes,string-width,widest-line}.ts!',
     'scripts/*.{js,ts}!',
-    '.ci/*.mjs',
+    // vitest loads these by path.
+    'scripts/test/reporter.ts',
+    'test/setup/*.ts',
     // Tests start these as programs of their own.
     'test/lab/hold-cluster.ts',
     'test/terminal/broken-screen.ts',

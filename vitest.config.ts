@@ -1,112 +1,91 @@
-import { defineConfig } from 'vitest/config';
+import { join } from 'node:path';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { goReleases } from './test/lab/go-servers.ts';
+
+// scripts/test.ts groups these projects into suites. CONTRIBUTING.md says where a new test belongs.
+
+type Options = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const minute = 60_000;
 const slow = 'test/**/*.slow.test.{ts,tsx}';
-const scenarios = 'test/real/scenarios/*.test.ts';
-/** The quick tests need no Go, whichever release one of them names. */
+/** Folders whose tests compute and have no deadlines. All other tests are "live": they wait for servers and processes. */
+const unitFolders = 'test/{diagnostics,inspect,model,report,scripts,text,ui}';
+const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts'];
+/** The quick tests need no Go. They use etcd 3.5 in place of the releases that have to be built. */
 const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
 
-/**
- * `npm test` runs `fast` and then `real`, which starts etcd servers; `npm run test:all` runs `slow`: every file named *.slow.test.ts,
- * and the scenarios again, on other clusters; then `newest`: what `real` has, on the newest release of etcd; then `node`: what shows that
- * Node.js runs the program as the executable does.
- * `npm run test:bun` runs `bun` on Bun, which is in the executable: files, names, TLS, HTTP and gRPC are where the two may differ.
- */
-export default defineConfig({
-  test: {
-    allowOnly: false,
-    reporters: ['default', 'json'],
-    outputFile: { json: '.reports/vitest.json' },
-    projects: [
-      {
-        test: {
-          name: 'fast',
-          include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/real/**', slow],
-          // A process of its own for each file costs more than most files do: so each takes back what it changes (vi.mock cannot be).
-          isolate: false,
-          // One less than there are cores, unless it is said: on two cores that is half of them.
-          maxWorkers: '100%',
-          testTimeout: minute,
-          hookTimeout: minute,
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        test: {
-          name: 'real',
-          env: withoutGo,
-          include: ['test/real/**/*.test.{ts,tsx}'],
-          exclude: [slow],
-          provide: { scenarioClusters: 'first' },
-          testTimeout: 3 * minute,
-          hookTimeout: 3 * minute,
-          // They wait more than they work.
-          maxWorkers: 3,
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        test: {
-          name: 'slow',
-          include: [slow, scenarios],
-          provide: { scenarioClusters: 'others' },
-          testTimeout: 3 * minute,
-          hookTimeout: 3 * minute,
-          maxWorkers: 2,
-          sequence: { groupOrder: 2 },
-        },
-      },
-      {
-        test: {
-          name: 'newest',
-          include: ['test/real/**/*.test.{ts,tsx}'],
-          // What releases of etcdoc offered was written down on etcd 3.4.
-          exclude: [slow, 'test/real/released.test.ts'],
-          env: { ETCDOC_LAB_VERSION: '3.7' },
-          provide: { scenarioClusters: 'first' },
-          testTimeout: 3 * minute,
-          hookTimeout: 3 * minute,
-          maxWorkers: 3,
-          sequence: { groupOrder: 3 },
-        },
-      },
-      {
-        test: {
-          name: 'node',
-          include: [
-            'test/cli/program.test.ts',
-            'test/daemon/serve.test.ts',
-            'test/daemon/signals.test.ts',
-            'test/real/cli.test.ts',
-            'test/terminal/keys.slow.test.ts',
-            'test/terminal/terminal.slow.test.ts',
-          ],
-          env: { ETCDOC_TESTED_PROGRAM: 'node' },
-          testTimeout: 3 * minute,
-          hookTimeout: 3 * minute,
-          maxWorkers: 2,
-          sequence: { groupOrder: 4 },
-        },
-      },
-      {
-        test: {
-          name: 'bun',
-          env: withoutGo,
-          include: [
-            'test/{system,collector,actions}/**/*.test.ts',
-            'test/daemon/{http,log,outputs,peers}/**/*.test.ts',
-            'test/real/{collector-*,snapshot}.test.ts',
-          ],
-          exclude: [slow],
-          // Bun has no channel to a child process that vitest could use.
-          pool: 'threads',
-          testTimeout: 3 * minute,
-          hookTimeout: 3 * minute,
-          maxWorkers: 2,
-        },
-      },
-    ],
+process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.cache/node');
+
+const common: Options = {
+  // Starting a process and importing src/ costs more than most test files do. Files share a worker, so each one must
+  // undo its changes to global state.
+  isolate: false,
+  // Node.js imports the sources itself. Vite's module runner makes the model about a quarter slower.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: ['--import', join(import.meta.dirname, 'test/setup/load-tsx.ts'), '--max-semi-space-size=64'],
+  setupFiles: ['test/setup/each-file.ts'],
+  // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
+  testTimeout: 10 * minute,
+  hookTimeout: 10 * minute,
+};
+const unit: Options = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
+const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
+
+const projects: readonly Options[] = [
+  { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },
+  { ...unit, name: 'unit-slow', include: [`${unitFolders}/**/*.slow.test.{ts,tsx}`, 'test/*.slow.test.ts'] },
+  {
+    ...live,
+    name: 'live',
+    include: ['test/**/*.test.{ts,tsx}'],
+    exclude: [...unitFiles, slow],
+    env: withoutGo,
+    provide: { scenarioClusters: 'first' },
   },
-});
+  {
+    ...live,
+    name: 'live-slow',
+    include: [slow, 'test/real/scenarios/*.test.ts'],
+    exclude: unitFiles,
+    provide: { scenarioClusters: 'others' },
+  },
+  {
+    ...live,
+    name: 'newest',
+    include: ['test/real/**/*.test.{ts,tsx}'],
+    // The releases of etcdoc were recorded on etcd 3.4.
+    exclude: [slow, 'test/real/released.test.ts'],
+    env: { ETCDOC_LAB_VERSION: '3.7' },
+    provide: { scenarioClusters: 'first' },
+  },
+  {
+    ...live,
+    name: 'node',
+    include: [
+      'test/cli/program.test.ts',
+      'test/daemon/serve.test.ts',
+      'test/daemon/signals.test.ts',
+      'test/real/cli.test.ts',
+      'test/terminal/keys.slow.test.ts',
+      'test/terminal/terminal.slow.test.ts',
+    ],
+    env: { ETCDOC_TESTED_PROGRAM: 'node' },
+  },
+  {
+    ...live,
+    name: 'bun',
+    include: [
+      'test/{system,collector,actions}/**/*.test.ts',
+      'test/daemon/{http,log,outputs,peers}/**/*.test.ts',
+      'test/real/{collector-*,snapshot}.test.ts',
+    ],
+    exclude: [slow],
+    env: withoutGo,
+    // Bun has no IPC channel that vitest could use for child processes.
+    pool: 'threads',
+    experimental: {},
+    execArgv: [],
+  },
+];
+
+export default defineConfig({ test: { allowOnly: false, projects: projects.map((test) => ({ test })) } });

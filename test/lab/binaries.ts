@@ -3,6 +3,7 @@ import { access, constants, stat } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unpackFromSuite } from './apt.ts';
+import { resolveCachePath } from './cache.ts';
 import { buildServers, type GoRelease, goReleases, pinnedVersion } from './go-servers.ts';
 import { withLock } from './lock.ts';
 
@@ -125,8 +126,7 @@ export const isBuilt = (version: EtcdVersion): version is GoRelease =>
 const isRelease = (binary: EtcdBinary, version: EtcdVersion): boolean => `${binary.version}.`.startsWith(`${version}.`);
 
 /** Where a release lies that was fetched: one that is built has its whole version in the name, so that a newer one is built anew. */
-const rootOf = (version: EtcdVersion): string =>
-  join(cacheDirectory(), isBuilt(version) ? pinnedVersion(version) : version);
+const rootOf = (version: EtcdVersion): string => resolveCachePath(isBuilt(version) ? pinnedVersion(version) : version);
 
 async function etcdPath(named: string): Promise<string> {
   const directory = await stat(named).then(
@@ -134,11 +134,6 @@ async function etcdPath(named: string): Promise<string> {
     () => false,
   );
   return directory ? join(named, 'etcd') : named;
-}
-
-function cacheDirectory(): string {
-  const named = process.env.ETCDOC_LAB_CACHE;
-  return named !== undefined && named !== '' ? named : join(import.meta.dirname, '../../.cache/etcd');
 }
 
 function firstLine(error: unknown): string {

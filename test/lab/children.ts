@@ -17,7 +17,9 @@ export function startChild(
   const log = openSync(logFile, 'a');
   const guarded = setpriv === undefined ? [command, ...args] : [setpriv, '--pdeathsig', 'KILL', command, ...args];
   const [program = command, ...rest] = guarded;
-  const child = spawn(program, rest, { detached: true, stdio: ['ignore', log, log], env: plainEnvironment() });
+  // Dozens of Go servers share the cores. With more threads each one spends its time spinning.
+  const env = { GOMAXPROCS: '1', ...plainEnvironment() };
+  const child = spawn(program, rest, { detached: true, stdio: ['ignore', log, log], env });
   closeSync(log);
   // A failed spawn shows as a child that has exited; its reader looks at the exit code.
   child.once('error', () => children.delete(child));

@@ -27,7 +27,10 @@ export async function buildServers(release: GoRelease, target: string): Promise<
   await rm(work, { recursive: true, force: true });
   try {
     await mkdir(programs, { recursive: true });
-    await run('go', ['build', '-o', `${programs}/`, 'tool'], { cwd: folderOf(release), maxBuffer: 2 ** 24 });
+    // Debug information and the compiler's garbage collection are a large part of the build time.
+    const flags = ['-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+    const options = { cwd: folderOf(release), env: { ...process.env, GOGC: '800' }, maxBuffer: 2 ** 24 };
+    await run('go', ['build', ...flags, '-o', `${programs}/`, 'tool'], options);
     await rename(join(programs, 'server'), join(programs, 'etcd'));
     await rm(target, { recursive: true, force: true });
     await rename(work, target);

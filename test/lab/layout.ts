@@ -43,6 +43,8 @@ export function flagsOf(options: ClusterOptions, urls: MemberUrls, pki: string |
   const flags = [
     '--logger=zap',
     '--log-outputs=stderr',
+    // The lowest cost: at the default, each login takes a tenth of a second of CPU time.
+    '--bcrypt-cost=4',
     `--initial-cluster-token=${token}`,
     `--heartbeat-interval=${options.heartbeatMs ?? 100}`,
     `--election-timeout=${options.electionMs ?? 1000}`,

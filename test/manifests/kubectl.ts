@@ -1,13 +1,13 @@
 import { execFile } from 'node:child_process';
-import { mkdir, rm, stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { unpackFromSuite } from '../lab/apt.ts';
-import { sleep } from '../lab/wait.ts';
+import { resolveCachePath } from '../lab/cache.ts';
+import { withLock } from '../lab/lock.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '../..');
-const fetched = join(root, '.cache/kubectl');
+const fetched = resolveCachePath('kubectl');
 
 /** What `kubectl kustomize` makes of a directory of the checkout, as YAML. Asks no cluster. */
 export async function kustomize(directory: string): Promise<string> {
@@ -28,26 +28,11 @@ let found: Promise<string> | undefined;
 async function findKubectl(): Promise<string> {
   const here = [process.env.KUBECTL_BIN || 'kubectl', join(fetched, 'usr/bin/kubectl')];
   for (const candidate of here) if (await isNewEnough(candidate)) return candidate;
-  const lock = `${fetched}.lock`;
-  for (;;) {
-    await mkdir(dirname(lock), { recursive: true });
-    const taken = await mkdir(lock).then(
-      () => true,
-      () => false,
-    );
-    if (taken) break;
-    const held = await stat(lock).catch(() => undefined);
-    if (held !== undefined && Date.now() - held.mtimeMs > 180_000) await rm(lock, { recursive: true, force: true });
-    await sleep(200);
-  }
-  try {
-    const candidate = join(fetched, 'usr/bin/kubectl');
-    if (await isNewEnough(candidate)) return candidate;
-    await unpackFromSuite('trixie', ['kubectl/trixie'], fetched);
-    if (await isNewEnough(candidate)) return candidate;
-  } finally {
-    await rm(lock, { recursive: true, force: true });
-  }
+  const unpacked = join(fetched, 'usr/bin/kubectl');
+  await withLock(`${fetched}.lock`, async () => {
+    if (!(await isNewEnough(unpacked))) await unpackFromSuite('trixie', ['kubectl/trixie'], fetched);
+  });
+  if (await isNewEnough(unpacked)) return unpacked;
   throw new Error('no kubectl 1.21 or newer here and none from apt; set KUBECTL_BIN to its path');
 }
 

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { resolveCachePath } from '../lab/cache.ts';
 import { endChild, hasExited, removeDirectory, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { freePort } from '../lab/ports.ts';
@@ -10,8 +11,8 @@ import { eventually } from '../lab/wait.ts';
 import { kubectlFile } from '../manifests/kubectl.ts';
 
 const run = promisify(execFile);
-const cache = join(import.meta.dirname, '../../.cache');
-const program = join(cache, 'kube-apiserver-1.34');
+const program = resolveCachePath('kube-apiserver-1.34');
+const cache = dirname(program);
 
 /** An API server of Kubernetes on an etcd of its own: it takes and keeps objects, and nothing is run for them. */
 export type ApiServer = {

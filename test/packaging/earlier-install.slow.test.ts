@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { formats, pack } from '../../scripts/package/formats.ts';
 import { type CopiedHost, copyHost } from '../real/packaging/copied-host.ts';
-import { isolationRefused, tellWhereRefused } from '../real/packaging/isolation.ts';
+import { isolationRefused } from '../real/packaging/isolation.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-earlier-'));
 let host: CopiedHost;
@@ -18,7 +18,6 @@ afterEach(async () => {
 });
 
 const onHost = test.skipIf(isolationRefused !== undefined);
-tellWhereRefused('the installation of packages over an earlier one');
 
 const shell = (command: string) => host.shell(command);
 

@@ -50,10 +50,6 @@ describe.skipIf(missing !== undefined)('kubectl apply over an earlier release', 
   });
 });
 
-test.runIf(missing !== undefined)(`the upgrade of manifests is not tried here: ${missing}`, () => {
-  expect(missing).not.toBe('');
-});
-
 type Stored = { readonly metadata: { annotations?: Record<string, string> } & Record<string, unknown> };
 
 /** The objects as the server keeps them, without what it counts and dates. */

@@ -5,12 +5,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { removeAtExit } from '../lab/children.ts';
 import { freePort } from '../lab/ports.ts';
 import { eventually } from '../lab/wait.ts';
-import { isolationRefused, tellWhereRefused } from './packaging/isolation.ts';
+import { isolationRefused } from './packaging/isolation.ts';
 import { bootHost, type SystemdHost } from './packaging/systemd-host.ts';
 
 // The etcd of Debian as a service of a real systemd, and what a real journal keeps of its ends.
-
-tellWhereRefused('the journal');
 
 describe.skipIf(isolationRefused !== undefined)('the journal', () => {
   let host: SystemdHost;

@@ -1,11 +1,6 @@
-import { afterEach } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { type Listener, type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
 import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
-
-const open: Listener[] = [];
-afterEach(async () => {
-  await Promise.all(open.splice(0).map((listener) => listener.close(0)));
-});
 
 /** A listener on a port that the system chooses, closed after the test. */
 export async function listenerFor(
@@ -22,7 +17,7 @@ export async function listenerFor(
       memberPage,
     },
   );
-  open.push(listener);
+  onTestFinished(async () => void (await listener.close(0)));
   const { port } = listener.address;
   return { ...listener, port, url: `http${options.tls ? 's' : ''}://127.0.0.1:${port}` };
 }

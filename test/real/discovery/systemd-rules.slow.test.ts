@@ -8,10 +8,8 @@ import { readUnit } from '../../../src/collector/discovery/systemd/read-unit.ts'
 import { write } from '../../collector/discovery/lay-out.ts';
 import { writtenUnit } from '../../collector/discovery/systemd/written-units.ts';
 import { removeAtExit } from '../../lab/children.ts';
-import { isolationRefused, tellWhereRefused } from '../packaging/isolation.ts';
+import { isolationRefused } from '../packaging/isolation.ts';
 import { bootHost } from '../packaging/systemd-host.ts';
-
-tellWhereRefused('the rules of systemd');
 
 /** Prints its arguments, then its variables A and B; each ends with a byte that no unit has. */
 const program = '/run/show-words';

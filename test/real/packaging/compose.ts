@@ -1,6 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unpackFromSuite } from '../../lab/apt.ts';
+import { resolveCachePath } from '../../lab/cache.ts';
 import { endChild, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import type { LocalImage } from './local-image.ts';
@@ -12,7 +13,7 @@ export type Compose = {
   readonly stop: () => Promise<void>;
 };
 
-const unpacked = join(import.meta.dirname, '../../../.cache/compose');
+const unpacked = resolveCachePath('compose');
 const project = join(import.meta.dirname, '../../../docker-compose.yml');
 
 /** Starts the engine on a socket beside the image's store. */

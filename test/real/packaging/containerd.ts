@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { unpackFromSuite } from '../../lab/apt.ts';
+import { resolveCachePath } from '../../lab/cache.ts';
 import { endChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runToEnd } from './run-to-end.ts';
@@ -13,7 +14,7 @@ export type Containerd = {
   readonly stop: () => Promise<void>;
 };
 
-const unpacked = join(import.meta.dirname, '../../../.cache/containerd');
+const unpacked = resolveCachePath('containerd');
 
 /** Starts it with directories and a socket of its own. */
 export async function startContainerd(): Promise<Containerd> {

@@ -9,7 +9,7 @@ import { eventually } from '../../lab/wait.ts';
 import { startFromConfigFiles } from '../discovery/config-file-cluster.ts';
 import { startCompose } from './compose.ts';
 import { startContainerd } from './containerd.ts';
-import { isolationRefused, tellWhereRefused } from './isolation.ts';
+import { isolationRefused } from './isolation.ts';
 import { buildImage, type LocalImage } from './local-image.ts';
 import { runToEnd } from './run-to-end.ts';
 
@@ -39,7 +39,6 @@ async function healthAt(port: number): Promise<string> {
   return ((await answer.json()) as { status: string }).status;
 }
 
-tellWhereRefused('the image');
 describe.skipIf(isolationRefused !== undefined)('the image', () => {
   test('says who it is and how it is run', async () => {
     const { stdout } = await podman('image', 'inspect', image.name);

@@ -8,7 +8,7 @@ import { version } from '../../../src/cli/process/version.ts';
 import { programFile } from '../../cli/program.ts';
 import { openTerminal } from '../../terminal/terminal.ts';
 import { type CopiedHost, copyHost } from './copied-host.ts';
-import { isolationRefused, tellWhereRefused } from './isolation.ts';
+import { isolationRefused } from './isolation.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-packages-'));
 let host: CopiedHost;
@@ -32,7 +32,6 @@ afterAll(async () => {
 });
 
 const onHost = test.skipIf(isolationRefused !== undefined);
-tellWhereRefused('the installation of the packages');
 
 const shell = (command: string) => host.shell(command);
 

@@ -7,12 +7,13 @@ import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { unpackFromSuite } from '../../lab/apt.ts';
+import { resolveCachePath } from '../../lab/cache.ts';
 import { createAuthority, serverCertificate, writePem } from '../../lab/certificates.ts';
 import { endChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
 import { freePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
 
-const unpacked = join(import.meta.dirname, '../../../.cache/docker-registry');
+const unpacked = resolveCachePath('docker-registry');
 const accept = 'application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.list.v2+json';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-push-'));
 const authority = await createAuthority();

@@ -5,7 +5,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { freePort } from '../../lab/ports.ts';
 import { eventually } from '../../lab/wait.ts';
-import { isolationRefused, tellWhereRefused } from './isolation.ts';
+import { isolationRefused } from './isolation.ts';
 import { bootHost, type SystemdHost } from './systemd-host.ts';
 
 let cluster: LabCluster;
@@ -40,7 +40,6 @@ async function property(name: string): Promise<string> {
 }
 
 const onHost = test.skipIf(isolationRefused !== undefined);
-tellWhereRefused('the systemd unit');
 
 onHost('under systemd the daemon serves with a key that only root may read, and may do nothing else', async () => {
   const started = await host.run('systemctl', 'start', 'etcdoc.service', 'etcdoc-certificates.path');

@@ -1,0 +1,35 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Reporter, TestModule } from 'vitest/node';
+import { type FileResult, formatCost } from './summary.ts';
+
+/** Prints a line per finished test file, and writes all results to the path in ETCDOC_TEST_REPORT. */
+export default class FileResultReporter implements Reporter {
+  onTestModuleEnd(module: TestModule): void {
+    console.log(`${module.state().padEnd(7)} ${formatCost(toFileResult(module))}`);
+  }
+
+  onTestRunEnd(modules: readonly TestModule[]): void {
+    const path = process.env.ETCDOC_TEST_REPORT;
+    if (path === undefined) return;
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, JSON.stringify(modules.map(toFileResult)));
+  }
+}
+
+function toFileResult(module: TestModule): FileResult {
+  const listTests = (state: 'passed' | 'failed' | 'skipped') =>
+    Array.from(module.children.allTests(state), ({ fullName }) => fullName);
+  const failed = listTests('failed');
+  // A file can also fail while it loads or in a hook.
+  if (module.state() === 'failed' && failed.length === 0) failed.push('(outside a test)');
+  return {
+    project: module.project.name,
+    file: module.relativeModuleId,
+    seconds: module.diagnostic().duration / 1000,
+    cpuSeconds: module.meta().cpuSeconds ?? 0,
+    passed: listTests('passed').length,
+    failed,
+    skipped: listTests('skipped'),
+  };
+}

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { type FileResult, summarize } from '../../scripts/test/summary.ts';
+
+const result = (changes: Partial<FileResult> = {}): FileResult => ({
+  ...{ project: 'live', file: 'test/a.test.ts', seconds: 1, cpuSeconds: 1, passed: 2, failed: [], skipped: [] },
+  ...changes,
+});
+const listedSkip = { project: 'bun', file: 'test/host-names.test.ts', skipped: ['without netlink, as in a sandbox'] };
+
+test.each([
+  ['all tests pass', true, [result(), result()], true, '4 passed, 0 failed, 0 skipped'],
+  ['a test fails', false, [result({ failed: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
+  ['no test ran', false, [], false, '0 passed, 0 failed, 0 skipped'],
+  ['a test is skipped outside CI', false, [result({ skipped: ['one'] })], true, '2 passed, 0 failed, 1 skipped'],
+  ['CI has an unlisted skip', true, [result({ skipped: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
+  ['CI has a listed skip', true, [result(listedSkip)], true, '2 passed, 0 failed, 1 skipped'],
+  [
+    'CI skips it in another project',
+    true,
+    [result({ ...listedSkip, project: 'live' })],
+    false,
+    '2 passed, 1 failed, 0 skipped',
+  ],
+])('%s', (_, isCi, results, isGreen, totals) => {
+  const summary = summarize(results, { isCi });
+  expect({ isGreen: summary.isGreen, totals: summary.lines.at(-1) }).toEqual({ isGreen, totals });
+});
