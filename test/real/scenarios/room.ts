@@ -23,6 +23,6 @@ export const roomForTheMachine: Thresholds = {
     backendCommitP99: { warning: 0.128, critical: 5 },
     peerRttP99: { warning: 1, critical: 5 },
   },
-  // A busy machine causes elections of its own.
-  checks: { 'leader-changes': never },
+  // A busy machine causes elections of its own, and their findings last for minutes.
+  checks: { 'leader-changes': never, 'leader-lost': false },
 };
