@@ -1,11 +1,146 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { canDrain, drainExitCode } from '../../../src/model/maintenance/can-drain.ts';
+import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
-import { idOf } from '../samples.ts';
-import { buildSample, buildView, fiveMembers, listDrainable } from './member-states.ts';
+import { beginning, idOf, type MemberPlan, pageAfter } from '../samples.ts';
+import {
+  alarmErrors,
+  buildSample,
+  buildSamples,
+  buildView,
+  type Cluster,
+  fiveMembers,
+  listDrainable,
+  type MemberState,
+} from './member-states.ts';
 
 const findDrain = (view: ClusterView, name: string) => canDrain(view).find(({ memberId }) => memberId === idOf(name));
+
+describe('the answer for a healthy follower of three, and whether waiting helps', () => {
+  test.each<[MemberState, string, boolean]>([
+    ['healthy', 'yes', true],
+    ['cordoned', 'wait', true],
+    ['nodeNotReady', 'wait', true],
+    ['rebooting', 'wait', true],
+    ['justStarted', 'wait', true],
+    ['slow', 'no', true],
+    ['lagging', 'no', true],
+    ['stalled', 'no', true],
+    ['crashed', 'no', true],
+    ['hung', 'no', true],
+    ['down', 'no', false],
+    ['neverStarted', 'no', false],
+    ['accessDenied', 'no', false],
+    ['learner', 'no', false],
+    ['noAddress', 'unknown', false],
+  ])('when the other follower is %s: %s, %s', (state, answer, passes) => {
+    expect(findDrain(buildView({ c: state }), 'b')).toMatchObject({ answer, passes });
+  });
+});
+
+const stateOfAll = (state: Cluster[string]): Cluster => ({ a: state, b: state, c: state });
+const statusDenied =
+  (isLeader: number) =>
+  (seconds: number): MemberPlan => ({
+    status: false,
+    error: 'auth',
+    page: pageAfter(seconds, {
+      etcd_server_is_leader: isLeader,
+      etcd_server_proposals_committed_total: 1000 + seconds,
+    }),
+  });
+const leaderless: MemberPlan = { status: { leaderId: undefined } };
+
+test.each<[string, Cluster, string, string]>([
+  ['a member whose own node is not ready', { b: 'nodeNotReady' }, 'b', 'yes'],
+  [
+    'a voter while the node of a learner is not ready',
+    { d: () => ({ learner: true, node: { ready: false } }) },
+    'b',
+    'yes',
+  ],
+  ['a learner while no voter can be spared', { c: 'down', d: 'learner' }, 'd', 'yes'],
+  ['a member that never started', { c: 'slow', d: 'neverStarted', e: 'healthy' }, 'd', 'yes'],
+  ['a member that is down while a node is cordoned', { b: 'cordoned', c: 'down' }, 'c', 'yes'],
+  ['a member that is down while another is slow', { b: 'slow', c: 'down' }, 'c', 'no'],
+  ['one of five while another is down', { ...fiveMembers, c: 'down' }, 'b', 'yes'],
+  ['one of five while another is rebooting', { ...fiveMembers, c: 'rebooting' }, 'b', 'wait'],
+  ['one of five while another has no address', { ...fiveMembers, c: 'noAddress' }, 'b', 'unknown'],
+  [
+    'a voter while a learner has no address',
+    { d: () => ({ learner: true, status: false, page: false, error: 'address' }) },
+    'b',
+    'yes',
+  ],
+  [
+    'a voter that leaves too few, even with one that has no address',
+    { ...fiveMembers, c: 'noAddress', d: 'down', e: 'slow' },
+    'b',
+    'no',
+  ],
+  ['a voter that has no address', { b: 'noAddress', c: 'slow' }, 'b', 'unknown'],
+  ['a voter while another follows a different leader', { c: () => ({ status: { leaderId: idOf('b') } }) }, 'b', 'no'],
+  [
+    'a voter while another is in an old term and cordoned',
+    { c: (seconds) => ({ status: { term: 1n }, node: { cordoned: seconds > 0 } }) },
+    'b',
+    'no',
+  ],
+  ['a voter during an election', stateOfAll((seconds) => (seconds < 8 ? {} : leaderless)), 'b', 'unknown'],
+  ['a voter while the alarms cannot be read', { ...stateOfAll(statusDenied(0)), a: statusDenied(1) }, 'b', 'unknown'],
+  [
+    'a learner while no member is reachable',
+    { ...stateOfAll('down'), d: () => ({ learner: true, status: false, page: false }) },
+    'd',
+    'unknown',
+  ],
+])('the answer for %s', (_, cluster, name, answer) => {
+  expect(findDrain(buildView(cluster), name)?.answer).toBe(answer);
+});
+
+test('there is no yes from stale samples', () => {
+  const view = buildView({});
+  expect(listDrainable({ ...view, freshness: { ...view.freshness, state: 'stale' } })).toEqual([]);
+});
+
+test('there is no yes until the node of every other voter has been read', () => {
+  const samples = buildSamples({}).map((sample) => ({
+    ...sample,
+    members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodePending: true } : one)),
+  }));
+  expect(listDrainable(viewOf(samples))).toEqual(['c']);
+});
+
+test('the lock outlasts a restart until the member has rejoined and caught up', () => {
+  const answerAfterRestart = (status: MemberPlan['status'] & object) => {
+    const c = (seconds: number) => ({
+      status,
+      page: pageAfter(seconds, { process_start_time_seconds: beginning / 1000 }),
+    });
+    const reservation = { action: 'drain-ready', by: 'cp-3', since: beginning - 10_000, memberId: idOf('c') };
+    const samples = buildSamples({ ...fiveMembers, c }).map((sample) => ({ ...sample, reservation }));
+    return findDrain(viewOf(samples), 'b')?.answer;
+  };
+  expect(answerAfterRestart({})).toBe('yes');
+  expect(answerAfterRestart({ leaderId: undefined })).toBe('no');
+  expect(answerAfterRestart({ appliedIndex: 1n })).toBe('no');
+});
+
+test('the exit code is that of the worst answer', () => {
+  const exitCode = (cluster: Cluster) => drainExitCode(canDrain(buildView(cluster)), true);
+  expect(exitCode({ c: 'slow' })).toBe(1);
+  expect(exitCode({ c: 'noAddress', d: 'learner' })).toBe(3);
+});
+
+test('the summary names only the members that are safe to take down', () => {
+  const listNamed = (cluster: Cluster) =>
+    whoMayGo(buildView(cluster))
+      .split(':')[0]
+      ?.match(/\b[a-e]\b/g) ?? [];
+  expect(listNamed({ c: 'slow' })).toEqual(['c']);
+  expect(listNamed({ b: 'cordoned' })).toEqual(['b']);
+});
 
 describe('no member is safe to take down', () => {
   test.each(['sendingSnapshot', 'receivingSnapshot', 'defragmenting'] as const)(
@@ -15,6 +150,11 @@ describe('no member is safe to take down', () => {
       for (const name of ['a', 'b']) expect(findDrain(view, name)).toMatchObject({ answer: 'no', passes: true });
     },
   );
+
+  test.each(['NOSPACE', 'CORRUPT'] as const)('during a %s alarm, and waiting does not help', (type) => {
+    const view = buildView({ ...fiveMembers, c: () => ({ status: { errors: alarmErrors('c', type) } }) });
+    expect(canDrain(view)).toMatchObject(view.members.map(() => ({ answer: 'no', passes: false })));
+  });
 
   test('while the leader keeps changing', () => {
     const afterElections = (count: number) =>

@@ -1,17 +1,19 @@
 import { expect, test } from 'vitest';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { viewOf } from '../causes/views.ts';
-import { hourUntil } from '../maintenance/hour.ts';
+import { type Course, hourUntil, wallAt } from '../maintenance/hour.ts';
 import { alarmErrors } from '../maintenance/member-states.ts';
-import { type MemberPlan, memberOf, pageAfter } from '../samples.ts';
+import { type MemberPlan, memberOf, writesOf } from '../samples.ts';
+
+const threeReboots = {
+  b: { cordoned: 2, down: 4, back: 6, uncordoned: 8 },
+  a: { cordoned: 10, down: 12, back: 14, uncordoned: 16 },
+  c: { cordoned: 18, down: 20, back: 22 },
+};
 
 /** The diagnosis when the last node is back but still cordoned, with the members that change in the last sample. */
 function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
-  const samples = hourUntil(24, {
-    b: { cordoned: 2, down: 4, back: 6, uncordoned: 8 },
-    a: { cordoned: 10, down: 12, back: 14, uncordoned: 16 },
-    c: { cordoned: 18, down: 20, back: 22 },
-  });
+  const samples = hourUntil(24, threeReboots);
   const changed = samples.slice(-1).map((sample) => ({
     ...sample,
     members: sample.members.map((member) => {
@@ -25,7 +27,7 @@ function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
   return [badge.word, goOn?.word];
 }
 
-const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] }, page: pageAfter(24) };
+const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
 
 test.each<[string, Record<string, MemberPlan>, string, string]>([
   ['all is well', {}, 'MAINTENANCE', 'GO'],
@@ -35,4 +37,28 @@ test.each<[string, Record<string, MemberPlan>, string, string]>([
   ['one more failure would lose quorum', { b: leaderless }, 'AT RISK', 'STOP'],
 ])('the last step of a maintenance when %s', (_, changes, badge, word) => {
   expect(diagnoseLastStep(changes)).toEqual([badge, word]);
+});
+
+test.each<[string, Course['node'] & object, string]>([
+  ['pods are left and none was evicted', () => ({ podsLeft: 3 }), 'WAIT'],
+  ['pods are left long after the last eviction', () => ({ podsLeft: 3, evictedAt: wallAt(2) }), 'WAIT'],
+  ['pods are being evicted and their number is unknown', (seconds) => ({ evictedAt: wallAt(seconds) }), 'WAIT'],
+  ['no pod is left', () => ({ podsLeft: 0, evictedAt: wallAt(2) }), 'GO'],
+])('the reboot of a cordoned node when %s', (_, node, word) => {
+  expect(diagnosisOf(viewOf(hourUntil(20, { b: { cordoned: 2, node } }))).goOn?.word).toBe(word);
+});
+
+test('the reboot waits right after a cordon, while evictions may still show in the WAL', () => {
+  const samples = hourUntil(6, { b: { cordoned: 4 } }).map((sample) => ({ ...sample, writes: writesOf([]) }));
+  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('WAIT');
+});
+
+test('the last node is not uncordoned before it is ready', () => {
+  const samples = hourUntil(24, { ...threeReboots, c: { ...threeReboots.c, node: (at) => ({ ready: at < 22 }) } });
+  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('WAIT');
+});
+
+test('the maintenance stops when the next member is down, although five members tolerate that', () => {
+  const samples = hourUntil(16, { b: threeReboots.b, c: { down: 12 }, d: {}, e: {} });
+  expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('STOP');
 });
