@@ -1,0 +1,176 @@
+import { describe, expect, test, vi } from 'vitest';
+import { planBack, planDrainReady, planRelease } from '../../../../src/model/actions/drain-ready.ts';
+import { peersPage } from '../../causes/views.ts';
+import { beginning, idOf, pageAfter } from '../../samples.ts';
+import { alarmErrors, type Cluster, fiveMembers } from '../member-states.ts';
+import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
+
+const drainReady = (name: string, timeoutSeconds = 60) =>
+  planFor(name, (member, view) => planDrainReady(view, member, timeoutSeconds));
+
+const restartedAt =
+  (start: number): Cluster[string] =>
+  (seconds) => ({ page: pageAfter(seconds - start, { process_start_time_seconds: beginning / 1000 + start }) });
+
+describe('drain-ready', () => {
+  test('keeps the lock for the member for 20 minutes after its yes', async () => {
+    const cluster = startFakeCluster();
+    expect(await runAction(drainReady('b'))).toMatchObject({ how: 'done' });
+    expect(cluster.changes).toEqual([]);
+    await finish(sleep(19 * 60));
+    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+    await finish(sleep(2 * 60));
+    expect(cluster.lock.holder()).toBeUndefined();
+  });
+
+  test.each([
+    ['different members', 'c', ['done', 'stopped']],
+    ['the same member', 'b', ['done', 'done']],
+  ])('two runs at the same moment for %s', async (_, second, expected) => {
+    const cluster = startFakeCluster();
+    cluster.hooks.grantLease = () => sleep(1);
+    const results = await finish(Promise.all(['b', second].map((name) => startAction(drainReady(name, 20)))));
+    expect(results.map(({ how }) => how)).toEqual(expected);
+    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+  });
+
+  test('takes over the lock for another member only after that member has restarted', async () => {
+    const cluster = startFakeCluster(fiveMembers);
+    cluster.lock.giveToOther(1200, 'c');
+    expect(await runAction(drainReady('b', 5))).toMatchObject({ how: 'stopped' });
+    cluster.set({ c: restartedAt(cluster.now()) });
+    expect(await runAction(drainReady('b', 5))).toMatchObject({ how: 'done' });
+    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('b') });
+  });
+
+  test('moves the leader away before its yes', async () => {
+    const cluster = startFakeCluster({ b: 'fragmented' });
+    expect(await runAction(drainReady('a'))).toMatchObject({ how: 'done' });
+    expect(cluster.changes).toEqual(['move-leader c']);
+    expect(cluster.lock.holder()).toMatchObject({ memberId: idOf('a') });
+  });
+
+  test('watches the other voters for a few seconds before it moves the leader', async () => {
+    const cluster = startFakeCluster();
+    const disconnect = () => cluster.set({ b: (seconds) => ({ page: peersPage(seconds, { c: 0 }) }) });
+    cluster.hooks.passEntry = () => cluster.after(8, disconnect);
+    expect(await runAction(drainReady('a', 15))).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect(cluster.changes).toEqual([]);
+  });
+
+  test('gives no yes to a leader that does not hand over', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.moveLeader = failWithTimeout;
+    expect(await runAction(drainReady('a'))).toMatchObject({ how: 'failed' });
+    expect(cluster.lock.holder()).toBeUndefined();
+  });
+
+  test('gives no yes to a member that has become the leader meanwhile', async () => {
+    const cluster = startFakeCluster();
+    const onPlanned = () => Object.assign(cluster, { leader: 'b', term: 3n });
+    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ outcomes: [{ how: 'failed' }] });
+  });
+
+  test('waits until the other voters have run for a minute', async () => {
+    const cluster = startFakeCluster({ c: restartedAt(0) });
+    cluster.pollSeconds = 4;
+    expect(await runAction(drainReady('b', 120))).toMatchObject({ how: 'done' });
+    expect(cluster.now()).toBeGreaterThan(60);
+  });
+
+  test.each(['a', 'b'])('times out for %s while another voter lags, and releases the lock', async (name) => {
+    const cluster = startFakeCluster({ c: 'lagging' });
+    cluster.pollSeconds = 3;
+    expect(await runAction(drainReady(name, 20))).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    expect([cluster.changes, cluster.lock.holder()]).toEqual([[], undefined]);
+  });
+
+  test('fails before the timeout when waiting cannot help', async () => {
+    const cluster = startFakeCluster();
+    const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
+    expect(await runAction(drainReady('b', 120), { onPlanned })).toMatchObject({ how: 'failed' });
+    expect(cluster.now()).toBeLessThan(60);
+  });
+
+  test('outwaits an alarm that is cleared within a few seconds', async () => {
+    const cluster = startFakeCluster();
+    const onPlanned = () => Object.assign(cluster, { alarms: alarmErrors('c', 'NOSPACE') });
+    cluster.after(14, () => Object.assign(cluster, { alarms: [] }));
+    expect(await runAction(drainReady('b'), { onPlanned })).toMatchObject({ how: 'done' });
+  });
+
+  test('releases the lock when it is cancelled', async () => {
+    const cluster = startFakeCluster({ c: 'lagging' });
+    const user = new AbortController();
+    cluster.after(10, () => user.abort());
+    expect(await runAction(drainReady('b'), { signal: user.signal })).toMatchObject({ how: 'cancelled' });
+    expect(cluster.now()).toBeLessThan(30);
+    expect(cluster.lock.holder()).toBeUndefined();
+  });
+
+  test.each([
+    ['healthy', 'done'],
+    ['stalled', 'failed'],
+  ] as const)('writes to an idle cluster to find out that a voter is %s', async (state, how) => {
+    startFakeCluster({ c: state }).idleIndex = 1000n;
+    expect(await runAction(drainReady('b', 10))).toMatchObject({ how });
+  });
+
+  test('writes to an idle cluster again after a long wait', async () => {
+    const cluster = startFakeCluster({ c: restartedAt(0) });
+    const writtenAt: number[] = [];
+    Object.assign(cluster, { idleIndex: 1000n, pollSeconds: 3 });
+    cluster.hooks.passEntry = () => writtenAt.push(cluster.now());
+    // Two entries early on are enough for a yes until they are a minute old.
+    cluster.after(25, () => Object.assign(cluster, { idleIndex: 1010n }));
+    expect(await runAction(drainReady('b', 120))).toMatchObject({ how: 'done' });
+    expect(writtenAt.filter((seconds) => seconds >= 60)).toHaveLength(2);
+  });
+});
+
+describe('waiting for a member to come back', () => {
+  const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planBack(member, timeoutSeconds));
+
+  test('holds the lock until the member has restarted and caught up', async () => {
+    const cluster = startFakeCluster();
+    const restarted = (seconds: number) =>
+      pageAfter(seconds - 12, { process_start_time_seconds: beginning / 1000 + 12 });
+    const whileCatchingUp = vi.fn(() => cluster.lock.holder()?.memberId);
+    cluster.after(8, () => cluster.set({ b: 'down' }));
+    cluster.after(12, () =>
+      cluster.set({ b: (seconds) => ({ page: restarted(seconds), status: { appliedIndex: 1n } }) }),
+    );
+    cluster.after(20, whileCatchingUp);
+    cluster.after(20, () => cluster.set({ b: restartedAt(12) }));
+    expect(await runAction(waitForB(60))).toMatchObject({ how: 'done' });
+    expect(whileCatchingUp).toHaveReturnedWith(idOf('b'));
+    expect(cluster.lock.holder()).toBeUndefined();
+  });
+
+  test.each([
+    ['never goes down', 'healthy', 3600],
+    ['stays down', 'down', 400],
+  ] as const)('fails when the member %s', async (_, state, timeoutSeconds) => {
+    const cluster = startFakeCluster({ b: state });
+    cluster.pollSeconds = 60;
+    expect(await runAction(waitForB(timeoutSeconds))).toMatchObject({ how: 'failed' });
+    expect(cluster.now()).toBeLessThan(1200);
+  });
+
+  test('does not wait for the lock of another action, and leaves it alone', async () => {
+    const cluster = startFakeCluster();
+    cluster.lock.giveToOther(600);
+    cluster.after(8, () => cluster.set({ b: restartedAt(8) }));
+    expect(await runAction(waitForB(60))).toMatchObject({ how: 'done' });
+    expect(cluster.lock.holder()?.by).toBe('other');
+  });
+});
+
+test('--release ends the lock for the named member only', async () => {
+  const cluster = startFakeCluster();
+  cluster.lock.giveToOther(1200, 'c');
+  await runAction(planFor('b', planRelease));
+  expect(cluster.lock.holder()).toBeDefined();
+  await runAction(planFor('c', planRelease));
+  expect(cluster.lock.holder()).toBeUndefined();
+});

@@ -1,0 +1,239 @@
+import { syncBuiltinESMExports } from 'node:module';
+import timers from 'node:timers/promises';
+import { onTestFinished, vi } from 'vitest';
+import type { ActionOptions } from '../../../../src/actions/action-context.ts';
+import { type MakePlan, prepareAction } from '../../../../src/actions/prepare-action.ts';
+import * as watching from '../../../../src/collector/poll/watch-members.ts';
+import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
+import * as clients from '../../../../src/collector/wire/member-clients.ts';
+import { readReservation, writeReservation } from '../../../../src/collector/wire/reservation-key.ts';
+import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
+import type { ActionResult } from '../../../../src/model/actions/outcome.ts';
+import type { ActionPlan, NoPlan } from '../../../../src/model/actions/plan.ts';
+import { createMonitor } from '../../../../src/model/monitor.ts';
+import type { ClusterSample, Reservation } from '../../../../src/model/sample/sample.ts';
+import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts';
+import { connectionTo } from '../../../lab/connection-to.ts';
+import { beginning, idOf } from '../../samples.ts';
+import { buildSample, type Cluster } from '../member-states.ts';
+
+/** Runs before a call to the named member. It can change the cluster, delay the call, or fail it by throwing. */
+type Hook = (member: string) => unknown;
+
+export const connection = connectionTo({ endpoints: ['https://a:2379'], tls: undefined });
+
+export const sleep = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
+
+export function failWithTimeout(): never {
+  throw new EtcdError('timeout', 'no answer within 5000 ms');
+}
+
+/** Plans to defragment every member, with the leader moved away before its turn. */
+export const defragAll: MakePlan = (view) =>
+  planDefragmentation(view, { compaction: false, moveLeader: true, wholeCluster: true });
+
+/** Makes a plan for the named member. */
+export const planFor =
+  (name: string, plan: (member: MemberView, view: ClusterView) => ActionPlan | NoPlan): MakePlan =>
+  (view) => {
+    const member = view.members.find(({ label }) => label === name);
+    if (member === undefined) throw new Error(`${name} is not a member`);
+    return plan(member, view);
+  };
+
+/**
+ * Replaces the poller and the gRPC clients with an in-memory etcd on a fake clock, until the end of the test.
+ * The model, the plans and all of src/actions run unchanged.
+ */
+export function startFakeCluster(members: Cluster = {}) {
+  installFakeClock();
+  const lock = createLockStore();
+  const cluster = {
+    members,
+    leader: 'a',
+    term: 2n,
+    clusterId: 'cdf818194e3a8c32',
+    /** The raft index of an idle cluster, which only the action's own entries advance. */
+    idleIndex: undefined as bigint | undefined,
+    /** The `errors` in the Status response of every member. */
+    alarms: [] as string[],
+    /** The result of HashKV by member; 1 unless listed. */
+    hashes: {} as Record<string, number>,
+    /** How long one poll takes. Longer polls make a long wait cheap to simulate. */
+    pollSeconds: 1,
+    hooks: {} as Partial<Record<keyof ReturnType<typeof createClient>, Hook>>,
+    /** The changes that etcd carried out, such as "defragment b". */
+    changes: [] as string[],
+    lock,
+    now: () => (Date.now() - beginning) / 1000,
+    set(changed: Cluster) {
+      cluster.members = { ...cluster.members, ...changed };
+    },
+    after: (seconds: number, change: () => void) => void setTimeout(change, seconds * 1000),
+  };
+
+  const findName = (id: string) => ['a', 'b', 'c', 'd', 'e'].find((name) => idOf(name) === id) ?? id;
+
+  function takeSample(): ClusterSample {
+    const sample = buildSample(cluster.now(), cluster.members);
+    const healthy = buildSample(cluster.now(), {}).members[0]?.status;
+    const { term, idleIndex, alarms, clusterId } = cluster;
+    const members = sample.members.map((member) => {
+      const { status } = member;
+      if (status === undefined) return member;
+      const isIdle = idleIndex !== undefined && status.raftIndex === healthy?.raftIndex;
+      const indexes = isIdle && { raftIndex: idleIndex, appliedIndex: idleIndex };
+      const leaderId = status.leaderId && idOf(cluster.leader);
+      return { ...member, status: { ...status, ...indexes, leaderId, term, errors: [...status.errors, ...alarms] } };
+    });
+    return { ...sample, intervalSeconds: 1, clusterId, members };
+  }
+
+  function createClient(name: string) {
+    const record = (change: string) => void cluster.changes.push(change);
+    return {
+      ...lock.calls,
+      status: () => ({ status: { dbSizeBytes: 20_000_000, revision: 900n } }),
+      read: () => ({ seconds: 0.001, revision: 900n }),
+      memberList: () => ({ members: takeSample().members }),
+      hashKv: () => ({ hash: cluster.hashes[name] ?? 1, hashRevision: 900n, compactRevision: 0n }),
+      passEntry: () => {
+        if (cluster.idleIndex !== undefined) cluster.idleIndex += 1n;
+      },
+      compact: (revision: bigint) => record(`compact ${name} ${revision}`),
+      defragment: () => record(`defragment ${name}`),
+      moveLeader: (to: string) => {
+        record(`move-leader ${findName(to)}`);
+        cluster.leader = findName(to);
+        cluster.term += 1n;
+      },
+      disarm: (type: string) => {
+        record(`disarm ${type}`);
+        cluster.alarms = cluster.alarms.filter((alarm) => !alarm.includes(type));
+      },
+    };
+  }
+
+  function connect(id: string) {
+    const name = findName(id);
+    const calls = Object.entries(createClient(name)).map(([method, call]) => [
+      method,
+      async (...args: unknown[]) => {
+        await cluster.hooks[method as keyof typeof cluster.hooks]?.(name);
+        return Reflect.apply(call, undefined, args);
+      },
+    ]);
+    return Object.fromEntries(calls);
+  }
+
+  const spies = [
+    vi
+      .spyOn(clients, 'createMemberClients')
+      .mockImplementation(() => ({ client: connect, writer: connect, see() {}, close() {} })),
+    vi.spyOn(watching, 'watchMembers').mockImplementation((_, { windowSeconds }) => {
+      const monitor = createMonitor({ windowSeconds });
+      const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
+      return { next: poll, now: poll, setWindow: monitor.setWindow, close() {} };
+    }),
+  ];
+  onTestFinished(() => {
+    for (const spy of spies) spy.mockRestore();
+  });
+  return cluster;
+}
+
+type RunOptions = ActionOptions & {
+  readonly signal?: AbortSignal;
+  /** Runs between planning and the first step, while a user would read the plan. */
+  readonly onPlanned?: () => void;
+};
+
+/** Plans, confirms and runs an action. The clock has to be advanced with `finish`. */
+export async function startAction(makePlan: MakePlan, options: RunOptions = {}): Promise<ActionResult> {
+  const { signal = new AbortController().signal } = options;
+  const prepared = await prepareAction(makePlan, connection, signal, options);
+  if (!('plan' in prepared)) throw new Error(`there is no plan: ${prepared.because}`);
+  options.onPlanned?.();
+  const run = await prepared.agree(async () => true);
+  for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
+  throw new Error('the action ended without a result');
+}
+
+export const runAction = (makePlan: MakePlan, options?: RunOptions) => finish(startAction(makePlan, options));
+
+/** Advances the fake clock until the work has settled. */
+export async function finish<T>(work: Promise<T>): Promise<T> {
+  let isSettled = false;
+  const settle = () => {
+    isSettled = true;
+  };
+  work.then(settle, settle);
+  for (let timersRun = 0; !isSettled; timersRun += 1) {
+    if (timersRun > 600) throw new Error('the action does not finish');
+    await vi.advanceTimersToNextTimerAsync();
+  }
+  return work;
+}
+
+/** The lock key and its leases, which expire on the fake clock. */
+function createLockStore() {
+  type Entry = { readonly value: Uint8Array; readonly lease: bigint };
+  const leases = new Map<bigint, { readonly seconds: number; expiresAt: number }>();
+  let entry: Entry | undefined;
+  const isAlive = (lease: bigint) => (leases.get(lease)?.expiresAt ?? 0) > Date.now();
+  const read = () => (entry && isAlive(entry.lease) ? entry : undefined);
+  let lastLease = 0n;
+  const grantLease = (seconds: number) => {
+    lastLease += 1n;
+    leases.set(lastLease, { seconds, expiresAt: Date.now() + seconds * 1000 });
+    return lastLease;
+  };
+  return {
+    holder: (): Reservation | undefined => {
+      const found = read();
+      return found && readReservation(found.value);
+    },
+    /** Ends all leases, as if none had been renewed in time. */
+    expire: () => leases.clear(),
+    /** Gives the lock to another process, which has prepared the named member or else is defragmenting. */
+    giveToOther(seconds: number, member?: string) {
+      const action = member === undefined ? 'defrag' : 'drain-ready';
+      const value = writeReservation({ action, by: 'other', since: Date.now(), memberId: member && idOf(member) });
+      entry = { value, lease: grantLease(seconds) };
+    },
+    calls: {
+      getLatest: () => ({ found: read() }),
+      grantLease,
+      revokeLease: (lease: bigint) => void leases.delete(lease),
+      renewLease(lease: bigint) {
+        const found = isAlive(lease) ? leases.get(lease) : undefined;
+        if (found) found.expiresAt = Date.now() + found.seconds * 1000;
+        return found !== undefined;
+      },
+      put(put: Entry) {
+        // The write test puts an empty value under another key.
+        if (put.value.length > 0) entry = put;
+        return 0.001;
+      },
+      putNew(put: Entry) {
+        const found = read();
+        entry = found ?? put;
+        return found;
+      },
+    },
+  };
+}
+
+/** Vitest's fake timers do not reach the named exports of node:timers/promises. Bun cannot replace them at all. */
+function installFakeClock() {
+  vi.useFakeTimers({ now: beginning });
+  const pause = vi
+    .spyOn(timers, 'setTimeout')
+    .mockImplementation((ms = 0, value) => sleep(ms / 1000).then(() => value));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    pause.mockRestore();
+    syncBuiltinESMExports();
+    vi.useRealTimers();
+  });
+}

@@ -1,0 +1,94 @@
+import { expect, test } from 'vitest';
+import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
+import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
+import { defragAll, failWithTimeout, finish, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
+
+const defragInPlace: typeof defragAll = (view) =>
+  planDefragmentation(view, { compaction: false, moveLeader: false, wholeCluster: true });
+
+test('two actions that start at the same moment run one after the other', async () => {
+  const cluster = startFakeCluster();
+  // Both read the key before either has written it.
+  cluster.hooks.grantLease = () => sleep(1);
+  const results = await finish(Promise.all([startAction(defragInPlace), startAction(defragInPlace)]));
+  expect(results).toMatchObject([{ how: 'done' }, { how: 'done' }]);
+  expect(cluster.changes).toEqual([...'bcabca'].map((name) => `defragment ${name}`));
+});
+
+test('an action gives up when the lock is held for too long, and leaves the lock alone', async () => {
+  const cluster = startFakeCluster();
+  cluster.pollSeconds = 300;
+  cluster.lock.giveToOther(7200);
+  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect([cluster.changes, cluster.lock.holder()?.by]).toEqual([[], 'other']);
+});
+
+test('the lock is renewed during a long step, by a follower when the leader is unreachable', async () => {
+  const cluster = startFakeCluster();
+  const holders: (string | undefined)[] = [];
+  cluster.hooks.renewLease = (member) => member === 'a' && failWithTimeout();
+  cluster.hooks.defragment = async (member) => {
+    if (member === 'b') await sleep(150);
+    holders.push(cluster.lock.holder()?.action);
+  };
+  await runAction(defragInPlace);
+  expect(holders).toEqual(['defrag', 'defrag', 'defrag']);
+});
+
+test('the lock outlasts the defragmentation of a large leader, which renews no lease meanwhile', async () => {
+  const large = () => ({ status: { dbSizeBytes: 2_000_000_000, dbInUseBytes: 1_500_000_000 } });
+  const cluster = startFakeCluster({ a: large });
+  let holder: string | undefined;
+  cluster.hooks.defragment = async (member) => {
+    if (member !== 'a') return;
+    cluster.hooks.renewLease = failWithTimeout;
+    await sleep(80);
+    holder = cluster.lock.holder()?.action;
+  };
+  await runAction(defragInPlace);
+  expect(holder).toBe('defrag');
+});
+
+test('a lock that has expired is taken again before the next member', async () => {
+  const cluster = startFakeCluster();
+  const holders: (string | undefined)[] = [];
+  cluster.hooks.defragment = () => {
+    holders.push(cluster.lock.holder()?.action);
+    cluster.lock.expire();
+  };
+  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  expect(holders).toEqual(['defrag', 'defrag', 'defrag']);
+});
+
+test('an action stops when another has taken its expired lock, and leaves that lock alone', async () => {
+  const cluster = startFakeCluster();
+  cluster.hooks.defragment = () => {
+    cluster.lock.expire();
+    cluster.lock.giveToOther(600);
+  };
+  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect([cluster.changes, cluster.lock.holder()?.by]).toEqual([['defragment b'], 'other']);
+});
+
+test.each([
+  ['getLatest', new EtcdError('timeout', 'no answer within 5000 ms')],
+  ['putNew', new EtcdError('rpc', 'etcdserver: too many requests')],
+] as const)('nothing changes when the lock is unknown because %s fails', async (call, error) => {
+  const cluster = startFakeCluster();
+  cluster.hooks[call] = () => Promise.reject(error);
+  expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
+  expect(cluster.changes).toEqual([]);
+});
+
+test.each(['defragmenting', 'hung'] as const)('an action waits for the lock while the leader is %s', async (state) => {
+  const cluster = startFakeCluster();
+  const onPlanned = () => {
+    cluster.set({ a: state });
+    cluster.hooks.getLatest = failWithTimeout;
+    cluster.after(16, () => {
+      cluster.set({ a: 'healthy' });
+      cluster.hooks = {};
+    });
+  };
+  expect(await runAction(defragInPlace, { onPlanned })).toMatchObject({ how: 'done' });
+});
