@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { defragAll, failWithTimeout, finish, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
@@ -21,6 +21,26 @@ test('an action gives up when the lock is held for too long, and leaves the lock
   cluster.lock.giveToOther(7200);
   expect(await runAction(defragAll)).toMatchObject({ how: 'stopped' });
   expect([cluster.changes, cluster.lock.holder()?.by]).toEqual([[], 'other']);
+});
+
+test('a plan that starts with a compaction waits for the lock too', async () => {
+  const cluster = startFakeCluster();
+  cluster.pollSeconds = 300;
+  cluster.lock.giveToOther(7200);
+  await runAction((view) => planDefragmentation(view, { compaction: true, moveLeader: false, wholeCluster: true }));
+  expect(cluster.changes).toEqual([]);
+});
+
+test('without a writable lock, a random delay lets an action see another that started first', async () => {
+  const cluster = startFakeCluster();
+  const random = vi.spyOn(Math, 'random').mockReturnValue(0.99);
+  onTestFinished(() => random.mockRestore());
+  cluster.hooks.grantLease = () => {
+    cluster.after(7, () => cluster.set({ c: 'defragmenting' }));
+    throw new EtcdError('rpc', 'etcdserver: mvcc: database space exceeded');
+  };
+  expect(await runAction(defragInPlace)).toMatchObject({ how: 'stopped' });
+  expect(cluster.changes).toEqual([]);
 });
 
 test('the lock is renewed during a long step, by a follower when the leader is unreachable', async () => {
