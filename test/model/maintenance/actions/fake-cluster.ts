@@ -1,11 +1,7 @@
-import { syncBuiltinESMExports } from 'node:module';
-import timers from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 import type { ActionOptions } from '../../../../src/actions/action-context.ts';
-import { type MakePlan, prepareAction } from '../../../../src/actions/prepare-action.ts';
-import * as watching from '../../../../src/collector/poll/watch-members.ts';
+import type { MakePlan } from '../../../../src/actions/prepare-action.ts';
 import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
-import * as clients from '../../../../src/collector/wire/member-clients.ts';
 import { readReservation, writeReservation } from '../../../../src/collector/wire/reservation-key.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import type { ActionResult } from '../../../../src/model/actions/outcome.ts';
@@ -16,11 +12,15 @@ import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts
 import { connectionTo } from '../../../lab/connection-to.ts';
 import { beginning, idOf } from '../../samples.ts';
 import { buildSample, type Cluster } from '../member-states.ts';
+import { loadActions } from './load-actions.ts';
+import * as io from './mocked-io.ts';
+
+const { prepareAction } = await loadActions();
 
 /** Runs before a call to the named member. It can change the cluster, delay the call, or fail it by throwing. */
 type Hook = (member: string) => unknown;
 
-export const connection = connectionTo({ endpoints: ['https://a:2379'], tls: undefined });
+const connection = connectionTo({ endpoints: ['https://a:2379'], tls: undefined });
 
 export const sleep = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
 
@@ -46,7 +46,7 @@ export const planFor =
  * The model, the plans and all of src/actions run unchanged.
  */
 export function startFakeCluster(members: Cluster = {}) {
-  installFakeClock();
+  vi.useFakeTimers({ now: beginning });
   const lock = createLockStore();
   const cluster = {
     members,
@@ -126,21 +126,23 @@ export function startFakeCluster(members: Cluster = {}) {
     return Object.fromEntries(calls);
   }
 
-  const spies = [
-    vi
-      .spyOn(clients, 'createMemberClients')
-      .mockImplementation(() => ({ client: connect, writer: connect, see() {}, close() {} })),
-    vi.spyOn(watching, 'watchMembers').mockImplementation((_, { windowSeconds }) => {
-      const monitor = createMonitor({ windowSeconds });
-      const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
-      return { next: poll, now: poll, setWindow: monitor.setWindow, close() {} };
-    }),
-  ];
+  io.setTimeout.mockImplementation((ms = 0) => sleep(ms / 1000));
+  io.createMemberClients.mockReturnValue({ client: connect, writer: connect, see() {}, close() {} });
+  io.watchMembers.mockImplementation((_, { windowSeconds }) => {
+    const monitor = createMonitor({ windowSeconds });
+    const poll = () => sleep(cluster.pollSeconds).then(() => monitor.push(takeSample()));
+    return { next: poll, now: poll, setWindow: monitor.setWindow, close() {} };
+  });
   onTestFinished(() => {
-    for (const spy of spies) spy.mockRestore();
+    for (const mock of Object.values(io)) mock.mockReset();
+    vi.useRealTimers();
   });
   return cluster;
 }
+
+/** Plans an action and leaves it unconfirmed. */
+export const prepare = (makePlan: MakePlan) =>
+  finish(prepareAction(makePlan, connection, new AbortController().signal));
 
 type RunOptions = ActionOptions & {
   readonly signal?: AbortSignal;
@@ -222,18 +224,4 @@ function createLockStore() {
       },
     },
   };
-}
-
-/** Vitest's fake timers do not reach the named exports of node:timers/promises. Bun cannot replace them at all. */
-function installFakeClock() {
-  vi.useFakeTimers({ now: beginning });
-  const pause = vi
-    .spyOn(timers, 'setTimeout')
-    .mockImplementation((ms = 0, value) => sleep(ms / 1000).then(() => value));
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    pause.mockRestore();
-    syncBuiltinESMExports();
-    vi.useRealTimers();
-  });
 }

@@ -1,21 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
-import { type MakePlan, prepareAction } from '../../../../src/actions/prepare-action.ts';
+import type { MakePlan } from '../../../../src/actions/prepare-action.ts';
 import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import { planDisarm } from '../../../../src/model/actions/disarm.ts';
 import { planCompaction, planMoveLeader } from '../../../../src/model/actions/single.ts';
 import { alarmErrors } from '../member-states.ts';
-import {
-  connection,
-  defragAll,
-  failWithTimeout,
-  finish,
-  planFor,
-  runAction,
-  startFakeCluster,
-} from './fake-cluster.ts';
-
-const prepare = (makePlan: MakePlan) => finish(prepareAction(makePlan, connection, new AbortController().signal));
+import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
 
 describe('planning', () => {
   test('hands out no run unless the user confirms, and changes nothing', async () => {
