@@ -7,6 +7,7 @@ import { readReservation, reservationKey, writeReservation } from '../collector/
 import type { ActionEvent } from '../model/actions/outcome.ts';
 import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
 import { takesAway } from '../model/actions/steps.ts';
+import { timings } from '../model/basics/timings.ts';
 import { isOver, reservationText } from '../model/maintenance/reservation.ts';
 import type { Reservation } from '../model/sample/sample.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -20,8 +21,6 @@ export type Turn = {
   readonly end: (how: 'over' | 'ready') => Promise<void>;
 };
 
-/** What a run leaves behind that was killed ends after this time. */
-const leastSeconds = 60;
 /** So long a member that is ready to be taken down keeps the others up. By then it has gone, or will not go. */
 const readySeconds = 20 * 60;
 const longestWaitSeconds = 30 * 60;
@@ -35,7 +34,7 @@ export async function* takeTurn(
 ): AsyncGenerator<ActionEvent, Turn | string> {
   const own = reservationFor(plan);
   if (own === undefined) return free;
-  const seconds = Math.max(leastSeconds, ...plan.steps.map(secondsWithoutRenewal));
+  const seconds = Math.max(timings.lockLeaseSeconds, ...plan.steps.map(secondsWithoutRenewal));
   const [longest = longestWaitSeconds] = plan.steps.flatMap((step) => (step.kind === 'ready' ? [step.seconds] : []));
   const until = performance.now() + longest * 1000;
   let silences = 0;
@@ -106,7 +105,7 @@ function reservationFor({ action, steps }: ActionPlan): Reservation | undefined 
 
 /** While the leader is defragmented no lease is renewed. */
 const secondsWithoutRenewal = (step: PlanStep): number =>
-  step.kind === 'defragment' ? Math.ceil(2 * (step.seconds ?? 0)) + leastSeconds : 0;
+  step.kind === 'defragment' ? Math.ceil(2 * (step.seconds ?? 0)) + timings.lockLeaseSeconds : 0;
 
 /** What a run needs to reserve the cluster. */
 export type Reserving = Pick<MemberClients, 'client' | 'writer'> & {

@@ -16,6 +16,8 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { buildExecutable } from '../../scripts/executable.ts';
 import { programOptions } from '../../scripts/program-options.ts';
+import { withLock } from '../lab/lock.ts';
+import { embedShortTimings, shortTimings } from './short-timings.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const cache = join(root, '.cache', 'program');
@@ -25,6 +27,7 @@ const hour = 3_600_000;
 /** ★ The forms that the program comes in, each one file. */
 const forms = {
   executable: (outfile: string) => buildExecutable(outfile),
+  'short-timings': (outfile: string) => buildExecutable(outfile, undefined, [embedShortTimings]),
   'bundle.mjs': (outfile: string) => build({ ...programOptions, entryPoints: ['src/cli/main.ts'], outfile }),
 } as const;
 
@@ -107,16 +110,20 @@ async function buildForm(form: keyof typeof forms): Promise<string> {
   for (const name of readdirSync(cache)) {
     const old = join(cache, name);
     if (Date.now() - (statSync(old, { throwIfNoEntry: false })?.mtimeMs ?? Date.now()) > hour)
-      rmSync(old, { force: true });
+      rmSync(old, { force: true, recursive: true });
   }
-  const partial = `${file}.${process.pid}`;
-  await forms[form](partial);
-  renameSync(partial, file);
+  // All workers ask at the start of a run, and one build is enough.
+  await withLock(`${file}.lock`, async () => {
+    if (existsSync(file)) return;
+    await forms[form](`${file}.partial`);
+    renameSync(`${file}.partial`, file);
+  });
   return file;
 }
 
 function sourcesHash(): string {
   const hash = createHash('sha256').update(readFileSync(join(root, 'package-lock.json')));
+  hash.update(JSON.stringify(shortTimings));
   for (const folder of ['src', 'scripts']) {
     for (const path of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort()) {
       if (/\.tsx?$/.test(path)) hash.update(path).update(readFileSync(join(root, folder, path)));

@@ -20,6 +20,9 @@ import { commandOf } from '../model/steps.ts';
 import { asIfOf } from './on-cluster.ts';
 import { programsInPath } from './programs-in-path.ts';
 import { runLine } from './run-line.ts';
+import { runWithShortTimings } from './with-short-timings.ts';
+
+runWithShortTimings();
 
 /** Without a terminal nobody can agree to what changes the cluster. A snapshot replaces no file. */
 const agreedTo = (command: string): string =>

@@ -17,6 +17,9 @@ import { eventually } from '../lab/wait.ts';
 import { openTerminal } from '../terminal/terminal.ts';
 import { programsInPath } from './programs-in-path.ts';
 import { runLine } from './run-line.ts';
+import { runWithShortTimings } from './with-short-timings.ts';
+
+runWithShortTimings();
 
 const version = '3.5';
 const quotaBytes = 16 * 2 ** 20;

@@ -3,14 +3,12 @@ import { behindText } from '../../model/actions/members.ts';
 import type { BackStep, ReadyStep, ReleaseStep } from '../../model/actions/plan.ts';
 import { watchForRestart } from '../../model/actions/restart-seen.ts';
 import { formatDuration } from '../../model/basics/format.ts';
+import { timings } from '../../model/basics/timings.ts';
 import { canDrain } from '../../model/maintenance/can-drain.ts';
 import { isInStep, whyUnfit } from '../../model/maintenance/voter-state.ts';
 import { secondsToHear } from '../../model/metrics/silent-links.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { progress, type RunStep } from '../action-context.ts';
-
-/** What does not pass by itself has to last for so long before the step fails: one late answer is no reason. */
-const lastingSeconds = 15;
 
 const longWaitSeconds = 30;
 
@@ -48,7 +46,7 @@ export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: lon
       continue;
     }
     lastingSince = drain?.passes === true ? undefined : (lastingSince ?? elapsed());
-    if (lastingSince !== undefined && elapsed() - lastingSince > lastingSeconds) throw new Error(why);
+    if (lastingSince !== undefined && elapsed() - lastingSince > timings.drainBlockerGraceSeconds) throw new Error(why);
     if (elapsed() > longest) throw new Error(`not within ${formatDuration(longest)}: ${why}`);
     yield progress(`${member.label} cannot be taken down yet: ${why}`);
   }

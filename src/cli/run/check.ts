@@ -3,6 +3,7 @@ import { replayFeed, windowFeed } from '../../loop/feed.ts';
 import { type More, measure } from '../../loop/measure.ts';
 import type { RulesOption } from '../../model/basics/rules-option.ts';
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
+import { timings } from '../../model/basics/timings.ts';
 import {
   canDrain,
   drainExitCode,
@@ -55,17 +56,15 @@ export type CheckFlags = ConnectionFlags & {
 
 type Watch = More & { readonly watched: string };
 
-/** In a cluster that is in use something is written within this time. */
-const quietMs = 15_000;
-
 /** A member that shows no uptime counts as running steadily after a minute; one that stores nothing is seen at the next write. */
 function untilAnswered(): Watch {
   let firstAt: number | undefined;
   const needed = (view: ClusterView) => {
     firstAt ??= view.at;
-    return needsWatching(view) || (mayStillTell(view) && view.at - firstAt < quietMs);
+    return needsWatching(view) || (mayStillTell(view) && view.at - firstAt < timings.idleClusterSeconds * 1000);
   };
-  return { needed, ms: 65_000, everySeconds: 2, watched: 'the members, until they tell enough' };
+  const ms = (timings.minVoterUptimeSeconds + 5) * 1000;
+  return { needed, ms, everySeconds: 2, watched: 'the members, until they tell enough' };
 }
 
 /** A voter that still sees no leader when an election would be over is cut off. Whether a member is down on purpose, its node tells. */

@@ -1,5 +1,6 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { formatRatio, namesOf } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { whyUnfit } from '../maintenance/voter-state.ts';
 import { isOn } from '../view/alarms.ts';
@@ -12,8 +13,6 @@ import { type DiskHere, fullRatio } from './room.ts';
 
 /** Below this share of the quota nobody needs help. */
 const worthRatio = 0.8;
-/** Long enough to see who writes most. */
-const watchSeconds = 15;
 
 export type RescueRequest = {
   /** Members that are away, and that a person does without. */
@@ -49,7 +48,7 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
     ...plan,
     action: 'rescue',
     title: 'make room in a full database',
-    steps: [{ kind: 'contents' }, ...plan.steps, { kind: 'growth', seconds: watchSeconds }],
+    steps: [{ kind: 'contents' }, ...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
     skipped: [...left.flatMap((member) => `${whyUnfit(member)}, and is left out`), ...(plan.skipped ?? [])],
     cautions: left.length === 0 ? plan.cautions : [...cautionsWithout(view, left), ...plan.cautions],
     without,

@@ -1,15 +1,13 @@
 import { formatDuration, joinNames } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
 import type { MemberView } from '../view/view.ts';
-
-/** A voter must have run for this long before the next one may be taken down. */
-const neededUptimeSeconds = 60;
 
 /** For how long it has run at least: its uptime, or how long we have seen it answer. */
 const ranSeconds = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
-export const isRecentlyStarted = (member: MemberView): boolean => ranSeconds(member) < neededUptimeSeconds;
+export const isRecentlyStarted = (member: MemberView): boolean => ranSeconds(member) < timings.minVoterUptimeSeconds;
 export const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
 
-export const waitForUptime = `wait until every other voter has run for ${formatDuration(neededUptimeSeconds)}`;
+export const waitForUptime = `wait until every other voter has run for ${formatDuration(timings.minVoterUptimeSeconds)}`;
 
 /** "m2, m3 started 20s to 31s ago (sound after 1m00s)". For members without an uptime it says how long they were seen running. */
 export function recentStartsText(recent: readonly MemberView[]): string {
@@ -23,7 +21,7 @@ export function recentStartsText(recent: readonly MemberView[]): string {
         ]),
   ]
     .join(', ')
-    .concat(` (sound after ${formatDuration(neededUptimeSeconds)})`);
+    .concat(` (sound after ${formatDuration(timings.minVoterUptimeSeconds)})`);
 }
 
 const namesOf = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
@@ -37,7 +35,7 @@ function agesText(members: readonly MemberView[]): string {
 /** In how many seconds `needed` of these voters will have run for long enough; undefined when they have. */
 export function secondsUntilSound(running: readonly MemberView[], needed: number): number | undefined {
   const ran = running.map(ranSeconds).toSorted((a, b) => b - a)[needed - 1] ?? 0;
-  return ran < neededUptimeSeconds ? Math.ceil(neededUptimeSeconds - ran) : undefined;
+  return ran < timings.minVoterUptimeSeconds ? Math.ceil(timings.minVoterUptimeSeconds - ran) : undefined;
 }
 
 /** `recentStartsText` in a few words. */

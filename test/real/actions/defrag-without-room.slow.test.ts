@@ -7,7 +7,10 @@ import { restart, terminate } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { isRunning, type LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn, defragmentedIn } from './acting-on.ts';
+
+runWithShortTimings();
 
 const mebi = 2 ** 20;
 const quotaBytes = 32 * mebi;

@@ -5,6 +5,7 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { currentLeader, moveLeader } from '../../lab/leadership.ts';
 import { actingOn } from './acting-on.ts';
 
+const startedAt = performance.now();
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
@@ -29,11 +30,13 @@ test('a member that runs on is not back, however short it has run; a restart bef
   });
 });
 
-// Others that have just started count as sound after a minute: that is what it waits for.
+// This file runs the released timings, so the test waits a real minute for the uptime of the other voters.
 test('a member is prepared to be taken down, and its return is waited for', async () => {
   const leader = await currentLeader(cluster);
   const ready = await program.run(['drain-ready', leader.name, '--yes']);
   expect(ready.code, ready.stdout).toBe(0);
+  // The kernel reports the start time of a process up to a second too early.
+  expect(performance.now() - startedAt).toBeGreaterThan(58_000);
   expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} can be taken down now`));
   expect(await currentLeader(cluster)).not.toBe(leader);
   const killedAt = new Date().toISOString();

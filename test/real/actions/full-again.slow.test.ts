@@ -2,7 +2,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn } from './acting-on.ts';
+
+runWithShortTimings();
 
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;

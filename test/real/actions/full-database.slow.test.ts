@@ -3,7 +3,10 @@ import { startCluster } from '../../lab/cluster.ts';
 import { restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { fillQuota } from '../../lab/quota.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn, defragmentedIn } from './acting-on.ts';
+
+runWithShortTimings();
 
 const quotaBytes = 16 * 2 ** 20;
 let cluster: LabCluster;
@@ -39,7 +42,7 @@ test('a full database is cleared in one command: the alarm ends and clients writ
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/ done +\d+ keys, about .*; most of it /);
   expect(stdout).toMatch(/ done +the alarm NOSPACE is over\n.* done +writes work: one took /);
-  expect(stdout).toMatch(/ done +the data does not grow; nobody has written for 15 s\n/);
+  expect(stdout).toMatch(/ done +the data does not grow; nobody has written for \d+ s\n/);
   expect(await alarms()).toBe('');
   await member().put('after', 'it');
   for (const { dbSize } of (await program.told()).values()) expect(dbSize).toBeLessThan(quotaBytes / 2);

@@ -2,7 +2,10 @@ import { afterEach, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { fillQuota } from '../../lab/quota.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn, leaveUnusedSpace, oneAtATime } from './acting-on.ts';
+
+runWithShortTimings();
 
 const open: LabCluster[] = [];
 afterEach(() => Promise.all(open.splice(0).map((cluster) => cluster.stop())));

@@ -6,7 +6,10 @@ import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { someFollower } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { eventually } from '../../lab/wait.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn, defragmentedIn } from './acting-on.ts';
+
+runWithShortTimings();
 
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;

@@ -4,7 +4,10 @@ import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn } from './acting-on.ts';
+
+runWithShortTimings();
 
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
@@ -23,7 +26,6 @@ const drain = (member: LabMember | undefined, options?: Parameters<typeof progra
 /** The one that was told yes, and the other. */
 let [first, second]: LabMember[] = [];
 
-// Others that have just started count as sound after a minute: that is what it waits for.
 test('of two nodes that ask at the same moment one may go, and the other is told for whom it waits', async () => {
   const asking = followers.map((member) => {
     const stop = new AbortController();

@@ -7,7 +7,10 @@ import { slowDisk } from '../../lab/slow-disk.ts';
 import { eventually } from '../../lab/wait.ts';
 import { othersOf } from '../scenarios/lab.ts';
 import { connectionFlags, runOn } from '../scenarios/program.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { checkedJson, patiently } from './cluster.ts';
+
+runWithShortTimings();
 
 let cluster: LabCluster;
 beforeAll(async () => {
@@ -17,7 +20,6 @@ afterAll(() => cluster?.stop());
 
 const ask = (name: string, ...more: string[]) => checkedJson(...connectionFlags(cluster), '--can-drain', name, ...more);
 
-// The members count as sound a minute after their start: --can-drain waits for what it can see.
 test('in a quiet cluster the answer is not known, and with a write test it is yes', async () => {
   const isYes = async () => {
     const report = await ask((await someFollower(cluster)).name, '--write-test');

@@ -6,7 +6,10 @@ import { moveLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { daemonsOfFile, is } from '../serve/daemons.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { nodes, type PlaneOptions, rke2Names, startControlPlane } from './control-plane.ts';
+
+runWithShortTimings();
 
 const startDaemon = daemonsOfFile();
 const time = String.raw`\d\d:\d\d:\d\d`;
@@ -14,7 +17,7 @@ const time = String.raw`\d\d:\d\d:\d\d`;
 test.concurrent.for<[string, PlaneOptions]>([
   ['beside the log', { version: '3.5' }],
   ['from another host, with the names of RKE2', { version: '3.4', remote: true, names: rke2Names }],
-])('three nodes in turn, %s', { timeout: 600_000 }, async ([, options], context) => {
+])('three nodes in turn, %s', async ([, options], context) => {
   const { cluster, members, kubernetes, flags, openScreens, check } = await startControlPlane(options, context);
   const shows = await openScreens();
   const page = join(cluster.directory, 'hour.md');
@@ -98,9 +101,7 @@ test.concurrent.for<[string, PlaneOptions]>([
   expect(daemon.lines.filter(({ check: id }) => id === 'member-down' || id === 'nodes-cordoned')).toEqual([]);
 });
 
-test.concurrent('a second node is cordoned too early, and a reboot never ends', {
-  timeout: 600_000,
-}, async (context) => {
+test.concurrent('a second node is cordoned too early, and a reboot never ends', async (context) => {
   const { cluster, members, kubernetes, config, flags, openScreens, check } = await startControlPlane({}, context);
   const impatient = join(cluster.directory, 'impatient.yaml');
   const { thresholds } = JSON.parse(readFileSync(config, 'utf8'));

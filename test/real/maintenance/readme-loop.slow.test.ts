@@ -3,17 +3,21 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
+import { shortTimings } from '../../cli/short-timings.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import { currentLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { sleep } from '../../lab/wait.ts';
 import { programsInPath } from '../programs-in-path.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
 import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
+
+runWithShortTimings();
 
 /** Stands for kubectl and ssh: it says how it was called, and waits until the test has done that. */
 const askTheTest = 'echo "called $(basename "$0") $*"; read done';
 
-test('the loop of the README reboots three nodes as it is written', { timeout: 600_000 }, async (context) => {
+test('the loop of the README reboots three nodes as it is written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
   const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('README.md', 'utf8')) ?? [];
   const path = await programsInPath(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
@@ -41,7 +45,7 @@ test('the loop of the README reboots three nodes as it is written', { timeout: 6
     if (what === 'ssh') {
       down = members.find(({ name }) => name.startsWith(node)) as LabMember;
       expect((await currentLeader(cluster)).name).not.toBe(down.name);
-      expect(Date.now() - startedAt).toBeGreaterThan(58_000);
+      expect(Date.now() - startedAt).toBeGreaterThan((shortTimings.minVoterUptimeSeconds - 2) * 1000);
       await kill9(down);
     } else await kubernetes.putNode(node, what === 'kubectl drain' ? 'cordoned' : 'ready');
     done.push(`${what} ${node}`);

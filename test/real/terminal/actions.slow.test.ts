@@ -3,6 +3,9 @@ import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { openProgram } from '../../terminal/program.ts';
 import { actingOn } from '../actions/acting-on.ts';
+import { runWithShortTimings } from '../with-short-timings.ts';
+
+runWithShortTimings();
 
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
