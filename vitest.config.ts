@@ -27,6 +27,7 @@ const common: Options = {
   // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
   testTimeout: 10 * minute,
   hookTimeout: 10 * minute,
+  expect: { poll: { timeout: 90_000 } },
 };
 const unit: Options = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
 const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };

@@ -116,7 +116,7 @@ describe('how etcd has ended', () => {
       lines
         .map((text) => newsIn({ text }))
         .every((news) => news?.is !== 'end' || Number.isInteger(news.witness.exitCode));
-    fc.assert(fc.property(fc.array(damaged), isSound), { seed: 28 });
+    fc.assert(fc.property(fc.array(damaged), isSound));
   });
 });
 

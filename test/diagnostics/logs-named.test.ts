@@ -144,7 +144,7 @@ describe('--since', () => {
       expect(taken.filter(isWanted).toSorted()).toEqual(times.filter(isWanted).toSorted());
       expect([taken.length + dropped, taken.filter((one) => one < from)]).toEqual([times.length, []]);
     };
-    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isSound), { seed: 30, numRuns: 10 });
+    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isSound), { numRuns: 10 });
   });
 
   test.each([
@@ -164,9 +164,6 @@ describe('--since', () => {
 
   test('takes each moment as it is printed', () => {
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
-    fc.assert(
-      fc.property(date, (one) => void expect(since('')(one.toISOString())).toEqual({ at: one.getTime() })),
-      { seed: 30 },
-    );
+    fc.assert(fc.property(date, (one) => void expect(since('')(one.toISOString())).toEqual({ at: one.getTime() })));
   });
 });

@@ -80,7 +80,7 @@ test('whichever bytes of a compressed snapshot change, it is damaged or has its 
       const { level, inspected } = await judged(Buffer.from(bytes).fill(byte, at, at + 1));
       if (level !== 'critical') expect(inspected).toMatchObject({ database: { checksum: 'right', keys: 40 } });
     }),
-    { numRuns: 100, seed: 30 },
+    { numRuns: 100 },
   );
 });
 

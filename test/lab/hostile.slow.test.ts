@@ -57,7 +57,7 @@ test('the silent server accepts and says nothing; a refused address refuses', as
   const socket = connectTcp(server.port, '127.0.0.1');
   await new Promise((resolve) => socket.once('connect', resolve));
   socket.destroy();
-  await expect.poll(() => server.accepted(), { timeout: 10_000 }).toBe(1);
+  await expect.poll(() => server.accepted()).toBe(1);
   await expect(fetchOnce(await refusedUrl())).rejects.toThrow(/ECONNREFUSED/);
 });
 

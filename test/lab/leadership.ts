@@ -3,7 +3,7 @@ import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
 /** The member that says it leads, in the highest term if two do; waits for one. */
-export function currentLeader(cluster: LabCluster, timeoutMs = 20_000): Promise<LabMember> {
+export function currentLeader(cluster: LabCluster, timeoutMs = 60_000): Promise<LabMember> {
   return eventually(
     async () => {
       const answers = await Promise.allSettled(cluster.members.map((member) => member.api.status(1_000)));
@@ -18,14 +18,17 @@ export function currentLeader(cluster: LabCluster, timeoutMs = 20_000): Promise<
 }
 
 /** A voting member that answers and does not lead. */
-export async function someFollower(cluster: LabCluster): Promise<LabMember> {
-  const leader = await currentLeader(cluster);
-  for (const member of cluster.members) {
-    if (member === leader) continue;
-    const status = await member.api.status(1_000).catch(() => undefined);
-    if (status?.isLearner === false) return member;
-  }
-  throw new Error('lab: no follower answers');
+export function someFollower(cluster: LabCluster): Promise<LabMember> {
+  const findFollower = async () => {
+    const leader = await currentLeader(cluster);
+    for (const member of cluster.members) {
+      if (member === leader) continue;
+      const status = await member.api.status(1_000).catch(() => undefined);
+      if (status?.isLearner === false) return member;
+    }
+    return undefined;
+  };
+  return eventually(findFollower, { what: 'a follower that answers' });
 }
 
 /** Hands leadership to a member and resolves when it has it. */

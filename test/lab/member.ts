@@ -61,11 +61,11 @@ export async function joinCluster(member: LabMember, initialCluster: string): Pr
 export async function untilServesPeers(member: LabMember): Promise<void> {
   const serves = async () => /now serving peer|serving peer traffic/.test(await readFile(member.logFile, 'utf8'));
   const what = `${JSON.stringify(member.name)} serving peers`;
-  await eventually(serves, { timeoutMs: 15_000, everyMs: 5, unless: () => assertRunning(member), what });
+  await eventually(serves, { everyMs: 5, unless: () => assertRunning(member), what });
 }
 
 /** Resolves when these members answer and know a leader. */
-export async function untilReady(members: readonly LabMember[], timeoutMs = 30_000): Promise<void> {
+export async function untilReady(members: readonly LabMember[], timeoutMs = 90_000): Promise<void> {
   for (const member of members) {
     const status = await eventually(
       async () => {

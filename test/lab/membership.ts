@@ -20,7 +20,7 @@ export async function addMember(cluster: LabCluster, name: string, options: AddO
   const added = await eventually(
     // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
     async () => (await currentLeader(cluster)).api.memberAdd(member.peerUrl, options.learner === true),
-    { timeoutMs: 30_000, everyMs: 250, what: `adding ${JSON.stringify(name)}` },
+    { everyMs: 250, what: `adding ${JSON.stringify(name)}` },
   );
   member.id = added.id;
   if (options.start !== false) await joinCluster(member, [...existing, `${name}=${member.peerUrl}`].join(','));
@@ -35,7 +35,6 @@ export function addLearner(cluster: LabCluster, name: string, options: AddOption
 /** Makes a learner a voter, as soon as it is in sync. */
 export async function promote(cluster: LabCluster, member: LabMember): Promise<void> {
   await eventually(async () => (await currentLeader(cluster)).api.memberPromote(member.id), {
-    timeoutMs: 30_000,
     everyMs: 250,
     what: `promoting ${JSON.stringify(member.name)}`,
   });
@@ -44,7 +43,6 @@ export async function promote(cluster: LabCluster, member: LabMember): Promise<v
 /** Removes a member from the cluster and ends its process. */
 export async function removeMember(cluster: LabCluster, member: LabMember): Promise<void> {
   await eventually(async () => (await currentLeader(cluster)).api.memberRemove(member.id), {
-    timeoutMs: 30_000,
     everyMs: 250,
     what: `removing ${JSON.stringify(member.name)}`,
   });

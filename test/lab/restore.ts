@@ -37,7 +37,7 @@ export async function startWith(member: LabMember, directory: string): Promise<v
 export async function joinAnew(cluster: LabCluster, member: LabMember): Promise<void> {
   const [voter] = cluster.members.filter(isRunning);
   // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
-  await eventually(() => voter?.api.memberAdd(member.peerUrl, true), { timeoutMs: 30_000, what: 'adding a member' });
+  await eventually(() => voter?.api.memberAdd(member.peerUrl, true), { what: 'adding a member' });
   await startAdded(cluster, member);
 }
 

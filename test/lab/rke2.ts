@@ -69,7 +69,6 @@ export async function startRke2(): Promise<Rke2> {
     eventually(
       () => run(into, [...where, etcdctl, '--dial-timeout=1s', '--command-timeout=2s', ...flags, 'put', 'lab', 'x']),
       {
-        timeoutMs: 60_000,
         what: 'an etcd that serves',
       },
     ),

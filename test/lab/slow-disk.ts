@@ -16,7 +16,7 @@ export async function slowDisk(member: LabMember, milliseconds: number): Promise
       if (hasExited(tracer)) throw new Error(readFileSync(log, 'utf8').trim());
       return threadsOf(member.pid).every((thread) => tracerOf(member.pid, thread) === tracer.pid);
     },
-    { timeoutMs: 10_000, what: `strace on ${JSON.stringify(member.name)}` },
+    { what: `strace on ${JSON.stringify(member.name)}` },
   );
   // SIGTERM lets strace detach; a killed one would do too, but leaves delayed calls to the kernel.
   return () => endChild(tracer, 'SIGTERM');

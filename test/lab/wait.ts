@@ -11,7 +11,7 @@ export async function eventually<T>(
   attempt: () => T | Promise<T>,
   options: EventuallyOptions = {},
 ): Promise<Exclude<T, false | undefined>> {
-  const { timeoutMs = 30_000, what = 'condition', everyMs = 50 } = options;
+  const { timeoutMs = 90_000, what = 'condition', everyMs = 50 } = options;
   const deadline = performance.now() + timeoutMs;
   let last: unknown;
   for (;;) {

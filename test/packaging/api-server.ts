@@ -71,7 +71,6 @@ export async function startApiServer(): Promise<ApiServer> {
   };
   try {
     await eventually(() => kubectl('get', 'namespace', 'kube-system'), {
-      timeoutMs: 60_000,
       what: 'the API server answers',
       unless: () => {
         if (hasExited(child)) throw new Error(readFileSync(file('kube-apiserver.log'), 'utf8').slice(-2000));

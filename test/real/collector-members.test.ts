@@ -72,7 +72,7 @@ test('the leader is asked to hand over, and not who answers at its address', asy
   const { writer } = await behindBalancer(leader);
   balancer.leadTo(follower.clientUrl);
   await writer(leader.id).moveLeader(follower.id, 5_000);
-  await expect.poll(async () => (await currentLeader(cluster)).name, { timeout: 30_000 }).toBe(follower.name);
+  await expect.poll(async () => (await currentLeader(cluster)).name).toBe(follower.name);
 });
 
 test('a new connection is asked again who answers, and the error says what to do', async () => {

@@ -223,7 +223,7 @@ describe('members that come and go', () => {
     const old = await someFollower(cluster);
     await removeMember(cluster, old);
     const { api } = await currentLeader(cluster);
-    const added = await eventually(async () => api.memberAdd(old.peerUrl, false), { timeoutMs: 30_000 });
+    const added = await eventually(async () => api.memberAdd(old.peerUrl, false));
     rmSync(old.dataDir, { recursive: true });
     const again = { ...old, child: undefined };
     open.push({ stop: async () => again.child && endChild(again.child) });
@@ -243,7 +243,7 @@ describe('members that come and go', () => {
     await one.until('all members', allFull(3));
     const api = cluster.members[0]?.api;
     // Refused as "unhealthy cluster" until the peers have been connected for five seconds.
-    const added = await eventually(async () => api?.memberAdd('http://127.0.0.1:9', true), { timeoutMs: 30_000 });
+    const added = await eventually(async () => api?.memberAdd('http://127.0.0.1:9', true));
     const waiting = await one.until('the unstarted one', ({ members }) => members.length === 4);
     expect(waiting.members.find(({ id }) => id === added.id)).toMatchObject({
       name: '',

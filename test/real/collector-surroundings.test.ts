@@ -16,9 +16,12 @@ test('a member of this host has its host and its data directory, also after a re
   const [member = expect.fail()] = cluster.members;
   const { until } = sampling(connectionTo(cluster));
   const monitor = createMonitor({ windowSeconds: 10 });
-  await until((sample) => monitor.push(sample).members[0]?.readings.hostCpuRatio.value !== undefined);
-  const { readings, sample } = monitor.latest?.members[0] ?? expect.fail();
   const used = Number.parseInt(execFileSync('du', ['-sB1', member.dataDir], { encoding: 'utf8' }), 10);
+  await until((sample) => {
+    const { hostCpuRatio, dataDirectoryBytes } = monitor.push(sample).members[0]?.readings ?? expect.fail();
+    return hostCpuRatio.value !== undefined && dataDirectoryBytes.value !== undefined;
+  });
+  const { readings, sample } = monitor.latest?.members[0] ?? expect.fail();
   expect((readings.dataDirectoryBytes.value ?? 0) / used).toBeCloseTo(1, 1);
   expect(sample.host?.memoryBytes).toBe(totalmem());
   expect(monitor.latest?.findings.find(({ check }) => check === 'large-quota')?.severity).toBe('info');

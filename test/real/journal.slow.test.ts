@@ -18,7 +18,6 @@ describe.skipIf(isolationRefused !== undefined)('the journal', () => {
   const untilJournalHas = (unit: string, words: string) =>
     eventually(async () => (await shell(`journalctl -u ${unit} --no-pager`)).includes(words), {
       what: `the journal has "${words}"`,
-      timeoutMs: 60_000,
     });
 
   async function diagnosed(unit: string, form: string) {

@@ -30,7 +30,7 @@ function* objects() {
 }
 
 describe.each(['3.4', '3.5'] as const)('diagnose keyspace on etcd %s', (version) => {
-  test('counts 200,000 keys as etcdctl does, and estimates their bytes', { timeout: 600_000 }, async () => {
+  test('counts 200,000 keys as etcdctl does, and estimates their bytes', async () => {
     cluster = await startCluster({ version, quotaBytes: 2 * 2 ** 30 });
     const [member] = cluster.members;
     if (member === undefined) throw new Error('a cluster of one');

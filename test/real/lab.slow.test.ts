@@ -84,7 +84,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     const before = await slow();
     const heal = await slowDisk(follower, 80);
     const load = startLoad(cluster, { putsPerSecond: 20, seconds: 20 });
-    await eventually(async () => (await slow()) >= before + 5, { timeoutMs: 20_000, what: 'five slow fsyncs' });
+    await eventually(async () => (await slow()) >= before + 5, { what: 'five slow fsyncs' });
     await heal();
     await load.stop();
     expect(load.counts.puts).toBeGreaterThan(0);
@@ -101,7 +101,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
         const status = await rest[0]?.api.status(1_000);
         return status?.leader !== undefined && status.leader !== old.id ? status : undefined;
       },
-      { timeoutMs: 20_000, what: 'another leader' },
+      { what: 'another leader' },
     );
     await eventually(async () => (await old.api.status(1_000)).leader === undefined, {
       what: 'the old leader without a leader',
@@ -109,7 +109,6 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
     await expect(old.api.put('lost', 'x', 1_000)).rejects.toThrow();
     cluster.links?.healAll();
     await eventually(async () => (await old.api.status(1_000)).leader !== undefined, {
-      timeoutMs: 20_000,
       what: 'one cluster again',
     });
     await eventually(async () => (await old.api.status(1_000)).term >= elected.term, { what: 'the new term' });

@@ -119,7 +119,7 @@ test('a long period keeps little, and still its worst', async () => {
   expect(happenings[0]?.severity).toBe('critical');
   expect(leftOut).toBeGreaterThan(0);
   expect(happenings.filter(({ severity }) => severity === 'info').length + leftOut).toBeGreaterThanOrEqual(1200);
-}, 60_000);
+});
 
 test('text from outside is never markup, and never moves a terminal', async () => {
   const name = '"><img x>|[a](b)`*\n# \u001b[2J\u202e';

@@ -38,7 +38,7 @@ test('without the packages for development there is nothing to install', async (
 });
 
 // It fetches all packages for development, if only from npm's cache.
-test('npm installs the program from its repository, for every user', { timeout: 900_000 }, async () => {
+test('npm installs the program from its repository, for every user', async () => {
   const prefix = join(directory, 'global');
   const version = await resolveBuildVersion();
   await run('npm', ['install', '--global', '--prefix', prefix, `git+file://${sources}`], { cwd: directory, env });

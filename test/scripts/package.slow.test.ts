@@ -27,7 +27,7 @@ beforeAll(async () => {
   });
   const [{ filename: packed }] = JSON.parse(stdout);
   await run('npm', ['install', '--offline', '--prefix', directory, join(directory, packed)], { cwd: directory, env });
-}, 180_000);
+});
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test('the installed package brings no other package, and runs', async () => {

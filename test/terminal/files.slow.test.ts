@@ -125,7 +125,7 @@ test('keys answer and q leaves while an endpoint accepts and never answers', asy
   const silent = await startSilentTcp();
   onTestFinished(() => silent.close());
   const terminal = await openTop(['--endpoints', silent.url], wide);
-  await expect.poll(silent.accepted, { timeout: 10_000 }).toBeGreaterThan(0);
+  await expect.poll(silent.accepted).toBeGreaterThan(0);
   await pressAll(terminal, [
     ['?', showsHelp],
     ['esc', (screen) => !showsHelp(screen)],

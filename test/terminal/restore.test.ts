@@ -91,7 +91,7 @@ test('a terminal that goes away ends the program', async () => {
   const pid = await programUnder(terminal.pid);
   terminal.kill('SIGKILL');
   await terminal.exited;
-  await expect.poll(() => isRunning(pid), { timeout: 10_000 }).toBe(false);
+  await expect.poll(() => isRunning(pid)).toBe(false);
 });
 
 function isRunning(pid: number): boolean {

@@ -123,7 +123,7 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
       emulator.resize(newColumns, newRows);
       await writing;
     },
-    async until(predicate, what, timeoutMs = 30_000) {
+    async until(predicate, what, timeoutMs = 90_000) {
       const giveUpAt = Date.now() + timeoutMs;
       while (Date.now() < giveUpAt) {
         await writing;

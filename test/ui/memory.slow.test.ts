@@ -10,7 +10,7 @@ import { programOptions } from '../../scripts/program-options.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-test('some thousand refreshes of the whole screen leave nothing on the heap', { timeout: 180_000 }, async () => {
+test('some thousand refreshes of the whole screen leave nothing on the heap', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-refreshes-'));
   try {
     const outfile = join(directory, 'refreshes.mjs');

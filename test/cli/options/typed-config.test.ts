@@ -76,7 +76,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
     const passwords = fc.string({ minLength: 1, unit: 'grapheme-ascii' }).filter((text) => text !== '\r');
     fc.assert(
       fc.property(passwords, (password) => parse(dump({ etcd: { password } })).etcd?.password === password),
-      { seed: 30, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 
@@ -92,7 +92,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
         else if (!/^(["']|# )/.test(password) && parse(text).etcd?.password !== password)
           expect(parse(text).doubtAt('etcd.password')).toMatch(/quotes/);
       }),
-      { seed: 30, numRuns: 400 },
+      { numRuns: 400 },
     );
   });
 

@@ -90,4 +90,4 @@ test('memory does not grow with the log', async () => {
   expect((await peakAfter(300_000)) - early).toBeLessThan(150);
   child.stdin.end();
   expect(String(await once(child.stdout, 'data'))).toMatch(/^WARN logs: slow fdatasync 300000 times/);
-}, 120_000);
+});

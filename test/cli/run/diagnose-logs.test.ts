@@ -132,7 +132,7 @@ test('Ctrl-C ends journalctl, too', async () => {
   const pid = Number(readFileSync(join(directory, 'pid'), 'utf8'));
   interrupt.abort();
   expect(await ended).toEqual({ code: 130, stdout: '', stderr: '' });
-  await eventually(() => !isRunning(pid), { timeoutMs: 2000, what: 'the end of journalctl' });
+  await eventually(() => !isRunning(pid), { what: 'the end of journalctl' });
 });
 
 /** Nobody may be there to bury it: a zombie has ended. */

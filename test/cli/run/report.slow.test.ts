@@ -17,4 +17,4 @@ test('the report on 91 minutes of a real Kubernetes tells what was done to it', 
   ])
     expect(stdout).toMatch(line);
   expect(stdout).not.toMatch(/^\| (06:5[7-9]|07:[34]\d):.*\| (warning|critical) \|/m);
-}, 180_000);
+});

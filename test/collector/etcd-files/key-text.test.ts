@@ -15,7 +15,7 @@ test('any key is printed as a clean text that gives the same key again', () => {
     expect(clean(text)).toBe(text);
     expect([...keyBytes(text)]).toEqual([...key]);
   });
-  fc.assert(property, { seed: 28, numRuns: 500 });
+  fc.assert(property, { numRuns: 500 });
 });
 
 test('plain text stays as it is', () => {

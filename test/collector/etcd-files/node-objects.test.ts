@@ -9,7 +9,7 @@ const fixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/kubernetes/objects/${name}.pb`, import.meta.url));
 const json = (object: unknown) => Buffer.from(JSON.stringify(object));
 const nodes = new Set(['cp-1']);
-const seeded = { seed: 27, numRuns: 50 };
+const runs = { numRuns: 50 };
 
 test.each([
   ['cp-1-ready', false, true],
@@ -50,7 +50,7 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
     const lease = json({ kind: 'Lease', spec: { renewTime: time.replace('000Z', '123456Z') } });
     for (const value of [lease, storedLease('a', cordonedAt + 123)]) expect(renewalOf(value)).toBe(cordonedAt + 123);
   });
-  fc.assert(alike, seeded);
+  fc.assert(alike, runs);
 });
 
 test('a pod counts when a drain of one of the nodes takes it away', () => {
@@ -92,5 +92,5 @@ test('no damage throws, or gives a time that a recording cannot hold', () => {
     for (const at of [nodeStateOf(value)?.cordonedAt, renewalOf(value)])
       expect(new Date(at ?? 0).getTime()).not.toBeNaN();
   });
-  fc.assert(holds, { ...seeded, numRuns: 400 });
+  fc.assert(holds, { ...runs, numRuns: 400 });
 });

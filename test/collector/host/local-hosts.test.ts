@@ -119,5 +119,5 @@ test('whatever the files hold, the numbers can be recorded', () => {
     const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat, around)) };
     expect(recordedHost.safeParse(numbers).error).toBeUndefined();
   });
-  fc.assert(property, { seed: 28, numRuns: 500 });
+  fc.assert(property, { numRuns: 500 });
 });

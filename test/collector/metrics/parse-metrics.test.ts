@@ -259,5 +259,5 @@ test('digits are read as the number that they are, however many (property)', () 
   const property = fc.property(fc.stringMatching(/^[0-9]{1,25}$/, { size: 'max' }), (digits) => {
     expect(entries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
   });
-  fc.assert(property, { seed: 28, numRuns: 500 });
+  fc.assert(property, { numRuns: 500 });
 });

@@ -51,7 +51,7 @@ export async function startPrometheus(target: string, scrape: readonly string[] 
       throw new Error(`prometheus (Debian package prometheus) ended: ${readFileSync(log, 'utf8').slice(-2000)}`);
   };
   try {
-    await eventually(() => get('/api/v1/status/buildinfo'), { what: 'prometheus answers', timeoutMs: 30_000, unless });
+    await eventually(() => get('/api/v1/status/buildinfo'), { what: 'prometheus answers', unless });
   } catch (error) {
     await end();
     throw error;

@@ -25,7 +25,7 @@ test('a Prometheus server has the values of the model, and no series of a member
   ]);
   try {
     const numberOf = async (promql: string) => (await prometheus.query(promql))[0]?.value;
-    await eventually(async () => (await numberOf('up{job="etcdoc"}')) === 1, { what: 'a scrape', timeoutMs: 20_000 });
+    await eventually(async () => (await numberOf('up{job="etcdoc"}')) === 1, { what: 'a scrape' });
 
     const held = await prometheus.query('{__name__=~"etcdoc_.+"}');
     let compared = 0;
@@ -64,4 +64,4 @@ test('a Prometheus server has the values of the model, and no series of a member
     await prometheus.end();
     rmSync(directory, { recursive: true });
   }
-}, 90_000);
+});

@@ -66,7 +66,6 @@ export async function startAlertmanager(web?: string, ask: typeof fetch = fetch)
       const started = startChild(program, args, log);
       child = started;
       await eventually(() => server.active('none'), {
-        timeoutMs: 20_000,
         what: 'a started Alertmanager',
         unless: () => {
           if (hasExited(started)) throw new Error(`Alertmanager ended: ${readFileSync(log, 'utf8').slice(-2_000)}`);

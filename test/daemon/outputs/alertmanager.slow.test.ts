@@ -17,7 +17,7 @@ const opened: Output[] = [];
 
 beforeAll(async () => {
   server = await startAlertmanager();
-}, 60_000);
+});
 afterAll(() => server.remove());
 afterEach(async () => {
   await Promise.all(opened.splice(0).map((output) => output.close(0)));
@@ -142,9 +142,7 @@ describe('a real Alertmanager', () => {
   });
 });
 
-test('a real Alertmanager behind TLS and a password, beside one that is down, has every alert', {
-  timeout: 60_000,
-}, async () => {
+test('a real Alertmanager behind TLS and a password, beside one that is down, has every alert', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-alertmanager-tls-'));
   removeAtExit(directory);
   const authority = await createAuthority();

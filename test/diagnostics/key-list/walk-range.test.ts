@@ -50,7 +50,7 @@ test('every key comes once and in its order, whatever its bytes are', async () =
       expect(found.join(' ')).toBe(keys.filter((one) => one.toString('latin1').startsWith(prefix)).join(' '));
     },
   );
-  await fc.assert(property, { seed: 28, numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 const scattered = (at: number) => (Math.imul(at + 1, 0x9e3779b1) >>> 0).toString(36);

@@ -9,7 +9,7 @@ const objects = ['deployment.pb', 'lease.pb', 'widget.json', 'widget.cbor'].map(
 );
 const lines = (...parts: readonly (string | Uint8Array)[]) =>
   Buffer.concat(parts.flatMap((part) => [Buffer.from(part), Buffer.from('\n')]));
-const runs = { seed: 28, numRuns: 200 };
+const runs = { numRuns: 200 };
 
 test('keys and values are told apart, whatever follows what', () => {
   const others = [storedEncrypted(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) => Buffer.from(one));

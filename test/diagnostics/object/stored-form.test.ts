@@ -152,7 +152,7 @@ test('every field of the definitions has a type that is known', () => {
 });
 
 describe('whatever is stored', () => {
-  const runs = { seed: 28, numRuns: 300 };
+  const runs = { numRuns: 300 };
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.string({ unit: fc.constantFrom(...'\n\t\r #:-"\'\\0é\u0301\u00a0\u001b\u202e\ufeff🇩') }),

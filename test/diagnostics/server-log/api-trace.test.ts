@@ -55,7 +55,7 @@ test('whatever stands in a trace, what is kept of it is short and has numbers', 
     const { at = 0, seconds = 0, ...names } = traceIn(line) ?? {};
     return Number.isFinite(at + seconds) && Object.values(names).every((name) => String(name).length <= 80);
   };
-  fc.assert(fc.property(damaged, isSound), { seed: 28, numRuns: 2000 });
+  fc.assert(fc.property(damaged, isSound), { numRuns: 2000 });
 });
 
 test('the longest line of beginnings is read to its end', () => {

@@ -195,7 +195,7 @@ test('in any order of steps, GO and yes come only while the other voters are up 
       expect(may).toContain(/\b[abc]\b/.exec(goOn.text)?.[0]);
     }
   });
-  await fc.assert(holds, { seed: 27, numRuns: 20 });
+  await fc.assert(holds, { numRuns: 20 });
   expect(goes).toBeGreaterThan(100);
 });
 

@@ -27,13 +27,11 @@ describe('the alarms of a text', () => {
         const text = alarms.map(({ id, type }) => `memberID:${id}${gap}alarm:${type}${gap}`).join('');
         expect(alarmsInText(text)).toEqual(alarms.map(({ id, type }) => ({ memberId: id.toString(16), type })));
       }),
-      { seed: 26 },
     );
     fc.assert(
       fc.property(fc.string(), (text) => {
         expect(alarmsInText(`${text} alarm:CORRUPT`).at(-1)).toMatchObject({ type: 'CORRUPT' });
       }),
-      { seed: 26 },
     );
   });
 

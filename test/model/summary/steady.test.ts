@@ -35,9 +35,7 @@ describe('what was found ends when it is over', () => {
   });
 });
 
-test('a member that a person restarts four times, half a minute apart, does not keep restarting', {
-  timeout: 120_000,
-}, async () => {
+test('a member that a person restarts four times, half a minute apart, does not keep restarting', async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const said = new Set<string>();
   for await (const sample of readSamples(

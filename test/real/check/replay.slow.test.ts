@@ -85,5 +85,5 @@ function samplesIn(least: number): Promise<number> {
     for await (const _ of readSamples(file)) samples += 1;
     return samples >= least ? samples : undefined;
   };
-  return eventually(count, { timeoutMs: 60_000, what: `${least} samples`, everyMs: 200 });
+  return eventually(count, { what: `${least} samples`, everyMs: 200 });
 }

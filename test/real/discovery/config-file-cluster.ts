@@ -83,7 +83,7 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
   try {
     const ready = ({ name }: { name: string }) =>
       /ready to serve client requests/.test(readFileSync(join(directory, `${name}.log`), 'utf8'));
-    await eventually(() => nodes.every(ready), { timeoutMs: 60_000, what: 'three members serve' });
+    await eventually(() => nodes.every(ready), { what: 'three members serve' });
   } catch (error) {
     await stop();
     throw error;

@@ -23,7 +23,7 @@ test.skipIf(isolationRefused !== undefined)('systemd reads units as we do', asyn
   removeAtExit(tree);
   mkdirSync(join(tree, 'run'), { recursive: true });
   write(join(tree, program), script);
-  const units = fc.sample(writtenUnit, { seed: 26, numRuns: 150 });
+  const units = fc.sample(writtenUnit, { numRuns: 150 });
   const placed = (text: string) => text.replaceAll('PROGRAM', program).replaceAll('FILES', '/run/environment');
   const output = (name: string) => `[Service]\nStandardOutput=file:/run/said/${name}\n`;
   for (const [index, { unit, dropIns, environmentFiles }] of units.entries()) {

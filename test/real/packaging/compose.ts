@@ -28,7 +28,7 @@ export async function startCompose(image: LocalImage): Promise<Compose> {
   const service = [`CONTAINERS_CONF=${settings}`, file, ...args];
   const child = startChild('env', service, join(image.directory, 'engine.log'));
   try {
-    await eventually(() => existsSync(socket), { timeoutMs: 30_000, what: 'the engine listens' });
+    await eventually(() => existsSync(socket), { what: 'the engine listens' });
   } catch (error) {
     await endChild(child);
     throw error;

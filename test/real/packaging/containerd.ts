@@ -46,7 +46,7 @@ export async function startContainerd(): Promise<Containerd> {
   const [file = '', ...words] = ctr;
   const answers = async () => (await runToEnd(file, [...words, 'version'])).code === 0;
   try {
-    await eventually(answers, { timeoutMs: 60_000, what: 'containerd answers' });
+    await eventually(answers, { what: 'containerd answers' });
   } catch (error) {
     await stop();
     throw error;

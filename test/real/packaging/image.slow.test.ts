@@ -111,7 +111,6 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
         const up = await compose.run(variables, ...own, 'up', '--no-build', '--detach');
         expect(up.code, up.stderr).toBe(0);
         await eventually(async () => (await healthAt(port)) === 'healthy', {
-          timeoutMs: 60_000,
           what: 'it is healthy',
         });
         const { stdout } = await podman('container', 'inspect', `etcdoc-${port}-etcdoc-1`);
@@ -144,7 +143,6 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       );
       try {
         await eventually(async () => (await healthAt(port)) === 'healthy', {
-          timeoutMs: 60_000,
           what: 'it is healthy',
         });
         const inside = await podman('exec', name, 'etcdoc', '--once', '--window', '1', ...connection);

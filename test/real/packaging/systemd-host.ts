@@ -72,7 +72,6 @@ export async function bootHost(tls: TlsFiles, environment: string, dataDir: stri
   };
   try {
     await eventually(async () => (await run('systemctl', 'is-active', 'basic.target')).code === 0, {
-      timeoutMs: 60_000,
       what: 'systemd has booted',
       unless: () => {
         if (hasExited(child)) throw new Error(`systemd-nspawn ended: ${readFileSync(log, 'utf8').trim()}`);

@@ -30,7 +30,7 @@ async function healthy(): Promise<boolean> {
 }
 
 async function untilHealthy(): Promise<void> {
-  await eventually(healthy, { timeoutMs: 60_000, what: 'it is healthy' }).catch(async (error) => {
+  await eventually(healthy, { what: 'it is healthy' }).catch(async (error) => {
     throw new Error((await host.run('journalctl', '--unit=etcdoc', '--output=cat')).stdout, { cause: error });
   });
 }
@@ -67,7 +67,7 @@ onHost('a new certificate starts it again, and it stops when asked', async () =>
   const file = join(host.pki, 'client.crt');
   writeFileSync(file, readFileSync(file));
   const again = async () => !['0', before].includes(await property('MainPID')) && (await healthy());
-  await eventually(again, { timeoutMs: 60_000, what: 'it serves again' });
+  await eventually(again, { what: 'it serves again' });
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
   expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
 });
@@ -91,7 +91,7 @@ onHost('with the drop-in for who writes it reads the log of another user, with t
     const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
     return /^etcdoc_resource_writes_per_second\{resource="\/app\/a\/"\}/m.test(page);
   };
-  await eventually(written, { timeoutMs: 60_000, what: 'who writes is told' });
+  await eventually(written, { what: 'who writes is told' });
   expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
   expect((await host.run('systemctl', 'stop', 'etcdoc.service')).code).toBe(0);
 });

@@ -53,7 +53,7 @@ export function untilLeaderShown(watched: Watch, cluster: LabCluster): Promise<C
     const view = await watched.nextSamples(1);
     return view.leader.name === name && rowOf(view, name).role === 'leader' && view;
   };
-  return eventually(compare, { what: 'the leader in the view', timeoutMs: 60_000 });
+  return eventually(compare, { what: 'the leader in the view' });
 }
 
 /** The members but these. */

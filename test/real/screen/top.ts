@@ -47,7 +47,7 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
     shows,
     showsLeader: async () => {
       const isShown = async () => row((await currentLeader(cluster)).name, 'well', 'leader ').test(terminal.screen());
-      await eventually(isShown, { what: 'the leader on the screen', timeoutMs: 60_000, everyMs: 250 });
+      await eventually(isShown, { what: 'the leader on the screen', everyMs: 250 });
     },
     logs: async (...wanted: readonly (string | RegExp)[]) => {
       await key('l', showsLog, 'the event log');

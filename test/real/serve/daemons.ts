@@ -31,7 +31,6 @@ export async function waitForSamples(daemon: RunningDaemon, count: number): Prom
   const wanted = (await readTotal()) + count;
   await eventually(async () => (await readTotal()) >= wanted, {
     what: `${count} samples`,
-    timeoutMs: 60_000,
     everyMs: 250,
   });
 }

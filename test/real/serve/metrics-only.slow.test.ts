@@ -43,7 +43,6 @@ beforeAll(async () => {
   });
   for (const host of lab.hosts)
     await eventually(() => host.output('daemon').includes('ETCD_HEARTBEAT'), {
-      timeoutMs: 30_000,
       what: 'a heartbeat',
     });
   // A daemon that started before the others has to ask them again.
@@ -72,13 +71,13 @@ const told = () =>
 
 test('of daemons that read one metrics page each, one speaks for the cluster, and the next when it is dead', async () => {
   writeFileSync(leaderless(), '');
-  await eventually(() => told()[0]?.length === 1, { timeoutMs: 30_000, what: 'no leader' });
+  await eventually(() => told()[0]?.length === 1, { what: 'no leader' });
   await waitForScrapes(lab.hosts, 2);
   expect(told()).toEqual([['raised'], [], []]);
 
   const [low] = daemons;
   if (low) await endChild(low);
-  await eventually(() => told()[1]?.length === 1, { timeoutMs: 30_000, what: 'no leader, by the next' });
+  await eventually(() => told()[1]?.length === 1, { what: 'no leader, by the next' });
   await waitForScrapes(lab.hosts.slice(1), 2);
   expect(told()).toEqual([['raised'], ['raised'], []]);
 });

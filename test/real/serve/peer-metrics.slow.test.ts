@@ -50,7 +50,7 @@ function serve(host: LabHost, flags: readonly string[], name = 'daemon'): ChildP
 async function untilGives({ enter: [into = '', ...where], output }: LabHost, port = 8080): Promise<void> {
   const ask = `fetch('http://127.0.0.1:${port}/member').then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   const answers = () => run(into, [...where, process.execPath, '-e', ask]).then(() => true);
-  await eventually(answers, { timeoutMs: 60_000, everyMs: 300, what: 'a page' }).catch((error) => {
+  await eventually(answers, { everyMs: 300, what: 'a page' }).catch((error) => {
     throw new Error(`${error}; the daemon said: ${output('daemon')}`);
   });
 }

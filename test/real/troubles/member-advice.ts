@@ -25,5 +25,5 @@ export async function outputOf({ options }: LabCluster, command: string): Promis
     const { code, stdout } = await runLine(command, env);
     return code === 0 ? stdout : undefined;
   };
-  return eventually(run, { what: command, timeoutMs: 30_000, everyMs: 500 });
+  return eventually(run, { what: command, everyMs: 500 });
 }

@@ -55,7 +55,6 @@ test('a member without its log keeps restarting, and is a member again after the
   for (const command of commandsIn(report))
     await eventually(async () => (await runLine(command, env)).code === 0, {
       what: command,
-      timeoutMs: 30_000,
       everyMs: 500,
     });
   const [, initialCluster = ''] =

@@ -17,7 +17,7 @@ function foundIn({ endpoints, tls }: LabCluster, id: string): Promise<CheckV1['f
     const { stdout } = await runProgram(['check', '-w', '1', '-o', 'json', '--endpoints', endpoints.join(), ...files]);
     return (JSON.parse(stdout) as CheckV1).findings.find(({ check }) => check === id);
   };
-  return eventually(look, { what: id, timeoutMs: 40_000 });
+  return eventually(look, { what: id });
 }
 
 test.each(testedHere('3.4', '3.5', '3.7'))('etcd %s: timeouts that differ are found by the flags', async (version) => {

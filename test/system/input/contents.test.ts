@@ -181,6 +181,6 @@ test('wherever an archive is cut or changed, reading it ends, and with words of 
       const all = await read(byte === null ? whole.subarray(0, at) : Buffer.from(whole).fill(byte, at, at + 1));
       expect(all.filter(({ why, fault }) => why !== undefined && fault === undefined)).toEqual([]);
     }),
-    { seed: 30, numRuns: 300 },
+    { numRuns: 300 },
   );
 });

@@ -28,7 +28,6 @@ test.each(Object.entries(savedTexts))('%s gives the text, at once and in any pie
       expect(decodeText(bytes)).toBe(text);
       expect((await Array.fromAsync(textOf(stream(pieces)))).join('')).toBe(text);
     }),
-    { seed: 30 },
   ),
 );
 
@@ -45,7 +44,6 @@ test('lines come whole from any pieces, and of a long one its beginning', () =>
       expect(of(false)).toEqual(expected.map((line) => line.slice(0, 5)));
       expect(of(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
     }),
-    { seed: 30 },
   ));
 
 test.each([

@@ -174,7 +174,7 @@ test('whatever is cut out of a bundle or put into it, no certificate is dropped 
       if (said === 'read') expect(subjects(changed)).toHaveLength(3);
       else expect(said).toMatch(/^--ca: ca (is damaged|cannot be used): /);
     }),
-    { seed: 30, numRuns: 500 },
+    { numRuns: 500 },
   );
 });
 

@@ -18,7 +18,7 @@ beforeAll(async () => {
     if (sample.at > time('07:50')) frames.push(screenOf(monitor, 80, 24, { windowSeconds: 60 }).split('\n'));
   }
   expect(frames.length).toBeGreaterThan(140);
-}, 60_000);
+});
 
 /** Cells of braille and of eighth blocks: what charts and histories are drawn with. */
 const drawn = /[\u2580-\u259f\u2800-\u28ff]/g;

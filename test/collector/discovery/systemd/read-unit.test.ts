@@ -147,7 +147,6 @@ test('words come back from their quotes, whatever is in them', () => {
     fc.property(fc.array(anyText), (words) => {
       expect(unitWords(words.map(quoted).join(' '), true)).toEqual(words);
     }),
-    { seed: 26 },
   );
 });
 
@@ -162,7 +161,6 @@ test('variables come back from an environment file, whatever is in them', () => 
       const text = variables.map(([name, value, quote]) => `${name}=${quote(value)}\n`).join('# "\n');
       expect(readEnvironmentFile(text)).toEqual(Object.fromEntries(variables));
     }),
-    { seed: 26 },
   );
 });
 
@@ -173,6 +171,5 @@ test('no unit ends the reading, whatever is in it', () => {
       expect(read()?.words.length).toBeGreaterThanOrEqual(0);
       for (const text of Object.values(environmentFiles)) readEnvironmentFile(text);
     }),
-    { seed: 26 },
   );
 });

@@ -33,7 +33,7 @@ test('a renewed certificate is seen though the connection stays open', async () 
   try {
     expect(await ask()).toBeLessThan(4);
     server.setSecureContext(await serverCertificate(authority));
-    await expect.poll(ask, { timeout: 10_000 }).toBeGreaterThan(300);
+    await expect.poll(ask).toBeGreaterThan(300);
   } finally {
     link.drop();
     await listening.close();

@@ -7,7 +7,7 @@ import { entriesOf, etcdLines, gistOf, iso, older, olderMessage, read, slow } fr
 
 const apply = `{"level":"warn","ts":"${iso}","caller":"txn/util.go:93","msg":"apply request took too long","took":"150ms","request":"put:<key:\\"/a b\\" > {x} ","detail":{"read_only":true},"size":12345}`;
 const prefixes = fc.constantFrom('', 'Dec 22 07:19:19 cp-1 etcd[8]: ', `${iso} stderr F `, '[pod/etcd-cp-1/etcd] ');
-const seeded = { seed: 1, numRuns: 600 };
+const runs = { numRuns: 600 };
 
 describe('lines that a terminal has wrapped', () => {
   const wrap = (line: string, width: number) => line.match(new RegExp(`.{1,${width}}`, 'g')) ?? [];
@@ -18,7 +18,7 @@ describe('lines that a terminal has wrapped', () => {
         const lines = [apply, older, slow, older, apply].map((line) => prefix + line);
         expect(entriesOf(...lines.flatMap((line) => wrap(line, width)))).toEqual(entriesOf(...lines));
       }),
-      seeded,
+      runs,
     );
   });
 
@@ -51,7 +51,7 @@ describe('a line that is cut off', () => {
           if (first?.kind === 'etcd') expect(whole?.fields).toMatchObject(first.line.fields);
         },
       ),
-      seeded,
+      runs,
     );
   });
 
@@ -63,7 +63,7 @@ describe('a line that is cut off', () => {
         expect(gist).toMatch(/^unread|^cut .*(?:[a-z]|\(150ms\))$/);
         expect(gist).not.toMatch(/\(\d*m?s?$/);
       }),
-      seeded,
+      runs,
     );
   });
 

@@ -30,7 +30,7 @@ describe.each([...named, ...unnamed])('inside of %s', (_, wrap, source, hasTime)
     const inPieces = (size: number) => read(text.match(new RegExp(`[^]{1,${size}}`, 'g')) ?? []);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 300 }), (size) => void expect(inPieces(size)).toEqual(whole)),
-      { seed: 1, numRuns: 5 },
+      { numRuns: 5 },
     );
   });
 });
@@ -109,7 +109,7 @@ test('keys may stand in any order', () => {
     fc.property(orders, fc.constantFrom(...named, ...unnamed), (entries, [, wrap]) => {
       expect(etcdLines(wrap([json(Object.fromEntries(entries))], 'etcd'))).toEqual(etcdLines(slow));
     }),
-    { seed: 1, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 
@@ -128,6 +128,6 @@ test('nothing throws, however a log is damaged', () => {
     fc.property(pieces, (all) =>
       read(all).entries.every((one) => !Number.isNaN(one.kind === 'etcd' ? one.line.at : one.at)),
     ),
-    { seed: 1, numRuns: 500 },
+    { numRuns: 500 },
   );
 });
