@@ -48,14 +48,23 @@ const projects: readonly Options[] = [
     name: 'live-slow',
     include: [slow, 'test/real/scenarios/*.test.ts'],
     exclude: unitFiles,
-    provide: { scenarioClusters: 'others' },
+    provide: { scenarioClusters: 'all' },
   },
   {
     ...live,
     name: 'newest',
-    include: ['test/real/**/*.test.{ts,tsx}'],
-    // The releases of etcdoc were recorded on etcd 3.4.
-    exclude: [slow, 'test/real/released.test.ts'],
+    // What depends on etcd's API, metrics and files. Verdicts and output are a function of the samples.
+    include: [
+      'test/real/{collector-*,entries,inspect,keys,object,passwords,write-log}.test.ts',
+      'test/real/{keyspace-changes,perf-cleanup,snapshot-transfer}.slow.test.ts',
+      'test/real/actions/{added-member,another-cluster,single-actions,snapshot-command}.test.ts',
+      'test/real/actions/{alarms,stalled-voter}.slow.test.ts',
+      'test/real/scenarios/*.test.ts',
+    ],
+    exclude: [
+      'test/real/collector-*.slow.test.ts',
+      'test/real/scenarios/{endpoints,moved-address,upgrade}.slow.test.ts',
+    ],
     env: { ETCDOC_LAB_VERSION: '3.7' },
     provide: { scenarioClusters: 'first' },
   },
@@ -78,9 +87,9 @@ const projects: readonly Options[] = [
     include: [
       'test/{system,collector,actions}/**/*.test.ts',
       'test/daemon/{http,log,outputs,peers}/**/*.test.ts',
-      'test/real/{collector-*,snapshot}.test.ts',
+      'test/real/{collector-*,snapshot-transfer.slow}.test.ts',
     ],
-    exclude: [slow],
+    exclude: ['test/{collector,daemon}/**/*.slow.test.ts', 'test/real/collector-*.slow.test.ts'],
     env: withoutGo,
     // Bun has no IPC channel that vitest could use for child processes.
     pool: 'threads',

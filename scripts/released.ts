@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startCluster } from '../test/lab/cluster.ts';
@@ -36,7 +36,6 @@ try {
       recursive: true,
       filter: (path) => !path.endsWith('dashboard.json'),
     });
-  copyNewRecordings(join(sources, 'test/fixtures/incidents'), join(folder, 'recordings'));
   const { configExample } = await import(join(sources, 'scripts/package/config-example.ts'));
   writeFileSync(join(folder, 'systemd/config.yaml'), configExample());
   await step('Recording a node reboot', () => writeOwnFiles(folder));
@@ -55,11 +54,3 @@ try {
   execFileSync('git', ['worktree', 'remove', '--force', sources]);
 }
 process.exit();
-
-/** Copies the recordings that no other release has by the same name. */
-function copyNewRecordings(from: string, to: string): void {
-  const others = readdirSync(releases).filter((name) => join(releases, name, 'recordings') !== to);
-  for (const name of readdirSync(from))
-    if (!others.some((other) => existsSync(join(releases, other, 'recordings', name))))
-      cpSync(join(from, name), join(to, name));
-}

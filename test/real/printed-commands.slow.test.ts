@@ -35,7 +35,7 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   [' compaction ', { stdout: expect.stringMatching(/^compacted revision \d+$/m) }],
   // etcdctl has it since 3.6, of which there is no package.
   [' downgrade cancel', { stderr: expect.stringContaining('unknown command "downgrade"') }],
-  // Printed for after a restore; here the member is still there. test/real/scenarios/lost-for-good.test.ts adds it.
+  // Printed for after a restore; here the member is still there. test/real/scenarios/lost-for-good.slow.test.ts adds it.
   [' member add a --learner', { stderr: expect.stringContaining('Peer URLs already exists') }],
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
   ['^etcdoc diagnose clients', { code: 3, stdout: expect.stringContaining('nothing listens on port 2379 here') }],
@@ -122,13 +122,16 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
 
   test.each(causeIds)('the commands of %s run as printed', async (id) => {
     for (const samples of incidents[id]) {
-      const { length } = await commandsNow(samples, id);
+      let commands: readonly (string | undefined)[] | undefined = await commandsNow(samples, id);
+      const { length } = commands;
       for (let step = 0; step < length; step += 1) {
-        // Printed anew each time: the command before may have moved the leader or removed the learner.
         const isDone = async () => {
-          const command = (await commandsNow(samples, id))[step];
+          commands ??= await commandsNow(samples, id);
+          const command = commands[step];
           const kind = command?.replaceAll(/\b[0-9a-f]{10,}\b|\d+/g, '');
-          if (command === undefined || kind === undefined || !canRun(command) || ran.has(kind)) return true;
+          if (command === undefined || kind === undefined || ran.has(kind) || !canRun(command)) return true;
+          // The command can move the leader or remove the learner, which changes the commands after it.
+          commands = undefined;
           await follow(command);
           ran.add(kind);
           return true;

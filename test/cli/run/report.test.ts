@@ -14,7 +14,7 @@ const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-report-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 const nodes = resolve('test/fixtures/kubernetes/node-maintenance.ndjson.gz');
-const hour = resolve('test/fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const short = resolve('test/fixtures/recordings/healthy-3.ndjson.gz');
 const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 
 /** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */
@@ -39,9 +39,9 @@ describe('etcdoc report', () => {
   });
 
   test.each([
-    [['--from', '19:07', '--to', '19:08:30'], /from 2026-12-22 19:07:0\d to 19:08:28 UTC/],
+    [['--from', '19:04', '--to', '19:04:30'], /from 2026-12-22 19:04:0\d to 19:04:(2\d|30) UTC/],
     [['--from', '19:00', '--to', '19:05Z'], /from 2026-12-22 19:03:45 to 19:0(4:5\d|5:00) UTC/],
-    [['--from', '2026-12-22T19:07:00Z', '--to', '19:08'], /from 2026-12-22 19:07:0\d to 19:0(7:5\d|8:00) UTC/],
+    [['--from', '2026-12-22T19:04:00Z', '--to', '19:05'], /from 2026-12-22 19:04:0\d to 19:0(4:5\d|5:00) UTC/],
   ])('takes a time of day as it prints it, whatever the zone of the host: %j', async (range, wanted) => {
     const { stdout } = await runProgram(['report', nodes, ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(stdout).toMatch(wanted);
@@ -72,7 +72,7 @@ test.each([
   ['is no time', ['report', nodes, '--from', '5']],
   ['is no time', ['report', nodes, '--to', '24:30']],
   ['later than --to', ['report', nodes, '--from', '19:08', '--to', '19:05']],
-  ['the recording ends at', ['report', nodes, '--from', '2030-01-01']],
+  ['the recording ends at', ['report', short, '--from', '2030-01-01']],
   ['the recording begins at', ['report', nodes, '--to', '2020-01-01']],
   ['later than --to', ['report', nodes, '--from', '2030-01-01', '--to', '2020-01-01']],
   ['names no format', ['top', '--replay', nodes, '--report', 'a.pdf']],
@@ -96,7 +96,7 @@ describe('top --report', () => {
   test.each(['SIGINT', 'SIGTERM'] as const)('writes when %s ends it', async (killSignal) => {
     const stop = new AbortController();
     const options = { cwd, killSignal, signal: stop.signal, onStdout: () => stop.abort() };
-    const { code } = await runProgram(['top', '-b', '--replay', hour, '--report', `${killSignal}.txt`], options);
+    const { code } = await runProgram(['top', '-b', '--replay', nodes, '--report', `${killSignal}.txt`], options);
     expect(code).toBeNull();
     expect(read(`${killSignal}.txt`)).toContain('What was lost');
   });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
 import { fittestSuccessor } from '../../../src/model/maintenance/voter-state.ts';
@@ -24,6 +24,11 @@ const calm = 'HEALTHY All 3 members answer, any one of them may fail. | 00';
 const rebooting: Course = { cordoned: 10, down: 20 };
 
 describe('three nodes in turn', () => {
+  let views: readonly ClusterView[];
+  beforeAll(async () => {
+    ({ views } = await watch(hourUntil(1602), 'screen'));
+  });
+
   test.each([
     [18, calm],
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
@@ -40,7 +45,7 @@ describe('three nodes in turn', () => {
     [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a: it is the last one. | 00'],
     [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
     [1602, calm],
-  ])('second %i: %s', (seconds, wanted) => expect(saidAt(seconds)).toContain(wanted));
+  ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
 
   test.each([false, true])('no alert fires, whether a host refuses or is silent (%s)', async (hangs) => {
     const { lines } = await watch(hourUntil(760, { ...wholeHour, c: { ...wholeHour.c, hangs } }), 'daemon');

@@ -15,6 +15,11 @@ const readings = (samples: readonly ClusterSample[], name = 'a', windowSeconds =
   if (!member) throw new Error(`no member ${name}`);
   return member.readings;
 };
+/** The fsync reading of the first member after each sample. */
+const fsyncReadings = (samples: readonly ClusterSample[]) => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  return samples.map((sample) => monitor.push(sample).members[0]?.readings.walFsyncP99);
+};
 const every2 = (count: number, page: (seconds: number) => Page, plan: (seconds: number) => MemberPlan = () => ({})) =>
   Array.from({ length: count }, (_, i) =>
     sampleOf({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
@@ -253,17 +258,22 @@ describe('levels', () => {
       const samples = Array.from({ length: seconds + 1 }, (_, at) =>
         sampleOf({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
-      return readings(samples).walFsyncP99;
+      return fsyncReadings(samples);
     };
     test.each([20, 2, 1, 0.25])('with %d fsyncs a second', (perSecond) => {
-      expect(fsync(ended, perSecond)).toMatchObject({ level: 'warning', value: expect.closeTo(0.25, 1) });
+      const bySecond = fsync(ended + 70, perSecond);
+      expect(bySecond[ended]).toMatchObject({ level: 'warning', value: expect.closeTo(0.25, 1) });
       for (let after = perSecond < 1 ? 30 : 15; after < 70; after++) {
-        const { level, value } = fsync(ended + after, perSecond);
+        const { level, value } = bySecond[ended + after] ?? {};
         expect([after, level, value]).toEqual([after, 'ok', expect.closeTo(0.002, 3)]);
       }
     });
     test('soon, where all were slow', () =>
-      expect([1, 2].map((after) => fsync(ended + after, 20).level)).toEqual(['ok', 'ok']));
+      expect(
+        fsync(ended + 2, 20)
+          .slice(-2)
+          .map((reading) => reading?.level),
+      ).toEqual(['ok', 'ok']));
     test('but a disk that is slow every few seconds is not well in between', () => {
       const page = (at: number): Page => ({
         etcd_disk_wal_fsync_duration_seconds: { 0.002: at * 20, 0.128: 0, 0.256: Math.ceil(at / 5) * 20, Infinity: 0 },
@@ -271,7 +281,7 @@ describe('levels', () => {
       const samples = Array.from({ length: 60 }, (_, at) =>
         sampleOf({ seconds: at, interval: 1, members: { a: { page: page(at) } } }),
       );
-      const levels = samples.map((_, end) => readings(samples.slice(0, end + 1)).walFsyncP99.level);
+      const levels = fsyncReadings(samples).map((reading) => reading?.level);
       expect(new Set(levels.slice(12))).toEqual(new Set(['warning']));
     });
   });

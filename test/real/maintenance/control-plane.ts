@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestContext } from 'vitest';
+import { expect, type TestContext } from 'vitest';
+import type { CauseId } from '../../../src/model/view/cause.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { kubernetesIn } from '../../lab/kubernetes-nodes.ts';
 import { moveLeader } from '../../lab/leadership.ts';
@@ -8,8 +9,8 @@ import { startLoad } from '../../lab/load.ts';
 import type { LabMember } from '../../lab/member.ts';
 import type { ClusterOptions } from '../../lab/options.ts';
 import { openProgram } from '../../terminal/program.ts';
-import { wordsOn } from '../../terminal/screen-words.ts';
-import { roomyConfig } from '../check/cluster.ts';
+import type { TerminalOptions } from '../../terminal/terminal.ts';
+import { checkedJson, patiently, roomyConfig } from '../check/cluster.ts';
 import { connectionFlags, runOn } from '../scenarios/program.ts';
 
 export const nodes = ['cp-1', 'cp-2', 'cp-3'] as const;
@@ -34,19 +35,21 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
   const own = ['--config', config, ...(remote ? ['--host-root', emptyHost] : [])];
   const flags = [...connectionFlags(cluster), ...own];
 
-  /** `etcdoc top` at 80x24 and at 120x40; what it gives waits until both show all of these, with one blank between words. */
-  const openScreens = async (...more: string[]) => {
-    const sizes = [
-      { columns: 80, rows: 24 },
-      { columns: 120, rows: 40 },
-    ];
-    const screens = await Promise.all(sizes.map((size) => openProgram(['top', '-d', '1', ...flags, ...more], size)));
-    for (const screen of screens) onTestFinished(() => screen.close());
-    return async (...wanted: readonly (string | RegExp)[]): Promise<void> => {
-      const hasAll = (screen: string) => wanted.every((one) => new RegExp(one).test(wordsOn(screen)));
-      await Promise.all(screens.map((screen) => screen.until(hasAll, wanted.join(', '), 120_000)));
+  /** Opens `etcdoc top`. The returned function waits until each pattern matches a line of the screen. */
+  const openScreen = async (size: TerminalOptions, ...more: string[]) => {
+    const terminal = await openProgram(['top', '-d', '1', ...flags, ...more], size);
+    onTestFinished(() => terminal.close());
+    return async (...wanted: readonly string[]): Promise<void> => {
+      const hasAll = (screen: string) => wanted.every((pattern) => new RegExp(pattern, 'm').test(screen));
+      await terminal.until(hasAll, wanted.join(', '), 180_000);
     };
   };
+  /** Repeats `etcdoc check` until its exit code and its first cause are as expected. */
+  const expectCheck = (expected: { exitCode: number; cause?: CauseId }, ...more: string[]) =>
+    patiently(async () => {
+      const { exitCode, causes } = await checkedJson('-w', '1', ...flags, ...more);
+      expect({ exitCode, cause: causes[0]?.cause }).toMatchObject(expected);
+    });
   const check = (...more: string[]) => runOn(cluster, 'check', ['-w', '1', ...own, ...more]);
-  return { cluster, members, kubernetes, config, flags, openScreens, check };
+  return { cluster, members, kubernetes, config, flags, openScreen, expectCheck, check };
 }

@@ -14,14 +14,14 @@ import { type Watch, type WatchOptions, watch } from './watch.ts';
 
 declare module 'vitest' {
   interface ProvidedContext {
-    scenarioClusters: 'first' | 'others';
+    scenarioClusters: 'first' | 'all';
   }
 }
 
-/** Of the clusters that a scenario is played on, those of this run: the first in `npm test`, the others in `npm run test:all`. */
+/** The clusters on which this run plays a scenario. `npm test` and the run on the newest etcd use only the first. */
 export function clustersHere<const Cluster extends ClusterOptions>(clusters: readonly Cluster[]): readonly Cluster[] {
-  const others = clusters.slice(1).filter(({ version = '3.4' }) => testedHere(version).length > 0);
-  return inject('scenarioClusters') === 'first' ? clusters.slice(0, 1) : others;
+  if (inject('scenarioClusters') === 'first') return clusters.slice(0, 1);
+  return clusters.filter(({ version = '3.4' }) => testedHere(version).length > 0);
 }
 
 /** Clusters and watches that are stopped after each test of the file that asks for it. */

@@ -35,14 +35,17 @@ export async function daemon(cluster: LabCluster): Promise<Offered> {
     const lost = cluster.members.slice(1);
     await Promise.all(lost.map(kill9));
     await untilSaid('firing');
-    const withCauses = await pageWith(running, '/metrics', (page) => page.includes('\netcdoc_cause_active{'));
+    const alerting = (page: string) =>
+      ['cause', 'alert', 'finding'].every((name) => page.includes(`\netcdoc_${name}_active{`));
+    const withCauses = await pageWith(running, '/metrics', alerting);
+    const openMetricsWithCauses = await pageWith(running, '/metrics', alerting, asOpenMetrics);
     const offered = {
       'pages, healthy': healthy,
       'pages, quorum lost': await answers(running),
       '/health': fieldNamesOf([JSON.parse(await pageWith(running, '/health'))]),
       '/member': Object.keys(JSON.parse(await pageWith(running, '/member'))),
       '/metrics': metricsOn(`${metrics}${withCauses}`),
-      '/metrics as OpenMetrics': metricsOn(openMetrics),
+      '/metrics as OpenMetrics': metricsOn(`${openMetrics}${openMetricsWithCauses}`),
     };
     await Promise.all(lost.map((member) => restart(cluster, member)));
     await untilSaid('resolved');

@@ -16,13 +16,16 @@ const contents = `
   export { App, autowrapOff } from './src/ui/app.tsx';
 `;
 
+/** Bundled CommonJS modules need `require`. */
+const banner = { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" };
+
 /** Ink as it is in the program, with src/ui/ink in the place of parts of it. */
 export async function bundledInk(): Promise<Bundled> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
   try {
     const outfile = join(directory, 'ink.mjs');
     const stdin = { contents, resolveDir: bundleOptions.absWorkingDir };
-    await build({ ...bundleOptions, target: 'node22', outfile, stdin });
+    await build({ ...bundleOptions, target: 'node22', banner, outfile, stdin });
     return await import(pathToFileURL(outfile).href);
   } finally {
     await rm(directory, { recursive: true });

@@ -1,0 +1,5 @@
+import { testIsKept } from './kept.ts';
+
+testIsKept('printed');
+testIsKept('recordings');
+testIsKept('own files');
