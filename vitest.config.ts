@@ -30,7 +30,7 @@ const common: Options = {
   expect: { poll: { timeout: 90_000 } },
 };
 const unit: Options = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
-const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
+const live: Options = { ...common, maxWorkers: 4, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [
   { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },

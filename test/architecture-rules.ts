@@ -199,10 +199,17 @@ function resolve(path: string, specifier: string): string | undefined {
   return specifier.startsWith('.') ? new URL(specifier, `file:///${path}`).pathname.slice(1) : undefined;
 }
 
+/** Every rule asks for the imports of every file. */
+const importsByText = new Map<string, string[]>();
+
 /** What a file imports or re-exports: statically, as types, by `import()` and by `require()`. */
 export function importsOf(text: string): string[] {
+  const cached = importsByText.get(text);
+  if (cached !== undefined) return cached;
   const { code, strings } = lex(text);
   const reference =
     /(?<![.\w$])(?:(?:import|export)\b[^;'"`=()]*?\bfrom\s*|import\s*|(?:import|require)\s*\(\s*)"(\d+)"/g;
-  return [...code.matchAll(reference)].map((match) => strings[Number(match[1])] ?? '');
+  const imports = [...code.matchAll(reference)].map((match) => strings[Number(match[1])] ?? '');
+  importsByText.set(text, imports);
+  return imports;
 }

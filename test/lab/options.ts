@@ -27,5 +27,7 @@ export type ClusterOptions = {
   readonly proxyPeers?: boolean | undefined;
   /** Turns authentication on, with the user root and this password. */
   readonly auth?: { readonly password: string } | undefined;
+  /** Keeps the data on tmpfs, so that other tests cannot slow the disk. A slow disk blocks a drain. */
+  readonly inMemory?: boolean | undefined;
   readonly extraArgs?: readonly string[] | undefined;
 };

@@ -22,7 +22,7 @@ import { openPeerLinks } from './peer-links.ts';
 
 /** A whole cluster, not started: certificates, proxies and members. */
 export async function prepareCluster(options: ClusterOptions): Promise<LabCluster> {
-  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-lab-'));
+  const directory = mkdtempSync(join(options.inMemory ? '/dev/shm' : tmpdir(), 'etcdoc-lab-'));
   removeAtExit(directory);
   const members: LabMember[] = [];
   const layout = await chooseLayout(options);

@@ -10,7 +10,15 @@ const root = join(import.meta.dirname, '../..');
 const fetched = resolveCachePath('kubectl');
 
 /** What `kubectl kustomize` makes of a directory of the checkout, as YAML. Asks no cluster. */
-export async function kustomize(directory: string): Promise<string> {
+export function kustomize(directory: string): Promise<string> {
+  const text = rendered.get(directory) ?? runKustomize(directory);
+  rendered.set(directory, text);
+  return text;
+}
+
+const rendered = new Map<string, Promise<string>>();
+
+async function runKustomize(directory: string): Promise<string> {
   const { stdout, stderr } = await run(await kubectlFile(), ['kustomize', join(root, directory)], { maxBuffer: 1e7 });
   if (stderr !== '') throw new Error(`kubectl kustomize ${directory}: ${stderr}`);
   return stdout;

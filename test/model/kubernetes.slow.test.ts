@@ -1,12 +1,13 @@
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import type { CheckId } from '../../src/model/basics/check-id.ts';
 import { canDrain } from '../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { judge, type Verdict } from '../../src/model/summary/verdict.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
-import { clock, type Seen, saidAboveInfo, watch } from './watch-recording.ts';
+import { told } from './happenings/told.ts';
+import { clock, type Looker, type Seen, saidAboveInfo, watch } from './watch-recording.ts';
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 
@@ -75,6 +76,24 @@ const bursts: readonly (readonly [from: string, to: string])[] = [
 const never = (): never => {
   throw new Error('no view');
 };
+const replays = new Map<Looker, Promise<Seen>>();
+/** Replays the whole recording once for each kind of viewer. */
+function watchHour(who: Looker): Promise<Seen> {
+  const replay = replays.get(who) ?? watch(readSamples(file), who);
+  replays.set(who, replay);
+  return replay;
+}
+afterAll(() => replays.clear());
+
+async function readBetween(from: string, to: string): Promise<readonly ClusterSample[]> {
+  const samples: ClusterSample[] = [];
+  for await (const sample of readSamples(file)) {
+    if (clock(sample.at) > to) break;
+    if (clock(sample.at) >= from) samples.push(sample);
+  }
+  return samples;
+}
+
 const isQuiet = (at: number) => quiet.some(([from, to]) => clock(at) >= from && clock(at) < to);
 
 describe.each(['screen', 'check', 'daemon'] as const)(
@@ -82,7 +101,7 @@ describe.each(['screen', 'check', 'daemon'] as const)(
   (who) => {
     let seen: Seen;
     beforeAll(async () => {
-      seen = await watch(readSamples(file), who);
+      seen = await watchHour(who);
     });
 
     // Five seconds of an idle cluster hold too few writes to judge a disk by.
@@ -122,13 +141,55 @@ describe.each(['screen', 'check', 'daemon'] as const)(
 test.each(bursts)(
   'after a burst of writes nobody is said to be gone who goes on writing: %s to %s',
   async (from, to) => {
-    const samples: ClusterSample[] = [];
-    for await (const sample of readSamples(file)) {
-      if (clock(sample.at) > to) break;
-      if (clock(sample.at) >= from) samples.push(sample);
-    }
-    const { views } = await watch(samples, 'screen');
+    const { views } = await watch(await readBetween(from, to), 'screen');
     const causes = new Set(views.flatMap((view) => view.causes.map(({ cause }) => cause)));
     expect([...causes]).not.toContain('clients-gone');
   },
 );
+
+describe('the timeline', () => {
+  let seen: Seen;
+  beforeAll(async () => {
+    seen = await watchHour('screen');
+  });
+
+  test.each([
+    ['06:26', '06:35', ['3 members: slow disk']],
+    ['06:35', '06:36', ['clients gone: no watchers, no writes']],
+    ['06:39', '06:43', []],
+    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: 98 writes/s, 44 times the usual; etcd took it']],
+    ['06:45', '06:48', ['cp-2 rebooted as planned: away 52s, writes went on']],
+    ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
+    ['06:51', '06:52', ['a heavy reader: 7.8MB/s']],
+    ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],
+    ['06:55:40', '06:57', ['5 nodes drained: 134 writes/s', 'deployments rolled out in 4 namespaces']],
+    ['06:57', '07:03', []],
+    ['07:13', '07:15', ['quorum was lost: cp-2 and cp-3 down']],
+    ['07:15', '07:25', ['quorum was lost: cp-2 and cp-3 down, no writes for 5']],
+    ['07:25', '07:27', ['all 3 members restarted at once: away 24s']],
+    ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
+    ['07:28', '07:56', ['w-06 drained']],
+  ])('of an hour on a real Kubernetes, %s to %s is told as %j', (from, to, texts) => {
+    const then = told(seen.monitor.latest).filter(({ at }) => clock(at) >= from && clock(at) < to);
+    expect(then.map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));
+  });
+
+  test('without watchers and writes it asks for the API server', () => {
+    const view = seen.monitor.viewAt(seen.monitor.numberAt(Date.parse('2026-12-17T06:36:22Z')));
+    expect(view?.causes[0]?.headline).toBe('etcd is well, but nobody uses it: is the API server down?');
+  });
+
+  test('without the log a drain is one burst of writes, and its reads are no second line', async () => {
+    const samples = await readBetween('00:00:00', '07:29:00');
+    const { latest } = (
+      await watch(
+        samples.map((sample) => ({ ...sample, writes: undefined })),
+        'screen',
+      )
+    ).monitor;
+    const lines = (from: string, to: string) =>
+      told(latest).flatMap(({ at, short }) => (clock(at) >= from && clock(at) < to ? [short] : []));
+    expect(lines('07:27:30', '07:28')).toEqual(['a burst of writes']);
+    expect(lines('06:51', '06:52')).toEqual(['a heavy reader']);
+  });
+});

@@ -1,6 +1,6 @@
 import { createNotices } from '../../src/model/alerts/notices.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
-import { createMonitor } from '../../src/model/monitor.ts';
+import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { causeText } from '../../src/model/view/cause.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
@@ -16,6 +16,7 @@ export type Looker = keyof typeof lookers;
 
 /** What one of them has said: every view, and the alerts of which a line was written. */
 export type Seen = {
+  readonly monitor: Monitor;
   readonly views: readonly ClusterView[];
   readonly lines: readonly { readonly at: number; readonly check: string }[];
 };
@@ -42,7 +43,7 @@ export async function watch(
     const { reported } = notices.update(view, sample.mono, () => true);
     for (const { at, state, alert } of reported) if (state === 'firing') lines.push({ at, check: alert.check });
   }
-  return { views, lines };
+  return { monitor, views, lines };
 }
 
 /** Whatever was said above info at the moments that are asked for, each with its time: findings, causes, events, alert lines. */

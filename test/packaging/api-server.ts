@@ -18,6 +18,8 @@ const cache = dirname(program);
 export type ApiServer = {
   /** What kubectl prints. It has to succeed. */
   readonly kubectl: (...args: readonly string[]) => Promise<string>;
+  /** A temporary directory that `stop` removes. */
+  readonly directory: string;
   readonly stop: () => Promise<void>;
 };
 
@@ -80,7 +82,7 @@ export async function startApiServer(): Promise<ApiServer> {
     await stop();
     throw error;
   }
-  return { kubectl, stop };
+  return { kubectl, directory: cluster.directory, stop };
 }
 
 /** Takes the program out of conda-forge's package, which has five times as much. */

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kustomize } from '../manifests/kubectl.ts';
@@ -17,47 +17,62 @@ beforeAll(async () => {
 });
 afterAll(async () => server?.stop());
 
-/** What the pages say to apply, by its earlier text: some folders stand for others, and some did not change between two releases. */
-const upgrades = new Map<string, readonly [from: string, to: string]>();
+/** The rendered manifests of earlier releases, by the path that the docs tell users to apply. Duplicates are dropped. */
+const earlierByPath = new Map<string, string[]>();
+const seen = new Set<string>();
 for (const commit of releaseCommits) {
   const released = `test/released/${commit}/manifests`;
-  const add = (path: string, text: string) => {
-    if (!upgrades.has(text)) upgrades.set(text, [join(released, path), join('manifests', path)]);
-  };
-  add('etcdoc.yaml', readFileSync(join(released, 'etcdoc.yaml'), 'utf8'));
-  for (const path of readdirSync(released, { recursive: true, encoding: 'utf8' }).sort()) {
-    if (!path.endsWith('/kustomization.yaml') || path.endsWith('base/kustomization.yaml')) continue;
-    if (!/^kind: Kustomization$/m.test(readFileSync(join(released, path), 'utf8'))) continue;
-    add(dirname(path), await kustomize(join(released, dirname(path))));
+  const overlays = globSync('**/kustomization.yaml', { cwd: released })
+    .filter((path) => !path.endsWith('base/kustomization.yaml'))
+    .filter((path) => /^kind: Kustomization$/m.test(readFileSync(join(released, path), 'utf8')));
+  for (const path of ['etcdoc.yaml', ...overlays.sort().map(dirname)]) {
+    const text = await render(join(released, path));
+    if (!seen.has(text)) earlierByPath.set(path, [...(earlierByPath.get(path) ?? []), text]);
+    seen.add(text);
   }
 }
-const kubectl = (verb: string, path: string, ...flags: readonly string[]) =>
-  server.kubectl(verb, path.endsWith('.yaml') ? '--filename' : '--kustomize', path, ...flags);
 
 describe.skipIf(missing !== undefined)('kubectl apply over an earlier release', () => {
-  test.each([...upgrades.values()])('%s becomes what a new install of %s is', async (from, to) => {
-    await kubectl('apply', to);
-    const fresh = await objectsOf(to);
-    await kubectl('delete', to);
-    const before = (await kubectl('apply', from, '--output=name')).split('\n');
-    const after = (await kubectl('apply', to, '--output=name')).split('\n');
-    expect(await objectsOf(to)).toEqual(fresh);
-    expect(
-      before.filter((name) => !after.includes(name)),
-      'what is left behind',
-    ).toEqual([]);
-    await kubectl('delete', to);
+  test.each([...earlierByPath])('%s ends up like a fresh install', async (path, earlierTexts) => {
+    const current = await render(join('manifests', path));
+    const fresh = await apply(current);
+    await remove(fresh);
+    for (const earlier of earlierTexts.filter((text) => text !== current)) {
+      const before = await apply(earlier);
+      const after = await apply(current);
+      expect(after).toEqual(fresh);
+      expect(after.map(identify), 'no object is left behind').toEqual(expect.arrayContaining(before.map(identify)));
+      await remove(after);
+    }
   });
 });
 
-type Stored = { readonly metadata: { annotations?: Record<string, string> } & Record<string, unknown> };
+async function render(path: string): Promise<string> {
+  return path.endsWith('.yaml') ? readFileSync(path, 'utf8') : kustomize(path);
+}
 
-/** The objects as the server keeps them, without what it counts and dates. */
-async function objectsOf(path: string): Promise<readonly Stored[]> {
-  const { items } = JSON.parse(await kubectl('get', path, '--output=json'));
+type Stored = {
+  readonly kind: string;
+  readonly metadata: { annotations?: Record<string, string> } & Record<string, unknown>;
+};
+
+const identify = ({ kind, metadata }: Stored): string => `${kind} ${metadata.namespace}/${metadata.name}`;
+
+/** Applies manifests and returns the objects as the server stores them, without its counters and timestamps. */
+async function apply(manifests: string): Promise<readonly Stored[]> {
+  const { items } = JSON.parse(await runKubectl('apply', manifests, '--output=json'));
   return (items as Stored[]).map(({ metadata, ...rest }) => {
     const { uid, resourceVersion, creationTimestamp, generation, managedFields, annotations, ...kept } = metadata;
-    const { 'deprecated.daemonset.template.generation': counted, ...said } = annotations ?? {};
-    return { ...rest, metadata: { ...kept, annotations: said } };
+    const { 'deprecated.daemonset.template.generation': counter, ...stable } = annotations ?? {};
+    return { ...rest, metadata: { ...kept, annotations: stable } };
   });
+}
+
+const remove = (items: readonly Stored[]): Promise<string> =>
+  runKubectl('delete', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), '--wait=false');
+
+function runKubectl(verb: string, manifests: string, flag: string): Promise<string> {
+  const file = join(server.directory, 'manifests.yaml');
+  writeFileSync(file, manifests);
+  return server.kubectl(verb, '--filename', file, flag);
 }

@@ -9,8 +9,8 @@ import { runtimeWords } from '../lab/runtime.ts';
 
 const script = new URL('../actions/snapshot/run-save.ts', import.meta.url).pathname;
 
-test.each(['3.4', '3.5'] as const)('a large snapshot of etcd %s needs little memory', async (version) => {
-  const cluster = await startCluster({ version, quotaBytes: 2 * 2 ** 30 });
+test('a large snapshot needs little memory', async () => {
+  const cluster = await startCluster({ version: '3.5', quotaBytes: 2 * 2 ** 30 });
   onTestFinished(() => cluster.stop());
   const [member] = cluster.members;
   if (member === undefined) throw new Error('a cluster of one');

@@ -15,7 +15,7 @@ let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 5, version: '3.7' });
   program = actingOn(cluster);
-  await leaveUnusedSpace(cluster, 8);
+  await leaveUnusedSpace(cluster);
 });
 afterAll(() => cluster?.stop());
 

@@ -37,7 +37,7 @@ test('a connection that is slow to be made has the time that --dial-timeout give
 });
 
 test('without a terminal the command is enough: it compacts, makes every file smaller, and the leader comes last, while clients write', async () => {
-  await leaveUnusedSpace(cluster);
+  await leaveUnusedSpace(cluster, 12);
   const before = await sizes();
   const leader = await currentLeader(cluster);
   const load = startLoad(cluster, { putsPerSecond: 50, seconds: 120 });
@@ -48,11 +48,11 @@ test('without a terminal the command is enough: it compacts, makes every file sm
     expect(defragmentedIn(stdout)).toHaveLength(3);
     const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
     expect(stdout).toMatch(
-      new RegExp(`Z before +${state} ${leader.name}, revision \\d+, term \\d+, index \\d+, size \\d+M`),
+      new RegExp(`Z before +${state} ${leader.name}, revision \\d+, term \\d+, index \\d+, size [\\d.]+M`),
     );
     expect(stdout).toMatch(new RegExp(`Z after +${state} (?!${leader.name})`));
     expect(defragmentedIn(stdout).at(-1)).toBe(leader.name);
-    expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: \d+M before, \d+\S* now\n$/);
+    expect(stdout).toMatch(/\nOK defrag: 3 members defragmented in .*: [\d.]+M before, \d+\S* now\n$/);
     for (const [at, size] of (await sizes()).entries()) expect(size).toBeLessThan((before[at] ?? 0) / 4);
     expect(await currentLeader(cluster)).not.toBe(leader);
   } finally {

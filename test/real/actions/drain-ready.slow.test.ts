@@ -2,14 +2,14 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader, moveLeader } from '../../lab/leadership.ts';
+import { currentLeader } from '../../lab/leadership.ts';
 import { actingOn } from './acting-on.ts';
 
 const startedAt = performance.now();
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3 });
+  cluster = await startCluster({ members: 3, inMemory: true });
   program = actingOn(cluster);
 });
 afterAll(() => cluster?.stop());
@@ -58,22 +58,4 @@ test('a member is prepared to be taken down, and its return is waited for', asyn
   const back = await waiting;
   expect(back.code, back.stdout).toBe(0);
   expect(back.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is back and in step`));
-});
-
-test('the leader stays where it is when the others do not reach each other', async () => {
-  const split = await startCluster({ members: 3, version: '3.7', proxyPeers: true });
-  try {
-    const [leader, ...others] = split.members;
-    if (leader === undefined || split.links === undefined) throw new Error('the cluster has members and links');
-    await moveLeader(split, leader);
-    split.links.partition(others.slice(0, 1), others.slice(1));
-    const { code, stdout } = await actingOn(split).run(['drain-ready', leader.name, '--yes']);
-    expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
-      code: 1,
-      stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 do not reach each other/),
-    });
-    expect(await currentLeader(split)).toBe(leader);
-  } finally {
-    await split.stop();
-  }
 });

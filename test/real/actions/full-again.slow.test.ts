@@ -2,15 +2,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { eventually, sleep } from '../../lab/wait.ts';
-import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn } from './acting-on.ts';
-
-runWithShortTimings();
 
 let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.6', quotaBytes: 32 * 2 ** 20 });
+  cluster = await startCluster({ members: 3, version: '3.6', quotaBytes: 16 * 2 ** 20 });
   program = actingOn(cluster);
 });
 afterAll(() => cluster?.stop());
@@ -23,7 +20,7 @@ test('a rescue that is undone by a writer has failed: it says who writes, and to
     for (let key = 0; !writing.signal.aborted; key += 1) {
       await api.put(`busy/${key % 20}`, value).catch(() => undefined);
       // At this pace it takes some seconds until it is full again.
-      await sleep(20);
+      await sleep(50);
     }
   });
   const alarms = () => program.etcdctl('alarm', 'list');

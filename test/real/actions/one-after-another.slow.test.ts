@@ -20,7 +20,7 @@ const oneDone = / done +m\d is defragmented/;
 
 test('what a killed run leaves behind ends by itself, and the next one waits for that', async () => {
   const { cluster, program } = await start({});
-  await leaveUnusedSpace(cluster, 8);
+  await leaveUnusedSpace(cluster);
   const kill = new AbortController();
   const killed = await program.run(['defrag', '--cluster', '--wait-between-defrags', '60s'], {
     signal: kill.signal,

@@ -8,7 +8,7 @@ let program: ReturnType<typeof actingOn>;
 beforeAll(async () => {
   cluster = await startCluster({ members: 3 });
   program = actingOn(cluster);
-  await leaveUnusedSpace(cluster, 48);
+  await leaveUnusedSpace(cluster, 24);
 });
 afterAll(() => cluster?.stop());
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { currentLeader } from '../../lab/leadership.ts';
+import { currentLeader, moveLeader } from '../../lab/leadership.ts';
 import type { LabMember } from '../../lab/member.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn } from './acting-on.ts';
@@ -13,7 +13,7 @@ let cluster: LabCluster;
 let program: ReturnType<typeof actingOn>;
 let followers: LabMember[];
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.6' });
+  cluster = await startCluster({ members: 3, version: '3.6', inMemory: true });
   program = actingOn(cluster);
   const leader = await currentLeader(cluster);
   followers = cluster.members.filter((member) => member !== leader);
@@ -62,4 +62,22 @@ test('a member that stays up after all can be released', async () => {
   const { code, stdout } = await program.run(['drain-ready', one?.name ?? '', '--release']);
   expect({ code, stdout }).toMatchObject({ code: 0, stdout: expect.stringContaining(`${one?.name} stays up`) });
   expect((await waiting).code).toBe(0);
+});
+
+test('the leader stays where it is when the others do not reach each other', async () => {
+  const split = await startCluster({ members: 3, version: '3.7', proxyPeers: true, inMemory: true });
+  try {
+    const [leader, ...others] = split.members;
+    if (leader === undefined || split.links === undefined) throw new Error('the cluster has members and links');
+    await moveLeader(split, leader);
+    split.links.partition(others.slice(0, 1), others.slice(1));
+    const { code, stdout } = await actingOn(split).run(['drain-ready', leader.name, '--yes']);
+    expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 do not reach each other/),
+    });
+    expect(await currentLeader(split)).toBe(leader);
+  } finally {
+    await split.stop();
+  }
 });

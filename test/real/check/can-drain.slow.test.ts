@@ -14,7 +14,7 @@ runWithShortTimings();
 
 let cluster: LabCluster;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, version: '3.5', electionMs: 3000 });
+  cluster = await startCluster({ members: 3, inMemory: true, version: '3.5', electionMs: 3000 });
 });
 afterAll(() => cluster?.stop());
 

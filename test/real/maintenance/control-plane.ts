@@ -21,7 +21,7 @@ export type PlaneOptions = Pick<ClusterOptions, 'names' | 'version'> & { readonl
 
 /** Three members in use, of which the first leads, with their nodes in etcd. All is stopped after the test. */
 export async function startControlPlane({ remote, ...options }: PlaneOptions, { onTestFinished }: TestContext) {
-  const cluster = await startCluster({ members: 3, names: nodes, electionMs: 3000, ...options });
+  const cluster = await startCluster({ members: 3, names: nodes, electionMs: 3000, inMemory: true, ...options });
   onTestFinished(() => cluster.stop());
   const members = cluster.members as [LabMember, LabMember, LabMember];
   await moveLeader(cluster, members[0]);
@@ -37,7 +37,7 @@ export async function startControlPlane({ remote, ...options }: PlaneOptions, { 
 
   /** Opens `etcdoc top`. The returned function waits until each pattern matches a line of the screen. */
   const openScreen = async (size: TerminalOptions, ...more: string[]) => {
-    const terminal = await openProgram(['top', '-d', '1', ...flags, ...more], size);
+    const terminal = await openProgram(['top', ...flags, ...more], size);
     onTestFinished(() => terminal.close());
     return async (...wanted: readonly string[]): Promise<void> => {
       const hasAll = (screen: string) => wanted.every((pattern) => new RegExp(pattern, 'm').test(screen));

@@ -5,7 +5,6 @@ import { shortTimings } from '../../cli/short-timings.ts';
 import { kill9, restart } from '../../lab/faults.ts';
 import { moveLeader } from '../../lab/leadership.ts';
 import { eventually } from '../../lab/wait.ts';
-import { openProgram } from '../../terminal/program.ts';
 import type { TerminalOptions } from '../../terminal/terminal.ts';
 import { daemonsOfFile, is, waitForSamples } from '../serve/daemons.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
@@ -29,10 +28,8 @@ test.concurrent.for<[string, PlaneOptions, TerminalOptions]>([
     options,
     context,
   );
-  const shows = await openScreen(size);
   const page = join(cluster.directory, 'hour.md');
-  const reporting = await openProgram(['top', '-b', '-o', 'line', '--report', page, ...flags]);
-  context.onTestFinished(() => reporting.close());
+  const shows = await openScreen(size, '--report', page);
   const daemon = await startDaemon([...flags, '--interval', '2', '--scope', 'cluster']);
   await shows('HEALTHY');
 
@@ -109,7 +106,7 @@ test.concurrent('a second node is cordoned too early, and a reboot never ends', 
   await kill9(members[1]);
   const killedAt = Date.now();
   await daemon.until('member-down', (line) => is(line, 'member-down', 'cp-2', 'firing'));
-  await shows('AT RISK', 'STOP .*cp-3', '▼ cp-2');
+  await shows('AT RISK', 'STOP .*cp-3', '■ cp-2');
   await kubernetes.putNode('cp-3', 'ready');
   await shows('MAINTENANCE .*cp-2');
 
