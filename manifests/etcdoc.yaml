@@ -59,7 +59,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc
-    app.kubernetes.io/version: 0.8.0
+    app.kubernetes.io/version: 0.8.1
 spec:
   selector:
     matchLabels:
@@ -72,7 +72,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: etcdoc
-        app.kubernetes.io/version: 0.8.0
+        app.kubernetes.io/version: 0.8.1
     spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
@@ -115,7 +115,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcdoc
-          image: etcdoc:0.8.0
+          image: etcdoc:0.8.1
           imagePullPolicy: IfNotPresent
           args: [serve, --config, /etc/etcdoc/config.yaml]
           env:
