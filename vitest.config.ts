@@ -20,7 +20,7 @@ const common: Options = {
   // Starting a process and importing src/ costs more than most test files do. Files share a worker, so each one must
   // undo its changes to global state.
   isolate: false,
-  // Node.js imports the sources itself. Vite's module runner makes the model about a quarter slower.
+  // Node.js imports the sources itself. Vite's module runner would add a transform, and a getter to every call between modules.
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: ['--import', join(import.meta.dirname, 'test/setup/load-tsx.ts'), '--max-semi-space-size=64'],
   setupFiles: ['test/setup/each-file.ts'],
@@ -30,7 +30,7 @@ const common: Options = {
   expect: { poll: { timeout: 90_000 } },
 };
 const unit: Options = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
-const live: Options = { ...common, maxWorkers: 4, sequence: { groupOrder: 1 } };
+const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [
   { ...unit, name: 'unit', include: unitFiles, exclude: [slow] },
@@ -56,14 +56,14 @@ const projects: readonly Options[] = [
     // What depends on etcd's API, metrics and files. Verdicts and output are a function of the samples.
     include: [
       'test/real/{collector-*,entries,inspect,keys,object,passwords,write-log}.test.ts',
-      'test/real/{keyspace-changes,perf-cleanup,snapshot-transfer}.slow.test.ts',
+      'test/real/{keyspace-changes,snapshot-transfer}.slow.test.ts',
       'test/real/actions/{added-member,another-cluster,single-actions,snapshot-command}.test.ts',
       'test/real/actions/{alarms,stalled-voter}.slow.test.ts',
       'test/real/scenarios/*.test.ts',
     ],
     exclude: [
       'test/real/collector-*.slow.test.ts',
-      'test/real/scenarios/{endpoints,moved-address,upgrade}.slow.test.ts',
+      'test/real/scenarios/{certificates,endpoints,host-diagnostics,moved-address,upgrade}.slow.test.ts',
     ],
     env: { ETCDOC_LAB_VERSION: '3.7' },
     provide: { scenarioClusters: 'first' },

@@ -11,8 +11,8 @@ export async function eventually<T>(
   attempt: () => T | Promise<T>,
   options: EventuallyOptions = {},
 ): Promise<Exclude<T, false | undefined>> {
-  const { timeoutMs = 90_000, what = 'condition', everyMs = 50 } = options;
-  const deadline = performance.now() + timeoutMs;
+  const { timeoutMs = 90_000, what = 'condition', everyMs } = options;
+  const startedAt = performance.now();
   let last: unknown;
   for (;;) {
     options.unless?.();
@@ -23,12 +23,16 @@ export async function eventually<T>(
     } catch (error) {
       last = error;
     }
-    if (performance.now() >= deadline) break;
-    await sleep(everyMs);
+    const waitedMs = performance.now() - startedAt;
+    if (waitedMs >= timeoutMs) break;
+    await sleep(everyMs ?? pickRetryDelayMs(waitedMs));
   }
   const why = last instanceof Error ? `: ${last.message}` : '';
   throw new Error(`${what}: not within ${timeoutMs} ms${why}`, { cause: last });
 }
+
+/** Backs off during a long wait, so that polling does not take CPU time from what is being waited for. */
+export const pickRetryDelayMs = (waitedMs: number): number => Math.min(Math.max(waitedMs / 10, 20), 300);
 
 /** Resolves after `ms` milliseconds. */
 export function sleep(ms: number): Promise<void> {

@@ -45,13 +45,16 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   ['etcdoc discover', { code: 1, stdout: expect.stringContaining('nothing on this host looks like etcd') }],
 ];
 
+/** Only the commands that call etcdctl run again with the second release. */
+const ran = new Set<string>();
+
 describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => {
   let cluster: LabCluster;
   let env: Readonly<Record<string, string>>;
   let reach: ConnectionSettings;
-  const ran = new Set<string>();
 
   beforeAll(async () => {
+    for (const kind of ran) if (calledBy(kind).includes('etcdctl')) ran.delete(kind);
     cluster = await startCluster({ members: 3, version, tls: 'mtls' });
     const { directory, endpoints, tls } = cluster;
     env = { PATH: await programsInPath(directory, version), HOME: directory, ETCDOC_HOST_ROOT: directory };

@@ -1,5 +1,6 @@
 import pty from '@lydell/node-pty';
 import xterm from '@xterm/headless';
+import { pickRetryDelayMs, sleep } from '../lab/wait.ts';
 import { readToEnd } from './read-to-end.ts';
 
 /** A program on a pseudo-terminal of its own, with an emulator that holds the screen as a person would see it. */
@@ -50,8 +51,6 @@ export type TerminalOptions = {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
 };
-
-const pollMs = 20;
 
 /** Starts `file args` on a terminal of 80x24 unless told otherwise, with a UTF-8 locale and none of the runner's CI or colour variables. */
 export function openTerminal(file: string, args: readonly string[], options: TerminalOptions = {}): Terminal {
@@ -124,13 +123,13 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
       await writing;
     },
     async until(predicate, what, timeoutMs = 90_000) {
-      const giveUpAt = Date.now() + timeoutMs;
-      while (Date.now() < giveUpAt) {
+      const startedAt = Date.now();
+      while (Date.now() - startedAt < timeoutMs) {
         await writing;
         const seen = screen();
         // A frame comes in several pieces: what it replaces is still there until its last one.
         if (!emulator.modes.synchronizedOutputMode && predicate(seen)) return seen;
-        await new Promise((resolve) => setTimeout(resolve, pollMs));
+        await sleep(pickRetryDelayMs(Date.now() - startedAt));
       }
       throw new Error(`never on the screen: ${what}\n${screen()}`);
     },

@@ -1,26 +1,50 @@
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { incidents } from '../../../scripts/faults/catalogue.ts';
 import { defaultSettleSeconds } from '../../../scripts/faults/fault.ts';
 import { healed } from '../../../scripts/incidents/watched.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { stepText } from '../../../src/model/basics/step.ts';
+import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { saidAboveInfo, watch } from '../watch-recording.ts';
+import { causeText } from '../../../src/model/view/cause.ts';
+import { unknownNames } from '../../named-things.ts';
+import { type Seen, saidAboveInfo, watch } from '../watch-recording.ts';
 
-/** Samples that must be judged, or the test would hold for a recording that ends too soon. */
-const leastSamples = 15;
+/** The recording must go on for this long after recovery, or the test would pass on one that ends too soon. */
+const minQuietSeconds = 15;
 
-describe.each(incidents)('when $name is over', (incident) => {
-  test.each(['screen', 'check', 'daemon'] as const)('nothing above info is said by the %s', async (who) => {
-    const samples: ClusterSample[] = [];
-    const file = join(import.meta.dirname, `../../fixtures/incidents/${incident.name}.ndjson.gz`);
-    for await (const sample of readSamples(file)) samples.push(sample);
+describe.each(incidents)('the recorded incident $name', ({ name, expected }) => {
+  let samples: readonly ClusterSample[] = [];
+  let onScreen: Seen | undefined;
+  beforeAll(async () => {
+    const file = join(import.meta.dirname, `../../fixtures/incidents/${name}.ndjson.gz`);
+    samples = await Array.fromAsync(readSamples(file));
+    onScreen = await watch(samples, 'screen', expected.thresholds);
+  });
+  afterAll(() => {
+    [samples, onScreen] = [[], undefined];
+  });
+
+  test.each(['screen', 'check', 'daemon'] as const)('after recovery the %s reports nothing above info', async (who) => {
     const over = samples.flatMap(({ marks = [] }) => marks).find(({ text }) => text === healed)?.at ?? Number.NaN;
-    const { settleSeconds = defaultSettleSeconds, thresholds } = incident.expected;
-    const isQuiet = (at: number) => at >= over + settleSeconds * 1000;
-    expect(samples.filter(({ at }) => isQuiet(at)).length).toBeGreaterThanOrEqual(
-      leastSamples / (samples[0]?.intervalSeconds ?? 1),
-    );
-    expect(saidAboveInfo(await watch(samples, who, thresholds), isQuiet)).toEqual([]);
+    const isQuiet = (at: number) => at >= over + (expected.settleSeconds ?? defaultSettleSeconds) * 1000;
+    const quietSeconds = samples.filter(({ at }) => isQuiet(at)).length * (samples[0]?.intervalSeconds ?? 1);
+    expect(quietSeconds).toBeGreaterThanOrEqual(minQuietSeconds);
+    const seen = (who === 'screen' && onScreen) || (await watch(samples, who, expected.thresholds));
+    expect(saidAboveInfo(seen, isQuiet)).toEqual([]);
+  });
+
+  test('every command, flag and metric that its messages name exists', () => {
+    const { views } = onScreen ?? expect.fail();
+    const texts = new Set([
+      ...views.flatMap(({ findings }) => findings.flatMap(({ text, remedy }) => [text, stepText(remedy)])),
+      ...views.flatMap(({ causes }) =>
+        causes.flatMap((cause) => [causeText(cause), ...cause.evidence, ...cause.next.map(stepText)]),
+      ),
+      ...canDrain(views.at(-1) ?? expect.fail()).flatMap(({ first }) => first.map(stepText)),
+    ]);
+    expect(texts.size).toBeGreaterThan(0);
+    expect([...texts].flatMap((text) => unknownNames(text))).toEqual([]);
   });
 });

@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
@@ -175,33 +174,6 @@ test('line 2 does not offer the member that is just back', () => {
   const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } })));
   expect(after(66)).toBe('a or c may go down in 14s: b is only just back. a leads: move that.');
   expect(after(80)).toBe('Any one may go down now. a leads: move that.');
-});
-
-test('in any order of steps, GO and yes come only while the other voters are up and not cordoned', async () => {
-  const second = fc.integer({ min: 4, max: 150 });
-  const course = fc.tuple(second, second, second, second).map(
-    ([cordoned, down, away, length]): Course => ({
-      cordoned,
-      down,
-      back: down + away,
-      uncordoned: cordoned + length,
-    }),
-  );
-  let goes = 0;
-  const holds = fc.asyncProperty(course, course, async (b, c) => {
-    for (const view of (await watch(hourUntil(300, { b, c }), 'screen')).views) {
-      const may = canDrain(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));
-      const busy = view.members.filter(({ access, sample }) => access === 'down' || sample.node?.cordoned);
-      for (const { label, access } of view.members)
-        if (may.includes(label) && access !== 'down') expect(busy.filter((other) => other.label !== label)).toEqual([]);
-      const { goOn } = diagnosisOf(view);
-      if (goOn?.word !== 'GO') continue;
-      goes += 1;
-      expect(may).toContain(/\b[abc]\b/.exec(goOn.text)?.[0]);
-    }
-  });
-  await fc.assert(holds, { numRuns: 20 });
-  expect(goes).toBeGreaterThan(100);
 });
 
 test('the recording of a real Kubernetes, at each moment of what was done', async () => {

@@ -21,12 +21,18 @@ export type LocalImage = {
   readonly remove: () => Promise<void>;
 };
 
+/** vfs copies every layer for each container. Select it where the temporary directory is itself on overlayfs. */
+const storageFlags =
+  process.env.STORAGE_DRIVER === 'vfs'
+    ? ['--storage-driver', 'vfs']
+    : ['--storage-driver', 'overlay', '--storage-opt', 'overlay.skip_mount_home=true'];
+
 /** Builds the image; takes about half a minute. */
 export async function buildImage(): Promise<LocalImage> {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-image-'));
   removeAtExit(directory);
   const [root, runRoot, state] = ['root', 'run', 'state'].map((name) => join(directory, name));
-  const store = ['--root', `${root}`, '--runroot', `${runRoot}`, '--storage-driver', 'vfs'];
+  const store = ['--root', `${root}`, '--runroot', `${runRoot}`, ...storageFlags];
   const buildah = (args: readonly string[]) =>
     run('buildah', [...store, ...args], { cwd: checkout, maxBuffer: 1 << 26 });
   const build = (name: string, args: readonly string[]) =>
