@@ -72,7 +72,7 @@ export async function startDaemon(
   const ended = new Promise<number | null>((resolve) => child.on('close', resolve));
   const killAtExit = () => child.kill('SIGKILL');
   process.once('exit', killAtExit);
-  const until: RunningDaemon['until'] = (what, wanted, timeoutMs = 30_000) =>
+  const until: RunningDaemon['until'] = (what, wanted, timeoutMs) =>
     eventually(() => lines.find(wanted), {
       what: `${what} (stderr: ${stderr}; said ${lines
         .slice(-6)

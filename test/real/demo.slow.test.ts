@@ -45,7 +45,7 @@ test('on a terminal the demo opens the screen; q and SIGTERM end everything it s
     const mark = `${end}-${process.pid}`;
     const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: inheritedBy(mark) });
     try {
-      await terminal.until((screen) => answeringOn(screen) === 3, 'three members', 90_000);
+      await terminal.until((screen) => answeringOn(screen) === 3, 'three members');
       expect(terminal.alternateScreen).toBe(true);
       expect(processesWith(mark).length).toBeGreaterThan(4);
       const directories = directoriesOf(mark);

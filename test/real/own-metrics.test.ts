@@ -49,7 +49,7 @@ test('the daemon takes a new metric at a reload, and alerts when its limit has b
   const daemon = await startDaemon([...flagsWith('b.yaml', ''), '--interval', '0.5']);
   flagsWith('b.yaml', `${ownMetrics}thresholds: { metrics: { routines: { critical: 1, for: 3s } } }`);
   daemon.signal('SIGHUP');
-  const line = await daemon.until('the alert', (one) => is(one, 'limit-routines', name, 'firing'), 60_000);
+  const line = await daemon.until('the alert', (one) => is(one, 'limit-routines', name, 'firing'));
   expect(line).toMatchObject({ metric: 'routines', for: 3, threshold: 1 });
   await pagesSay(daemon, 'limit-routines', name, true);
   const page = await (await fetch(`${daemon.url}/metrics`)).text();
@@ -60,7 +60,7 @@ test('the daemon takes a new metric at a reload, and alerts when its limit has b
 test('top has them as columns and as a chart, and lists every family', async () => {
   const flags = flagsWith('c.yaml', `${ownMetrics}view: { chart: putCalls }`);
   const terminal = await openTop([...flags, '-d', '0.5'], { columns: 140, rows: 40 });
-  const shows = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), String(pattern), 60_000);
+  const shows = (pattern: RegExp) => terminal.until((screen) => pattern.test(screen), String(pattern));
   await shows(/MEMBER .* routines +putCalls[\s\S]*^putCalls .*\d\/s/m);
   terminal.send('M/msg received\r');
   await shows(/^\+ grpc_server_msg_received_total +rate +[1-9][\d.]*\/s/m);

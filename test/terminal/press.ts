@@ -36,7 +36,10 @@ export type Press = readonly [key: string, shown: Shown, typed?: string];
 const atOnce = 20;
 const restMs = 250;
 
-/** Presses keys one after another; each must show what it is said to show before the next is pressed. */
+/**
+ * Presses each key and waits for its condition. The condition after Esc must be false before it: a program that reads
+ * Esc together with the next key takes them for Alt and that key.
+ */
 export async function pressAll(terminal: Terminal, presses: readonly Press[]): Promise<void> {
   let pressed = 0;
   for (const [key, shown, typed = ''] of presses) {

@@ -47,7 +47,7 @@ test('with the report in a file the progress stays on the terminal', async () =>
   const command = `${program} check --window 2 --endpoints ${cluster.endpoints[0]} > ${file}; echo ended`;
   const terminal = openTerminal('/bin/sh', ['-c', command], { env: bare });
   try {
-    const screen = await terminal.until((screen) => screen.includes('ended'), 'the end', 30_000);
+    const screen = await terminal.until((screen) => screen.includes('ended'), 'the end');
     expect(screen).not.toContain('measuring');
     expect(terminal.takeOutput()).toMatch(/measuring: sample \d of 2/);
     const report = readFileSync(file, 'utf8');

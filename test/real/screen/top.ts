@@ -34,7 +34,7 @@ export async function openTop(cluster: LabCluster, flags: readonly string[] = []
   const terminal = await openProgram(words);
   let written = '';
   const shows: Top['shows'] = (...wanted) =>
-    terminal.until((screen) => wanted.every((one) => has(screen, one)), wanted.map(String).join(', '), 60_000);
+    terminal.until((screen) => wanted.every((one) => has(screen, one)), wanted.map(String).join(', '));
   const key = async (keys: string, wanted: (screen: string) => boolean, what: string) => {
     terminal.send(keys);
     await terminal.until(wanted, what);

@@ -45,8 +45,8 @@ const margins = () => beside.map(({ daemon }) => told(daemon, 'quorum-margin', '
 test('of three daemons one speaks for the cluster, each for its own member, and all three show it', async () => {
   const [low, , high] = [at(0), at(1), at(2)];
   await kill9(high.member);
-  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
-  await high.daemon.until('its own member', ({ check }) => check === 'member-down', 60_000);
+  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
+  await high.daemon.until('its own member', ({ check }) => check === 'member-down');
   await Promise.all(beside.map(({ daemon }) => waitForSamples(daemon, 2)));
   expect(margins()).toEqual([['raised'], [], []]);
   expect(beside.map(({ daemon }) => told(daemon, 'member-down', high.member.name))).toEqual([[], [], ['raised']]);
@@ -63,18 +63,18 @@ test('of three daemons one speaks for the cluster, each for its own member, and 
 test('when the speaker dies the next one says once what fires; when it is back, nobody ends anything falsely', async () => {
   const [low, middle] = [at(0), at(1)];
   await low.daemon.stop('SIGKILL');
-  await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
+  await middle.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
   await Promise.all([middle, at(2)].map(({ daemon }) => waitForSamples(daemon, 2)));
   expect(margins()).toEqual([['raised'], ['raised'], []]);
 
   low.daemon = await startOn(low.member);
-  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin', 60_000);
+  await low.daemon.until('the margin', ({ check }) => check === 'quorum-margin');
   // The others ask it again, a second time if it answers late, and speak for two intervals more.
   await waitForSamples(middle.daemon, (2 * askAgainMs) / 1000 + 3);
   expect(margins()).toEqual([['raised'], ['raised'], []]);
 
   await restart(cluster, at(2).member);
-  await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved', 60_000);
+  await low.daemon.until('the end', ({ check, state }) => check === 'quorum-margin' && state === 'resolved');
   await eventually(() => told(at(2).daemon, 'member-down', at(2).member.name).length === 2, { what: 'its own end' });
   expect(margins()).toEqual([['raised', 'cleared'], ['raised'], []]);
 });

@@ -26,7 +26,7 @@ async function openLive(args: readonly string[] = [], cwd?: string): Promise<Ter
   const { ca = '', cert = '', key = '' } = cluster.tls ?? {};
   const connection = ['--endpoints', cluster.endpoints[0] ?? '', '--cacert', ca, '--cert', cert, '--key', key];
   const terminal = await openTop([...connection, '-d', '0.5', ...args], cwd === undefined ? size : { ...size, cwd });
-  await terminal.until(isWhole, 'a live cluster', 30_000);
+  await terminal.until(isWhole, 'a live cluster');
   return terminal;
 }
 
@@ -57,7 +57,7 @@ test('a mark and a recording of the live session: on the screen, and in the file
   const terminal = await openLive([], cwd);
   await pressAll(terminal, [
     ['R', /recording to .*\.ndjson/],
-    ['esc', /^.* recording \d[\d.]*[KM]? {2}live /],
+    ['esc', (screen) => !/recording to /.test(screen) && /^.* recording \d[\d.]*[KM]? {2}live /.test(screen)],
     ['m', /marked: drain cp-2/, 'drain cp-2\r'],
     ['m', /marked: mark/, '\r'],
     ['l', (screen) => showsLog(screen) && /m "drain cp-2"/.test(screen)],
@@ -107,7 +107,7 @@ test('keys answer while a member hangs, and the screen says so', async () => {
   if (frozen === undefined) throw new Error('three members were asked for');
   pause(frozen);
   try {
-    await terminal.until((screen) => stateOn(screen) === 'AT RISK', 'one member less', 30_000);
+    await terminal.until((screen) => stateOn(screen) === 'AT RISK', 'one member less');
     for (let round = 0; round < 5; round += 1) {
       await pressAll(terminal, [
         ['?', showsHelp],
@@ -117,5 +117,5 @@ test('keys answer while a member hangs, and the screen says so', async () => {
   } finally {
     resume(frozen);
   }
-  await terminal.until(isWhole, 'all members again', 60_000);
+  await terminal.until(isWhole, 'all members again');
 });
