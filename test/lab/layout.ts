@@ -43,7 +43,7 @@ export function flagsOf(options: ClusterOptions, urls: MemberUrls, pki: string |
   const flags = [
     '--logger=zap',
     '--log-outputs=stderr',
-    // The lowest cost: at the default, each login takes a tenth of a second of CPU time.
+    // The lowest cost that etcd accepts, so that logins take little CPU time.
     '--bcrypt-cost=4',
     `--initial-cluster-token=${token}`,
     `--heartbeat-interval=${options.heartbeatMs ?? 100}`,
