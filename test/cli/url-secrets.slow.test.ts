@@ -118,6 +118,8 @@ describe.each([
     const terminal = await openProgram(words, size);
     try {
       await terminal.until((screen) => screen.includes('m1') || screen.includes(page.url), 'whom it asks');
+      // Without a selected member, Enter would open the list of problems as soon as there is one.
+      terminal.send('j');
       terminal.send('\r');
       await terminal.until((screen) => screen.includes(page.url), 'where the metrics are');
       expect(terminal.takeOutput()).not.toContain(secret);
