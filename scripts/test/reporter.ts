@@ -18,9 +18,13 @@ export default class FileResultReporter implements Reporter {
 }
 
 function toFileResult(module: TestModule): FileResult {
-  const listTests = (state: 'passed' | 'failed' | 'skipped') =>
+  const listTests = (state: 'passed' | 'skipped') =>
     Array.from(module.children.allTests(state), ({ fullName }) => fullName);
-  const failed = listTests('failed');
+  // The summary is often all that is kept of a CI run, so it has the start of each error.
+  const failed = Array.from(module.children.allTests('failed'), (test) => {
+    const message = test.result().errors?.[0]?.message ?? '';
+    return `${test.fullName}: ${message.replaceAll(/\s+/g, ' ').slice(0, 600)}`;
+  });
   // A file can also fail while it loads or in a hook.
   if (module.state() === 'failed' && failed.length === 0) failed.push('(outside a test)');
   return {

@@ -5,8 +5,9 @@ export type FileResult = {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly passed: number;
-  /** Full test names. */
+  /** Full test names, each with its error. */
   readonly failed: readonly string[];
+  /** Full test names. */
   readonly skipped: readonly string[];
 };
 
