@@ -15,6 +15,8 @@ const unitFiles = [`${unitFolders}/**/*.test.{ts,tsx}`, 'test/*.test.ts'];
 const withoutGo = { ETCDOC_LAB_WITHOUT: goReleases.join() };
 
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.cache/node');
+// Short-lived Go programs (kubectl, promtool, esbuild) otherwise spend much of their time collecting garbage.
+process.env.GOGC ??= '400';
 
 const common: Options = {
   // Starting a process and importing src/ costs more than most test files do. Files share a worker, so each one must
@@ -76,8 +78,7 @@ const projects: readonly Options[] = [
       'test/daemon/serve.test.ts',
       'test/daemon/signals.test.ts',
       'test/real/cli.test.ts',
-      'test/terminal/keys.slow.test.ts',
-      'test/terminal/terminal.slow.test.ts',
+      'test/{cli/terminal,terminal/suspend}.slow.test.ts',
     ],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },
   },

@@ -76,22 +76,26 @@ const bursts: readonly (readonly [from: string, to: string])[] = [
 const never = (): never => {
   throw new Error('no view');
 };
+let allSamples: Promise<readonly ClusterSample[]> | undefined;
+function readAll(): Promise<readonly ClusterSample[]> {
+  allSamples ??= Array.fromAsync(readSamples(file));
+  return allSamples;
+}
+
 const replays = new Map<Looker, Promise<Seen>>();
 /** Replays the whole recording once for each kind of viewer. */
 function watchHour(who: Looker): Promise<Seen> {
-  const replay = replays.get(who) ?? watch(readSamples(file), who);
+  const replay = replays.get(who) ?? readAll().then((samples) => watch(samples, who));
   replays.set(who, replay);
   return replay;
 }
-afterAll(() => replays.clear());
+afterAll(() => {
+  replays.clear();
+  allSamples = undefined;
+});
 
 async function readBetween(from: string, to: string): Promise<readonly ClusterSample[]> {
-  const samples: ClusterSample[] = [];
-  for await (const sample of readSamples(file)) {
-    if (clock(sample.at) > to) break;
-    if (clock(sample.at) >= from) samples.push(sample);
-  }
-  return samples;
+  return (await readAll()).filter(({ at }) => clock(at) >= from && clock(at) <= to);
 }
 
 const isQuiet = (at: number) => quiet.some(([from, to]) => clock(at) >= from && clock(at) < to);
@@ -180,16 +184,12 @@ describe('the timeline', () => {
   });
 
   test('without the log a drain is one burst of writes, and its reads are no second line', async () => {
-    const samples = await readBetween('00:00:00', '07:29:00');
-    const { latest } = (
-      await watch(
-        samples.map((sample) => ({ ...sample, writes: undefined })),
-        'screen',
-      )
-    ).monitor;
-    const lines = (from: string, to: string) =>
-      told(latest).flatMap(({ at, short }) => (clock(at) >= from && clock(at) < to ? [short] : []));
-    expect(lines('07:27:30', '07:28')).toEqual(['a burst of writes']);
-    expect(lines('06:51', '06:52')).toEqual(['a heavy reader']);
+    const timelineAt = async (start: string, from: string, to: string) => {
+      const samples = (await readBetween(start, to)).map((sample) => ({ ...sample, writes: undefined }));
+      const { latest } = (await watch(samples, 'screen')).monitor;
+      return told(latest).flatMap(({ at, short }) => (clock(at) >= from ? [short] : []));
+    };
+    expect(await timelineAt('07:17', '07:27:30', '07:29')).toEqual(['a burst of writes']);
+    expect(await timelineAt('06:39', '06:51', '06:52')).toEqual(['a heavy reader']);
   });
 });

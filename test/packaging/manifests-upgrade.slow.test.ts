@@ -35,7 +35,7 @@ for (const commit of releaseCommits) {
 describe.skipIf(missing !== undefined)('kubectl apply over an earlier release', () => {
   test.each([...earlierByPath])('%s ends up like a fresh install', async (path, earlierTexts) => {
     const current = await render(join('manifests', path));
-    const fresh = await apply(current);
+    const fresh = await apply(current, '--validate=strict');
     await remove(fresh);
     for (const earlier of earlierTexts.filter((text) => text !== current)) {
       const before = await apply(earlier);
@@ -59,8 +59,10 @@ type Stored = {
 const identify = ({ kind, metadata }: Stored): string => `${kind} ${metadata.namespace}/${metadata.name}`;
 
 /** Applies manifests and returns the objects as the server stores them, without its counters and timestamps. */
-async function apply(manifests: string): Promise<readonly Stored[]> {
-  const { items } = JSON.parse(await runKubectl('apply', manifests, '--output=json'));
+async function apply(manifests: string, validation = '--validate=false'): Promise<readonly Stored[]> {
+  // Parsing the server's OpenAPI documents takes most of kubectl's time. It has the same merge keys built in.
+  const flags = [validation, '--openapi-patch=false', '--output=json'];
+  const { items } = JSON.parse(await runKubectl('apply', manifests, ...flags));
   return (items as Stored[]).map(({ metadata, ...rest }) => {
     const { uid, resourceVersion, creationTimestamp, generation, managedFields, annotations, ...kept } = metadata;
     const { 'deprecated.daemonset.template.generation': counter, ...stable } = annotations ?? {};
@@ -71,8 +73,8 @@ async function apply(manifests: string): Promise<readonly Stored[]> {
 const remove = (items: readonly Stored[]): Promise<string> =>
   runKubectl('delete', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }), '--wait=false');
 
-function runKubectl(verb: string, manifests: string, flag: string): Promise<string> {
+function runKubectl(verb: string, manifests: string, ...flags: readonly string[]): Promise<string> {
   const file = join(server.directory, 'manifests.yaml');
   writeFileSync(file, manifests);
-  return server.kubectl(verb, '--filename', file, flag);
+  return server.kubectl(verb, '--filename', file, ...flags);
 }

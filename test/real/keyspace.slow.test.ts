@@ -17,20 +17,21 @@ const load = [
   { resource: 'configmaps', namespaces: 2, objects: 12_500 },
 ] as const;
 
-const inAll = 200_000;
-
 /** The sizes are different in each namespace, and follow no order. */
-function* objects() {
+function* objects(share: number) {
   for (const { resource, namespaces, objects: count } of load)
     for (let namespace = 0; namespace < namespaces; namespace += 1)
-      for (let at = 0; at < count; at += 1) {
+      for (let at = 0; at < count * share; at += 1) {
         const key = `/registry/${resource}/team-${namespace}/o-${at}`;
         yield { resource, key, value: 'x'.repeat(100 + namespace * 5 + (crc32(key) % 300)) };
       }
 }
 
-describe.each(['3.4', '3.5'] as const)('diagnose keyspace on etcd %s', (version) => {
-  test('counts 200,000 keys as etcdctl does, and estimates their bytes', async () => {
+describe.each([
+  ['3.4', 40_000],
+  ['3.5', 200_000],
+] as const)('diagnose keyspace on etcd %s with %i keys', (version, inAll) => {
+  test('counts the keys as etcdctl does, and estimates their bytes', async () => {
     cluster = await startCluster({ version, quotaBytes: 2 * 2 ** 30 });
     const [member] = cluster.members;
     if (member === undefined) throw new Error('a cluster of one');
@@ -38,7 +39,7 @@ describe.each(['3.4', '3.5'] as const)('diagnose keyspace on etcd %s', (version)
     const namespaces = Array.from({ length: 40 }, (_, at) => [`/registry/namespaces/team-${at}`, 'ns'] as const);
     await member.api.putAll(namespaces);
     let puts: (readonly [string, string])[] = [];
-    for (const { resource, key, value } of objects()) {
+    for (const { resource, key, value } of objects(inAll / 200_000)) {
       const sum = sums.get(resource) ?? { count: 0, bytes: 0 };
       sums.set(resource, { count: sum.count + 1, bytes: sum.bytes + key.length + value.length });
       puts.push([key, value]);

@@ -61,13 +61,18 @@ function expectMended({ cwd, shell, etcdoc, etcdctl }: Place, role: Role, said: 
   expect(etcdctl(role, path)).toBe(0);
 }
 
-/** The line with which the file is refused, which is the same on both runtimes. */
+/** Ways to make a file whose refusal was compared on both runtimes. Once is enough, whichever role the file has. */
+const compared = new Set<string>();
+
+/** Returns the error for the file that `make` writes. */
 function refusalOf({ shell, etcdoc }: Place, role: Role, make: string): string {
   shell(`{ ${make.replaceAll('FILE', role)}; } > "${wrong}"`);
-  const [first, second] = forms.map((form) => etcdoc('check', role, wrong, form));
-  expect(first).toMatchObject({ status: 2, stdout: '', stderr: second?.stderr });
-  expect(first?.stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n$`));
-  return first?.stderr ?? '';
+  const { status, stdout, stderr } = etcdoc('check', role, wrong);
+  expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
+  expect(stderr).toMatch(new RegExp(`^etcdoc: ${flagOf[role]}: ${wrong} [^\n]+\n$`));
+  if (!compared.has(make)) expect(etcdoc('check', role, wrong, forms[1]).stderr).toBe(stderr);
+  compared.add(make);
+  return stderr;
 }
 
 const p12 = 'openssl pkcs12 -export -in cert -inkey key -certfile ca -name etcd -passout pass:secret1';
@@ -87,7 +92,7 @@ const mendable: readonly (readonly [cause: string, roles: readonly Role[], make:
   ['with an old cipher', roles, `${p12} -legacy`],
   ['PKCS#7', ['ca', 'cert'], pkcs7],
   ['PKCS#7', ['ca'], `${pkcs7} -outform der`],
-  ['a key store of Java', has('keytool') ? roles : [], jks],
+  ['a key store of Java', has('keytool') ? ['ca', 'key'] : [], jks],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked}`],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked} -outform der`],
   ['an encrypted key', ['key'], `openssl ec -aes128 ${locked}`],

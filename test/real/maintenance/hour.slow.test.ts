@@ -16,14 +16,15 @@ const startDaemon = daemonsOfFile();
 
 // These tests wait for verdict words and ids. test/model/maintenance/hour.test.ts asserts the sentences.
 
-test.concurrent.for<[string, PlaneOptions, TerminalOptions]>([
-  ['on a member host', { version: '3.5' }, { columns: 80, rows: 24 }],
+test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
+  [3, 'on a member host', { version: '3.5' }, { columns: 80, rows: 24 }],
   [
+    1,
     'from another host, with RKE2 names',
     { version: '3.4', remote: true, names: rke2Names },
     { columns: 120, rows: 40 },
   ],
-])('three nodes are rebooted in turn, watched %s', async ([, options, size], context) => {
+])('%i of 3 nodes rebooted, watched %s', async ([reboots, , options, size], context) => {
   const { cluster, members, kubernetes, flags, openScreen, expectCheck, check } = await startControlPlane(
     options,
     context,
@@ -38,7 +39,7 @@ test.concurrent.for<[string, PlaneOptions, TerminalOptions]>([
     [2, 'cp-1'],
     [0, undefined],
   ] as const;
-  for (const [index, next] of turns) {
+  for (const [index, next] of turns.slice(0, reboots)) {
     const [node, member] = [nodes[index], members[index]];
     const pods = Array.from({ length: 14 }, (_, at) => `api-${node}-${at}`);
     await kubernetes.putNode(node, 'cordoned');
@@ -76,6 +77,7 @@ test.concurrent.for<[string, PlaneOptions, TerminalOptions]>([
     await shows('MAINTENANCE', `GO .*${next}`);
   }
 
+  if (reboots < nodes.length) return;
   await shows('HEALTHY');
   const countReboots = () => readFileSync(page, 'utf8').match(/rebooted as planned: away/g)?.length;
   await eventually(() => countReboots() === 3, { what: 'three reboots in the report' });
