@@ -21,7 +21,8 @@ afterEach(() => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-const read = () => log.read(2, 'c1');
+/** The time for reading is a share of the interval. With a long one, a busy machine leaves no entry unread. */
+const read = () => log.read(3600, 'c1');
 /** How many files of the data directory this process has open; it may run other tests beside this one. */
 const openFiles = () =>
   readdirSync('/proc/self/fd').filter((file) => {

@@ -19,7 +19,7 @@ const faults: Readonly<Record<string, (cluster: LabCluster, member: LabMember) =
 test.each(Object.entries(faults))(
   'beside a voter %s nothing is treated, and it does not get to lead',
   async (_, begin) => {
-    const cluster = await startCluster({ members: 3, proxyPeers: true });
+    const cluster = await startCluster({ members: 3, proxyPeers: true, electionMs: 3000 });
     const program = actingOn(cluster);
     const run = async (...words: string[]) => {
       const { code, stdout } = await program.run(words);

@@ -20,8 +20,8 @@ const measuredLast = [
 /** The pages of the daemon and its lines, on a cluster that loses its quorum and gets it back. */
 export async function daemon(cluster: LabCluster): Promise<Offered> {
   const args = ['--scope', 'cluster', '--interval', '0.5', '--endpoints', cluster.endpoints.join(',')];
-  const logfmt = linesUntilCleared(args, 'logfmt', / state=resolved /);
-  const text = linesUntilCleared(args, 'text', / resolved critical /);
+  const logfmt = collectLines(args, 'logfmt');
+  const text = collectLines(args, 'text');
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 600 });
   const running = await startDaemon(args);
   const untilSaid = (state: Line['state']) =>
@@ -35,6 +35,7 @@ export async function daemon(cluster: LabCluster): Promise<Offered> {
     const lost = cluster.members.slice(1);
     await Promise.all(lost.map(kill9));
     await untilSaid('firing');
+    await Promise.all([logfmt.waitFor(/ check=member-down .*memberId=/), text.waitFor(/ critical /)]);
     const alerting = (page: string) =>
       ['cause', 'alert', 'finding'].every((name) => page.includes(`\netcdoc_${name}_active{`));
     const withCauses = await pageWith(running, '/metrics', alerting);
@@ -49,7 +50,8 @@ export async function daemon(cluster: LabCluster): Promise<Offered> {
     };
     await Promise.all(lost.map((member) => restart(cluster, member)));
     await untilSaid('resolved');
-    const others = { logfmt: await logfmt, text: await text };
+    await Promise.all([logfmt.waitFor(/ state=resolved .*memberId=/), text.waitFor(/ resolved critical /)]);
+    const others = { logfmt: await logfmt.stop(), text: await text.stop() };
     await running.stop();
     const kinds = asSet(running.lines.map(({ msg }) => msg));
     return {
@@ -62,7 +64,7 @@ export async function daemon(cluster: LabCluster): Promise<Offered> {
     };
   } finally {
     await load.stop();
-    await running.stop('SIGKILL');
+    await Promise.all([running.stop('SIGKILL'), logfmt.stop(), text.stop()]);
   }
 }
 
@@ -97,14 +99,23 @@ function pageWith(
   );
 }
 
-/** What another daemon prints in this format, until a line says that an alert is over; then it is ended. */
-async function linesUntilCleared(args: readonly string[], format: string, cleared: RegExp): Promise<readonly string[]> {
+/** Runs another daemon and collects what it prints in this format. */
+function collectLines(args: readonly string[], format: string) {
   const ended = new AbortController();
-  const { stdout } = await runProgram(['serve', '--listen', '127.0.0.1:0', '--log-format', format, ...args], {
+  let printed = '';
+  const running = runProgram(['serve', '--listen', '127.0.0.1:0', '--log-format', format, ...args], {
     signal: ended.signal,
-    onStdout: (text) => cleared.test(text) && ended.abort(),
+    onStdout: (text) => {
+      printed = text;
+    },
   });
-  return stdout.trimEnd().split('\n');
+  return {
+    waitFor: (line: RegExp) => eventually(() => line.test(printed), { what: `${line} in the ${format} lines` }),
+    stop: async (): Promise<readonly string[]> => {
+      ended.abort();
+      return (await running).stdout.trimEnd().split('\n');
+    },
+  };
 }
 
 /** The keys of a line, each behind the kind of line. */
