@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { hostRuntime } from './executable.ts';
 import { prepareServers } from './test/prepare-servers.ts';
-import { type FileResult, summarize } from './test/summary.ts';
+import { type FileResult, selectRetries, summarize } from './test/summary.ts';
 
 // Runs a test suite: node scripts/test.ts quick|slow|bun [arguments for vitest]
 
@@ -30,16 +30,26 @@ const missingServers = suite === 'slow' ? await prepareServers() : [];
 const results: FileResult[] = [];
 await Promise.all(
   lanes.map(async (lane) => {
-    for (const run of lane) results.push(...(await runVitest(run)));
+    for (const run of lane) results.push(...(await runVitest(run, vitestArgs)));
   }),
 );
+for (const first of process.env.CI ? selectRetries(results) : []) {
+  const run = first.project === 'bun' ? bun : { projects: [first.project] };
+  const second = await runVitest(run, [first.file], 'retry');
+  const hasPassed = second.some(({ file }) => file === first.file) && second.every(({ failed }) => failed.length === 0);
+  if (hasPassed) results[results.indexOf(first)] = { ...first, failed: [], flaky: first.failed };
+}
 const { lines, isGreen } = summarize(results, { isCi: Boolean(process.env.CI) });
 console.log(`\n${lines.join('\n')}`);
 process.exitCode = isGreen ? 0 : 1;
 
-async function runVitest({ projects, isBackground, onBun }: Run): Promise<readonly FileResult[]> {
+async function runVitest(
+  { projects, isBackground, onBun }: Run,
+  filters: readonly string[],
+  name = projects[0],
+): Promise<readonly FileResult[]> {
   const [project = ''] = projects;
-  const report = `.reports/${project}.json`;
+  const report = `.reports/${name}.json`;
   rmSync(report, { force: true });
   const [file = '', ...args] = [
     ...(isBackground ? ['nice', '-n', '10'] : []),
@@ -47,7 +57,7 @@ async function runVitest({ projects, isBackground, onBun }: Run): Promise<readon
     ...['node_modules/vitest/vitest.mjs', 'run', '--reporter=minimal', '--reporter=./scripts/test/reporter.ts'],
     ...projects.flatMap((name) => ['--project', name]),
     // A filter can select files of one run only.
-    ...(vitestArgs.length > 0 ? ['--passWithNoTests', ...vitestArgs] : []),
+    ...(filters.length > 0 ? ['--passWithNoTests', ...filters] : []),
   ];
   const env = { ...process.env, ETCDOC_TEST_REPORT: report, ETCDOC_LAB_WITHOUT: missingServers.join() };
   const [code] = await once(spawn(file, args, { stdio: ['ignore', 'inherit', 'inherit'], env }), 'exit');

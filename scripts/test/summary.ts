@@ -9,6 +9,8 @@ export type FileResult = {
   readonly failed: readonly string[];
   /** Full test names. */
   readonly skipped: readonly string[];
+  /** The failures of a first run, if the file was run again. */
+  readonly flaky?: readonly string[];
 };
 
 /** The only tests that CI may skip. Each pattern is matched against "project file > test name". */
@@ -24,14 +26,31 @@ const allowedSkips: readonly { readonly test: RegExp; readonly reason: string }[
   { test: /^\S+ \S+manifests-upgrade\.slow\.test\.ts > /, reason: 'kube-apiserver needs micromamba' },
 ];
 
+/** More failed files than this are not chance. */
+const maxRetriedFiles = 4;
+/** A yes that is wrong only sometimes is still a bug, so the tests of the drain gate and the lock get no second run. */
+const neverRetried = /drain|one-at-a-time/;
+
+/**
+ * Selects the failed files that run once more, on an idle machine. Only tests with servers and deadlines qualify: when
+ * six of them share two cores, a stall of a second or two can start an election in any cluster.
+ */
+export function selectRetries(results: readonly FileResult[]): readonly FileResult[] {
+  const failed = results.filter((result) => result.failed.length > 0);
+  const isRetriable = ({ project, file }: FileResult) =>
+    !project.startsWith('unit') && file.startsWith('test/') && !neverRetried.test(file);
+  return failed.length <= maxRetriedFiles && failed.every(isRetriable) ? failed : [];
+}
+
 /** Lists the most expensive files, the skips and the failures, and ends with the totals. In CI an unlisted skip fails. */
 export function summarize(
   results: readonly FileResult[],
   { isCi }: { readonly isCi: boolean },
 ): { readonly lines: readonly string[]; readonly isGreen: boolean } {
-  const listTests = (state: 'failed' | 'skipped') =>
-    results.flatMap((result) => result[state].map((name) => `${result.project} ${result.file} > ${name}`));
+  const listTests = (state: 'failed' | 'skipped' | 'flaky') =>
+    results.flatMap((result) => (result[state] ?? []).map((name) => `${result.project} ${result.file} > ${name}`));
   const failures = listTests('failed').map((name) => `FAILED ${name}`);
+  const flaky = listTests('flaky').map((name) => `FLAKY ${name}`);
   const skips: string[] = [];
   for (const name of listTests('skipped')) {
     const allowed = allowedSkips.find(({ test }) => test.test(name));
@@ -39,10 +58,10 @@ export function summarize(
     else skips.push(`skipped ${name}${allowed ? ` (${allowed.reason})` : ''}`);
   }
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
-  const totals = `${passed} passed, ${failures.length} failed, ${skips.length} skipped`;
+  const totals = `${passed} passed, ${failures.length} failed, ${skips.length} skipped${flaky.length > 0 ? `, ${flaky.length} flaky` : ''}`;
   const costliest = results.toSorted((a, b) => b.cpuSeconds - a.cpuSeconds).slice(0, 10);
   return {
-    lines: ['Most expensive files:', ...costliest.map(formatCost), ...skips, ...failures, totals],
+    lines: ['Most expensive files:', ...costliest.map(formatCost), ...skips, ...flaky, ...failures, totals],
     isGreen: passed > 0 && failures.length === 0,
   };
 }

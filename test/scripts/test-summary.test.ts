@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type FileResult, summarize } from '../../scripts/test/summary.ts';
+import { type FileResult, selectRetries, summarize } from '../../scripts/test/summary.ts';
 
 const result = (changes: Partial<FileResult> = {}): FileResult => ({
   ...{ project: 'live', file: 'test/a.test.ts', seconds: 1, cpuSeconds: 1, passed: 2, failed: [], skipped: [] },
@@ -10,6 +10,7 @@ const listedSkip = { project: 'bun', file: 'test/host-names.test.ts', skipped: [
 test.each([
   ['all tests pass', true, [result(), result()], true, '4 passed, 0 failed, 0 skipped'],
   ['a test fails', false, [result({ failed: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
+  ['a test passed its retry', true, [result({ flaky: ['one'] })], true, '2 passed, 0 failed, 0 skipped, 1 flaky'],
   ['no test ran', false, [], false, '0 passed, 0 failed, 0 skipped'],
   ['a test is skipped outside CI', false, [result({ skipped: ['one'] })], true, '2 passed, 0 failed, 1 skipped'],
   ['CI has an unlisted skip', true, [result({ skipped: ['one'] })], false, '2 passed, 1 failed, 0 skipped'],
@@ -24,4 +25,15 @@ test.each([
 ])('%s', (_, isCi, results, isGreen, totals) => {
   const summary = summarize(results, { isCi });
   expect({ isGreen: summary.isGreen, totals: summary.lines.at(-1) }).toEqual({ isGreen, totals });
+});
+
+test.each<[string, Partial<FileResult>[], number]>([
+  ['a live file', [{}], 1],
+  ['a unit file', [{ project: 'unit-slow' }], 0],
+  ['a live file beside a unit file', [{}, { project: 'unit' }], 0],
+  ['a test of the drain gate', [{ file: 'test/real/actions/two-drains.slow.test.ts' }], 0],
+  ['a crashed worker', [{ file: 'vitest' }], 0],
+  ['five files', [{}, {}, {}, {}, {}], 0],
+])('retries after a failure of %s', (_, failed, count) => {
+  expect(selectRetries([result(), ...failed.map((one) => result({ failed: ['one'], ...one }))])).toHaveLength(count);
 });
