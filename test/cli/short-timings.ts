@@ -1,10 +1,20 @@
 import type { Plugin } from 'esbuild';
 import { timings } from '../../src/model/basics/timings.ts';
 
-/** The product's long waits at a quarter of their length. */
-export const shortTimings = Object.fromEntries(
-  Object.entries(timings).map(([name, seconds]) => [name, Math.ceil(seconds / 4)]),
-) as Readonly<Record<keyof typeof timings, number>>;
+/** The waits that tests would have to sit through. The other timings describe etcd, which does not get faster. */
+const scaled = [
+  'minVoterUptimeSeconds',
+  'drainBlockerGraceSeconds',
+  'idleClusterSeconds',
+  'lockLeaseSeconds',
+  'growthWatchSeconds',
+] as const;
+
+/** The timings of the test build, in which long waits take a quarter of the time. */
+export const shortTimings: Readonly<Record<keyof typeof timings, number>> = {
+  ...timings,
+  ...Object.fromEntries(scaled.map((name) => [name, Math.ceil(timings[name] / 4)])),
+};
 
 export const embedShortTimings: Plugin = {
   name: 'embed-short-timings',

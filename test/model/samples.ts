@@ -6,6 +6,7 @@ import type {
   ClockSample,
   ClusterSample,
   EndpointSample,
+  ErrorCode,
   ErrorKind,
   LinearizableSample,
   Mark,
@@ -33,6 +34,7 @@ export type MemberPlan = {
   /** undefined or false: no metrics. */
   readonly page?: Page | false;
   readonly error?: ErrorKind;
+  readonly errorCode?: ErrorCode;
   readonly linearizable?: LinearizableSample;
   /** Monotonic ms of the page, when it is not that of the sample. */
   readonly mono?: number;
@@ -101,6 +103,7 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
   const down = plan.status === false;
   const kind = plan.error ?? 'refused';
   const text = errorTexts[kind] ?? `connect ECONNREFUSED 10.0.0.1:2379`;
+  const code = plan.errorCode ?? usualCodes[kind];
   return {
     id,
     name: plan.name ?? name,
@@ -108,7 +111,9 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
     peerUrls: [`https://${name}:2380`],
     clientUrls: plan.clientUrls ?? [`https://${name}:2379`],
     learner: plan.learner ?? false,
-    ...(down ? { statusError: { kind, text } } : { status: statusOf(plan.status || {}, mono, plan.learner) }),
+    ...(down
+      ? { statusError: { kind, text, ...(code && { code }) } }
+      : { status: statusOf(plan.status || {}, mono, plan.learner) }),
     ...(plan.page
       ? {
           metrics: {
@@ -128,6 +133,11 @@ export function memberOf(name: string, plan: MemberPlan, mono: number): MemberSa
     ...(plan.linearizable ? { linearizable: plan.linearizable } : {}),
   };
 }
+
+const usualCodes: Readonly<Partial<Record<ErrorKind, ErrorCode>>> = {
+  refused: 'port-closed',
+  auth: 'permission-denied',
+};
 
 const errorTexts: Readonly<Partial<Record<ErrorKind, string>>> = {
   timeout: 'timeout after 2s',

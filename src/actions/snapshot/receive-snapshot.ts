@@ -56,7 +56,7 @@ export async function receiveSnapshot(client: EtcdClient, receiver: Receiver): P
   const explain = (error: unknown) => {
     if (!(error instanceof EtcdError)) return error;
     const { kind, message } = error;
-    if (kind === 'auth' && /permission denied/.test(message))
+    if (error.errorCode === 'permission-denied')
       return new EtcdError(kind, `only a user with the role root gets a snapshot (${message})`, { cause: error });
     if (bytes === 0) return error;
     if (kind === 'reset') return brokenOff('closed the connection', error);

@@ -57,7 +57,7 @@ export function createGivenMetrics(urls: readonly string[], scraper: Scraper) {
 /** Whether the URL is used for this member, or the errors of the member already say why it is not. */
 function isAccountedFor(member: MemberSample, url: string): boolean {
   const { status, endpoint, metrics, metricsError } = member;
-  if (metrics?.from === url || metricsError?.text.includes(url)) return true;
+  if (metrics?.from === url || metricsError?.attempts?.some((attempt) => attempt.url === url)) return true;
   const isSilent = status === undefined;
   return isSilent && hostsOf(member, endpoint === '' ? [] : [endpoint]).has(new URL(url).hostname);
 }

@@ -63,7 +63,7 @@ export function createMetricsSource(
       const sample = await readUrl(url, request, limitMs);
       const owner = serverIdOf(sample.set);
       if (owner !== undefined && owner !== request.id) {
-        throw new EtcdError('other', `${pageOfAnother} ${owner}`);
+        throw new EtcdError('other', `the page is that of member ${owner}`, { code: 'other-member' });
       }
       return sample;
     } catch (error) {
@@ -138,9 +138,6 @@ export function createMetricsSource(
   };
 }
 
-/** How the error begins when a URL leads to another member. */
-export const pageOfAnother = 'the page is that of member';
-
 /** How long a daemon is used before the member's own URLs are tried again. */
 const retryOwnMs = 300_000;
 /** After so many timeouts in a row a URL counts as unreachable. */
@@ -150,7 +147,8 @@ const mostTimeouts = 3;
 function summary(failed: readonly FailedUrl[]): SampleError {
   const kind: ErrorKind = failed[0]?.error.kind ?? 'other';
   const tried = failed.map(({ url, error }) => `${url}: ${error.text}`);
-  return { kind, text: tried.length === 0 ? 'no address is known where metrics could be' : tried.join('; ') };
+  const text = tried.length === 0 ? 'no address is known where metrics could be' : tried.join('; ');
+  return { kind, text, attempts: failed.map(({ url, error: { code } }) => ({ url, ...(code && { code }) })) };
 }
 
 /**

@@ -2,7 +2,7 @@ import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import type { PeerPortSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
-import { withoutTlsHint } from '../wire/error-text.ts';
+import { describeClosed } from '../wire/error-text.ts';
 import type { ConnectionHere } from '../write-log/connection-here.ts';
 import { comparedQuestions, type PeerQuestion, peerQuestions } from './peer-questions.ts';
 
@@ -83,10 +83,16 @@ function withoutWrongHints(sample: ClusterSample): ClusterSample {
   const isMisled = ({ statusError, clientUrls }: MemberSample) =>
     statusError !== undefined && clientUrls.every(isPlain);
   if (!members.some(isMisled) || !members.some(({ status, endpoint }) => status && isPlain(endpoint))) return sample;
-  const mended = (member: MemberSample): MemberSample => ({
-    ...member,
-    statusError: withoutTlsHint(member.statusError),
-    metricsError: withoutTlsHint(member.metricsError),
-  });
+  const mended = (member: MemberSample): MemberSample => {
+    const { statusError, metricsError } = member;
+    if (statusError?.code !== 'maybe-tls' && !metricsError?.attempts?.some(({ code }) => code === 'maybe-tls'))
+      return member;
+    const closed = { kind: 'reset', text: describeClosed(new URL(member.endpoint)) } as const;
+    return {
+      ...member,
+      statusError: statusError?.code === 'maybe-tls' ? closed : statusError,
+      metricsError: metricsError && { ...closed, attempts: metricsError.attempts },
+    };
+  };
   return { ...sample, members: members.map((member) => (isMisled(member) ? mended(member) : member)) };
 }

@@ -5,7 +5,6 @@ import { endpointKey } from '../wire/endpoint.ts';
 import type { ClientContext } from '../wire/grpc/caller.ts';
 import { createEtcdClient, type EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { ownAddressesOf } from '../wire/member-addresses.ts';
-import { pageOfAnother } from './metrics-source.ts';
 import { linkTo, pagesOf } from './peer-links.ts';
 
 /** Connections that are opened at once. When all of them lead to one member, the address is taken for that of this member. */
@@ -74,7 +73,9 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
   const isMissing = (member: MemberSample, members: readonly MemberSample[]): boolean => {
     if (kept.has(member.id) || unstarted(member)) return false;
     if (answers(member))
-      return member.metricsError?.text.includes(`${member.endpoint}/metrics: ${pageOfAnother}`) === true;
+      return (member.metricsError?.attempts ?? []).some(
+        ({ url, code }) => url === `${member.endpoint}/metrics` && code === 'other-member',
+      );
     // Where others answer at their own addresses, this one will too when it is back.
     const isListGood = members.some((one) => answers(one) && !given.includes(endpointKey(one.endpoint)));
     return (!isListGood || wasKept.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
-import { newLeaderSeconds } from '../../model/basics/longest-times.ts';
+import { timings } from '../../model/basics/timings.ts';
 import { advertisesLoopback } from '../../model/checks/advertised.ts';
 import { answered } from '../../model/sample/access.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
@@ -22,6 +22,8 @@ type Silence = {
   /** Whether it was shown that its addresses are the reason. */
   isShown?: boolean;
   triedMono?: number;
+  /** When its peers last had no connection to it. */
+  lostMono?: number;
 };
 
 /** What could not be shown is tried again after so long. */
@@ -57,10 +59,12 @@ export function createUnknownAddresses(context: Context) {
     const { last, endedBy = error, isShown } = silence;
     const hasMoved =
       context.wasShared(member.id) || members.some((one) => one.status && one.endpoint === last?.endpoint);
+    if (link === 'lost') silence.lostMono = performance.now();
     if (link === 'lost') return isShown || hasMoved ? lostByPeers : error;
     // The connection that led to it fell silent: that says more than what its other addresses do.
     if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return isShown ? unknown(error) : endedBy;
-    const isClosed = isRefused(error) && !isRecent(silence);
+    // Peers may still count as connected a member that is frozen or has lost power, but not one whose port is closed.
+    const isClosed = error.code === 'port-closed' && !isRecent(silence);
     return isShown || (link === 'connected' && (hasMoved || isClosed)) ? unknown(error) : error;
   };
 
@@ -87,9 +91,6 @@ export function createUnknownAddresses(context: Context) {
   };
 }
 
-/** Its host is there, and it is not frozen. Peers may still count as connected one that is frozen, or whose host has lost power. */
-const isRefused = ({ text }: SampleError): boolean => text.startsWith('connection refused');
-
 const ofTheWay: ReadonlySet<ErrorKind | undefined> = new Set(['refused', 'dns', 'timeout', 'reset', 'other'] as const);
 
 /** A certificate need not be valid for an address that was a guess. */
@@ -97,9 +98,9 @@ const mayLackAddress = (member: MemberSample): boolean =>
   !answered(member) &&
   (ofTheWay.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
 
-/** Whether it answered so lately that the others may not have noticed its end. */
-const isRecent = ({ last }: Silence): boolean =>
-  last !== undefined && performance.now() - last.mono < newLeaderSeconds * 1000;
+/** A member that is stopping or starting is connected to its peers while its client port is closed. */
+const isRecent = ({ last, lostMono = 0 }: Silence): boolean =>
+  last !== undefined && performance.now() - Math.max(last.mono, lostMono) < timings.failoverSeconds * 1000;
 
 const unknown = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
 

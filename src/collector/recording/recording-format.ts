@@ -3,12 +3,12 @@ import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
+import { recordedError as error } from './recorded-error.ts';
 import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
 import { peerPort } from './recorded-peer-port.ts';
 import { controlPlane, host, memberNode, startFlags } from './recorded-surroundings.ts';
 
 const shape = z.int().min(0).max(1e6);
-const error = z.object({ kind: z.enum(samples.errorKinds), text } satisfies FieldsOf<samples.SampleError>);
 
 const status = z.object({
   version: text,

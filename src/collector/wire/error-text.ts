@@ -1,4 +1,4 @@
-import type { SampleError } from '../../model/sample/sample.ts';
+import type { ErrorCode } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { EtcdError } from './etcd-error.ts';
 import { refusedCertificate } from './tls-error-text.ts';
@@ -20,7 +20,8 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
   if (error instanceof EtcdError) return error;
   const { code, message, data } = rootCause(error);
   const { url } = context;
-  const say = (kind: EtcdError['kind'], text: string) => new EtcdError(kind, text, { cause: error });
+  const say = (kind: EtcdError['kind'], text: string, errorCode?: ErrorCode) =>
+    new EtcdError(kind, text, { cause: error, code: errorCode });
   const refused = refusedCertificate(code, message, context.tls);
   if (refused !== undefined) return say('tls', refused);
   const where = url.host;
@@ -29,7 +30,7 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
   }
   switch (code) {
     case 'ECONNREFUSED':
-      return say('refused', `connection refused (nothing listens on ${where})`);
+      return say('refused', `connection refused (nothing listens on ${where})`, 'port-closed');
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_FAIL':
@@ -42,12 +43,12 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
     case 'EHOSTDOWN':
     case 'ENETDOWN':
     case 'EADDRNOTAVAIL':
-      return say('refused', `no route to ${where} (${code})`);
+      return say('refused', `no route to ${where} (${code})`, 'no-route');
     case 'ETIMEDOUT':
       return say('timeout', `connection timed out (${where} did not answer)`);
     case 'EACCES':
     case 'EPERM':
-      return say('refused', `not permitted to connect to ${where} from here (${code})`);
+      return say('refused', `not permitted to connect to ${where} from here (${code})`, 'connect-forbidden');
     case 'EMFILE':
     case 'ENFILE':
       return say('local', `etcdoc has no file descriptors left to ask with (${code}): ulimit -n`);
@@ -59,8 +60,8 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
     case 'ECONNABORTED':
     case 'UND_ERR_SOCKET':
     case 'ERR_SOCKET_CLOSED':
-      if (context.withoutHttp !== true) return say('reset', closed(context));
-      return say('reset', `${closed(context)}, as a port for gRPC alone does: ${metricsElsewhere}`);
+      if (context.withoutHttp !== true) return createClosedError(context, error);
+      return say('reset', `${describeClosed(url)}, as a port for gRPC alone does: ${metricsElsewhere}`);
   }
   if (isHttp2(data)) {
     return say('http', `${where} speaks gRPC only, no HTTP/1: ${metricsElsewhere}`);
@@ -78,15 +79,14 @@ function isHttp2(data: string): boolean {
   return data.startsWith('\0\0') && data.charCodeAt(3) === 4;
 }
 
-/** The sentence for a connection that ended without an answer. */
-export function closed({ url, spoke }: FailureContext): string {
-  const hint = url.protocol === 'http:' && spoke !== true ? `; if it wants TLS, try https://${url.host}` : '';
-  return `${url.host} closed the connection without an answer${hint}`;
-}
+export const describeClosed = (url: URL): string => `${url.host} closed the connection without an answer`;
 
-/** The error without that hint, for who knows better. */
-export const withoutTlsHint = (error: SampleError | undefined): SampleError | undefined =>
-  error && { ...error, text: error.text.replaceAll(/; if it wants TLS, try https:[^\s;,]+/g, '') };
+/** The error for a connection that ended without a response. */
+export function createClosedError({ url, spoke }: FailureContext, cause: unknown): EtcdError {
+  if (url.protocol !== 'http:' || spoke === true) return new EtcdError('reset', describeClosed(url), { cause });
+  const text = `${describeClosed(url)}; if it wants TLS, try https://${url.host}`;
+  return new EtcdError('reset', text, { cause, code: 'maybe-tls' });
+}
 
 /** The innermost error that has a code. Where several addresses failed, it is that of the first. */
 function rootCause(error: unknown): { code: string; message: string; data: string } {

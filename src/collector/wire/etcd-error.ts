@@ -1,25 +1,34 @@
-import type { ErrorKind, SampleError } from '../../model/sample/sample.ts';
+import type { ErrorCode, ErrorKind, SampleError } from '../../model/sample/sample.ts';
 import type { DeadlineErrors } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
 
-/** What went wrong: in words for people, and as a kind for rules. `grpcCode` is the status code that a server gave. */
+type EtcdErrorOptions = {
+  readonly cause?: unknown;
+  readonly code?: ErrorCode | undefined;
+  /** The gRPC status code of the server's response. */
+  readonly grpcCode?: number | undefined;
+};
+
+/** A failed request. Logic reads `kind` and `errorCode`, and the message is for people. */
 export class EtcdError extends Error {
   readonly kind: ErrorKind;
+  readonly errorCode: ErrorCode | undefined;
   readonly grpcCode: number | undefined;
 
-  constructor(kind: ErrorKind, text: string, options: { readonly cause?: unknown; readonly grpcCode?: number } = {}) {
+  constructor(kind: ErrorKind, text: string, options: EtcdErrorOptions = {}) {
     super(shorten(text), { cause: options.cause });
     this.name = 'EtcdError';
     this.kind = kind;
+    this.errorCode = options.code;
     this.grpcCode = options.grpcCode;
   }
 }
 
-/** An error as a sample holds it. */
+/** Converts an error to the form that samples store. */
 export function sampleError(error: unknown): SampleError {
-  if (error instanceof EtcdError) return { kind: error.kind, text: error.message };
-  return { kind: 'other', text: shorten(errorMessage(error)) };
+  if (!(error instanceof EtcdError)) return { kind: 'other', text: shorten(errorMessage(error)) };
+  return { kind: error.kind, ...(error.errorCode && { code: error.errorCode }), text: error.message };
 }
 
 /** The errors of a deadline; `late` is the text for when its time is over. */

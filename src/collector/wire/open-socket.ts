@@ -15,13 +15,17 @@ type OpenSocketOptions = {
   readonly timeoutMs: number;
   readonly protocol: 'h2' | 'http/1.1';
   readonly signal: AbortSignal;
+  /** Called with true at the start, and with false when the TCP handshake is complete. */
+  readonly onDial?: ((isDialing: boolean) => void) | undefined;
 };
 
 /** An open connection, with the certificate of the server where it uses TLS. */
 type OpenedSocket = { readonly socket: Socket; readonly certificate: X509Certificate | undefined };
 
 /** Opens a connection to the host of `url`; for https the server's certificate is checked. Rejects with an EtcdError. Uses no proxy. */
-export function openSocket(url: URL, { tls, timeoutMs, protocol, signal }: OpenSocketOptions): Promise<OpenedSocket> {
+export function openSocket(url: URL, options: OpenSocketOptions): Promise<OpenedSocket> {
+  const { tls, timeoutMs, protocol, signal, onDial } = options;
+  onDial?.(true);
   return new Promise((resolve, reject) => {
     const host = withoutBrackets(url.hostname);
     const target = { host, port: portOf(url), lookup: lookUpWithin(timeoutMs) };
@@ -32,7 +36,9 @@ export function openSocket(url: URL, { tls, timeoutMs, protocol, signal }: OpenS
         const what = connected
           ? 'accepts connections but did not answer the TLS handshake'
           : 'could not be connected to';
-        return new EtcdError('timeout', `${url.host} ${what} within ${timeoutMs} ms`);
+        return new EtcdError('timeout', `${url.host} ${what} within ${timeoutMs} ms`, {
+          code: connected ? undefined : 'connect-timeout',
+        });
       },
       stopped: (reason) =>
         reason instanceof EtcdError ? reason : new EtcdError('other', `${url.host} is not needed any more`),
@@ -60,6 +66,7 @@ export function openSocket(url: URL, { tls, timeoutMs, protocol, signal }: OpenS
     };
     socket.once('connect', () => {
       connected = true;
+      onDial?.(false);
     });
     socket.on('error', onError);
     socket.on('close', onClose);

@@ -38,9 +38,7 @@ export function watchForRestart(since?: number): RestartWatch {
   };
 }
 
-/** Another error of this kind is a missing route, which says nothing of the process. */
-const nothingListens = ({ statusError }: MemberSample): boolean =>
-  statusError?.kind === 'refused' && /refused/i.test(statusError.text);
+const nothingListens = ({ statusError }: MemberSample): boolean => statusError?.code === 'port-closed';
 
 /** By the clock here. */
 function startedAfter({ set, clock }: MetricsSample, at: number): boolean {

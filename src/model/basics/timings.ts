@@ -1,8 +1,33 @@
-/**
- * Long waits, in seconds. Tests that would have to sit through them run a build in which all of them are scaled down
- * by one factor (test/cli/short-timings.ts). A released build has no way to shorten them.
- */
+/** How long etcd, hosts and maintenance steps take, in seconds. Member states, the drain gate and actions all use this table. */
 export const timings = {
+  /** The longest normal election. A member without a leader for longer is cut off. */
+  electionSeconds: 4,
+  /** From the loss of a leader until all members follow a new one. Election timeouts are 1 to 5 seconds. */
+  failoverSeconds: 15,
+  /** From the start of a member until it has a leader and is connected to all peers. */
+  startSeconds: 15,
+  /** From SIGTERM until etcd exits. It closes its client port first, and then waits for open requests. */
+  shutdownSeconds: 20,
+  /** From a short interruption until peers have reconnected. */
+  reconnectSeconds: 5,
+  /** A new member copies the database before it serves clients. */
+  joinSeconds: 60,
+  /** A busy process can be unresponsive for this long. */
+  pauseSeconds: 5,
+  /** A process restart takes less than this. */
+  restartSeconds: 15,
+  /** A host reboot takes at least this long, which distinguishes it from packet loss. */
+  minRebootSeconds: 10,
+  /** Waiting for a member is worthwhile for this long after it went down. */
+  rebootSeconds: 300,
+  /** Waiting for a stalled disk is worthwhile for this long. */
+  diskStallSeconds: 30,
+  /** How long a restart is reported. */
+  recentRestartSeconds: 300,
+  /** How long two stored entries prove that a member's disk works. */
+  writeEvidenceSeconds: 20,
+  /** How long a member stays diverged while load prevents another exact comparison. */
+  divergenceSeconds: 60,
   /** How long a voter must have been up before the next one can be taken down. */
   minVoterUptimeSeconds: 60,
   /** How long `drain-ready` tolerates a blocker that waiting will not clear. One late response must not fail it. */
@@ -11,6 +36,8 @@ export const timings = {
   idleClusterSeconds: 15,
   /** The shortest lease of the maintenance lock, and so how long the lock outlives a killed run. */
   lockLeaseSeconds: 60,
+  /** How long the lock lasts after a yes from `drain-ready`. By then the member has gone down, or it will not. */
+  drainLockSeconds: 1200,
   /** How long `rescue nospace` measures growth. This is long enough to find the busiest writer. */
   growthWatchSeconds: 15,
 } as const;

@@ -1,7 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatValue } from '../basics/format.ts';
-import { startSeconds } from '../basics/longest-times.ts';
 import { isBeyondBound } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
 import { secondsSinceRestart } from '../history/member-state.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
@@ -61,7 +61,7 @@ export function peerConnectionsOf({ view, moment }: CauseContext, id: string) {
   const connectedPeers: string[] = [];
   const disconnectedPeers: string[] = [];
   for (const { id: own, label, sample } of view.members) {
-    if (own === id || !sample.metrics || secondsSinceRestart(moment, own) < startSeconds) continue;
+    if (own === id || !sample.metrics || secondsSinceRestart(moment, own) < timings.startSeconds) continue;
     const active = activeLinks(sample, id);
     if (active !== undefined) (active > 0 ? connectedPeers : disconnectedPeers).push(label);
   }

@@ -43,7 +43,7 @@ export function lackOf({ moment }: CauseContext, member: MemberView): Lack | und
 /** Of several members that are gone: what those lacked that refuse connections, as reasons, and the steps for the first of them. */
 export function lacksOf(context: CauseContext, gone: readonly MemberView[]) {
   const lacks = gone.flatMap((member) => {
-    const lack = member.sample.statusError?.kind === 'refused' ? lackOf(context, member) : undefined;
+    const lack = member.sample.statusError?.code === 'port-closed' ? lackOf(context, member) : undefined;
     return lack ? { ...lack, label: member.label } : [];
   });
   return {

@@ -33,7 +33,7 @@ export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): 
   // There etcdoc finds the member of the host on which it runs.
   const placed = commands.findsMember ? { ...snapshot, where: `on ${label}` } : snapshot;
   const has = lacks > 0n ? `all but the last ${formatInteger(lacks)} revisions` : 'all its data';
-  const silent = gone.filter(({ sample }) => sample.statusError?.kind !== 'refused').map((member) => member.label);
+  const silent = gone.filter(({ sample }) => sample.statusError?.code !== 'port-closed').map((member) => member.label);
   return {
     save: [
       `${label} still has ${has}: save that now${own?.save ? '' : ', with etcdoc snapshot'}`,

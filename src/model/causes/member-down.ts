@@ -64,7 +64,9 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
       !mayLoop && detail(lostOften),
     ],
     against:
-      member.sample.statusError?.kind === 'refused' ? 'not frozen: its host refuses the connection at once' : undefined,
+      member.sample.statusError?.code === 'port-closed'
+        ? 'not frozen: its host refuses the connection at once'
+        : undefined,
     steps: lack
       ? [...lack.steps, logs(member), startAgain]
       : mayLoop

@@ -1,6 +1,6 @@
 import { formatDuration, joinNames } from '../basics/format.ts';
-import { startSeconds } from '../basics/longest-times.ts';
 import { onHost, type Step } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { hostIn, portOf } from '../commands/endpoint.ts';
@@ -134,7 +134,7 @@ const waitedSeconds = (context: CauseContext, place: AskedPlace): number | undef
   place.member?.readings.uptimeSeconds.value ?? silentSeconds(context, place);
 
 const hasJustStarted = (context: CauseContext, place: AskedPlace): boolean =>
-  (waitedSeconds(context, place) ?? Number.POSITIVE_INFINITY) < startSeconds;
+  (waitedSeconds(context, place) ?? Number.POSITIVE_INFINITY) < timings.startSeconds;
 
 function waitedText(context: CauseContext, place: AskedPlace): string | undefined {
   const seconds = waitedSeconds(context, place);

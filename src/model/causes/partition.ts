@@ -1,6 +1,6 @@
 import { joinNames } from '../basics/format.ts';
-import { startSeconds } from '../basics/longest-times.ts';
 import { onHost } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
 import { unheardLinks } from '../checks/peer-disconnected.ts';
 import { clientPortOf, peerHostOf, pingLarge } from '../commands/endpoint.ts';
 import { lastedAt } from '../history/lasted.ts';
@@ -48,7 +48,7 @@ function cutOffMember(context: CauseContext, member: MemberView): PossibleCause 
   const leaderlessSeconds = secondsWithoutLeader(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = peerConnectionsOf(context, member.id);
   const restarted = findingsOf(context, ['member-restarted'], member.id)[0]?.value;
-  if (restarted !== undefined && restarted < startSeconds) return undefined;
+  if (restarted !== undefined && restarted < timings.startSeconds) return undefined;
   const lost = disconnectedPeers.length > 0 && connectedPeers.length === 0;
   const support = findingsOf(context, ['no-leader', 'peer-disconnected'], member.id);
   if (leaderlessSeconds === undefined && (!lost || support.length === 0)) return undefined;
@@ -107,7 +107,7 @@ function cutOffFollowers(context: CauseContext): PossibleCause[] {
 function lostLinks(context: CauseContext): (readonly [MemberView, MemberView])[] {
   const { view, moment } = context;
   // A member that has just started is not connected to all peers yet.
-  const settled = ({ id }: MemberView) => secondsSinceRestart(moment, id) >= startSeconds;
+  const settled = ({ id }: MemberView) => secondsSinceRestart(moment, id) >= timings.startSeconds;
   const followers = view.members.filter(
     (member) => member.role === 'follower' && seesLeader(member.sample) === true && settled(member),
   );

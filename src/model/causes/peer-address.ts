@@ -1,7 +1,7 @@
 import { namesOf } from '../basics/format.ts';
-import { electionSeconds, startSeconds } from '../basics/longest-times.ts';
 import { isLoopback } from '../basics/loopback.ts';
 import { type CommandStep, onHost, remarked } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
 import { addressIn } from '../commands/asked-places.ts';
 import { hostIn, peerHostOf, portOf } from '../commands/endpoint.ts';
 import { trueForSeconds } from '../history/member-state.ts';
@@ -71,10 +71,11 @@ function staysUnreached(
 ): boolean {
   const hasLost = (one: MemberSample) => activeLinks(one, id) === 0;
   return (
-    (readings.uptimeSeconds.value ?? 0) >= startSeconds &&
+    (readings.uptimeSeconds.value ?? 0) >= timings.startSeconds &&
     others.every(
       (other) =>
-        (activeLinks(sample, other.id) ?? 0) > 0 && (trueForSeconds(moment, other.id, hasLost) ?? 0) >= electionSeconds,
+        (activeLinks(sample, other.id) ?? 0) > 0 &&
+        (trueForSeconds(moment, other.id, hasLost) ?? 0) >= timings.electionSeconds,
     )
   );
 }

@@ -24,7 +24,7 @@ export const quorumLost: CauseRow = {
     const left = voters.length - gone.length;
     const missing = needed - left;
     const first = gone.slice(0, Math.max(1, missing));
-    const isRefused = gone.every(({ sample }) => sample.statusError?.kind === 'refused');
+    const isRefused = gone.every(({ sample }) => sample.statusError?.code === 'port-closed');
     const [names, verb] = [gone.map(({ label }) => label), gone.length === 1 ? 'refuses' : 'refuse'];
     const errors = gone.map(
       (member) =>

@@ -1,6 +1,6 @@
 import { formatDuration, howOften } from '../basics/format.ts';
-import { newLeaderSeconds } from '../basics/longest-times.ts';
 import { isBeyondBound } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
 import { type Losses, lossesSeen, lossesSinceStart, runsAsLong } from '../history/leader-losses.ts';
 import { secondsWithoutLeader } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
@@ -54,4 +54,4 @@ function lossesOf(moment: Moment, member: MemberView, leader: MemberView): Losse
 /** The leader sends its heartbeats late, or none has arrived for longer than any interval is. */
 const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
   isBeyondBound(leader.readings.heartbeatFailuresPerSecond.level) ||
-  (secondsWithoutLeader(moment, id) ?? 0) > newLeaderSeconds;
+  (secondsWithoutLeader(moment, id) ?? 0) > timings.failoverSeconds;

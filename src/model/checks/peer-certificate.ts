@@ -1,5 +1,5 @@
 import { joinNames } from '../basics/format.ts';
-import { startSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import { type AskedPlace, askedPlaces } from '../commands/asked-places.ts';
 import { hostIn } from '../commands/endpoint.ts';
 import type { Moment } from '../history/moment.ts';
@@ -125,7 +125,7 @@ function otherIssuer(place: AskedPlace, places: readonly AskedPlace[], moment: M
 
 /** Whether its peer port was of no interest a moment ago: an ordinary start may still be going on. */
 const isNew = (moment: Moment, { id }: AskedPlace): boolean =>
-  moment.last((then) => then.before !== undefined && isUnasked(then, id), startSeconds) !== undefined;
+  moment.last((then) => then.before !== undefined && isUnasked(then, id), timings.startSeconds) !== undefined;
 
 const isUnasked = (then: Moment, id: string): boolean =>
   (then.member(id) ?? then.sample.endpoints.find(({ endpoint }) => endpoint === id))?.peerPort === undefined;

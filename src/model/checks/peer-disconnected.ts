@@ -1,6 +1,6 @@
 import { formatPerSecond } from '../basics/format.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
-import { reconnectSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import { secondsSinceRestart, trueForSeconds } from '../history/member-state.ts';
 import type { Moment } from '../history/moment.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
@@ -47,10 +47,10 @@ const peerRemedy =
  * so they are left out.
  */
 function closedConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
-  if (!member.sample.metrics || wasAway(moment, member.id, reconnectSeconds)) return undefined;
+  if (!member.sample.metrics || wasAway(moment, member.id, timings.reconnectSeconds)) return undefined;
   const down = seriesOf(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(({ labels, value }) => {
     const peer = members.find(({ id, role }) => id === labels.Remote && role !== 'unstarted');
-    const connects = peer && peer.access !== 'down' && wasAway(moment, peer.id, reconnectSeconds);
+    const connects = peer && peer.access !== 'down' && wasAway(moment, peer.id, timings.reconnectSeconds);
     return value === 0 && peer && !connects ? [peer] : [];
   });
   if (down.length === 0) return undefined;

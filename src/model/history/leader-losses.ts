@@ -1,4 +1,4 @@
-import { electionSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import { seesLeader } from '../sample/access.ts';
 import { type MetricSet, seriesOf } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
@@ -75,7 +75,7 @@ function shortGaps(past: readonly Moment[], id: string): number {
       if (hadLeader) lost ??= then;
       continue;
     }
-    if (sees && lost && then.secondsSince(lost) <= electionSeconds) gaps += 1;
+    if (sees && lost && then.secondsSince(lost) <= timings.electionSeconds) gaps += 1;
     hadLeader = sees === true;
     lost = undefined;
   }

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
-import { startSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import { answered } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
@@ -85,10 +85,10 @@ function judged(moment: Moment, id: string): Ends {
   const isFoundInLoop =
     found !== undefined &&
     (lostOftenBy(found.at, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
-    (wasFoundEnded ? last !== undefined || run?.by === 'answers' : isYoung(found.at, id, startSeconds));
+    (wasFoundEnded ? last !== undefined || run?.by === 'answers' : isYoung(found.at, id, timings.startSeconds));
   const areMany = isFoundInLoop || weights.reduce((sum, one) => sum + one, hasEndedBefore ? 2 : 1) >= manyEnds;
   if (run !== undefined) {
-    const usual = Math.max(startSeconds, ...again.map(({ ranSeconds }) => 2 * ranSeconds));
+    const usual = Math.max(timings.startSeconds, ...again.map(({ ranSeconds }) => 2 * ranSeconds));
     return { seen, again, areMany, goOn: moment.secondsSince(run.from) < Math.min(usual, recoverySeconds) };
   }
   if (last === undefined) return none;
@@ -118,7 +118,7 @@ function followed(moment: Moment, id: string) {
     const isReplaced = run?.by === 'answers' && restarts.has(then.sampleNumber);
     const unseen = isGone && before?.by === undefined ? lossesBetween(before, sign) : 0;
     // An address that was silent for long was that of a host that was off.
-    const isDoubtful = run?.by === 'address' && (unseen > 0 || run.to.secondsSince(run.from) > startSeconds);
+    const isDoubtful = run?.by === 'address' && (unseen > 0 || run.to.secondsSince(run.from) > timings.startSeconds);
     if (isDoubtful) run = undefined;
     if (run !== undefined && (isReplaced || (isGone && (run.by !== 'address' || sign.port === 'refuses')))) {
       const ranSeconds = run.to.secondsSince(run.from);
@@ -155,11 +155,10 @@ function signAt({ sample: { members } }: Moment, id: string): Sign {
     return { ...answers, startedAt: member.metrics && startedAt(member.metrics.set) };
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
   const isConnected = peers.some(({ metrics }) => metrics && total(metrics.set, activePeers, { Remote: id }));
-  const { kind, text = '' } = member?.statusError ?? {};
+  const { kind, code } = member?.statusError ?? {};
   return {
     by: isConnected ? 'peers' : undefined,
-    // "No route" is of the same kind, and takes turns with silence where a host is off.
-    port: kind === 'reset' ? 'resets' : kind === 'refused' && /refused/i.test(text) ? 'refuses' : 'silent',
+    port: kind === 'reset' ? 'resets' : code === 'port-closed' ? 'refuses' : 'silent',
     losses: new Map(peers.map((peer) => [peer.id, lossesOf(peer, id) ?? 0])),
   };
 }

@@ -1,4 +1,4 @@
-import { electionSeconds, startSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { committedIndex } from './log-progress.ts';
@@ -26,7 +26,9 @@ export function secondsWithoutLeader(moment: Moment, id: string): number | undef
   if (unseen === undefined || leader?.value.state !== 'leader') return undefined;
   // Members are polled one after the other: those that answered before the end of an election have not seen the new leader yet.
   const seconds = Math.min(unseen, moment.secondsSince(leader));
-  return seconds < electionSeconds || secondsSinceRestart(moment, id) < startSeconds ? undefined : seconds;
+  return seconds < timings.electionSeconds || secondsSinceRestart(moment, id) < timings.startSeconds
+    ? undefined
+    : seconds;
 }
 
 /** A new member copies the data of the others before it answers; this is how long that may take. */

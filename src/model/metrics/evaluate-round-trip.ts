@@ -1,5 +1,5 @@
 import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import { electionSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import type { Moment } from '../history/moment.ts';
 import { startedAt } from '../history/process-start.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
@@ -179,7 +179,7 @@ function outagesBefore(moment: Moment): Outages {
         // It happened between two polls: on average half an interval before this one.
         const since = leaderLostAt.get(id) ?? mono - (intervalSeconds * 1000) / 2;
         leaderLostAt.set(id, since);
-        if (mono - since >= electionSeconds * 1000) withoutLeader.add(id);
+        if (mono - since >= timings.electionSeconds * 1000) withoutLeader.add(id);
       }
     }
     for (const { from, to } of silentPairs(then)) silent.add(pairOf(from, to));

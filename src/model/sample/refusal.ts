@@ -1,5 +1,5 @@
 import { hidesAlarms, refusesStatus } from './access.ts';
-import type { EndpointSample, MemberSample, SampleError } from './sample.ts';
+import type { EndpointSample, ErrorCode, MemberSample, SampleError } from './sample.ts';
 
 /** Why etcd does not tell us something, and what we need so that it does. */
 export type Refusal = { readonly why: string; readonly remedy: string };
@@ -7,24 +7,24 @@ export type Refusal = { readonly why: string; readonly remedy: string };
 const asRoot = 'Ask as a user with the role root (--user root, or a client certificate with the common name root)';
 
 /** ★ What etcd says when it has users and refuses a call. */
-const refusals: readonly (Refusal & { readonly said: RegExp })[] = [
+const refusals: readonly (Refusal & { readonly code: ErrorCode })[] = [
   {
-    said: /no password is sent/,
+    code: 'password-withheld',
     why: 'a user is needed here, and no password is sent there',
     remedy: 'Do what the error says; then etcd gets the user that was given with --user.',
   },
   {
-    said: /user name is empty/,
+    code: 'user-required',
     why: 'a user is needed here, and none was given',
     remedy: `${asRoot}.`,
   },
   {
-    said: /authentication failed/,
+    code: 'wrong-password',
     why: 'the user or the password is wrong',
     remedy: 'Give the right one: --user NAME asks for the password, ETCDCTL_PASSWORD holds it for a script.',
   },
   {
-    said: /permission denied/,
+    code: 'permission-denied',
     why: 'Status needs the role root here',
     remedy: `${asRoot}. From 3.5.32 and 3.6.12 on etcd tells its Status to every user. Some earlier releases tell every user their alarms: etcdoc diagnose health asks.`,
   },
@@ -32,8 +32,8 @@ const refusals: readonly (Refusal & { readonly said: RegExp })[] = [
 
 const unknownRefusal: Refusal = { why: 'our user is refused here', remedy: `Look at the error. ${asRoot}.` };
 
-export const refusalOf = ({ text }: SampleError): Refusal =>
-  refusals.find(({ said }) => said.test(text)) ?? unknownRefusal;
+export const refusalOf = (error: SampleError): Refusal =>
+  refusals.find(({ code }) => code === error.code) ?? unknownRefusal;
 
 /** What the members have refused us; without a member list, what the endpoints have. */
 export function refusedErrors({ members, endpoints }: Asked): readonly SampleError[] {

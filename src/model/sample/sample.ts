@@ -9,11 +9,36 @@ import type { WritesSample } from './writes-sample.ts';
 /** The most members of one cluster that are polled. */
 export const mostMembers = 100;
 
-/** Why something could not be read: `kind` for programs, `text` for people. */
+/** Why something could not be read. Logic reads `kind` and `code`. `text` is output only. */
 export type SampleError = {
   readonly kind: ErrorKind;
+  readonly code?: ErrorCode | undefined;
   readonly text: string;
+  /** For an error that sums up several URLs: each URL that failed. */
+  readonly attempts?: readonly FailedAttempt[] | undefined;
 };
+
+export type FailedAttempt = { readonly url: string; readonly code?: ErrorCode | undefined };
+
+/** ★ Distinctions within a kind. Kinds are part of recordings and /metrics and cannot be split, so new cases go here. */
+export const errorCodes = [
+  // The host is up, and nothing listens on the port.
+  'port-closed',
+  'no-route',
+  // A local firewall or sandbox forbids the connection.
+  'connect-forbidden',
+  // The TCP handshake got no response. The kernel completes it even for a frozen process.
+  'connect-timeout',
+  // A plain-text connection was closed before any response, which a TLS server also does.
+  'maybe-tls',
+  'other-member',
+  'password-withheld',
+  'user-required',
+  'wrong-password',
+  'permission-denied',
+] as const;
+
+export type ErrorCode = (typeof errorCodes)[number];
 
 /**
  * ★ Kinds of errors, as recordings and /metrics name them. `local`: etcdoc could not send its request. `address`: no address is known that leads

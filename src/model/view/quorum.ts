@@ -1,4 +1,4 @@
-import { newLeaderSeconds } from '../basics/longest-times.ts';
+import { timings } from '../basics/timings.ts';
 import type { Moment } from '../history/moment.ts';
 import { anySeesLeader, isHidden, isLearner, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
@@ -19,7 +19,7 @@ export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum
   const healthy = seeing - stalled + electing;
   const unknown = all.filter(lacksAddress).length;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
-  const settled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= newLeaderSeconds);
+  const settled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= timings.failoverSeconds);
   const state = (): Quorum['state'] => {
     if (all.length === 0 || answered === 0) return 'unknown';
     if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';

@@ -112,11 +112,16 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       return { message, seconds: (performance.now() - started) / 1000 };
     } catch (error) {
       if (deadline.aborted) {
+        if (!(deadline.reason instanceof EtcdError) || deadline.reason.kind !== 'timeout') {
+          link.drop();
+          throw deadline.reason;
+        }
+        const timeout = link.isDialing()
+          ? new EtcdError('timeout', deadline.reason.message, { code: 'connect-timeout' })
+          : deadline.reason;
         // The other calls on this connection wait for the same member, so they get the same error.
-        link.drop(
-          deadline.reason instanceof EtcdError && deadline.reason.kind === 'timeout' ? deadline.reason : undefined,
-        );
-        throw deadline.reason;
+        link.drop(timeout);
+        throw timeout;
       }
       throw explain(error);
     }
@@ -167,7 +172,8 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
         if (refusedAgainAt !== undefined && performance.now() - refusedAgainAt < refusedAgainMs) throw error;
         const { message, grpcCode } = error;
         const why = await whyNotSent();
-        if (why !== undefined) throw new EtcdError('auth', `${message}: ${why}`, { cause: error, grpcCode });
+        if (why !== undefined)
+          throw new EtcdError('auth', `${message}: ${why}`, { cause: error, code: 'password-withheld', grpcCode });
         const refused = token;
         context.tokens.refused(refused);
         const renewed = await context.tokens.get(authenticate(time));

@@ -37,13 +37,20 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   let session: Promise<Opened> | undefined;
   let connecting = new AbortController();
   let spoke = false;
+  let isDialing = false;
   let certificate: X509Certificate | undefined;
   let seenMono = 0;
   let connectedMono: number | undefined;
   let serverHere: LocalAddress | undefined;
 
-  const newSocket = () =>
-    openSocket(url, { tls: tls.current(), timeoutMs: dialTimeoutMs, protocol: 'h2', signal: connecting.signal });
+  const newSocket = (onDial?: (isDialing: boolean) => void) =>
+    openSocket(url, {
+      tls: tls.current(),
+      timeoutMs: dialTimeoutMs,
+      protocol: 'h2',
+      signal: connecting.signal,
+      onDial,
+    });
 
   /** Only a new connection sees a renewed certificate, and the present one may last for months. */
   const readCertificateAgain = () => {
@@ -64,7 +71,9 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   const open = async (): Promise<Opened> => {
     const dropped = connecting.signal;
     spoke = false;
-    const { socket, certificate: shown } = await newSocket();
+    const { socket, certificate: shown } = await newSocket((value) => {
+      isDialing = value;
+    });
     certificate = shown;
     seenMono = performance.now();
     connectedMono = seenMono;
@@ -136,6 +145,8 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
     },
     /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
     drop,
+    /** Whether the latest connection attempt has not completed its TCP handshake. */
+    isDialing: () => isDialing,
     /** Whether the server has answered in HTTP/2 on the present connection. */
     spoke: () => spoke,
     /** When the present connection was opened (monotonic ms); undefined before the first one. */

@@ -1,4 +1,5 @@
-import { closed, explainFailure, type FailureContext } from '../error-text.ts';
+import type { ErrorCode } from '../../../model/sample/sample.ts';
+import { createClosedError, explainFailure, type FailureContext } from '../error-text.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { codes, type RpcFailure } from './grpc-call.ts';
 
@@ -10,7 +11,7 @@ export function explainRpc(status: RpcFailure, context: FailureContext): EtcdErr
     /stream closed with error code|session has been destroyed|receiving a GOAWAY/i.test(message) ||
     code === codes.canceled
   ) {
-    return new EtcdError('reset', closed(context), { cause });
+    return createClosedError(context, cause);
   }
   if (cause instanceof Error) {
     if (/PROTOCOL_ERROR|Protocol error|FRAME_SIZE/i.test(`${message} ${cause.message}`)) {
@@ -20,7 +21,18 @@ export function explainRpc(status: RpcFailure, context: FailureContext): EtcdErr
     return explainFailure(cause, context);
   }
   if (/^HTTP \d+/.test(message)) return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
-  return new EtcdError(isAuth(status) ? 'auth' : 'rpc', message, { cause, grpcCode: code });
+  return new EtcdError(isAuth(status) ? 'auth' : 'rpc', message, {
+    cause,
+    grpcCode: code,
+    code: parseAuthCode(message),
+  });
+}
+
+/** etcd's gRPC status codes do not distinguish these cases, so its own messages are parsed here, once. */
+function parseAuthCode(message: string): ErrorCode | undefined {
+  if (message.includes('user name is empty')) return 'user-required';
+  if (message.includes('authentication failed')) return 'wrong-password';
+  return message.includes('permission denied') ? 'permission-denied' : undefined;
 }
 
 /** What etcd says of a token that it does not know, and of one from before the last change of users or roles. */
@@ -30,7 +42,7 @@ const uselessToken = /invalid auth token|revision of auth store is old|revision 
 export function wantsToken(error: unknown): error is EtcdError & { readonly grpcCode: number } {
   if (!(error instanceof EtcdError) || error.grpcCode === undefined) return false;
   const { grpcCode, message } = error;
-  return grpcCode === codes.unauthenticated || uselessToken.test(message) || /user name is empty/.test(message);
+  return grpcCode === codes.unauthenticated || uselessToken.test(message) || error.errorCode === 'user-required';
 }
 
 /** Whether the member may answer this call to others, but not to our user. */
@@ -46,6 +58,7 @@ function isAuth({ code, message }: RpcFailure): boolean {
     code === codes.permissionDenied ||
     code === codes.unauthenticated ||
     uselessToken.test(message) ||
-    /auth token|user name is empty|authentication failed|permission denied/.test(message)
+    message.includes('auth token') ||
+    parseAuthCode(message) !== undefined
   );
 }

@@ -49,8 +49,7 @@ export function createTokens(
 }
 
 function withDoubt(error: unknown, doubt: string | undefined): unknown {
-  if (doubt === undefined || !(error instanceof EtcdError) || !/authentication failed/.test(error.message))
-    return error;
+  if (doubt === undefined || !(error instanceof EtcdError) || error.errorCode !== 'wrong-password') return error;
   const { kind, grpcCode } = error;
-  return new EtcdError(kind, `authentication failed: ${doubt}`, { cause: error, ...(grpcCode && { grpcCode }) });
+  return new EtcdError(kind, `authentication failed: ${doubt}`, { cause: error, code: 'wrong-password', grpcCode });
 }
