@@ -105,7 +105,6 @@ export const runtimeParts: readonly RuntimePart[] = [
   },
   {
     name: 'libarchive',
-    versionKey: 'libarchive',
     licence: 'BSD-2-Clause AND BSD-3-Clause',
     holders: '2003-2018 Tim Kientzle, and others, named in each file; the Regents of the University of California',
     source: github('libarchive/libarchive'),
@@ -118,7 +117,6 @@ export const runtimeParts: readonly RuntimePart[] = [
   },
   {
     name: 'libdeflate',
-    versionKey: 'libdeflate',
     licence: 'MIT',
     holders: '2016 Eric Biggers',
     source: github('ebiggers/libdeflate'),
@@ -153,7 +151,6 @@ export const runtimeParts: readonly RuntimePart[] = [
   },
   {
     name: 'ls-hpack, with xxHash',
-    versionKey: 'lshpack',
     licence: 'MIT AND BSD-2-Clause',
     holders: '2018 LiteSpeed Technologies Inc; 2012-2016 Yann Collet',
     source: github('litespeedtech/ls-hpack'),
@@ -179,7 +176,6 @@ export const runtimeParts: readonly RuntimePart[] = [
   },
   {
     name: 'picohttpparser',
-    versionKey: 'picohttpparser',
     licence: 'MIT',
     holders: '2009-2014 Kazuho Oku, Tokuhiro Matsuno, Daisuke Murase',
     source: github('h2o/picohttpparser'),
