@@ -39,6 +39,7 @@ function rowOf(view: ClusterView, member: MemberView): (string | number | undefi
 function cell(value: string | number | undefined): string {
   if (value === undefined) return '';
   if (typeof value === 'number') return String(value);
-  const text = clean(value);
+  // Spreadsheets run a cell that starts with one of these characters as a formula.
+  const text = clean(value).replace(/^(?=\s*[=+@-])/, "'");
   return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

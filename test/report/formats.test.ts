@@ -82,6 +82,10 @@ describe('csv', () => {
     expect(written).toBe(csvColumnsFile(metricColumns));
   });
 
+  test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('keeps a spreadsheet from running the name %s', (name) => {
+    expect(print('csv')(troubledView(name))).toContain(`,'${name},`);
+  });
+
   test('quotes names with commas and quotes', () => {
     expect(print('csv')(troubledView('b,"x"'))).toContain(',"b,""x""",');
   });

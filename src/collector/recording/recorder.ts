@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
+import { jsonText } from '../../text/clean.ts';
 import { writeErrorText } from '../../text/errors.ts';
 import { recordingFormat, toRecorded } from './recording-format.ts';
 
@@ -46,7 +47,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   let shapes = new Map<Shape, number>();
 
   const writeLine = (line: object) => {
-    const data = Buffer.from(`${JSON.stringify(line)}\n`);
+    const data = Buffer.from(jsonText(line));
     for (let done = 0; done < data.length; ) {
       const count = writeSync(file, data, done);
       done += count;

@@ -72,5 +72,10 @@ async function shown(
     }
     return told;
   }
-  return conclusionOf(await runInSlices(steps(), () => signal.throwIfAborted()));
+  try {
+    return conclusionOf(await runInSlices(steps(), () => signal.throwIfAborted()));
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    return notKnown('the object is nested too deeply to be shown; leave out --show-value to see its metadata');
+  }
 }

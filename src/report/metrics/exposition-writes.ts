@@ -14,7 +14,7 @@ export function writesFamilies(writes: WritesView | undefined): readonly Family[
     const sum = resources.get(name) ?? { writes: 0, bytes: 0 };
     resources.set(name, { writes: sum.writes + writesPerSecond, bytes: sum.bytes + bytesPerSecond });
   };
-  for (const writer of writes.writers) add(writer.resource, writer);
+  for (const writer of writes.writers) add(keepFirstSegment(writer.resource), writer);
   add(rest, writes.others);
   const series = (value: (sum: { writes: number; bytes: number }) => number) =>
     [...resources].map(([resource, sum]) => [{ resource }, value(sum)] as const);
@@ -31,3 +31,6 @@ export function writesFamilies(writes: WritesView | undefined): readonly Family[
     ),
   ];
 }
+
+/** /metrics is usually open, and the second segment of a key is often a session id or a user name. */
+const keepFirstSegment = (resource: string): string => /^\/?[^/]+\//.exec(resource)?.[0] ?? resource;

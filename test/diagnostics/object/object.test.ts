@@ -272,3 +272,9 @@ test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('what is no object is desc
   const value = Buffer.from(text, 'latin1');
   expect(describeObject({ key: '/x', value }, false)).toMatchObject({ encoding: 'other', bytes: value.length });
 });
+
+test('an object that is nested too deeply gets a clear answer', async () => {
+  const spec = `${'{"a":'.repeat(10_000)}1${'}'.repeat(10_000)}`;
+  const { text } = await printed(`{"apiVersion":"x/v1","kind":"Foo","metadata":{"name":"a"},"spec":${spec}}`, true);
+  expect(text).toContain('nested too deeply');
+});

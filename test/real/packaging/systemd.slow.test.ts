@@ -89,7 +89,7 @@ onHost('with the drop-in for who writes it reads the log of another user, with t
   const written = async () => {
     await cluster.members[0]?.api.put('/app/a/1', 'x');
     const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
-    return /^etcdoc_resource_writes_per_second\{resource="\/app\/a\/"\}/m.test(page);
+    return /^etcdoc_resource_writes_per_second\{resource="\/app\/"\}/m.test(page);
   };
   await eventually(written, { what: 'who writes is told' });
   expect((await host.run('rm', '/run/systemd/system/etcdoc.service.d/who-writes.conf')).code).toBe(0);
