@@ -131,6 +131,8 @@ function conclude({ sample, from }: Look): Conclusion {
         ]),
     },
     notes: [
+      found.some(({ writer }) => writer === undefined) &&
+        'A dash means that the writer is not known: encrypted objects, Secrets, deletes and writes without a new time in managedFields name nobody.',
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
       `Seen in ${Math.round(seconds)} s of ${from}.`,
     ],

@@ -35,18 +35,45 @@ function ofProtobuf({ kind, raw }: ProtobufObject): Authorship {
   if (metadata === undefined) return unknown;
   let manager: Change | undefined;
   let owner: string | undefined;
+  let [deletesAt, graceSeconds] = [0, 0];
+  const entries: FieldValue[] = [];
   eachField(metadata, (number, value) => {
     if (number === 13) owner ??= ownerOf(value);
-    else if (number === 17) manager = later(manager, changeOf(value));
+    else if (number === 9 && typeof value !== 'number') deletesAt = numberOf(value, 1) ?? 0;
+    else if (number === 10 && typeof value === 'number') graceSeconds = value;
+    else if (number === 17) {
+      entries.push(value);
+      manager = later(manager, changeOf(value));
+    }
   });
-  return { manager: manager?.by, owner, changedAt: manager?.at };
+  const isUnrecorded = isDeletion(manager, deletesAt - graceSeconds) || (kind === 'Pod' && isBinding(raw, entries));
+  return { manager: isUnrecorded ? undefined : manager?.by, owner, changedAt: manager?.at };
 }
 
-type Change = { readonly by: string; readonly at: number };
+/** Marking an object for deletion leaves no entry in managedFields, so the newest entry belongs to an earlier write. */
+const isDeletion = (last: Change | undefined, markedAt: number): boolean =>
+  last !== undefined && last.at <= markedAt && markedAt > 0;
 
-/** Of two changes the later one; of two in the same second the one that stands later. */
-const later = (one: Change | undefined, other: Change): Change =>
-  one === undefined || other.at >= one.at ? other : one;
+/** The scheduler's binding leaves no entry either. It shows as a node name that the pod's only manager does not own. */
+function isBinding(pod: Uint8Array, [only, ...others]: readonly FieldValue[]): boolean {
+  if (only === undefined || typeof only === 'number' || others.length > 0) return false;
+  const fields = textIn(only, 7);
+  const spec = bytesOf(pod, 2);
+  return (
+    spec !== undefined &&
+    textIn(spec, 10) !== '' &&
+    fields.includes('"f:containers"') &&
+    !fields.includes('"f:nodeName"')
+  );
+}
+
+type Change = { readonly by: string | undefined; readonly at: number };
+
+/** Times have whole seconds, and entries of the same second are sorted by name, so a tie has no known author. */
+function later(one: Change | undefined, other: Change): Change {
+  if (one === undefined || other.at > one.at) return other;
+  return other.at === one.at && other.by !== one.by ? { by: undefined, at: one.at } : one;
+}
 
 /** An entry of managedFields: manager=1, time=4 with seconds=1. */
 function changeOf(entry: FieldValue): Change {
@@ -62,6 +89,7 @@ const ownerText = (kind: unknown, name: unknown) => (kind && name ? `${kind} ${n
 
 type JsonObject = {
   readonly metadata?: {
+    readonly deletionTimestamp?: unknown;
     readonly ownerReferences?: readonly { readonly kind?: unknown; readonly name?: unknown }[];
     readonly managedFields?: readonly { readonly manager?: unknown; readonly time?: unknown }[];
   };
@@ -74,5 +102,10 @@ function ofJson({ kind, metadata }: JsonObject): Authorship {
   for (const { manager, time } of metadata?.managedFields ?? [])
     if (typeof manager === 'string') last = later(last, { by: manager, at: (Date.parse(String(time)) || 0) / 1000 });
   const [owner] = metadata?.ownerReferences ?? [];
-  return { manager: last?.by, owner: ownerText(owner?.kind, owner?.name), changedAt: last?.at };
+  const isUnrecorded = isDeletion(last, (Date.parse(String(metadata?.deletionTimestamp)) || 0) / 1000);
+  return {
+    manager: isUnrecorded ? undefined : last?.by,
+    owner: ownerText(owner?.kind, owner?.name),
+    changedAt: last?.at,
+  };
 }

@@ -17,3 +17,22 @@ export function whoWrote(write: Write, { kubernetes }: KeyPlace, user: string | 
   const { manager, ...rest } = authorshipOf(write.value);
   return { writer: manager ?? (kubernetes ? undefined : user), ...rest };
 }
+
+/** Managed fields have whole seconds, and the clocks of API servers differ a little. */
+const staleSeconds = 5;
+
+/**
+ * Returns `whoWrote` for writes in log order. Some writes, such as scaling, leave no time in managedFields. If the newest
+ * time in an object is clearly older than the writes before it, its manager made an earlier write, and the author is unknown.
+ */
+export function createAuthorFinder(): typeof whoWrote {
+  let newestAt = 0;
+  return (write, place, user) => {
+    const author = whoWrote(write, place, user);
+    const { changedAt } = author;
+    if (!changedAt) return author;
+    // One timestamp from a wrong clock must not make all later ones look stale.
+    if (changedAt > newestAt && changedAt <= Date.now() / 1000 + staleSeconds) newestAt = changedAt;
+    return changedAt < newestAt - staleSeconds ? { ...author, writer: undefined } : author;
+  };
+}

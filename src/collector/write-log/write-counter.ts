@@ -12,7 +12,7 @@ import { textOf } from '../etcd-files/fields.ts';
 import { type KeyPlace, placeOf } from '../etcd-files/key-place.ts';
 import { nodeStateOf } from '../etcd-files/node-objects.ts';
 import type { Request } from '../etcd-files/requests.ts';
-import { whoWrote } from '../etcd-files/who-wrote.ts';
+import { createAuthorFinder } from '../etcd-files/who-wrote.ts';
 import type { Write } from '../wire/write.ts';
 
 /** What is told apart between two samples, and how much of it a sample holds. */
@@ -37,6 +37,7 @@ export type LogListener = {
 
 /** Adds up writes between two samples. */
 export function createWriteCounter(withoutNodes = false) {
+  const findAuthor = createAuthorFinder();
   const rows = new Map<string, Row>();
   /** Where each key belongs: most are written again and again. Samples share the text of a key, so that it takes memory only once. */
   const places = new Map<string, Placed>();
@@ -63,7 +64,7 @@ export function createWriteCounter(withoutNodes = false) {
 
   const addOne = (write: Write, user: string | undefined, listener: LogListener | undefined) => {
     const { key, place } = placed(keyText(write.key));
-    const { writer, owner } = whoWrote(write, place, user);
+    const { writer, owner } = findAuthor(write, place, user);
     if (place.resource === 'nodes' && !withoutNodes) addNode(key, write);
     listener?.onWrite(key, place, write);
     const row = rowOf(place, writer, owner);

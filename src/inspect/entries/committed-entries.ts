@@ -1,4 +1,5 @@
 import { readEntry, readState } from '../../collector/etcd-files/log-file.ts';
+import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
 import type { LogReach, SingleEntry } from '../../model/files/entry.ts';
 import type { RecordReader } from '../log/read-log.ts';
 import { singleEntry } from './single-entry.ts';
@@ -8,6 +9,7 @@ const mostHeld = 20_000;
 
 /** Takes in the records of a log, and gives each entry when it is committed: one that a new leader has replaced never happened. */
 export function createCommittedEntries(give: (entry: SingleEntry) => void) {
+  const findAuthor = createAuthorFinder();
   const held: SingleEntry[] = [];
   let first: number | undefined;
   let last: number | undefined;
@@ -36,7 +38,7 @@ export function createCommittedEntries(give: (entry: SingleEntry) => void) {
   const reader: RecordReader = {
     add: ({ type, data }) => {
       try {
-        if (type === 'entry') hold(singleEntry(readEntry(data)));
+        if (type === 'entry') hold(singleEntry(readEntry(data), findAuthor));
         else if (type === 'state') committed = readState(data).committed;
       } catch {
         return false;

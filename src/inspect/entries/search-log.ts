@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { firstIndexOf, logFilesIn } from '../../collector/etcd-files/log-file.ts';
+import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
 import { createLogFollower } from '../../collector/write-log/log-follower.ts';
 import type { LogReach, SingleEntry } from '../../model/files/entry.ts';
 import { closing } from '../../system/closing.ts';
@@ -29,6 +30,7 @@ export function createLogSearch(log: LogFiles, filter: EntryFilter, progress: On
   const leased = asksForKeys(filter) || filter.kinds?.includes('delete') ? createLeasedKeys(filter) : undefined;
   const clock = createEntryClock(lastWrittenTo(log));
   const wanted = (entry: SingleEntry) => narrowed(leased?.withDeletes(entry) ?? entry, filter);
+  const findAuthor = createAuthorFinder();
   const waiting: SingleEntry[] = [];
   const found: SingleEntry[] = [];
 
@@ -75,7 +77,7 @@ export function createLogSearch(log: LogFiles, filter: EntryFilter, progress: On
       const look = Date.now();
       if (follower.openAtEnd()) read = 0;
       for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
-        const one = entry.index > read ? wanted(singleEntry(entry)) : undefined;
+        const one = entry.index > read ? wanted(singleEntry(entry, findAuthor)) : undefined;
         const timed = one && { ...one, earliest, latest: Date.now() };
         if (timed !== undefined && mayBeInTime(timed, filter)) found.push(timed);
         if (found.length >= page.entries) yield found.splice(0);

@@ -4,13 +4,14 @@ import { keyText } from '../../collector/etcd-files/key-text.ts';
 import type { Entry } from '../../collector/etcd-files/log-file.ts';
 import { renewalOf } from '../../collector/etcd-files/node-objects.ts';
 import { eachOperation, type Operation, writeOf } from '../../collector/etcd-files/requests.ts';
+import { whoWrote } from '../../collector/etcd-files/who-wrote.ts';
 import { bool, readMessage, unsigned64 } from '../../collector/wire/grpc/answers.ts';
 import type { SingleEntry, SingleWrite } from '../../model/files/entry.ts';
 import { shorten } from '../../text/shorten.ts';
 import { describeWrite } from '../log/described-entry.ts';
 
 /** All that an entry does, also where a comparison fails. Nothing of its bytes is kept. */
-export function singleEntry(entry: Entry): SingleEntry {
+export function singleEntry(entry: Entry, findAuthor = whoWrote): SingleEntry {
   const { index, term, type, data } = entry;
   const kind = kindOf(entry);
   const bytes = data.length;
@@ -18,7 +19,7 @@ export function singleEntry(entry: Entry): SingleEntry {
   try {
     const operations: Operation[] = [];
     const user = eachOperation(data, (operation) => operations.push(operation));
-    const writes = operations.map((operation) => singleWrite(operation, user));
+    const writes = operations.map((operation) => singleWrite(operation, user, findAuthor));
     return { index, term, kind, bytes, writes, user: user && shorten(user), lease: leaseIn(kind, data) };
   } catch {
     return { index, term, kind, bytes, writes: [] };
@@ -27,10 +28,10 @@ export function singleEntry(entry: Entry): SingleEntry {
 
 const leaseOfPut = { lease: unsigned64(3), ignoreLease: bool(6) };
 
-function singleWrite(operation: Operation, user: string | undefined): SingleWrite {
+function singleWrite(operation: Operation, user: string | undefined, findAuthor: typeof whoWrote): SingleWrite {
   const { message, branch } = operation;
   const write = writeOf(operation);
-  const described = { ...describeWrite(write, user), key: keyText(write.key), branch };
+  const described = { ...describeWrite(write, user, findAuthor), key: keyText(write.key), branch };
   if (write.kind === 'delete') {
     const end = bytesOf(message, 2);
     return { ...described, end: end?.length ? keyText(end) : undefined };

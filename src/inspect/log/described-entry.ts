@@ -11,27 +11,27 @@ import { shorten } from '../../text/shorten.ts';
 const writingKinds: ReadonlySet<string> = new Set(['put', 'delete', 'transaction']);
 
 /** What an entry of the log does. Of the values in it only their size and their writer are kept. */
-export function describeEntry(entry: Entry): DescribedEntry {
+export function describeEntry(entry: Entry, findAuthor = whoWrote): DescribedEntry {
   const { index, term, data } = entry;
   const kind = kindOf(entry);
-  return { index, term, kind, bytes: data.length, writes: writingKinds.has(kind) ? writesOf(data) : [] };
+  return { index, term, kind, bytes: data.length, writes: writingKinds.has(kind) ? writesOf(data, findAuthor) : [] };
 }
 
-function writesOf(data: Uint8Array): DescribedWrite[] {
+function writesOf(data: Uint8Array, findAuthor: typeof whoWrote): DescribedWrite[] {
   try {
     const { writes, user } = readRequest(data);
-    return writes.map((write) => describeWrite(write, user));
+    return writes.map((write) => describeWrite(write, user, findAuthor));
   } catch {
     return [];
   }
 }
 
 /** `user` is the one that etcd knows. */
-export function describeWrite(write: Write, user: string | undefined): DescribedWrite {
+export function describeWrite(write: Write, user: string | undefined, findAuthor = whoWrote): DescribedWrite {
   const key = textOf(write.key);
   const place = placeOf(key);
   const { resource, namespace } = place;
-  const { writer, changedAt } = whoWrote(write, place, user);
+  const { writer, changedAt } = findAuthor(write, place, user);
   return {
     kind: write.kind,
     key: shorten(key),

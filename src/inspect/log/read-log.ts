@@ -10,6 +10,7 @@ import {
   readState,
 } from '../../collector/etcd-files/log-file.ts';
 import { cutOffAt } from '../../collector/etcd-files/torn-record.ts';
+import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
 import type { BrokenRecord, Log } from '../../model/files/log.ts';
 import { closing } from '../../system/closing.ts';
 import { runInSlices } from '../../system/slices.ts';
@@ -88,6 +89,7 @@ function* readRecords(
 }
 
 function createContent() {
+  const findAuthor = createAuthorFinder();
   const totals = createLogTotals();
   const snapshots: number[] = [];
   const broken: BrokenRecord[] = [];
@@ -100,7 +102,7 @@ function createContent() {
     metadata: (data) => {
       ids = readLogOwner(data);
     },
-    entry: (data) => totals.add(describeEntry(readEntry(data))),
+    entry: (data) => totals.add(describeEntry(readEntry(data), findAuthor)),
     state: (data) => {
       state = readState(data);
     },

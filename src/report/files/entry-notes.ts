@@ -10,6 +10,12 @@ const remarks: readonly { readonly isFor: (entry: SingleEntry) => boolean; reado
     text: 'The log has no clock. TIME is that of the last object of Kubernetes up to the entry; the next newer one tells WITHIN how long after it the entry was written.',
   },
   {
+    isFor: ({ earliest = Number.POSITIVE_INFINITY, latest = 0, writes }) =>
+      latest - earliest > 60_000 &&
+      writes.some(({ kind, key, changedAt }) => kind === 'put' && key.startsWith('/registry/') && !changedAt),
+    text: 'Some objects have no readable time, for example because they are encrypted. Their entries can be older than --from.',
+  },
+  {
     isFor: ({ writes }) => writes.some(({ branch }) => branch !== undefined),
     text: 'With ? it depended on a comparison, as all writes of Kubernetes do. The log does not say how that came out.',
   },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { placeOf } from '../../../src/collector/etcd-files/key-place.ts';
-import { whoWrote } from '../../../src/collector/etcd-files/who-wrote.ts';
+import { createAuthorFinder, whoWrote } from '../../../src/collector/etcd-files/who-wrote.ts';
 import { storedAsJson, storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.ts';
 
 const ofKind = (kind: string) => ({ kind, name: 'a', managers: [{ name: 'helm', seconds: 1 }] });
@@ -21,3 +21,29 @@ test.each([
 ])('%s', (_, key, write, writer) =>
   expect(whoWrote({ ...write, key: Buffer.from(key) }, placeOf(key), 'ann').writer).toBe(writer),
 );
+
+test('a write that left no time in managedFields is not credited to the previous writer', () => {
+  const findAuthor = createAuthorFinder();
+  const key = '/registry/deployments/a/b';
+  const write = (name: string, seconds: number) => {
+    const value = storedAsProtobuf({ kind: 'Deployment', name: 'b', managers: [{ name, seconds }] });
+    return findAuthor({ ...put(value), key: Buffer.from(key) }, placeOf(key), undefined).writer;
+  };
+  const inOneHour = Math.floor(Date.now() / 1000) + 3600;
+  const writers = [write('helm', 1000), write('kubelet', 1060), write('helm', 1000), write('kubectl', 1058)];
+  expect(writers).toEqual(['helm', 'kubelet', undefined, 'kubectl']);
+  expect([write('wrong-clock', inOneHour), write('kubelet', 1061)]).toEqual(['wrong-clock', 'kubelet']);
+});
+
+test.each([
+  [['kube-controller-manager', 'kubectl-create'], undefined],
+  [['kubelet', 'kubelet'], 'kubelet'],
+])('of the managers %j in the same second, the writer is %s', (names, writer) => {
+  const key = '/registry/deployments/a/b';
+  const value = storedAsProtobuf({
+    kind: 'Deployment',
+    name: 'b',
+    managers: names.map((name) => ({ name, seconds: 9 })),
+  });
+  expect(whoWrote({ ...put(value), key: Buffer.from(key) }, placeOf(key), undefined).writer).toBe(writer);
+});
