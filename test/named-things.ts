@@ -65,6 +65,7 @@ const otherFlags = new Set([
     '--initial-advertise-peer-urls',
     '--initial-cluster',
     '--initial-cluster-state',
+    '--initial-cluster-token',
     '--listen-peer-urls',
     '--listen-client-urls',
     '--listen-metrics-urls',
@@ -82,7 +83,9 @@ const otherFlags = new Set([
   ...['--bump-revision', '--mark-compacted', '--graceful', '--reboot', '--system-labels-to-wipe', '--recover-from'],
   ...['--recover-skip-hash-check', '--save-path', '--role', '--force', '--cpus', '--include'],
   // k3s, rke2
-  ...['--cluster-reset', '--kubeconfig'],
+  ...['--cluster-reset', '--cluster-reset-restore-path', '--kubeconfig'],
+  // --etcd-s3 of k3s and rke2 is read up to its digit; kubeadm
+  ...['--etcd-s', '--control-plane'],
   ...['--physical', '--prefix', '--rev', '--since', '--name', '--tail', '--raw', '--skip-hash-check'],
 ]);
 

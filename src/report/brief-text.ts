@@ -1,5 +1,5 @@
 import { type Step, shortStep } from '../model/basics/step.ts';
-import { withExports } from '../model/commands/commands.ts';
+import { withExports } from '../model/commands/exports-command.ts';
 import { type Diagnosis, diagnosisOf } from '../model/summary/diagnosis.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, withoutSecrets } from '../text/clean.ts';

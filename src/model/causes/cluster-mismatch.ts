@@ -149,7 +149,7 @@ function joinSteps(
   const emptying = emptyingOf(endpoint);
   if (seat === undefined)
     return [`if it should be a member of this cluster: ${emptying}`, ...addSteps(context, name, peerUrls)];
-  if (context.commands.addsMembers) return [emptying, joinAnew];
+  if (context.commands.addsMembers) return [emptying, ...joinAnew(context)];
   return [emptying, `start it again with ${joinFlags(context, seat, name)}`];
 }
 

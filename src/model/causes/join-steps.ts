@@ -9,7 +9,8 @@ import { initialClusterFlag } from './initial-cluster.ts';
 /** With the words of etcd, which are why people look. */
 export const noOtherLearner = 'it keeps other learners out: "too many learner members in cluster"';
 
-export const joinAnew = 'let its host join this cluster anew: the distribution adds the member itself';
+export const joinAnew = ({ commands, view }: CauseContext): readonly Step[] =>
+  commands.joinAnew('its host', leaderOrVoter(view));
 
 /** The flags with which an etcd of this name takes its seat in the member list. */
 export function joinFlags({ view }: CauseContext, seat: MemberView, name: string): string {
@@ -21,7 +22,7 @@ export function joinFlags({ view }: CauseContext, seat: MemberView, name: string
 
 /** How an etcd without data becomes a member. As a learner it cannot take the quorum away while it is not there yet. */
 export function addSteps(context: CauseContext, name: string, peerUrls: readonly string[]): readonly Optional<Step>[] {
-  if (context.commands.addsMembers) return [joinAnew];
+  if (context.commands.addsMembers) return joinAnew(context);
   const voter = leaderOrVoter(context.view);
   // Others would look for it on their own hosts.
   const isLocal = peerUrls.some((url) => isLoopback(hostIn(url) ?? '')) && !isOnThisHost(context);

@@ -44,6 +44,7 @@ export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): 
         `find out on the hosts of ${joinNames(silent)} whether etcd runs there: what is silent from here may be a quorum that we do not see`,
       `only if ${namesOf(gone)} cannot come back with ${gone.length === 1 ? 'its' : 'their'} data: make a new cluster of what ${label} has, and restore no older snapshot:`,
       ...(own?.steps ?? restoreSteps(context, best, others, gone)),
+      commands.etcdoc('diagnose hashkv', 'at the end: all members must hold the same data', best),
     ],
   };
 }
@@ -76,6 +77,8 @@ function restoreSteps(
     `--data-dir ${newDirectory} --name ${shellWord(name)}`,
     initialClusterFlag([{ name, peerUrls }]),
     `--initial-advertise-peer-urls ${shellWord(peerUrls.join(','))}`,
+    // Without a new token the restore can compute the old cluster id, and old members that boot would rejoin it.
+    '--initial-cluster-token "restored-$(date +%s)"',
     bumps && '--bump-revision 1000000000 --mark-compacted',
   ];
   const [next] = [...others, ...gone].map(({ sample }) => sample);

@@ -16,11 +16,11 @@ export function rejoinSteps(view: Facts, commands: Commands, member: MemberView)
   const { name, peerUrls, learner } = member.sample;
   const removal = [
     'only if that data is gone for good, remove the member, which the others go on without; note all steps first:',
-    `stop the etcd of ${member.label}, and move what is left of its data directory aside`,
+    commands.stopEtcd(member),
+    'move what is left of its data directory aside',
     commands.etcdctl(voter, 'member remove', member.id),
   ];
-  if (commands.addsMembers)
-    return [...removal, 'let its host join this cluster anew: the distribution adds the member itself'];
+  if (commands.addsMembers) return [...removal, ...commands.joinAnew(member.label, voter)];
   const flag = initialClusterFlag(view.members.map(({ sample }) => sample));
   return [
     ...removal,

@@ -60,6 +60,10 @@ export type Commands = {
   readonly certificates: Step;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
+  /** Stops etcd on the host of a member. */
+  readonly stopEtcd: (member: CommandPlace) => Step;
+  /** Makes a host without data join through `peer`, where the distribution adds the member itself. */
+  readonly joinAnew: (who: string, peer: CommandPlace | undefined) => readonly Step[];
   /** How the distribution makes a new cluster of one member and its data; undefined where etcd's own tool does it. */
   readonly newCluster: (left: CommandPlace) => OwnWay | undefined;
   /** Whether etcdoc is told no endpoint, as it finds the member of the host on which it runs. */
@@ -202,6 +206,12 @@ export function commandsFor(
         : step,
     certificates: row.certificates,
     addsMembers: row.addsMembers,
+    stopEtcd: (member) =>
+      row.rejoin ? onHost(member, row.rejoin.stop, 'stops its etcd') : `stop the etcd of ${member.label}`,
+    joinAnew: (who, peer) =>
+      row.rejoin?.join(who, peer) ?? [
+        `join ${who} to this cluster as a new node: the distribution adds the member itself`,
+      ],
     newCluster: (left) =>
       row.newCluster && { save: row.newCluster.save?.(left), steps: row.newCluster.steps(left, reach) },
     findsMember: distribution !== undefined,
@@ -231,19 +241,4 @@ function placeOf(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
   if (endpoint === endpointPlaceholder) return { remark: 'put in the client URL of the member for ENDPOINT' };
   const host = endpointOf(member) === undefined ? hostIn(endpoint) : undefined;
   return host === undefined || isLoopback(host) ? {} : { where: `on ${host}` };
-}
-
-/**
- * Steps for a shell with the exports, and before the first that needs them the command that gives them: `at` is its place, -1 where none
- * does. `isShown` leaves out commands that have no room where the steps are read.
- */
-export function withExports(
-  steps: readonly Step[],
-  exports: string | undefined,
-  isShown: (command: string) => boolean = () => true,
-): { readonly steps: readonly Step[]; readonly at: number } {
-  const needs = (step: Step) => typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
-  const at = exports === undefined ? -1 : steps.findIndex(needs);
-  if (exports === undefined || at < 0) return { steps, at };
-  return { steps: steps.toSpliced(at, 0, { command: exports, remark: 'once per shell' }), at };
 }

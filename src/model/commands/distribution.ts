@@ -1,7 +1,7 @@
 import { type CommandStep, onHost, type Step } from '../basics/step.ts';
 import type { CommandPlace } from './endpoint.ts';
 import type { ConnectionSettings, EtcdctlCommand, Setting } from './etcdctl.ts';
-import type { NewCluster } from './new-cluster.ts';
+import type { NewCluster, Rejoin } from './new-cluster.ts';
 
 /** How etcd runs on a distribution, and so how a step is written there. What discovery has read replaces the usual paths. */
 export type Distribution = {
@@ -23,6 +23,7 @@ export type Distribution = {
   readonly snapshot?: ((place: CommandPlace) => CommandStep) | undefined;
   /** Makes a new cluster of one member and its data, where the distribution has a way of its own. */
   readonly newCluster?: NewCluster | undefined;
+  readonly rejoin?: Rejoin | undefined;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
   /** Whether it runs etcd for its own Kubernetes alone, and upgrades it with itself. */

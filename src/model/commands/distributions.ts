@@ -3,7 +3,16 @@ import { shellWord } from './command-line.ts';
 import type { BackupPlaces, Distribution, LogPlace } from './distribution.ts';
 import { type CommandPlace, talosctl } from './endpoint.ts';
 import { asFlags, asVariables, type ConnectionSettings, type EtcdctlCommand, type Setting } from './etcdctl.ts';
-import { byItsGuide, clusterReset, k0sRecovery, openShiftRecovery, talosRecovery } from './new-cluster.ts';
+import {
+  byItsGuide,
+  clusterReset,
+  k0sJoin,
+  k0sRecovery,
+  kubeadmJoin,
+  openShiftRecovery,
+  rancherJoin,
+  talosRecovery,
+} from './new-cluster.ts';
 
 /** Where people put them, as no distribution says. */
 const usualBackups = [
@@ -74,6 +83,7 @@ const rancher = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution =
   backups: { directories: [], beside: 'snapshots' },
   snapshot: () => ({ command: `${id} etcd-snapshot save` }),
   newCluster: clusterReset(id, unit),
+  rejoin: rancherJoin(id, unit),
   addsMembers: true,
   bringsEtcd: true,
 });
@@ -101,7 +111,7 @@ export const distributions = {
     etcdctl: inPod(rke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
   },
   k3s: { ...rancher('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
-  kubeadm,
+  kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
   minikube: { ...kubeadm, name: 'minikube', certificates: 'minikube start renews those that have expired' },
   kind: { ...kubeadm, name: 'kind' },
   'eks-anywhere': {
@@ -125,6 +135,7 @@ export const distributions = {
     backups: { directories: [...usualBackups, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'into this directory, with the keys of the certificates' }),
     newCluster: k0sRecovery,
+    rejoin: k0sJoin,
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'k0s kubectl',

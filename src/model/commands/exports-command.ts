@@ -1,3 +1,4 @@
+import type { Step } from '../basics/step.ts';
 import { leaderLast } from '../view/member-order.ts';
 import type { MemberView } from '../view/view.ts';
 import { shellWord } from './command-line.ts';
@@ -29,3 +30,18 @@ export const hostsBehindProxy = ({ proxy }: ConnectionSettings, members: readonl
     proxy,
     members.flatMap((member) => (member.sample.status === undefined ? [] : (endpointOf(member) ?? []))),
   );
+
+/**
+ * Steps for a shell with the exports, and before the first that needs them the command that gives them: `at` is its place, -1 where none
+ * does. `isShown` leaves out commands that have no room where the steps are read.
+ */
+export function withExports(
+  steps: readonly Step[],
+  exports: string | undefined,
+  isShown: (command: string) => boolean = () => true,
+): { readonly steps: readonly Step[]; readonly at: number } {
+  const needs = (step: Step) => typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
+  const at = exports === undefined ? -1 : steps.findIndex(needs);
+  if (exports === undefined || at < 0) return { steps, at };
+  return { steps: steps.toSpliced(at, 0, { command: exports, remark: 'once per shell' }), at };
+}

@@ -1,6 +1,6 @@
 import { type CommandStep, onHost, type Step } from '../basics/step.ts';
 import { shellWord } from './command-line.ts';
-import { type CommandPlace, talosctl } from './endpoint.ts';
+import { type CommandPlace, hostIn, talosctl } from './endpoint.ts';
 import type { ConnectionSettings } from './etcdctl.ts';
 
 /** How a distribution makes a new cluster of one member and its data, when the quorum is lost for good. */
@@ -11,6 +11,44 @@ export type NewCluster = {
   readonly steps: (left: CommandPlace, found: ConnectionSettings) => readonly Step[];
 };
 
+/** How a host without data joins the existing cluster, on distributions where a plain start would found a new one. */
+export type Rejoin = {
+  /** Stops etcd on a host. */
+  readonly stop: string;
+  readonly join: (who: string, peer: CommandPlace | undefined) => readonly Step[];
+};
+
+const foundsNewCluster = 'it would found a second, empty cluster';
+
+export const rancherJoin = (id: 'k3s' | 'rke2', unit: string): Rejoin => ({
+  // Stopping the unit of RKE2 leaves etcd running.
+  stop: id === 'rke2' ? 'rke2-killall.sh' : `systemctl stop ${unit}`,
+  join: (who, peer) => {
+    const host = hostIn(peer?.sample.peerUrls?.[0] ?? '') ?? 'OTHER_SERVER';
+    const server = `https://${host.includes(':') ? `[${host}]` : host}:${id === 'rke2' ? 9345 : 6443}`;
+    const withoutInit = id === 'k3s' ? ', and remove "cluster-init:"' : '';
+    return [
+      `on ${who}: set "server: ${server}" and "token:" in /etc/rancher/${id}/config.yaml${withoutInit}. Without "server:" ${foundsNewCluster}`,
+      onHost(`on ${who}`, `systemctl start ${unit}`, 'it joins, and the distribution adds the member'),
+    ];
+  },
+});
+
+export const k0sJoin: Rejoin = {
+  stop: 'k0s stop',
+  join: (who) => [
+    onHost('on a healthy controller', 'k0s token create --role=controller'),
+    `on ${who}: run k0s reset, and install the controller with that token. Without a token ${foundsNewCluster}`,
+  ],
+};
+
+export const kubeadmJoin: Rejoin = {
+  stop: 'mv /etc/kubernetes/manifests/etcd.yaml /etc/kubernetes/etcd.yaml.old',
+  join: (who) => [
+    `on ${who}: run kubeadm reset, then kubeadm join --control-plane. Do not restore the old manifest: on the first node ${foundsNewCluster}`,
+  ],
+};
+
 /** RKE2 and K3s. */
 export const clusterReset = (id: 'k3s' | 'rke2', unit: string): NewCluster => ({
   steps: (left, { dataDir }) => {
@@ -18,10 +56,17 @@ export const clusterReset = (id: 'k3s' | 'rke2', unit: string): NewCluster => ({
     return [
       onHost('on every server that still runs', `systemctl stop ${unit}`),
       `on ${left.label}: if its configuration has "server:", take that out, or the next step is refused`,
-      onHost(left, `${id} server --cluster-reset`, 'keeps the data of this server, forgets the others'),
+      onHost(
+        left,
+        // A reset without a snapshot uses --force-new-cluster, after which members that join can hold different data.
+        `${id} server --cluster-reset --cluster-reset-restore-path="$PWD/backup.db" --etcd-s3=false`,
+        'restores the snapshot of just now, and keeps the old data directory',
+      ),
       onHost(left, `systemctl start ${unit}`),
-      onHost('on each other server that has it', `mv ${db} ${db}.old`, 'or it would be the old cluster again'),
-      `start those one at a time, each with "server:" set to ${left.label} and without "cluster-init:": they join anew`,
+      'keep the lost hosts off until their data is moved away, or they would form the old cluster again',
+      onHost('on each other server that has it', `mv ${db} ${db}.old`),
+      ...rancherJoin(id, unit).join('each other server, one at a time', left),
+      `on ${left.label}: set "server:" to another server, so that it never founds a new cluster by mistake`,
     ];
   },
 });

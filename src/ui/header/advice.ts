@@ -1,5 +1,5 @@
 import { changedStep, type Step, shortStep } from '../../model/basics/step.ts';
-import { withExports } from '../../model/commands/commands.ts';
+import { withExports } from '../../model/commands/exports-command.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { fit, width, wrapText } from '../../text/width.ts';
 import type { Needs } from '../layout/stacks.ts';

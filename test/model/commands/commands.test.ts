@@ -4,8 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { diagnosticEntries } from '../../../src/diagnostics/diagnostics.ts';
 import { type Step, shortStep, stepText } from '../../../src/model/basics/step.ts';
-import { commandsFor, withExports } from '../../../src/model/commands/commands.ts';
+import { commandsFor } from '../../../src/model/commands/commands.ts';
 import type { ConnectionSettings } from '../../../src/model/commands/etcdctl.ts';
+import { withExports } from '../../../src/model/commands/exports-command.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { textsOf } from '../steps.ts';
 

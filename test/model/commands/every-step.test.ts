@@ -11,13 +11,13 @@ import { calledBy, programs } from './programs.ts';
 type Node = { readonly programs: string; readonly units?: string; readonly paths?: string };
 
 const podLogs = '/var/log/pods/kube-system_etcd-';
-const staticPods = { paths: `/etc/kubernetes/pki/etcd/ ${podLogs}` };
+const staticPods = { paths: `/etc/kubernetes/ ${podLogs}` };
 const service = { programs: 'etcdctl', units: 'etcd' };
 
 /** ★ What the hosts of etcd have, by the documentation and the source of each distribution, beside what every Linux has. */
 const nodes: Readonly<Record<DistributionId, Node>> = {
   rke2: {
-    programs: 'rke2 kubectl',
+    programs: 'rke2 rke2-killall.sh kubectl',
     units: 'rke2-server',
     paths: `/var/lib/rancher/rke2/ /etc/rancher/rke2/rke2.yaml ${podLogs}`,
   },
@@ -122,7 +122,7 @@ test.each(ids)('no command for %s names a program, a unit or a path that its hos
 });
 
 const belongsToDistribution = new Set(
-  'crictl eksctl etcdctl k0s k3s k8s kubeadm kubectl microk8s oc rke2 talosctl'.split(' '),
+  'crictl eksctl etcdctl k0s k3s k8s kubeadm kubectl microk8s oc rke2 rke2-killall.sh talosctl'.split(' '),
 );
 
 test('a shell can read every command, and it is said how each program is tried', () => {

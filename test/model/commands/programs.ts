@@ -33,6 +33,7 @@ export const programs: Readonly<Record<string, Followed>> = {
   ping: noHost,
   ps: 'run where it is installed',
   rke2: noKubernetes,
+  'rke2-killall.sh': noKubernetes,
   ss: 'run where it is installed',
   sudo: noKubernetes,
   systemctl: noHost,
@@ -43,7 +44,7 @@ export const programs: Readonly<Record<string, Followed>> = {
 };
 
 /** What any shell has beside them. */
-const everywhere = ['grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
+const everywhere = ['date', 'grep', 'head', 'hostname', 'sed', 'sort', 'stty', 'tail', 'trap', 'uniq'];
 
 /** The programs that a command calls on the host, without those that it calls in a pod. */
 export function calledBy(command: string): readonly string[] {
