@@ -11,347 +11,347 @@ spec:
     - name: etcdoc
       rules:
         - alert: EtcdMemberDown
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-down", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-down", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member down."
             description: Look at the member's process and log on its host, and at the way there; do not stop another voter now.
         - alert: EtcdMemberUnstarted
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-unstarted", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-unstarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member never started."
             description: Look at the members it names.
         - alert: EtcdQuorumLost
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-lost", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quorum lost."
             description: Bring voters back before anything else. Only when their data is gone for good, take a snapshot of a voter that is left, and restore that one.
         - alert: EtcdQuorumMargin
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-margin", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quorum-margin", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quorum without margin."
             description: Look at the members it names.
         - alert: EtcdNoLeader
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-leader", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-leader", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no leader."
             description: If it lasts longer than an election, look at the peer network and at the voters that are down.
         - alert: EtcdLeaderChanges
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-changes", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-changes", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: leader changes."
             description: "If nobody moved the leader, look at its disk and CPU and at the peer network: late heartbeats bring elections."
         - alert: EtcdSplitView
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="split-view", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="split-view", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: members disagree."
             description: Look at the members it names.
         - alert: EtcdEvenMembers
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="even-members", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="even-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: even number of voters."
             description: "Add a member, so that the number of voters is odd. Or remove one: that which is gone for good, if there is one, else only while all answer."
         - alert: EtcdTooManyMembers
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="too-many-members", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="too-many-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: too many voters."
             description: "Remove one member after the other until five or seven are left: first those that are gone for good, others only while all answer."
         - alert: EtcdNodeRoles
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="node-roles", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="node-roles", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: members and control-plane nodes."
             description: Look at the members it names.
         - alert: EtcdClientUrlWithoutTls
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="client-url-without-tls", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="client-url-without-tls", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: client URL without TLS."
             description: Give it https in --advertise-client-urls and --listen-client-urls, then restart it.
         - alert: EtcdLearnerStuck
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner-stuck", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner-stuck", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: learner stuck."
             description: "While it receives a snapshot it stands still, too. Only if its log tells of none, remove it, and add it again with an empty data directory: the voters have all data."
         - alert: EtcdLearner
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="learner", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: learner."
             description: Promote it once it has caught up; K3s and RKE2 do so themselves.
         - alert: EtcdWalFsyncP99
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="wal-fsync-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="wal-fsync-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: WAL fsync p99."
             description: Look at that member's disk (iostat -x 1), for other writers and for a failing or network-backed volume.
         - alert: EtcdBackendCommitP99
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="backend-commit-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="backend-commit-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: backend commit p99."
             description: Look at that member's disk; if WAL fsync is fine, look for large writes or a database being read heavily.
         - alert: EtcdPeerRttP99
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-rtt-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-rtt-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: mean peer RTT."
             description: "Look at the network between the members: loss, saturation, distance; raise heartbeat and election time-outs only if the distance is real."
         - alert: EtcdPeerDisconnected
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-disconnected", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-disconnected", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: peer disconnected."
             description: Look at the network between the members on the peer port, both ways.
         - alert: EtcdGrpcFailed
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-failed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: gRPC failed."
             description: "Look at quorum, quota and disk first: failed calls are mostly their effect; then at which method fails."
         - alert: EtcdGrpcSlow
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-slow", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="grpc-slow", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: gRPC p99."
             description: Look at disk and CPU of this member, then for large ranges and transactions of single clients.
         - alert: EtcdProposalsPending
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-pending", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-pending", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: proposals pending."
             description: "Look at the leader's disk and at the write load: proposals come faster than they are committed."
         - alert: EtcdProposalsFailed
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-failed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="proposals-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: proposals failed."
             description: "Look at leader changes and quorum: proposals fail while there is no leader that can commit them."
         - alert: EtcdApplyBacklog
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="apply-backlog", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="apply-backlog", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: apply backlog."
             description: "Reduce load on this member and look for slow applies: large ranges, a slow disk, CPU starvation."
         - alert: EtcdSlowApply
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-apply", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-apply", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow applies."
             description: Look at this member's disk and CPU, and for large ranges and transactions in its log (took too long).
         - alert: EtcdSlowReadIndex
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-read-index", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-read-index", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow read indexes."
             description: "Look at the link to the leader and at the leader itself: it answers late whether it still leads."
         - alert: EtcdHeartbeatFailures
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="heartbeat-failures", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="heartbeat-failures", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: heartbeat failures."
             description: "Look at the leader's disk and CPU: it sends heartbeats late, and followers may elect another leader."
         - alert: EtcdNoNewEntry
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-new-entry", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="no-new-entry", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: no new entry."
             description: Look at the members it names.
         - alert: EtcdNothingCommitted
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nothing-committed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nothing-committed", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: nothing is committed."
             description: Look at the members it names.
         - alert: EtcdFollowerLag
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="follower-lag", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="follower-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: follower lag."
             description: Look at the members it names.
         - alert: EtcdRevisionLag
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="revision-lag", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="revision-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: revision lag."
             description: Look at the members it names.
         - alert: EtcdLinearizableRead
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="linearizable-read", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="linearizable-read", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: linearizable read."
             description: Look at the members it names.
         - alert: EtcdAlarmNospace
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-nospace", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-nospace", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: alarm NOSPACE."
             description: Look at the members it names.
         - alert: EtcdAlarmCorrupt
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-corrupt", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-corrupt", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: alarm CORRUPT."
             description: "Compare the data of all members (etcdoc diagnose hashkv). Only a member that differs from all others, while these agree, is to be replaced: take a snapshot of it before it is removed."
         - alert: EtcdAlarmUnknown
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-unknown", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="alarm-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: unknown alarm."
             description: Look at the members it names.
         - alert: EtcdQuotaUsed
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quota-used", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="quota-used", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quota used."
             description: Find what grows, then make room (etcdoc defrag --cluster); raise the quota only if the data is wanted.
         - alert: EtcdDbSize
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="db-size", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="db-size", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: database size."
             description: Find what grows, then make room (etcdoc defrag --cluster).
         - alert: EtcdLargeQuota
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="large-quota", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="large-quota", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: quota above 8 GiB."
             description: Look at the members it names.
         - alert: EtcdGrowthForecast
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="growth-forecast", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="growth-forecast", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: growth forecast."
             description: Find what writes, and see that compaction runs; then make room (etcdoc defrag --cluster).
         - alert: EtcdFragmentation
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fragmentation", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fragmentation", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: fragmentation."
             description: Defragment in a quiet hour, member by member, the leader last (etcdoc defrag --cluster).
         - alert: EtcdDefragInFlight
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="defrag-in-flight", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="defrag-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: defragmentation in flight."
             description: Wait for it to end before touching another member.
         - alert: EtcdCompactionStalled
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="compaction-stalled", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="compaction-stalled", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: compaction stalled."
             description: Look at the members it names.
         - alert: EtcdFdUsage
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fd-usage", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="fd-usage", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: file descriptors used."
             description: Raise the limit (LimitNOFILE) and look for clients that open connections and leave them.
         - alert: EtcdMemberRestarted
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-restarted", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-restarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: member restarted."
             description: Look at the members it names.
         - alert: EtcdVersionSkew
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-skew", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: version skew."
             description: Look at the members it names.
         - alert: EtcdDowngradeEnabled
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="downgrade-enabled", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="downgrade-enabled", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: downgrade enabled."
             description: Look at the members it names.
         - alert: EtcdVersionAdvisory
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-advisory", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="version-advisory", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: known-bad release."
             description: Look at the members it names.
         - alert: EtcdCertExpiry
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cert-expiry", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cert-expiry", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: certificate expiry."
             description: Look at the members it names.
         - alert: EtcdClockSkew
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="clock-skew", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="clock-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: clock skew."
             description: Look at the members it names.
         - alert: EtcdWriteLoad
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="write-load", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="write-load", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: write load."
             description: Look at the members it names.
         - alert: EtcdUnusualWrites
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unusual-writes", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unusual-writes", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: unusual writes."
             description: Look at the members it names.
         - alert: EtcdMetricsUnavailable
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="metrics-unavailable", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="metrics-unavailable", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: metrics unavailable."
             description: Look at the log of the job.
         - alert: EtcdSnapshotInFlight
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="snapshot-in-flight", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="snapshot-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: snapshot in flight."
             description: Look at the members it names.
         - alert: EtcdSlowWatchers
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-watchers", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: slow watchers."
             description: Look for clients that watch old revisions or read slowly, and at the CPU and network of this member.
         - alert: EtcdManyWatchers
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: near 50,000 watchers."
             description: Look at the members it names.
         - alert: EtcdClusterMismatch
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cluster-mismatch", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="cluster-mismatch", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: endpoint of another cluster."
             description: Look at the members it names.
         - alert: EtcdEndpointDown
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="endpoint-down", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="endpoint-down", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: nobody answers."
             description: Look at the members it names.
         - alert: EtcdAccessDenied
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="access-denied", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="access-denied", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: access denied."
             description: Look at the members it names.
         - alert: EtcdUnlistedEndpoint
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: endpoint of no member."
             description: Look at the members it names.
         - alert: EtcdStale
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: stale reading."
             description: Look at the members it names.
         - alert: EtcdNodesCordoned
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: second node cordoned."
             description: Look at the members it names.
         - alert: EtcdAddressUnknown
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="address-unknown", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="address-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: address not known."
             description: Look at the members it names.
         - alert: EtcdPeerCertificate
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-certificate", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="peer-certificate", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: peer certificate."
             description: Look at the members it names.
         - alert: EtcdLeaseLeak
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: leases that nobody ends."
             description: Look at the members it names.
         - alert: EtcdLeaderLost
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-lost", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="leader-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: one member loses its leader."
             description: Look at the members it names.
         - alert: EtcdDiskSpace
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="disk-space", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="disk-space", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: disk nearly full."
             description: Look at the members it names.
         - alert: EtcdWentBack
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="went-back", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="went-back", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: data went back."
             description: Look at the members it names.
         - alert: EtcdSameName
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: members of one name."
             description: Look at the members it names.
         - alert: EtcdElectionTimeout
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: election timeout too short for the others."
             description: Look at the members it names.
         - alert: EtcdForceNewCluster
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="force-new-cluster", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="force-new-cluster", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: started with --force-new-cluster."
             description: Look at the members it names.
         - alert: EtcdLimit
-          expr: max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }})."
             description: See on its chart when that began, and look at what changed then.
@@ -362,11 +362,12 @@ spec:
           for: 5m
           labels:
             severity: critical
+            namespace: kube-system
           annotations:
             summary: "No etcdoc is scraped: nobody watches etcd."
             description: Look at the pods of the DaemonSet etcdoc, and at whether Prometheus lists them among its targets.
         - alert: EtcdocGone
-          expr: max by (cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info
+          expr: max by (namespace, cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info
           for: 10m
           labels:
             severity: warning

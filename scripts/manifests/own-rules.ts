@@ -13,12 +13,12 @@ export function ownRulesObject() {
   ]);
 }
 
-/** Named as the Alertmanager output names it. Severity is the alert's own; how long it had to last, the daemon has waited already. What several daemons see alike is one alert. */
+/** Named as the Alertmanager output names it. Severity is the alert's own; how long it had to last, the daemon has waited already. What several daemons see alike is one alert. The Prometheus Operator matches the routes of an AlertmanagerConfig by `namespace`. */
 function checkRule(id: CheckId): AlertingRule {
   const title = checks.find((check) => check.id === id)?.title ?? id;
   return {
     alert: alertName(id),
-    expr: `max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check="${id}", severity=~"warning|critical"}) > 0`,
+    expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="${id}", severity=~"warning|critical"}) > 0`,
     annotations: {
       summary: `etcd, {{ $labels.member }}: ${title}.`,
       description: remedyFor(id),
@@ -29,7 +29,7 @@ function checkRule(id: CheckId): AlertingRule {
 /** One rule for all limits of the configuration: the label `check` tells them apart. */
 const limitRule: AlertingRule = {
   alert: 'EtcdLimit',
-  expr: `max by (cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${limitId('.+')}", severity=~"warning|critical"}) > 0`,
+  expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${limitId('.+')}", severity=~"warning|critical"}) > 0`,
   annotations: {
     summary: 'etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }}).',
     description: limitRemedy,
@@ -41,7 +41,8 @@ const itself: readonly AlertingRule[] = [
     alert: 'EtcdocAbsent',
     expr: 'absent(etcdoc_build_info)',
     for: '5m',
-    labels: { severity: 'critical' },
+    // absent() has no series to take the namespace from.
+    labels: { severity: 'critical', namespace: 'kube-system' },
     annotations: {
       summary: 'No etcdoc is scraped: nobody watches etcd.',
       description: 'Look at the pods of the DaemonSet etcdoc, and at whether Prometheus lists them among its targets.',
@@ -49,7 +50,7 @@ const itself: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocGone',
-    expr: 'max by (cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info',
+    expr: 'max by (namespace, cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info',
     for: '10m',
     labels: { severity: 'warning' },
     annotations: {

@@ -158,7 +158,7 @@ describe('with-events', () => {
     expect(pod).toMatchObject({ automountServiceAccountToken: true, serviceAccountName: 'etcdoc' });
     expect(pod.securityContext).toEqual(base.pod.securityContext);
     expect(container.securityContext).toEqual(base.container.securityContext);
-    expect(container.env?.map(({ name }) => name).sort()).toEqual(['NODE_NAME', 'POD_NAME']);
+    expect(container.env?.map(({ name }) => name).sort()).toEqual(['NODE_NAME', 'POD_NAME', 'POD_NAMESPACE']);
   });
 });
 

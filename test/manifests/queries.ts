@@ -33,4 +33,4 @@ export function unknownIn(query: string, exposed: Exposed): readonly string[] {
 
 const operators = new Set(['and', 'or', 'unless', 'bool', 'offset', 'group_left']);
 /** Those that Prometheus adds, and the one by which people tell clusters apart. */
-const targetLabels = new Set(['cluster', 'instance', 'node', 'job']);
+const targetLabels = new Set(['cluster', 'instance', 'namespace', 'node', 'job']);

@@ -54,7 +54,12 @@ type SentAlert = AlertmanagerAlert & { readonly endsAt?: string };
 /** Sends alerts to every Alertmanager named: when they change, and regularly while they fire, because Alertmanager ends what it does not hear of again. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): Output {
   checkReceiver('alertmanager', config);
-  const { labels: extra = {}, resend_seconds: resendSeconds = 60 } = config;
+  const { resend_seconds: resendSeconds = 60 } = config;
+  // The Prometheus Operator restricts each route of an AlertmanagerConfig to alerts with its namespace label.
+  const extra: Readonly<Record<string, string>> = {
+    namespace: context.environment.POD_NAMESPACE ?? '',
+    ...config.labels,
+  };
   const resendMs = resendSeconds * 1000;
   const deliveries = config.urls.map((base) => {
     const url = alertsUrl(base);

@@ -45,13 +45,13 @@ describe('a real Alertmanager', () => {
     const firing: AlertNotice[] = [noticeOf({ cause: slowDisk })];
     const output = open(
       { labels: { team: 'storage' } },
-      contextOf({}, () => firing),
+      contextOf({ environment: { POD_NAMESPACE: 'monitoring' } }, () => firing),
     );
     const shown = await theOne('EtcdWalFsyncP99');
     expect(shown.status.state).toBe('active');
     expect(shown.labels).toEqual({
       ...{ alertname: 'EtcdWalFsyncP99', check: 'wal-fsync-p99', severity: 'warning', member: 'cp-1' },
-      ...{ cluster: '9c1f2b71d04ae3f5', team: 'storage' },
+      ...{ cluster: '9c1f2b71d04ae3f5', team: 'storage', namespace: 'monitoring' },
     });
     expect(shown.annotations).toEqual({
       summary: 'cp-1: WAL fsync p99 38 ms > 10 ms',
