@@ -4,6 +4,7 @@ import type { ConnectionHere } from '../collector/write-log/connection-here.ts';
 import type { ActionEvent, StepOutcome } from '../model/actions/outcome.ts';
 import type { PlanStep } from '../model/actions/plan.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import type { Lock } from './lock.ts';
 import type { SnapshotOutput } from './snapshot/give-snapshot.ts';
 
 /** What a person said of a run; nothing of it has to be said. */
@@ -22,6 +23,7 @@ export type ActionOptions = {
 /** What a step may use. */
 export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly options: ActionOptions;
+  readonly lock: Lock;
   /** The cluster right before the step. */
   readonly view: ClusterView;
   readonly connection: ConnectionHere;

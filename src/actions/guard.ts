@@ -1,55 +1,37 @@
 import type { MemberWatch } from '../collector/poll/watch-members.ts';
 import type { MemberClients } from '../collector/wire/member-clients.ts';
 import type { ActionEvent } from '../model/actions/outcome.ts';
-import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
-import { needsOthers, takesAway } from '../model/actions/steps.ts';
+import type { PlanStep } from '../model/actions/plan.ts';
+import { changesCluster, needsOthers } from '../model/actions/steps.ts';
 import { committedIndex } from '../model/history/log-progress.ts';
-import { isVoter } from '../model/maintenance/voter-state.ts';
+import { isUnavailable } from '../model/view/member-state.ts';
+import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
-import { progress } from './action-context.ts';
-import { type Turn, takeTurn } from './turn.ts';
+import { progress, type StepContext } from './action-context.ts';
 import { lookUntil } from './watch-cluster.ts';
 
-type Guarding = {
-  readonly watch: MemberWatch;
-  readonly clients: MemberClients;
+type GuardContext = Pick<StepContext, 'lock' | 'writer' | 'deadlineMs'> & {
+  readonly watch: Pick<MemberWatch, 'now'>;
+  readonly look: () => Promise<ClusterView>;
   readonly clusterId: string | undefined;
-  readonly cancelled: AbortSignal;
-  readonly deadlineMs: number;
 };
 
-/** Keeps a run from harm: no other run changes the cluster meanwhile, and before each step it shows who stores what is written. */
-export function createGuard(plan: ActionPlan, { watch, clients, clusterId, cancelled, deadlineMs }: Guarding) {
-  let turn: Turn | undefined;
-  let view: ClusterView | undefined;
-  const look = async () => {
-    view = await watch.now();
-    if (view === undefined) throw new Error('the run has ended');
-    clients.see(view);
-    return view;
-  };
-  return {
-    /** Why a step must not begin; undefined when only the cluster itself can speak against it. */
-    before: async function* (step: PlanStep): AsyncGenerator<ActionEvent, string | undefined> {
-      if (!needsOthers(step) && step.kind !== 'back') return undefined;
-      const seen = await look();
-      // Nothing is written to a cluster for which nobody has agreed.
-      if (seen.clusterId !== clusterId || seen.leader.id === undefined) return undefined;
-      if (turn === undefined) {
-        const taken = yield* takeTurn(plan, { ...clients, view: () => view ?? seen, look, cancelled, deadlineMs });
-        if (typeof taken === 'string') return taken;
-        turn = taken;
-      }
-      if (!needsOthers(step)) return undefined;
-      const other = takesAway(step) ? await turn.next() : undefined;
-      if (other !== undefined) return other;
-      yield progress('looking whether all members store what is written');
-      return passEntry(watch, await look(), clients.writer, deadlineMs);
-    },
-    /** `ready`: the member of the plan may go down now. */
-    end: async (how: 'over' | 'ready') => turn?.end(how),
-  };
+/** Takes the lock and shows who stores writes. Returns why a step must not begin, or undefined if only the cluster's state can forbid it. */
+export async function* guardStep(
+  step: PlanStep,
+  context: GuardContext,
+): AsyncGenerator<ActionEvent, string | undefined> {
+  const { watch, look, lock, writer, clusterId, deadlineMs } = context;
+  if (!needsOthers(step) && step.kind !== 'back') return undefined;
+  const seen = await look();
+  // The user has agreed to changes in one cluster only.
+  if (seen.clusterId !== clusterId || seen.leader.id === undefined) return undefined;
+  const obstacle = yield* lock.acquire(step);
+  // The ready step runs its own probe, immediately before its yes.
+  if (obstacle !== undefined || !changesCluster(step)) return obstacle;
+  yield progress('looking whether all members store what is written');
+  return passEntry(watch, await look(), writer, deadlineMs);
 }
 
 /**
@@ -57,7 +39,7 @@ export function createGuard(plan: ActionPlan, { watch, clients, clusterId, cance
  * others as long as nothing is written. Gives why no entry is committed; a voter that does not get it stands still in the next look.
  */
 async function passEntry(
-  watch: MemberWatch,
+  watch: Pick<MemberWatch, 'now'>,
   view: ClusterView,
   writer: MemberClients['writer'],
   deadlineMs: number,
@@ -70,7 +52,7 @@ async function passEntry(
   }
   let wanted: number | undefined;
   const indexes = ({ members }: ClusterView) =>
-    members.filter((one) => isVoter(one) && one.access !== 'down').map(({ sample }) => committedIndex(sample) ?? 0);
+    members.filter((one) => isVoter(one) && !isUnavailable(one)).map(({ sample }) => committedIndex(sample) ?? 0);
   await lookUntil(watch, indexes, (all) => {
     wanted ??= Math.max(...all);
     return Math.min(...all) >= wanted;

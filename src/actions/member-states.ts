@@ -1,7 +1,7 @@
 import type { Connection } from '../collector/wire/connection.ts';
 import { createMemberClients } from '../collector/wire/member-clients.ts';
 import { type Asked, ask } from '../diagnostics/each-member.ts';
-import type { MemberState } from '../model/actions/member-state.ts';
+import type { MemberHealth } from '../model/actions/member-health.ts';
 import { labelById, refusesStatus } from '../model/sample/access.ts';
 import { alarmWords } from '../model/view/alarms.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
@@ -12,7 +12,7 @@ import { watchCluster } from './watch-cluster.ts';
 export async function memberStates(
   connection: Connection,
   signal: AbortSignal,
-): Promise<readonly MemberState[] | undefined> {
+): Promise<readonly MemberHealth[] | undefined> {
   if (signal.aborted) return undefined;
   using watch = closing(watchCluster(connection, signal));
   const view = await watch.now();
@@ -32,7 +32,7 @@ export async function memberStates(
   return signal.aborted ? undefined : states;
 }
 
-function stateOf({ id, label, sample: { status } }: MemberView, read: Asked<number>, view: ClusterView): MemberState {
+function stateOf({ id, label, sample: { status } }: MemberView, read: Asked<number>, view: ClusterView): MemberHealth {
   const reported = (status?.errors ?? []).map((text) => alarmWords(text, view.members));
   const problems = read.error === undefined ? reported : [read.error, ...reported];
   const isOnlyRefused = read.refused === true && reported.length === 0;

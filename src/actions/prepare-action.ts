@@ -3,7 +3,7 @@ import { type ActionPlan, isPlan, type NoPlan } from '../model/actions/plan.ts';
 import type { DiskHere } from '../model/actions/room.ts';
 import { capitalised } from '../model/basics/capitalised.ts';
 import { type Ask, agreeTo } from '../model/basics/consent.ts';
-import { mayStandStill } from '../model/maintenance/voter-state.ts';
+import { mayStandStill } from '../model/maintenance/voter-problems.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { closing } from '../system/closing.ts';
 import type { ActionOptions } from './action-context.ts';

@@ -2,11 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { MemberWatch } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/wire/connection.ts';
 import { isDenied } from '../collector/wire/grpc/rpc-error-text.ts';
-import { createMemberClients } from '../collector/wire/member-clients.ts';
+import { createMemberClients, type MemberClients } from '../collector/wire/member-clients.ts';
 import { type ActionEvent, concludeAction, lostEffects, type StepOutcome } from '../model/actions/outcome.ts';
 import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
 import { canBeLost, changesCluster, type StepVerdict, stepName, stepVerdict, stop } from '../model/actions/steps.ts';
 import { formatDuration } from '../model/basics/format.ts';
+import { grantLockPermission, lockPermission } from '../model/maintenance/lock.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
 import {
@@ -18,7 +19,8 @@ import {
   type StepContext,
   type StepEnd,
 } from './action-context.ts';
-import { createGuard } from './guard.ts';
+import { guardStep } from './guard.ts';
+import { createLock, LockDenied } from './lock.ts';
 import { compare, disarm, tryWrite } from './steps/end-alarm.ts';
 import { compact, defragment } from './steps/make-room.ts';
 import { moveLeader } from './steps/move-leader.ts';
@@ -55,24 +57,24 @@ export const runPlan = (
 ): ActionRun =>
   async function* (cancelled) {
     const ended = new AbortController();
-    const watch = watchCluster(connection, ended.signal, plan.without);
     const outcomes: StepOutcome[] = [];
     const deadlineMs = connection.commandTimeoutMs;
     const clients = createMemberClients({ members: [], clusterId }, connection);
-    const guard = createGuard(plan, { watch, clients, clusterId, cancelled, deadlineMs });
+    const { watch, latest, look } = followCluster(watchCluster(connection, ended.signal, plan.without), clients);
+    const lock = createLock(plan, { ...clients, view: latest, look: () => look(0), cancelled, deadlineMs });
+    const shared = { ...clients, lock, connection, options, cancelled, deadlineMs };
     let left = plan.steps;
     try {
       for (let [first] = left; first !== undefined && !cancelled.aborted; [first] = left) {
         yield progress('looking at the cluster');
-        const whyNot = yield* guard.before(first);
+        const whyNot = yield* guardStep(first, { ...shared, watch, look: () => look(0), clusterId });
         const { view, value: next } = await lookUntil(
           watch,
           nextStep(plan, left, clusterId),
           ({ verdict }) => verdict.go !== 'stop' || whyNot !== undefined,
         );
         if (cancelled.aborted) break;
-        clients.see(view);
-        const context = { ...clients, ...lookingBy(watch), connection, view, options, cancelled, deadlineMs };
+        const context = { ...shared, look, view };
         const verdict = whyNot === undefined ? next.verdict : stop(whyNot);
         const outcome = yield* doStep(next.step, verdict, context);
         outcomes.push(outcome);
@@ -86,9 +88,12 @@ export const runPlan = (
       }
       const now = await lastLook(plan, watch, outcomes);
       yield { kind: 'result', result: concludeAction(plan, { outcomes, left, cancelled: cancelled.aborted, now }) };
+    } catch (error) {
+      if (!(error instanceof LockDenied)) throw error;
+      const summary = `cannot lock the cluster, because this user lacks ${lockPermission} (${error.message})`;
+      yield { kind: 'result', result: { plan, how: 'unknown', summary, next: grantLockPermission, outcomes, left } };
     } finally {
-      const isReady = left.length === 0 && plan.steps.some(({ kind }) => kind === 'ready');
-      await guard.end(isReady && outcomes.every(({ how }) => how !== 'failed') ? 'ready' : 'over');
+      await lock.close();
       ended.abort();
       clients.close();
     }
@@ -110,7 +115,7 @@ const nextStep =
 /** The cluster at the end of a run. What seems to be lost for a moment only is not. */
 async function lastLook(
   plan: ActionPlan,
-  watch: MemberWatch,
+  watch: Pick<MemberWatch, 'now'>,
   outcomes: readonly StepOutcome[],
 ): Promise<ClusterView | undefined> {
   if (!plan.steps.some(canBeLost)) return undefined;
@@ -129,17 +134,26 @@ async function* takeBreak({ options: { pauseMs = 0 }, cancelled }: StepContext):
   await pause(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
 }
 
-function lookingBy(watch: MemberWatch): Pick<StepContext, 'look'> {
-  let last = Number.NEGATIVE_INFINITY;
-  return {
-    look: async (afterMs = 250) => {
-      await pause(Math.max(0, last + afterMs - performance.now()));
-      const view = await watch.now();
-      last = performance.now();
-      if (view === undefined) throw new Error('the run has ended');
-      return view;
-    },
+/** Samples the cluster on demand. The clients and the lock always see the latest view. */
+function followCluster(members: MemberWatch, clients: MemberClients) {
+  let last: { readonly view: ClusterView; readonly mono: number } | undefined;
+  const latest = (): ClusterView => {
+    if (last === undefined) throw new Error('the cluster has not been sampled');
+    return last.view;
   };
+  const now = async (): Promise<ClusterView> => {
+    const view = await members.now();
+    if (view === undefined) throw new Error('the run has ended');
+    last = { view, mono: performance.now() };
+    clients.see(view);
+    return view;
+  };
+  const look: StepContext['look'] = async (afterMs = 250) => {
+    const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
+    if (waitMs > 0) await pause(waitMs);
+    return now();
+  };
+  return { watch: { now }, latest, look };
 }
 
 async function* doStep(
@@ -154,6 +168,7 @@ async function* doStep(
     const end: StepEnd = yield* run(step, context);
     return { step, how: 'done', ...end };
   } catch (error) {
+    if (error instanceof LockDenied) throw error;
     // Whoever only looks or waits has not failed when a person ends it.
     if (error instanceof EndedByPerson || (context.cancelled.aborted && !changesCluster(step)))
       return { step, how: 'stopped', text: errorMessage(error) };

@@ -21,8 +21,11 @@ export type OpenFeed = () => Promise<Feed>;
 type Connect = () => Promise<Connection>;
 
 /** Polls the cluster once an interval, and sooner when a member ends. */
-export const liveFeed = (connect: Connect, intervalSeconds: number): OpenFeed =>
-  pollerFeed(connect, { intervalSeconds, sampleAfterLoss: true });
+export const liveFeed = (
+  connect: Connect,
+  intervalSeconds: number,
+  options?: Pick<PollerOptions, 'followsPods'>,
+): OpenFeed => pollerFeed(connect, { intervalSeconds, sampleAfterLoss: true, ...options });
 
 /** Polls the cluster. A certificate that cannot be used is a usage error. */
 const pollerFeed =

@@ -15,13 +15,15 @@ type MeasureOptions = MonitorOptions & {
   readonly limitMs: number | undefined;
   /** For recordings: ignores samples after this time (ms since epoch). */
   readonly until?: number | undefined;
-  /** Called after each sample with the number of samples so far, whether the cluster is watched for longer than planned, and the view. */
-  readonly taken?: ((samples: number, watches: boolean, view: ClusterView) => void) | undefined;
+  /** Called after each sample with the number of samples so far, and whether the cluster is watched for longer than planned. */
+  readonly taken?: ((samples: number, watches: boolean) => void) | undefined;
 };
 
 export type More = {
   /** Whether the latest view needs more samples. */
   readonly needed: (view: ClusterView) => boolean;
+  /** Adds knowledge from outside the samples to a view. It is called before `needed`, and can ask for the next sample early. */
+  readonly refine?: ((view: ClusterView, sampleNow: () => void) => ClusterView) | undefined;
   readonly ms: number;
   /** The interval of these samples; undefined keeps the interval. */
   readonly everySeconds?: number | undefined;
@@ -35,6 +37,7 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
   const failed = (what: string, error: unknown) =>
     process.stderr.write(errorLine(new Error(`${what}: ${String(error)}`)));
   let samples = 0;
+  let latest: ClusterView | undefined;
   let tooLate: ClusterSample | undefined;
   let feed: Feed | undefined;
   const isMeasured = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
@@ -48,10 +51,12 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
       enough.abort();
       return;
     }
-    const view = monitor.push(sample);
+    const pushed = monitor.push(sample);
     samples += 1;
+    const view = (isMeasured() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
+    latest = view;
     const more = isMeasured() && options.more?.needed(view) === true ? options.more : undefined;
-    options.taken?.(samples, more !== undefined, view);
+    options.taken?.(samples, more !== undefined);
     if (!isMeasured()) return;
     if (more === undefined) enough.abort();
     else if (more.everySeconds !== undefined) feed?.setInterval(more.everySeconds);
@@ -73,5 +78,5 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
       `the recording begins at ${new Date(tooLate.at).toISOString()}`,
       'name a later moment',
     );
-  return monitor.latest;
+  return latest;
 }

@@ -1,4 +1,4 @@
-import type { MemberStates } from '../model/actions/member-state.ts';
+import type { MemberStates } from '../model/actions/member-health.ts';
 import { type ActionResult, type StepOutcome, wholeSummary } from '../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
 import { planStepText } from '../model/actions/steps.ts';
@@ -44,6 +44,7 @@ const resultWords: Readonly<Record<ActionResult['how'], string>> = {
   failed: 'FAILED',
   stopped: 'FAILED',
   cancelled: 'STOPPED',
+  unknown: 'UNKNOWN',
 };
 
 export const resultText = ({ how, summary, next, plan }: ActionResult): PrintableText =>

@@ -1,5 +1,5 @@
 import { formatDuration } from '../model/basics/format.ts';
-import type { Drain, DrainAnswer } from '../model/maintenance/drain.ts';
+import type { Drain, DrainAnswer } from '../model/maintenance/can-drain.ts';
 import { refusalOf, refusedErrors } from '../model/sample/refusal.ts';
 import { causeText } from '../model/view/cause.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -42,10 +42,10 @@ export function canDrainText(drains: readonly Drain[]): PrintableText {
 }
 
 /** One line for who waits for a yes, and a second one where there is something to do. */
-export function notYetText({ label, answer, brief, secondsLeft, passes, first }: Drain): PrintableText {
+export function notYetText({ label, answer, brief, secondsLeft, isTransient, first }: Drain): PrintableText {
   const left = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
   const steps = first
-    .filter((step) => !passes || typeof step === 'object')
+    .filter((step) => !isTransient || typeof step === 'object')
     .map((step) => stepParagraph(step, '  first: '));
   return cleanLines([clean(`${label}: ${words[answer]}, ${brief}${left}`), '\n', ...steps].join(''));
 }

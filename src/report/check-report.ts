@@ -1,7 +1,7 @@
 import type { Reading, Unknown } from '../model/basics/reading.ts';
 import { shortStep, stepText } from '../model/basics/step.ts';
+import type { Drain } from '../model/maintenance/can-drain.ts';
 import { canDrain } from '../model/maintenance/can-drain.ts';
-import type { Drain } from '../model/maintenance/drain.ts';
 import { metricOf, ownMetricIds, readingOf } from '../model/metrics/own-metrics.ts';
 import { type MetricEntry, metricIds } from '../model/metrics/registry.ts';
 import { labelOf } from '../model/sample/access.ts';
@@ -111,7 +111,12 @@ function nodeOf({
 }: MemberView): Pick<CheckV1['members'][number], 'node' | 'nodeProblem'> {
   if (node === undefined) return nodeProblem === undefined ? {} : { nodeProblem };
   return {
-    node: { name: node.name, cordoned: node.cordoned, ready: node.ready ?? null, podsLeft: node.podsLeft ?? null },
+    node: {
+      name: node.name,
+      cordoned: node.cordoned,
+      ready: node.ready ?? null,
+      podsLeft: node.podsLeft || (node.hasAllPods ? 0 : null),
+    },
   };
 }
 

@@ -1,15 +1,15 @@
-import type { MemberState, MemberStates } from '../model/actions/member-state.ts';
+import type { MemberHealth, MemberStates } from '../model/actions/member-health.ts';
 import { formatBytes, formatSeconds } from '../model/basics/format.ts';
 import { isGiven } from '../model/basics/step.ts';
 
-const healthWords: Readonly<Record<MemberState['health'], string>> = {
+const healthWords: Readonly<Record<MemberHealth['health'], string>> = {
   healthy: 'is healthy',
   unhealthy: 'is NOT healthy',
   unknown: 'does not tell its health',
 };
 
 /** One member in one line, so that a search of the log for its name finds all of it. */
-export function memberStateText({ id, label, health, problem, seconds, status, leader }: MemberState): string {
+export function memberStateText({ id, label, health, problem, seconds, status, leader }: MemberHealth): string {
   const how = [seconds !== undefined && `read in ${formatSeconds(seconds)}`, problem].filter(isGiven).join('; ');
   const facts = status && [
     `leader ${leader ?? 'none'}`,
@@ -28,7 +28,7 @@ export const memberStatesJson = ({ before, after }: MemberStates) => ({
   after: after?.map(stateJson) ?? null,
 });
 
-const stateJson = ({ id, label, health, problem, seconds, status }: MemberState) => ({
+const stateJson = ({ id, label, health, problem, seconds, status }: MemberHealth) => ({
   id,
   name: label,
   health,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { measure } from '../../src/loop/measure.ts';
-import { canDrain, needsWatching } from '../../src/model/maintenance/can-drain.ts';
+import { canDrain } from '../../src/model/maintenance/can-drain.ts';
 import { isTooSoon, judge } from '../../src/model/summary/verdict.ts';
 import { type MemberPlan, pageAfter, threeAt } from '../model/samples.ts';
 
@@ -23,7 +23,10 @@ test('members without a known uptime are measured for a minute before one may be
   const options = { windowSeconds: 5, samples: 2, limitMs: 30_000, taken: (count: number) => samples.push(count) };
   const short = await measure(hidden(), options);
   expect([samples.length, short && canDrain(short).map(({ answer }) => answer)]).toEqual([2, ['wait', 'wait', 'wait']]);
-  const long = await measure(hidden(), { ...options, more: { needed: needsWatching, ms: 30_000 } });
+  const long = await measure(hidden(), {
+    ...options,
+    more: { needed: (view) => canDrain(view).some(({ answer }) => answer === 'wait'), ms: 30_000 },
+  });
   expect([samples.length - 2, long && canDrain(long).map(({ answer }) => answer)]).toEqual([
     13,
     ['after', 'yes', 'yes'],

@@ -4,6 +4,7 @@ import { type MetricId, metricIds, registry } from '../../src/model/metrics/regi
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
+import type { MemberIssue, MemberState } from '../../src/model/view/member-state.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { withHappenings } from './happenings-of.ts';
 import { type MemberPlan, memberOf, type Page, sampleOf } from './samples.ts';
@@ -70,6 +71,20 @@ export function readingsOf(
   >;
 }
 
+const degraded = (issue: MemberIssue): MemberState => ({ kind: 'degraded', issues: [issue] });
+const statesByHealth: Partial<Record<MemberView['health'], MemberState>> = {
+  DOWN: { kind: 'down' },
+  HUNG: { kind: 'hung' },
+  STARTING: { kind: 'starting', phase: 'waiting-for-peers' },
+  UNSTARTED: { kind: 'never-started' },
+  CORRUPT: degraded('corrupt'),
+  DEFRAG: degraded('defragmenting'),
+  NOLEADER: degraded('no-leader'),
+  STALLED: degraded('stalled'),
+  SLOW: degraded('slow'),
+  LAG: degraded('lagging'),
+};
+
 /** A member that is well but for what is given. */
 export function memberView(label: string, given: Partial<MemberView> = {}): MemberView {
   const id = given.id ?? `8e9e05c5${label.length.toString(16)}${hash(label)}`;
@@ -77,6 +92,7 @@ export function memberView(label: string, given: Partial<MemberView> = {}): Memb
     id,
     label,
     role: 'follower',
+    state: statesByHealth[given.health ?? 'ok'] ?? { kind: 'up' },
     health: 'ok',
     level: 'ok',
     access: 'full',

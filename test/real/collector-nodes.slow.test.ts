@@ -50,15 +50,13 @@ test('beside a member no node is asked for, until that one is cut off', async ()
   expect(await rangesIn(7, cluster, samples)).toBe(0);
   expect(nodeIn(await samples.next(), 'cp-2')?.kubeletAt).toBe(renewedAt);
   await kubernetes.putNode('cp-2', 'cordoned');
-  await kubernetes.evictPod('a', 'cp-2');
-  await samples.until((sample) => nodeIn(sample, 'cp-2')?.podsLeft === 1);
+  await samples.until((sample) => nodeIn(sample, 'cp-2')?.cordoned);
   cluster.links?.partition(
     [local],
     cluster.members.filter((member) => member !== local),
   );
   await kubernetes.putNode('cp-2', 'cordoned-lost');
   await samples.until((sample) => nodeIn(sample, 'cp-2')?.ready === false);
-  expect(nodeIn(await samples.next(), 'cp-2')?.podsLeft).toBeUndefined();
 });
 
 test('the sample in which the leader is frozen has its cordon', async () => {

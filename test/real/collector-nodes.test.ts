@@ -32,7 +32,8 @@ test('the first sample has the nodes, and the one in which a member is gone has 
   await inStep(cluster);
   await kill9(follower);
   const node = nodeIn(await next(), name);
-  expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000, podsLeft: undefined });
+  expect(node).toMatchObject({ cordoned: true, cordonedAt: 1_790_000_001_000 });
+  expect(node?.podsLeft).toBeUndefined();
 
   await kill9(await currentLeader(cluster));
   const lost = await until(({ members }) => members.every(({ status }) => status?.leaderId === undefined));
@@ -60,7 +61,7 @@ test('the log shows how far a drain is, unless nodes are turned off', async () =
   const kubernetes = kubernetesIn(cluster);
   await kubernetes.addNodes();
   const connection = connectionTo(cluster, { dataDir: cluster.members[0]?.dataDir });
-  const { now } = sampling(connection, { intervalSeconds: 30 });
+  const { now } = sampling(connection, { intervalSeconds: 30, followsPods: true });
   const off = sampling({ ...connection, withoutNodes: true }, { intervalSeconds: 30 });
   await Promise.all([now(), off.now()]);
   await kubernetes.putPod('a', 'cp-1');
@@ -68,7 +69,7 @@ test('the log shows how far a drain is, unless nodes are turned off', async () =
   await kubernetes.putNode('cp-1', 'cordoned');
   await kubernetes.evictPod('b', 'cp-1');
   const begun = await now();
-  expect(nodeIn(begun, 'cp-1')).toMatchObject({ cordoned: true, podsLeft: 2, evictedAt: begun.at });
+  expect(nodeIn(begun, 'cp-1')).toMatchObject({ cordoned: true, podsLeft: 2, hasAllPods: true, evictedAt: begun.at });
   await Promise.all(['a', 'b'].map(kubernetes.deletePod));
   expect(nodeIn(await now(), 'cp-1')?.podsLeft).toBe(0);
   const { members, writes } = await off.now();

@@ -100,6 +100,7 @@ describe('user and password', () => {
     const sample = await one.until('the refusal', ({ endpoints }) => endpoints.length > 0);
     expect(sample.endpoints[0]?.error).toEqual({
       kind: 'auth',
+      code: 'wrong-password',
       text: expect.stringContaining('authentication failed'),
     });
     expect(sample.endpoints[0]?.error.text).not.toContain('the wrong one');

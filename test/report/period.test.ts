@@ -141,3 +141,8 @@ test('text from outside is never markup, and never moves a terminal', async () =
   expect(page).toContain('&#34;&#62;&#60;img x&#62;');
   expect(page).not.toContain('<img');
 });
+
+test('a wall clock that jumps does not lengthen the period', async () => {
+  const samples = [0, 3600, -3600, 0].map((wallOff, at) => sampleOf({ seconds: 2 * at, wallOff, members: { a: {} } }));
+  expect(await periodOf(samples)).toMatchObject({ seconds: 6, missingSeconds: 0 });
+});

@@ -25,7 +25,7 @@ test.each([60, 80, 120])(
 );
 
 test('before any member is known the missing user is named, and the flag', () => {
-  const error = { kind: 'auth', text: 'etcdserver: user name is empty' } as const;
+  const error = { kind: 'auth', code: 'user-required', text: 'etcdserver: user name is empty' } as const;
   const endpoint = 'http://10.0.0.1:2379';
   const view = clusterView([], { clusterId: undefined, endpoints: [{ endpoint, error }] });
   const lines = askedLines({ endpoints: [endpoint], mode: 'live' }, view, plainLook, 100, 12);

@@ -2,8 +2,8 @@ import { withResult } from '../../diagnostics/diagnostic.ts';
 import { hashKv } from '../../diagnostics/hashkv.ts';
 import type { CompareStep, DisarmStep, TryWriteStep } from '../../model/actions/plan.ts';
 import { formatSeconds } from '../../model/basics/format.ts';
-import { isVoter } from '../../model/maintenance/voter-state.ts';
 import { alarmsNamed, isOn } from '../../model/view/alarms.ts';
+import { isVoter } from '../../model/view/quorum.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { EndedByPerson, EndOfRun, progress, type RunStep } from '../action-context.ts';
 

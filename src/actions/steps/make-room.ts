@@ -4,7 +4,8 @@ import { placeIn } from '../../collector/write-log/connection-here.ts';
 import { afterFailure } from '../../model/actions/defrag-cautions.ts';
 import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
 import { formatBytes, formatDuration, formatInteger, formatSeconds, namesOf } from '../../model/basics/format.ts';
-import { entriesBehind, isInStep, isVoter, whyUnfit } from '../../model/maintenance/voter-state.ts';
+import { entriesBehind, isInStep, whyUnfit } from '../../model/maintenance/voter-problems.ts';
+import { isVoter } from '../../model/view/quorum.ts';
 import { endsWithin } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import {

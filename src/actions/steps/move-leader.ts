@@ -1,5 +1,5 @@
 import type { MoveLeaderStep } from '../../model/actions/plan.ts';
-import { fittestSuccessor } from '../../model/maintenance/voter-state.ts';
+import { pickSuccessor } from '../../model/maintenance/successor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { EndedByPerson, progress, type RunStep } from '../action-context.ts';
@@ -11,7 +11,7 @@ const longestAfterFailureMs = 5000;
 /** Hands the leadership over, and waits until the members see the new leader. What they see counts, and not how the call ended. */
 export const moveLeader: RunStep<MoveLeaderStep> = async function* ({ from, to }, context) {
   const { writer, view, look, deadlineMs, cancelled } = context;
-  const target = to ?? fittestSuccessor(view);
+  const target = to ?? pickSuccessor(view);
   if (target === undefined) throw new Error('no other voter is in step');
   yield progress(`moving the leader from ${from.label} to ${target.label}`);
   const started = performance.now();

@@ -1,102 +1,102 @@
-import { readReservation, reservationKey } from '../../collector/wire/reservation-key.ts';
+import { decodeLock } from '../../collector/wire/lock-key.ts';
 import { behindText } from '../../model/actions/members.ts';
 import type { BackStep, ReadyStep, ReleaseStep } from '../../model/actions/plan.ts';
-import { watchForRestart } from '../../model/actions/restart-seen.ts';
 import { formatDuration } from '../../model/basics/format.ts';
+import { stepText } from '../../model/basics/step.ts';
 import { timings } from '../../model/basics/timings.ts';
-import { canDrain } from '../../model/maintenance/can-drain.ts';
-import { isInStep, whyUnfit } from '../../model/maintenance/voter-state.ts';
+import { canDrainOne, type Drain } from '../../model/maintenance/can-drain.ts';
+import { isLockSpent } from '../../model/maintenance/lock.ts';
+import { isInStep, whyUnfit } from '../../model/maintenance/voter-problems.ts';
 import { secondsToHear } from '../../model/metrics/silent-links.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { progress, type RunStep } from '../action-context.ts';
+import { applyProbe, assumeProbePasses, probeWrites } from '../write-probe.ts';
 
-const longWaitSeconds = 30;
-
-/** Pages are read a moment apart. */
+/** Metrics pages are read a moment apart. */
 const spareSeconds = 3;
 
-/** Waits until the others do without the member, as long as waiting can help. */
-export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: longest, mayLead }, context) {
-  const { look, cancelled, writer, deadlineMs } = context;
+/**
+ * Waits until the member can be taken down, for as long as waiting can help. The yes rests on a write probe, a sample
+ * and a write of the lock, in that order and immediately before it.
+ */
+export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: timeout, mayLead }, context) {
+  const { look, lock, cancelled } = context;
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
+  const ask = (view: ClusterView) => canDrainOne(view, findMember(view, member));
+  const isClear = ({ answer }: Drain) => answer === 'yes' || (mayLead && answer === 'after');
   let lastingSince: number | undefined;
-  let renewals = 0;
-  while (true) {
-    const view = await look(1000);
-    const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
-    const why = drain?.reasons.join('; ') ?? 'it is no member any more';
-    // After a long wait in a quiet cluster, the entries that it was seen to store may be too old a moment later.
-    const isOld = drain?.answer === 'yes' && elapsed() > longWaitSeconds && !view.revisionPerSecond && renewals < 2;
-    if (drain?.answer === 'yes' && !isOld)
-      return { text: `${member.label} can be taken down now: ${why}`, seconds: elapsed() };
-    if (isOld) renewals += 1;
-    // Where nothing is written nobody can tell who would store it. What does not come through shows in the next looks.
-    if ((isOld || drain?.answer === 'unknown') && view.leader.id !== undefined)
-      await writer(view.leader.id)
-        .passEntry(deadlineMs)
-        .catch(() => {});
+  for (let view = context.view; ; view = await look(1000)) {
+    let drain = ask(assumeProbePasses(view));
+    let probeError: string | undefined;
+    // Links between followers show only in their heartbeats, which takes a while.
+    const isListening = drain.answer === 'after' && elapsed() <= secondsToHear(view.members.length) + spareSeconds;
+    if (isClear(drain) && !isListening) {
+      const probe = await probeWrites(view, context);
+      const fresh = applyProbe(await look(0), probe);
+      [drain, probeError] = [ask(fresh), probe.error];
+      if (isClear(drain) && mayLead) return { text: `the others can do without ${member.label}`, seconds: elapsed() };
+      if (isClear(drain) && !cancelled.aborted && (await lock.prepare(findMember(fresh, member))))
+        return { text: `${member.label} can be taken down now: ${drain.reasons.join('; ')}`, seconds: elapsed() };
+    }
+    const why = probeError ?? (isClear(drain) && !isListening ? 'the lock is not confirmed' : describeRefusal(drain));
     if (cancelled.aborted) throw new Error(why);
-    if (isOld) continue;
-    if (mayLead && drain?.answer === 'after') {
-      if (elapsed() > secondsToHear(view.members.length) + spareSeconds)
-        return { text: `the others can do without ${member.label}`, seconds: elapsed() };
-      lastingSince = undefined;
+    lastingSince = drain.isTransient || isClear(drain) ? undefined : (lastingSince ?? elapsed());
+    if (lastingSince !== undefined && elapsed() - lastingSince > timings.drainBlockerGraceSeconds) throw new Error(why);
+    if (isClear(drain) && isListening) {
       yield progress(`looking whether the others reach each other without ${member.label}`);
       continue;
     }
-    lastingSince = drain?.passes === true ? undefined : (lastingSince ?? elapsed());
-    if (lastingSince !== undefined && elapsed() - lastingSince > timings.drainBlockerGraceSeconds) throw new Error(why);
-    if (elapsed() > longest) throw new Error(`not within ${formatDuration(longest)}: ${why}`);
+    if (elapsed() > timeout) throw new Error(`not within ${formatDuration(timeout)}: ${why}`);
     yield progress(`${member.label} cannot be taken down yet: ${why}`);
   }
 };
 
-/** In this time a host that reboots has ended its etcd. */
-const goneWithinSeconds = 300;
+function describeRefusal({ reasons, blockers }: Drain): string {
+  const release = blockers.filter(({ id }) => id === 'lock').map(({ remedy }) => stepText(remedy));
+  return [...reasons, ...release].join('; ');
+}
 
-/** Waits until a member has been away and is in step. One that only runs on is not back: its host may not have gone down yet. */
-export const back: RunStep<BackStep> = async function* (
-  { member, seconds: longest, since },
-  { view, look, cancelled },
-) {
+/** Waits until a member has restarted and caught up. A member that simply keeps running is not back, because its host may not have gone down yet. */
+export const back: RunStep<BackStep> = async function* ({ member, seconds: timeout, since }, context) {
+  const { look, lock, cancelled } = context;
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
-  const hasRestarted = watchForRestart(since);
-  let seen: ClusterView = view;
-  let restarted = false;
-  while (true) {
-    const now = seen.members.find(({ id }) => id === member.id);
-    if (now === undefined) throw new Error(`${member.label} is no member any more`);
-    restarted = hasRestarted(now, seen.at) || restarted;
-    const missing = whyNotBack(now);
-    if (missing === undefined && restarted) return { text: `${member.label} is back and in step`, seconds: elapsed() };
+  const prepared = await lock.readFor(member.id).catch(() => undefined);
+  for (let view = context.view; ; view = await look(1000)) {
+    const now = findMember(view, member);
+    const missing = whyUnfit(now) ?? (isInStep(now) ? undefined : behindText([now]));
+    const sawRestart = now.restartedAt !== undefined;
+    if (missing === undefined && (sawRestart || (now.startedAt ?? 0) > (since ?? context.view.at))) {
+      // `--since` can name a restart before the yes, and such a restart must not end the lock.
+      if (prepared && (sawRestart || isLockSpent(decodeLock(prepared), view)))
+        await lock.release(prepared).catch(() => undefined);
+      return { text: `${member.label} is back and in step`, seconds: elapsed() };
+    }
     const state = missing ?? `${member.label} has not gone down yet`;
     if (cancelled.aborted) throw new Error(state);
-    if (missing === undefined && elapsed() > goneWithinSeconds)
+    if (missing === undefined && elapsed() > timings.rebootSeconds) {
+      const caveat = now.sample.metrics ? '' : ' since, and without its metrics an earlier restart is not seen';
       throw new Error(
-        `${member.label} was not down in ${formatDuration(goneWithinSeconds)}: ${
-          now.sample.metrics === undefined
-            ? 'it has not been restarted since, and without its metrics an earlier restart is not seen'
-            : 'it has not been restarted'
-        }`,
+        `${member.label} was not down in ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`,
       );
-    if (elapsed() > longest) throw new Error(`not within ${formatDuration(longest)}: ${state}`);
+    }
+    if (elapsed() > timeout) throw new Error(`not within ${formatDuration(timeout)}: ${state}`);
     yield progress(`waiting for ${member.label}: ${state}`);
-    seen = await look(1000);
   }
 };
 
-const whyNotBack = (member: MemberView): string | undefined =>
-  whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
-
-/** Ends the reservation for a member that was to be taken down. */
-export const release: RunStep<ReleaseStep> = async function* ({ member }, { client, writer, view, deadlineMs }) {
-  yield progress('looking who has reserved the cluster');
-  const leader = view.leader.id ?? member.id;
-  const { found } = await client(leader).getLatest(reservationKey, deadlineMs);
-  if (found === undefined || readReservation(found.value).memberId !== member.id)
-    return { text: `nothing was reserved for ${member.label}` };
-  await writer(leader).revokeLease(found.lease, deadlineMs);
+/** Releases the lock of a member that stays up after all. */
+export const release: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
+  yield progress('reading the lock');
+  const held = await lock.readFor(member.id);
+  if (held === undefined) return { text: `nothing was reserved for ${member.label}` };
+  await lock.release(held);
   return { text: `${member.label} stays up: others may be treated now` };
 };
+
+function findMember({ members }: ClusterView, { id, label }: ReadyStep['member']): MemberView {
+  const member = members.find((one) => one.id === id);
+  if (member === undefined) throw new Error(`${label} is no member any more`);
+  return member;
+}

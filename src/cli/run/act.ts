@@ -2,7 +2,7 @@ import type { ActionOptions } from '../../actions/action-context.ts';
 import { memberStates } from '../../actions/member-states.ts';
 import { type MakePlan, prepareAction } from '../../actions/prepare-action.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
-import type { MemberStates } from '../../model/actions/member-state.ts';
+import type { MemberStates } from '../../model/actions/member-health.ts';
 import type { ActionResult } from '../../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../model/actions/plan.ts';
 import type { ActionId } from '../../model/basics/action-id.ts';

@@ -3,69 +3,41 @@ import { replayFeed, windowFeed } from '../../loop/feed.ts';
 import { type More, measure } from '../../loop/measure.ts';
 import type { RulesOption } from '../../model/basics/rules-option.ts';
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
-import { timings } from '../../model/basics/timings.ts';
-import {
-  canDrain,
-  drainExitCode,
-  drainsNamed,
-  mayStillTell,
-  needsWatching,
-} from '../../model/maintenance/can-drain.ts';
 import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import { checksOff } from '../../model/rules/rule-sets.ts';
 import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
-import type { ClusterView } from '../../model/view/view.ts';
 import { briefText } from '../../report/brief-text.ts';
-import { canDrainText, noMemberText } from '../../report/can-drain-text.ts';
-import { checkReport, drainOf } from '../../report/check-report.ts';
 import { checkText, quickText } from '../../report/check-text.ts';
 import { exitCodeFor } from '../../report/exit-code.ts';
-import type { ReportOptions } from '../../report/format.ts';
 import { json } from '../../report/json.ts';
 import { noSampleJson, noSampleText } from '../../report/no-sample.ts';
 import { coloured } from '../../report/report-colours.ts';
 import type { ReportOrigin } from '../../report/report-origin.ts';
-import { jsonText, withoutSecrets } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
+import type { DrainFlags } from './can-drain.ts';
 import { inColour } from './colour.ts';
 import { openCheckProgress } from './progress.ts';
 import { quickLook } from './quick-look.ts';
-import { createWaitToDrain } from './wait-to-drain.ts';
-import { createWriteTest } from './write-test.ts';
 
-export type CheckFlags = ConnectionFlags & {
-  readonly output: 'text' | 'json';
-  readonly window: number;
-  readonly quick?: boolean | undefined;
-  readonly failOn: FailOn;
-  readonly once?: boolean | undefined;
-  readonly canDrain?: string | undefined;
-  /** Seconds. */
-  readonly wait?: number | undefined;
-  readonly writeTest?: boolean | undefined;
-  readonly rules: RulesOption;
-  readonly verbose?: boolean | undefined;
-  readonly color: ColorChoice;
-};
+export type CheckFlags = ConnectionFlags &
+  DrainFlags & {
+    readonly window: number;
+    readonly quick?: boolean | undefined;
+    readonly failOn: FailOn;
+    readonly once?: boolean | undefined;
+    readonly canDrain?: string | undefined;
+    readonly rules: RulesOption;
+    readonly verbose?: boolean | undefined;
+    readonly color: ColorChoice;
+  };
 
 type Watch = More & { readonly watched: string };
-
-/** A member that shows no uptime counts as running steadily after a minute; one that stores nothing is seen at the next write. */
-function untilAnswered(): Watch {
-  let firstAt: number | undefined;
-  const needed = (view: ClusterView) => {
-    firstAt ??= view.at;
-    return needsWatching(view) || (mayStillTell(view) && view.at - firstAt < timings.idleClusterSeconds * 1000);
-  };
-  const ms = (timings.minVoterUptimeSeconds + 5) * 1000;
-  return { needed, ms, everySeconds: 2, watched: 'the members, until they tell enough' };
-}
 
 /** A voter that still sees no leader when an election would be over is cut off. Whether a member is down on purpose, its node tells. */
 const elections: Watch = {
@@ -73,21 +45,8 @@ const elections: Watch = {
     isTooSoon(view) || view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   ms: 6000,
   everySeconds: 1,
-  watched: 'a voter that sees no leader, for a few seconds',
+  watched: 'a voter in doubt, for a few seconds',
 };
-
-function watchFor({ canDrain: name, wait }: Pick<CheckFlags, 'canDrain' | 'wait'>, plan: ConnectionPlan): Watch {
-  if (name === undefined) return elections;
-  if (wait === undefined) return untilAnswered();
-  const waits = createWaitToDrain(name, plan);
-  const endsAt = performance.now() + wait * 1000;
-  return {
-    needed: (view) => performance.now() < endsAt && waits(view),
-    ms: wait * 1000,
-    everySeconds: 2,
-    watched: name,
-  };
-}
 
 /** Samples, a report, an exit code. */
 export async function check(flags: CheckFlags): Promise<number> {
@@ -106,8 +65,11 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
   if (ofDrain && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(ofDrain, 'it belongs to --can-drain on a live cluster', 'leave it out');
   const { plan, thresholds } = await readConnection(flags);
-  const writeTest = flags.writeTest === true ? createWriteTest(plan) : undefined;
-  const { open, progress, ...enough } = samplesFor(flags, plan);
+  const question =
+    flags.canDrain === undefined
+      ? undefined
+      : (await import('./can-drain.ts')).createDrainQuestion(flags.canDrain, flags, plan);
+  const { open, progress, ...enough } = samplesFor(flags, plan, question?.more ?? elections);
   const { windowSeconds } = enough;
   let samples = 0;
   const measured = await measure(open, {
@@ -118,9 +80,8 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
     rules: flags.rules,
     // Rules must be evaluated at both samples, and near the end of a recording.
     rulesStepSeconds: Math.min(windowSeconds, 30),
-    taken: (count, watches, view) => {
+    taken: (count, watches) => {
       samples = count;
-      writeTest?.see(view);
       progress?.taken(count, watches);
     },
   }).finally(progress?.end);
@@ -136,8 +97,7 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
   const brief = output === 'text' && flags.verbose !== true;
   const view = off.has('version-advisory') ? measured : withUpgradeAdvice(measured, { distribution, brief });
   const options = { failOn, once, from, distribution, reach, off, verbose: flags.verbose };
-  if (flags.canDrain !== undefined)
-    return answerDrain(view, flags.canDrain, output, { ...options, problem: await writeTest?.problem() });
+  if (question !== undefined) return question.answer(view, options);
   const text = flags.quick === true ? quickText : isBrief(flags) ? briefText : checkText;
   const report = (output === 'json' ? json : text)(view, options);
   await print(output === 'text' && inColour(flags.color) ? coloured(report) : report);
@@ -145,9 +105,8 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
 }
 
 /** Where the samples come from, how many it takes, and what says meanwhile how far it is. */
-function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: ConnectionPlan) {
+function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: ConnectionPlan, more: Watch) {
   const { replay, at: until } = flags;
-  const more = watchFor(flags, plan);
   if (replay !== undefined) {
     const open = replayFeed(replay, { speed: Number.POSITIVE_INFINITY });
     const progress = openCheckProgress(undefined, more.watched);
@@ -184,26 +143,3 @@ function originOf(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: 
 /** A person at a terminal gets what fits on it; a file, a pipe and `-v` all of it, and so does who asks for the rules of others. */
 const isBrief = ({ verbose, rules }: CheckFlags): boolean =>
   process.stdout.isTTY === true && verbose !== true && rules === 'etcdoc';
-
-/** "Can I take it down now?": the report of those members alone, and yes or no as exit code. */
-async function answerDrain(
-  view: ClusterView,
-  name: string,
-  output: CheckFlags['output'],
-  { problem, ...options }: ReportOptions & { readonly problem: string | undefined },
-): Promise<ExitCode> {
-  const all = canDrain(view, options.distribution, options.reach).map((drain) =>
-    problem === undefined || drain.answer !== 'unknown' ? drain : { ...drain, reasons: [...drain.reasons, problem] },
-  );
-  const drains = drainsNamed(all, name);
-  if (all.length === 0) {
-    await print(output === 'json' ? json(view, options) : noMemberText(view));
-    return 3;
-  }
-  if (drains.length === 0)
-    throw new UsageError('--can-drain', `no member ${name}; there are ${all.map(({ label }) => label).join(', ')}`);
-  const exitCode = exitCodeFor(drainExitCode(drains, name === 'all'), options);
-  const report = { ...checkReport(view, options), exitCode, maintenance: drains.map(drainOf) };
-  await print(withoutSecrets(output === 'json' ? jsonText(report, 2) : canDrainText(drains)));
-  return exitCode;
-}

@@ -30,7 +30,7 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
   const monitor = createMonitor({ windowSeconds, thresholds, memberSamples: 1000 });
   const session = createSession({
     monitor,
-    open: liveFeed(connectionOf(plan), flags.interval),
+    open: liveFeed(connectionOf(plan), flags.interval, { followsPods: true }),
     writer: () => recording,
   });
   let problem: string | undefined;
@@ -56,5 +56,5 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
   recording.close();
   process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${sizeText(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
-  return judge(monitor.latest).exitCode === 3 || !isWhole ? 3 : 0;
+  return judge(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isWhole ? 3 : 0;
 }

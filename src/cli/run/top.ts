@@ -93,7 +93,8 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
   // Who asks for a single line waits for it, so its samples follow each other soon.
   const isAwaited =
     format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
-  const live = () => (quick ? quickLook(plan) : liveFeed(connectionOf(plan), isAwaited ? soon : interval));
+  const live = () =>
+    quick ? quickLook(plan) : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1 });
   const session = createSession({
     monitor: report?.following(monitor, onMessage) ?? monitor,
     open: replay === undefined ? live() : replayFeed(replay, { at: flags.at, speed }),

@@ -1,6 +1,5 @@
 import { shorten } from '../../text/shorten.ts';
-import { isRecord } from './object-envelope.ts';
-import { type Part, partAt, partsAt, readObject, textAt, timeAt } from './object-part.ts';
+import { labelsOf, partAt, readObject, textAt, timeAt } from './object-part.ts';
 
 // The numbers are those of generated.proto in k8s.io/api (coordination/v1) and k8s.io/apimachinery (meta/v1).
 
@@ -40,12 +39,3 @@ export const nodeRolesOf = (value: Uint8Array): readonly string[] | undefined =>
       name.startsWith(rolePrefix) && said !== 'false' ? [name.slice(rolePrefix.length)] : [],
     ),
   );
-
-/** In protobuf a map is a list of entries with key=1 and value=2. */
-function labelsOf(object: Part): ReadonlyMap<string, string> {
-  const entries = partsAt(partAt(object, 'metadata', 1), 'labels', 11).flatMap((part): [string, unknown][] => {
-    if (part instanceof Uint8Array) return [[textAt(part, 'key', 1), textAt(part, 'value', 2)]];
-    return isRecord(part) ? Object.entries(part) : [];
-  });
-  return new Map(entries.map(([name, value]) => [shorten(name), shorten(String(value))]));
-}

@@ -1,17 +1,23 @@
 import type { MemberNode } from '../../model/sample/member-node.ts';
 import { shorten } from '../../text/shorten.ts';
-import { flagAt, type Part, partAt, partsAt, readObject, textAt, timeAt } from './object-part.ts';
+import { flagAt, labelsOf, type Part, partAt, partsAt, readObject, textAt, timeAt } from './object-part.ts';
 
 // The numbers are those of generated.proto in k8s.io/api (core/v1, coordination/v1) and k8s.io/apimachinery (meta/v1).
 
 /** All that is kept of a Node. */
-export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready'>;
+export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'kubeletVersion'>;
 
 /** Undefined when the value cannot be read, here and below. */
 export const nodeStateOf = (value: Uint8Array): NodeState | undefined =>
   readObject(value, 'Node', (node) => {
     const cordoned = flagAt(specOf(node), 'unschedulable', 4);
-    return { cordoned, cordonedAt: cordoned ? cordonedAt(node) : undefined, ready: isReady(node) };
+    const version = cordoned ? textAt(partAt(statusOf(node), 'nodeInfo', 7), 'kubeletVersion', 7) : '';
+    return {
+      cordoned,
+      cordonedAt: cordoned ? cordonedAt(node) : undefined,
+      ready: isReady(node),
+      ...(version && { kubeletVersion: shorten(version) }),
+    };
   });
 
 /** The IP addresses and host names of a Node. */
@@ -29,16 +35,17 @@ export type PodState = {
   readonly createdAt: number | undefined;
   /** It was told to end. */
   readonly leaves: boolean;
+  /** It belongs to Rancher's system-upgrade-controller, which cordons the node itself and spares this pod. */
+  readonly isUpgradeJob: boolean;
 };
 
 /** A drain leaves the pods of these where they are; those of a Node are mirror pods. */
 const stayingOwners: ReadonlySet<string> = new Set(['DaemonSet', 'Node']);
 
-/** `other` for a pod that no drain of these nodes takes away. */
-export const podStateOf = (value: Uint8Array, nodes: ReadonlySet<string>): PodState | 'other' | undefined =>
+/** `other` for a pod that no drain of this node takes away. */
+export const podStateOf = (value: Uint8Array, node: string): PodState | 'other' | undefined =>
   readObject(value, 'Pod', (pod) => {
-    const node = textAt(specOf(pod), 'nodeName', 10);
-    if (!nodes.has(node)) return 'other';
+    if (textAt(specOf(pod), 'nodeName', 10) !== node) return 'other';
     const metadata = metadataOf(pod);
     if (partsAt(metadata, 'ownerReferences', 13).some((one) => stayingOwners.has(textAt(one, 'kind', 1))))
       return 'other';
@@ -47,8 +54,11 @@ export const podStateOf = (value: Uint8Array, nodes: ReadonlySet<string>): PodSt
       uid: shorten(textAt(metadata, 'uid', 5)),
       createdAt: timeAt(metadata, 'creationTimestamp', 8),
       leaves: timeAt(metadata, 'deletionTimestamp', 9) !== undefined,
+      isUpgradeJob: labelsOf(pod).has('upgrade.cattle.io/plan') && !hasEnded(pod),
     };
   });
+
+const hasEnded = (pod: Part): boolean => ['Succeeded', 'Failed'].includes(textAt(statusOf(pod), 'phase', 1));
 
 const metadataOf = (object: Part): Part => partAt(object, 'metadata', 1);
 const specOf = (object: Part): Part => partAt(object, 'spec', 2);

@@ -1,3 +1,4 @@
+import { shorten } from '../../text/shorten.ts';
 import { eachField, type FieldValue, numberOf, textOf } from './fields.ts';
 import { envelopeOf, isRecord } from './object-envelope.ts';
 
@@ -53,4 +54,13 @@ export function timeAt(part: Part, ...field: FieldName): number | undefined {
       ? (numberOf(value, 1) ?? 0) * 1000 + Math.floor((numberOf(value, 2) ?? 0) / 1e6)
       : Date.parse(typeof value === 'string' ? value : '');
   return at > 0 && at <= latestTime ? at : undefined;
+}
+
+/** In protobuf a map is a list of entries with key=1 and value=2. */
+export function labelsOf(object: Part): ReadonlyMap<string, string> {
+  const entries = partsAt(partAt(object, 'metadata', 1), 'labels', 11).flatMap((part): [string, unknown][] => {
+    if (part instanceof Uint8Array) return [[textAt(part, 'key', 1), textAt(part, 'value', 2)]];
+    return isRecord(part) ? Object.entries(part) : [];
+  });
+  return new Map(entries.map(([name, value]) => [shorten(name), shorten(String(value))]));
 }

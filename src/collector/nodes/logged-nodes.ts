@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type NodeState, nodeStateOf, podStateOf, renewalOf } from '../etcd-files/node-objects.ts';
+import { type NodeState, nodeStateOf, renewalOf } from '../etcd-files/node-objects.ts';
 import type { Write } from '../wire/write.ts';
 import type { LogListener } from '../write-log/write-counter.ts';
-import { createDrainedPods } from './drained-pods.ts';
 import { leaseNamespace, nameInKey } from './node-keys.ts';
 
 /** What the log has brought since the sample before. */
@@ -16,14 +15,12 @@ export type LogNews = {
 
 /** Takes from the log what concerns the nodes of the members. */
 export function createLoggedNodes() {
-  const pods = createDrainedPods();
   const renewals = new Map<string, number | undefined>();
 
-  /** For one sample at `at`, wall ms. `states` has each name that the node of a member has or may have. */
-  const listen = (states: ReadonlyMap<string, NodeState | undefined>, at: number): LogListener & { news: LogNews } => {
+  /** Listens for one sample. `states` has each name that the node of a member has or may have. */
+  const listen = (states: ReadonlyMap<string, NodeState | undefined>): LogListener & { news: LogNews } => {
     const names = new Set(states.keys());
     const news: LogNews = { changed: false, written: false, missed: false };
-    pods.keepOnly(names);
     for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
 
     const onNode = (name: string, write: Write): void => {
@@ -33,15 +30,6 @@ export function createLoggedNodes() {
       if (!names.has(name)) return;
       const state = write.kind === 'put' ? nodeStateOf(write.value) : undefined;
       news.changed ||= !isDeepStrictEqual(state, states.get(name));
-      if (state?.cordoned) pods.cordoned(name, at);
-    };
-
-    const onPod = (key: string, write: Write): void => {
-      const pod = write.kind === 'put' ? podStateOf(write.value, names) : 'deleted';
-      if (pod === undefined) pods.missed();
-      else if (pod === 'deleted') pods.deleted(key, at);
-      else if (pod === 'other') pods.forget(key);
-      else pods.put(key, pod, at);
     };
 
     const onLease = (name: string, write: Write): void => {
@@ -52,16 +40,14 @@ export function createLoggedNodes() {
       news,
       onWrite: (key, { kubernetes, resource, namespace }, write) => {
         if (!kubernetes) return;
-        if (resource === 'pods') onPod(key, write);
-        else if (resource === 'nodes') onNode(nameInKey(key), write);
+        if (resource === 'nodes') onNode(nameInKey(key), write);
         else if (resource === 'leases' && namespace === leaseNamespace) onLease(nameInKey(key), write);
       },
       onMissed: () => {
         news.missed = true;
-        pods.missed();
       },
     };
   };
 
-  return { listen, pods, renewalOf: (name: string): number | undefined => renewals.get(name) };
+  return { listen, renewalOf: (name: string): number | undefined => renewals.get(name) };
 }

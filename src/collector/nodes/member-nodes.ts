@@ -1,23 +1,28 @@
 import { isDeepStrictEqual } from 'node:util';
-import { furthestStatus } from '../../model/sample/furthest-status.ts';
+import { standingSeconds } from '../../model/history/found-cordoned.ts';
 import { type MemberNode, nodeNamesOf } from '../../model/sample/member-node.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { NodeState } from '../etcd-files/node-objects.ts';
 import type { LogListener } from '../write-log/write-counter.ts';
 import { createControlPlane } from './control-plane.ts';
 import { createLoggedNodes } from './logged-nodes.ts';
-import { createNodeReads, type NodeReaders } from './node-reads.ts';
+import { createNodePods } from './node-pods.ts';
+import { createNodeReads, type NodeReaders, readingCluster } from './node-reads.ts';
 import type { StoredNode } from './read-nodes.ts';
 import { createReadSchedule } from './read-schedule.ts';
 
 /** Gives the sample with what the log has since the one before, where a log is read. */
 type WithWrites = (sample: ClusterSample, listener: LogListener) => Promise<ClusterSample>;
 
-/** That the control plane is read, too; see `createControlPlane`. */
-type ControlPlaneWanted = { readonly hasAllMembers: boolean };
+export type NodeOptions = {
+  /** Also reads the control plane; see `createControlPlane`. */
+  readonly controlPlane?: { readonly hasAllMembers: boolean } | undefined;
+  /** Follows the pods of cordoned nodes. */
+  readonly followsPods?: boolean | undefined;
+};
 
 /** Adds to each member of a sample its node of Kubernetes. */
-export function createMemberNodes(withWrites: WithWrites, controlPlane?: ControlPlaneWanted) {
+export function createMemberNodes(withWrites: WithWrites, options: NodeOptions = {}) {
   let known:
     | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createNodesOfCluster> }
     | undefined;
@@ -26,7 +31,7 @@ export function createMemberNodes(withWrites: WithWrites, controlPlane?: Control
     add: (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
       const { clusterId } = sample;
       if (known === undefined || known.clusterId !== clusterId)
-        known = { clusterId, add: createNodesOfCluster(withWrites, controlPlane) };
+        known = { clusterId, add: createNodesOfCluster(withWrites, options) };
       const added = known.add(sample, readers, isWanted);
       isWanted = false;
       return added;
@@ -38,13 +43,13 @@ export function createMemberNodes(withWrites: WithWrites, controlPlane?: Control
   };
 }
 
-function createNodesOfCluster(withWrites: WithWrites, controlPlane: ControlPlaneWanted | undefined) {
+function createNodesOfCluster(withWrites: WithWrites, { controlPlane, followsPods }: NodeOptions) {
   const reads = createNodeReads();
   const schedule = createReadSchedule();
   const logged = createLoggedNodes();
   let withControlPlane: ReturnType<typeof createControlPlane> | undefined;
   let membersBefore: readonly MemberSample[] = [];
-  let committedBefore = 0n;
+  let pods: ReturnType<typeof createNodePods> | undefined;
 
   const statesOf = ({ id, name }: MemberSample): [string, NodeState | undefined][] => {
     const stored = reads.last()?.nodes.get(id);
@@ -53,36 +58,53 @@ function createNodesOfCluster(withWrites: WithWrites, controlPlane: ControlPlane
       : [[stored.name, stored.state]];
   };
 
-  const nodeOf = ({ name, state, lease }: StoredNode, { at, writes }: ClusterSample): MemberNode | undefined => {
+  const nodeOf = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
-    if (state.cordoned) logged.pods.cordoned(name, at);
-    else if (!schedule.awaitsChange(reads.last())) logged.pods.open(name);
     const kubeletAt = Math.max(lease?.renewedAt ?? 0, logged.renewalOf(name) ?? 0) || undefined;
-    const { podsLeft, evictedAt } = state.cordoned ? logged.pods.of(name) : {};
-    // The log of a member that is down or cut off stands still.
-    const logGoesOn = writes?.index !== undefined && writes.index >= committedBefore;
-    return { name, ...state, kubeletAt, podsLeft: logGoesOn ? podsLeft : undefined, evictedAt };
+    return { name, ...state, kubeletAt, ...pods?.describe(name) };
   };
 
-  const withNode = (member: MemberSample, sample: ClusterSample): MemberSample => {
-    const stored = reads.last()?.nodes.get(member.id) ?? { problem: reads.problem() };
-    const node = nodeOf(stored, sample);
+  /** Reads pods from the member that the nodes came from, so that they are at least as recent as the cordon. */
+  const updatePods = async ({ at, clusterId }: ClusterSample, readers: NodeReaders): Promise<void> => {
+    const last = reads.last();
+    if (!followsPods || last?.prefix === undefined) return;
+    const nodes = [...last.nodes.values()];
+    // Some clusters keep their control plane cordoned, and that is not maintenance.
+    const isStanding =
+      nodes.length > 1 && nodes.every(({ state }) => state?.cordoned && state.cordonedAt === undefined);
+    const cordoned = nodes.flatMap(({ name, state }) => {
+      const isInMaintenance = state?.cordoned && !isStanding && at - (state.cordonedAt ?? at) < standingSeconds * 1000;
+      return name !== undefined && isInMaintenance ? [[name, state] as const] : [];
+    });
+    const values = readers.get(last.from.id);
+    pods ??= createNodePods(last.prefix);
+    await pods.update(new Map(cordoned), values && readingCluster(values, clusterId, 0n), at);
+  };
+
+  const withNode = (member: MemberSample): MemberSample => {
+    const stored: StoredNode = reads.last()?.nodes.get(member.id) ?? { problem: reads.problem() };
+    const node = nodeOf(stored);
     if (node === undefined)
       return stored.problem === undefined
         ? member
-        : { ...member, nodeProblem: stored.problem, nodePending: reads.isPending() };
+        : {
+            ...member,
+            nodeProblem: stored.problem,
+            nodePending: reads.isPending(),
+            ...(stored.isEncrypted && { isNodeEncrypted: true }),
+          };
     const before = membersBefore.find(({ id }) => id === member.id)?.node;
     return { ...member, node: isDeepStrictEqual(node, before) ? before : node };
   };
 
   return async (polled: ClusterSample, readers: NodeReaders, isWanted: boolean): Promise<ClusterSample> => {
-    const listener = logged.listen(new Map(polled.members.flatMap(statesOf)), polled.at);
+    const listener = logged.listen(new Map(polled.members.flatMap(statesOf)));
     const sample = await withWrites(polled, listener);
     const due = schedule.due(sample, listener.news, reads.last(), isWanted);
     if (due !== undefined) await reads.read(sample, readers, due.whole, due.waitMs);
-    const members = sample.members.map((member) => withNode(member, sample));
+    await updatePods(sample, readers);
+    const members = sample.members.map(withNode);
     membersBefore = members;
-    committedBefore = furthestStatus(sample, 'raftIndex')?.raftIndex ?? committedBefore;
     const prefix = reads.last()?.prefix;
     if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
     withControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);

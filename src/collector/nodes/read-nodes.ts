@@ -18,6 +18,7 @@ export type StoredNode = {
   readonly name?: string | undefined;
   readonly state?: NodeState | undefined;
   readonly problem?: string | undefined;
+  readonly isEncrypted?: boolean | undefined;
   readonly revision?: bigint | undefined;
   readonly lease?: StoredLease | undefined;
 };
@@ -111,6 +112,7 @@ function nodeIn(value: Uint8Array): StoredNode {
   if (state !== undefined) return { state };
   const isEncrypted = envelopeOf(value).encoding === 'encrypted';
   return {
+    isEncrypted,
     problem: isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in a form that etcdoc cannot read',
   };
 }

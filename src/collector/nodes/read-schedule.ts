@@ -54,8 +54,6 @@ export function createReadSchedule() {
       const isSoon = hasNodes && (isWanted || mono - changedAt < afterChangeMs);
       return awaitsChange || isSoon || mono - last.sample.mono >= pauseAfter(last) ? read : undefined;
     },
-    /** Whether the log has shown a change that no read has confirmed or refuted yet. */
-    awaitsChange: (last: LastRead | undefined): boolean => awaitsChange && !isConfirmed(last),
   };
 }
 

@@ -7,7 +7,7 @@ import type { LogListener } from '../write-log/write-counter.ts';
 import type { Reader } from './linearizable-reads.ts';
 
 /** Adds to a sample what follows from the keys of the cluster: the nodes of the members, and with `readsAll` who writes and the control plane. */
-export function createClusterContent(connection: ConnectionHere, readsAll: boolean) {
+export function createClusterContent(connection: ConnectionHere, readsAll: boolean, followsPods?: boolean) {
   const log = readsAll ? createLocalLog(connection) : undefined;
 
   const withWrites = async (sample: ClusterSample, listener?: LogListener): Promise<ClusterSample> => {
@@ -16,7 +16,7 @@ export function createClusterContent(connection: ConnectionHere, readsAll: boole
   };
 
   const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
-  const nodes = connection.withoutNodes ? undefined : createMemberNodes(withWrites, controlPlane);
+  const nodes = connection.withoutNodes ? undefined : createMemberNodes(withWrites, { controlPlane, followsPods });
   const nodeReader = ({ id, client }: Reader): [string, ReadValues] => [
     id,
     (wanted) => client.values(wanted, connection.commandTimeoutMs),

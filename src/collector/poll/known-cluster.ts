@@ -1,6 +1,12 @@
 import { refusesStatus } from '../../model/sample/access.ts';
 import { type ClusterWeight, isLikelier, neverWritten, takesPlaceOf } from '../../model/sample/meant-cluster.ts';
-import { type EndpointSample, type MemberSample, mostMembers, type OtherCluster } from '../../model/sample/sample.ts';
+import {
+  type EndpointSample,
+  type MemberSample,
+  mostMembers,
+  type OtherCluster,
+  type UnaskedMember,
+} from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import { sampleError } from '../wire/etcd-error.ts';
@@ -12,7 +18,7 @@ export type KnownCluster = ReturnType<typeof createKnownCluster>;
 
 /**
  * What is known about the cluster: its id, its members and their endpoints. A member is identified by its id, never by a URL. Without
- * `expand` only the members at the given endpoints count.
+ * `expand` only the members at the given endpoints are polled.
  */
 export function createKnownCluster(given: readonly string[], expand: boolean) {
   /** Who answered last at an address. */
@@ -38,6 +44,7 @@ export function createKnownCluster(given: readonly string[], expand: boolean) {
     const advertisers = members().filter((member) => advertises(member, key));
     return advertisers.length === 1 ? advertisers[0]?.id : undefined;
   };
+  const isAsked = ({ id }: ListedMember) => expand || given.some((endpoint) => ownerOf(endpoint) === id);
   const votersOf = (id: string) => lists.get(id)?.filter(({ learner }) => !learner).length || undefined;
   const weightOf = (id: string): ClusterWeight => ({
     endpoints: given.filter((endpoint) => clusterAt(endpoint) === id).length,
@@ -54,8 +61,12 @@ export function createKnownCluster(given: readonly string[], expand: boolean) {
 
   return {
     clusterId: () => clusterId,
-    members: () =>
-      expand ? members() : members().filter(({ id }) => given.some((endpoint) => ownerOf(endpoint) === id)),
+    members: () => members().filter(isAsked),
+    /** The members that are left out without `expand`. The quorum still depends on them. */
+    unasked: (): UnaskedMember[] =>
+      members().flatMap((member) =>
+        isAsked(member) ? [] : { id: member.id, name: member.name, learner: member.learner },
+      ),
     addresses: (member: ListedMember) => {
       const own = [...answers].filter(([, answer]) => answer.clusterId === clusterId);
       const owners = new Map(own.map(([key, { memberId }]) => [key, memberId]));

@@ -1,9 +1,9 @@
-import type { LinearizableSample, Reservation } from '../../model/sample/sample.ts';
+import type { LinearizableSample } from '../../model/sample/sample.ts';
 import { EtcdError, sampleError } from '../wire/etcd-error.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { codes } from '../wire/grpc/grpc-call.ts';
 import { wantsToken } from '../wire/grpc/rpc-error-text.ts';
-import { readReservation, reservationKey } from '../wire/reservation-key.ts';
+import { lockKey } from '../wire/lock-key.ts';
 import { SilentConnection } from '../wire/second-connection.ts';
 
 /** A voting member, and the client to read through it. */
@@ -11,8 +11,7 @@ export type Reader = { readonly id: string; readonly client: EtcdClient };
 
 /**
  * Linearizable reads, less often than the polls and with their own deadline. Each read costs the leader a round of heartbeats (no raft
- * entry), so only one member reads at a time, in turn. What they read is the key that says who changes the cluster. A member whose last read failed or was slow reads again soon, so that its result is
- * not minutes old.
+ * entry), so only one member reads at a time, in turn. A member whose last read failed or was slow reads again soon.
  */
 export function createLinearizableReads(everySeconds: number, deadlineMs: number, signal: AbortSignal) {
   const last = new Map<string, LinearizableSample>();
@@ -21,19 +20,17 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   let readAt = Number.NEGATIVE_INFINITY;
   let busy = false;
   let turn = 0;
-  let reservation: Reservation | undefined;
 
   const read = async ({ id, client }: Reader) => {
     const at = Date.now();
     const started = performance.now();
     try {
-      const ask = () => client.getLatest(reservationKey, deadlineMs, signal);
-      const { seconds, found } = await ask().catch((error) => {
+      const ask = () => client.getLatest(lockKey, deadlineMs, signal);
+      const { seconds } = await ask().catch((error) => {
         if (error instanceof SilentConnection) return ask();
         throw error;
       });
       last.set(id, { at, seconds });
-      reservation = found && readReservation(found.value);
     } catch (error) {
       // etcd checks the permission after the leader has confirmed itself, so the read itself worked.
       const denied = wantsToken(error) || (error instanceof EtcdError && error.grpcCode === codes.permissionDenied);
@@ -52,9 +49,7 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
     readIfDue: (readers: readonly Reader[]) => {
       const [again] = [...toRepeat].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
       const reader = again ?? readers[turn % Math.max(1, readers.length)];
-      // Who reserves the cluster may be ready at any moment.
-      const isSoon = again !== undefined || reservation !== undefined;
-      const wait = isSoon ? Math.min(repeatSeconds, everySeconds) : everySeconds;
+      const wait = again === undefined ? everySeconds : Math.min(repeatSeconds, everySeconds);
       if (busy || reader === undefined || performance.now() < readAt + wait * 1000) return;
       busy = true;
       if (again === undefined) turn += 1;
@@ -63,8 +58,6 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
     },
     /** The last read of a member. */
     lastOf: (id: string) => last.get(id),
-    /** Who changes the cluster, as the last read found it. */
-    reservation: () => reservation,
   };
 }
 

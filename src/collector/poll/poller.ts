@@ -16,6 +16,7 @@ import { createGivenMetrics, metricsPageUrl } from './given-metrics.ts';
 import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { createLinearizableReads, type Reader } from './linearizable-reads.ts';
+import { createLockReader } from './lock-reader.ts';
 import { createMemberHosts } from './member-hosts.ts';
 import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
@@ -37,6 +38,8 @@ export type PollerOptions = {
   readonly statusOnly?: boolean | undefined;
   /** Takes a sample before its time when a connection to a member is lost, so that its end is seen at once. */
   readonly sampleAfterLoss?: boolean | undefined;
+  /** Scans the pods once when the node of a member is cordoned, and then follows its drain. */
+  readonly followsPods?: boolean | undefined;
 };
 
 /** The live source: one sample per interval, in which failures are data. It can be iterated once. */
@@ -76,7 +79,8 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     commandTimeoutMs,
     closing.signal,
   );
-  const content = createClusterContent(connection, !statusOnly);
+  const readLock = createLockReader();
+  const content = createClusterContent(connection, !statusOnly, options.followsPods);
   const withHosts = createMemberHosts(connection, peerDaemons);
   const withFlags = createStartFlags(scraper.text);
   const withPeerPorts = createPeerPorts(connection, closing.signal, statusOnly);
@@ -174,14 +178,17 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     );
     const unassigned = cluster.unassigned();
     const given = connection.endpointsGiven && unassigned.length > 0 ? endpoints : undefined;
-    const known = { clusterId: cluster.clusterId(), reservation: linearizable.reservation() };
+    const unasked = cluster.unasked();
+    const known = { clusterId: cluster.clusterId(), ...(unasked.length > 0 && { unasked }) };
     const read = { members, endpoints: unassigned, given, certificates: certificates.ends() };
     const sample = { at, mono, intervalSeconds, ...known, ...read };
     if (cluster.isGone(members)) cluster.reset();
     else cluster.decide();
+    const lock = await readLock(sample, answering, usualMs);
     // Last, so that no answer of a member is timed while the log is read.
     return {
       ...(await content.add(await withHosts(await withPeerPorts(sample)), answering)),
+      ...lock,
       ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
     };
   };

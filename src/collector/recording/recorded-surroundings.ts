@@ -19,7 +19,10 @@ export const memberNode = z.object({
   ready: z.boolean().optional(),
   kubeletAt: time.optional(),
   podsLeft: bytes.optional(),
+  hasAllPods: z.boolean().optional(),
   evictedAt: time.optional(),
+  isUpgrading: z.boolean().optional(),
+  kubeletVersion: text.optional(),
 } satisfies FieldsOf<MemberNode>);
 
 export const startFlags = z.object({

@@ -74,6 +74,7 @@ const member = z.object({
   node: memberNode.optional(),
   nodeProblem: text.optional(),
   nodePending: z.boolean().optional(),
+  isNodeEncrypted: z.boolean().optional(),
 } satisfies FieldsOf<samples.MemberSample>);
 
 const otherCluster = z.object({
@@ -123,7 +124,13 @@ const reservation = z.object({
   by: text,
   since: time,
   memberId: text.optional(),
-} satisfies FieldsOf<samples.Reservation>);
+  phase: z.enum(['running', 'prepared']).optional(),
+  expiresAt: time.optional(),
+  restartAfter: time.optional(),
+  isPermanent: z.boolean().optional(),
+} satisfies FieldsOf<samples.MaintenanceLock>);
+
+const unasked = z.object({ id: text, name: text, learner: z.boolean() } satisfies FieldsOf<samples.UnaskedMember>);
 
 /** A sample as a line of a recording has it. */
 export const recordedSample = z.object({
@@ -133,7 +140,9 @@ export const recordedSample = z.object({
   clusterId: text.optional(),
   members: z.array(member).max(samples.mostMembers),
   endpoints: z.array(endpoint),
+  unasked: z.array(unasked).max(samples.mostMembers).readonly().optional(),
   reservation: reservation.optional(),
+  lockProblem: z.enum(['denied', 'unreadable']).optional(),
   given: texts.optional(),
   notices: texts.optional(),
   certificates: z.array(certificate).optional(),

@@ -1,7 +1,7 @@
 import { isLoopback } from '../basics/loopback.ts';
 import { hostIn } from '../commands/endpoint.ts';
-import { isVoter } from '../maintenance/voter-state.ts';
 import { isOn } from '../view/alarms.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { cautionsFor, defragSeconds } from './defrag-cautions.ts';
 import { named, whyNotNow } from './members.ts';

@@ -7,9 +7,9 @@ import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refused } f
 export function planDrainReady(view: ClusterView, member: MemberView, seconds: number): ActionPlan | NoPlan {
   const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
   const can = drain?.answer === 'yes' || drain?.answer === 'after';
-  if (drain === undefined || (drain.answer === 'unknown' && !drain.passes))
-    return { kind: 'unknown', because: drain?.reasons.join('; ') ?? 'no member answers' };
-  if (!can && !drain.passes) return refused(drain.reasons.join('; '), drain.first[0]);
+  if (drain === undefined || (drain.answer === 'unknown' && !drain.isTransient))
+    return { kind: 'unknown', because: drain?.reasons.join('; ') ?? 'no member answers', first: drain?.first[0] };
+  if (!can && !drain.isTransient) return refused(drain.reasons.join('; '), drain.first[0]);
   const leads = member.id === view.leader.id;
   const ready: PlanStep = { kind: 'ready', member: named(member), seconds, mayLead: false };
   return {

@@ -1,7 +1,10 @@
 import { formatInteger, namesOf } from '../basics/format.ts';
-import { followersOf, inStepEntries, isInStep, isVoter, whyUnfit } from '../maintenance/voter-state.ts';
+import { countFollowers } from '../maintenance/successor.ts';
+import { inStepEntries, isInStep, whyUnfit } from '../maintenance/voter-problems.ts';
 import { alarmsRefused, refusedText, whyRefused } from '../sample/refusal.ts';
 import { alarmText, disarmCorruptWords, keepsAlarmsApart, otherAlarms, unknownAlarmText } from '../view/alarms.ts';
+import { withoutIssue } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
 import { type NamedMember, type NoPlan, refused } from './plan.ts';
 
@@ -16,7 +19,11 @@ export function withoutMembers(view: ClusterView, without: readonly NamedMember[
 /** The same view, as if these alarms had ended. */
 export function withoutAlarms(view: ClusterView, ...ended: readonly Alarm['type'][]): ClusterView {
   const isLeft = ({ type }: Alarm) => !ended.includes(type);
-  const members = view.members.map((member) => ({ ...member, alarms: member.alarms.filter(isLeft) }));
+  const members = view.members.map((member) => ({
+    ...member,
+    alarms: member.alarms.filter(isLeft),
+    state: ended.includes('CORRUPT') ? withoutIssue(member.state, 'corrupt') : member.state,
+  }));
   return { ...view, members, alarms: view.alarms.filter(isLeft) };
 }
 
@@ -67,7 +74,7 @@ export function whyNotLeader(member: MemberView, view: ClusterView): string | un
   if (!isVoter(member)) return `${member.label} is a learner: it has no vote and cannot lead`;
   const why = whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
   if (why !== undefined) return why;
-  const followers = followersOf(member, view).length;
+  const followers = countFollowers(member, view);
   if (followers >= view.quorum.needed) return undefined;
   return `${member.label} reaches only ${followers} of ${view.quorum.voters} voters, itself included: to lead it needs ${view.quorum.needed}`;
 }

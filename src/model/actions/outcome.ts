@@ -29,7 +29,7 @@ export type ActionEvent =
 
 export type ActionResult = {
   readonly plan: ActionPlan;
-  readonly how: 'done' | 'failed' | 'stopped' | 'cancelled';
+  readonly how: 'done' | 'failed' | 'stopped' | 'cancelled' | 'unknown';
   readonly summary: string;
   /** What a person does next. */
   readonly next?: Step | undefined;

@@ -2,9 +2,10 @@ import { capitalised } from '../basics/capitalised.ts';
 import { formatRatio, namesOf } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { shellWord } from '../commands/command-line.ts';
-import { whyUnfit } from '../maintenance/voter-state.ts';
+import { whyUnfit } from '../maintenance/voter-problems.ts';
 import { isOn } from '../view/alarms.ts';
-import { awayVoters, isAway, mayStillFail } from '../view/quorum.ts';
+import { isUnavailable } from '../view/member-state.ts';
+import { awayVoters, mayStillFail } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
 import { named, withoutMembers } from './members.ts';
@@ -24,7 +25,7 @@ export type RescueRequest = {
 /** The way out of a full database: find what fills it, make room, end the alarm, see that writes work, and when it will be full again. */
 export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueRequest = {}): ActionPlan | NoPlan {
   const { without = [] } = request;
-  const here = whole.members.filter((member) => without.some(({ id }) => id === member.id) && !isAway(member));
+  const here = whole.members.filter((member) => without.some(({ id }) => id === member.id) && !isUnavailable(member));
   if (here.length > 0)
     return refused(`${namesOf(here)} ${here.length === 1 ? 'is' : 'are'} there`, 'name only members that are away');
   const view = withoutMembers(whole, without);

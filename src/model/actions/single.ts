@@ -1,7 +1,11 @@
 import { formatInteger } from '../basics/format.ts';
-import { fittestSuccessor, isInStep, isVoter, reachedBy, whyUnfit } from '../maintenance/voter-state.ts';
+import { reachedBy } from '../maintenance/peer-links.ts';
+import { pickSuccessor } from '../maintenance/successor.ts';
+import { isInStep, whyUnfit } from '../maintenance/voter-problems.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import { isOn } from '../view/alarms.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { named, nobodyTells, whyNotLeader, whyNotNow } from './members.ts';
 import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, nothingToDo, refused } from './plan.ts';
@@ -22,7 +26,7 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
   if (view.members.filter(isVoter).length === 1)
     return refused(`${leader.label} is the only voter: nobody else can lead`);
   if (target?.id === leader.id) return nothingToDo(`${leader.label} leads already`);
-  const to = target ?? fittestSuccessor(view);
+  const to = target ?? pickSuccessor(view);
   if (to === undefined) return refused('no other voter is in step', 'see etcdoc check');
   const unable = whyNotLeader(to, view);
   if (unable !== undefined) return refused(unable, 'name another voter, or none: then the fittest is taken');
@@ -33,7 +37,7 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
     cautions: [
       'Writes wait for some milliseconds, and those in hand can fail once.',
       ...withoutLeader(to, view),
-      ...(to.health === 'SLOW' ? [`${to.label} has a slow disk: as the leader it would make every write slow.`] : []),
+      ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk: as the leader it would make every write slow.`] : []),
     ],
     confirm: confirmMember(to),
   };

@@ -1,7 +1,9 @@
 import { formatBytes, formatDuration, formatInteger } from '../basics/format.ts';
-import { canDrain } from '../maintenance/can-drain.ts';
-import { fittestSuccessor, isInStep, isVoter, whyUnfit } from '../maintenance/voter-state.ts';
+import { pickSuccessor } from '../maintenance/successor.ts';
+import { isInStep, whyUnfit } from '../maintenance/voter-problems.ts';
 import { alarmsNamed, alarmText, isOn } from '../view/alarms.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { behindText, whyNotDisarm, whyNotLeader, whyNotNow } from './members.ts';
 import type {
@@ -118,7 +120,7 @@ const defragment: StepKind<DefragmentStep> = {
   lost: ({ member }, { members }) => {
     const now = members.find(({ id }) => id === member.id);
     // Somebody else may defragment it by then.
-    return now === undefined || now.health === 'DEFRAG' ? undefined : whyUnfit(now);
+    return now === undefined || hasIssue(now, 'defragmenting') ? undefined : whyUnfit(now);
   },
 };
 
@@ -132,7 +134,7 @@ const moveLeader: StepKind<MoveLeaderStep> = {
       if (to === undefined || view.leader.id === to.id) return skip(`${from.label} leads no more`);
       return stop(`by now ${view.leader.name ?? 'another member'} leads, and not ${from.label}`);
     }
-    const target = to === undefined ? fittestSuccessor(view) : view.members.find(({ id }) => id === to.id);
+    const target = to === undefined ? pickSuccessor(view) : view.members.find(({ id }) => id === to.id);
     const unfit = target === undefined ? 'no other voter is in step' : whyNotLeader(target, view);
     return unfit === undefined ? on : stop(unfit);
   },
@@ -196,11 +198,6 @@ const ready: StepKind<ReadyStep> = {
   name: ({ member }) => `the wait until ${member.label} can be taken down`,
   says: ({ member, seconds, mayLead }) =>
     `wait until ${mayLead ? `the others can do without ${member.label}` : `${member.label} can be taken down: the others have to be in step`} (${formatDuration(seconds)} at most)`,
-  lost: ({ member, mayLead }, view) => {
-    const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
-    if (mayLead || drain === undefined || drain.answer === 'yes') return undefined;
-    return `${member.label} cannot be taken down any more: ${drain.reasons.join('; ')}`;
-  },
 };
 
 const back: StepKind<BackStep> = {

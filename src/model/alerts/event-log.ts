@@ -1,7 +1,7 @@
 import { formatDuration } from '../basics/format.ts';
 import { severityWords } from '../basics/severity-words.ts';
 import { causeNote } from '../causes/cause-words.ts';
-import { lastRestart } from '../history/member-state.ts';
+import { lastRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { isLearner, unstarted } from '../sample/access.ts';
 import { labelAmong } from '../sample/labels.ts';

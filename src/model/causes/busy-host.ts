@@ -1,6 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration, namesOf } from '../basics/format.ts';
 import { isBeyondBound, worseSeverity } from '../basics/severity.ts';
+import { pickHealthySuccessor } from '../maintenance/successor.ts';
 import { isLate } from '../sample/lateness.ts';
 import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
@@ -111,11 +112,9 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
     ...(isOver ? [] : members.flatMap(({ id }) => findingsOf(context, ['no-new-entry'], id))),
   ];
   const worst = [...support, ...consequences].map(({ severity }) => severity).reduce(worseSeverity, 'warning');
-  const successor = context.view.members.find(
-    (one) => one.role === 'follower' && one.level === 'ok' && !members.includes(one),
-  );
+  const successor = pickHealthySuccessor(context.view);
   const ofOthers = new Set(group.flatMap((one) => one.shortage.evidence.slice(0, 1)));
-  const mayMove = leads && !isOver && silent.length === 0 && context.view.alarms.length === 0;
+  const mayMove = leads && !isOver && silent.length === 0 && successor !== undefined && !members.includes(successor);
   return {
     about: onlyOne(members),
     confidence: isMeasured ? 'high' : 'medium',
@@ -138,7 +137,7 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
       ? ["wait a minute: etcd's own numbers still show that time"]
       : [
           ...shortage.steps,
-          mayMove && successor && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
+          mayMove && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
         ],
   };
 }

@@ -1,16 +1,19 @@
+import { formatInteger, namesOf } from '../basics/format.ts';
 import { disarmCorruptWords, isOn } from '../view/alarms.ts';
-import type { CauseRow } from './cause-row.ts';
+import { hasIssue } from '../view/member-state.ts';
+import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { findingsOf, onlyOne } from './evidence.ts';
+import { rejoinSteps } from './lost-data.ts';
 
-/** etcd has compared its members, found that their data differs, and refuses every write from then on. */
+/** The members hold different data. Either etcd has noticed and refuses writes, or only their revisions show it. */
 export const dataDiffers: CauseRow = {
   id: 'data-differs',
   title: 'data differs',
-  reads: 'alarms in Status.errors',
+  reads: 'alarms in Status.errors; revision and applied index of each member',
   namedBy: ['alarm-corrupt'],
   find: (context) => {
     const support = findingsOf(context, ['alarm-corrupt']);
-    if (support.length === 0) return [];
+    if (support.length === 0) return explainDivergence(context);
     const { commands, view } = context;
     const named = view.members.filter((member) => isOn(member, 'CORRUPT'));
     return {
@@ -29,3 +32,36 @@ export const dataDiffers: CauseRow = {
     };
   },
 };
+
+function explainDivergence(context: CauseContext): PossibleCause[] {
+  const { commands, view } = context;
+  const diverged = view.members.filter((member) => hasIssue(member, 'diverged'));
+  if (diverged.length === 0) return [];
+  const only = onlyOne(diverged);
+  const positions = view.members.flatMap(({ label, sample: { status } }) =>
+    status
+      ? `${label} has revision ${formatInteger(status.revision)} at index ${formatInteger(status.appliedIndex)}`
+      : [],
+  );
+  return [
+    {
+      about: only,
+      confidence: 'high',
+      severity: 'critical',
+      headline: only
+        ? `${only.label} holds different data than the other members.`
+        : `${namesOf(diverged)} hold different data.`,
+      effect: 'Clients get different results depending on the member that they ask.',
+      dont: only ? 'take another voter down, or make it the leader' : 'take a voter down',
+      support: diverged.flatMap(({ id }) => findingsOf(context, ['revision-lag'], id)),
+      consequences: ['revision-lag', 'quorum-margin'],
+      evidence: [positions.join(', ')],
+      steps: [
+        commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
+        ...(only
+          ? rejoinSteps(view, commands, only)
+          : ['take a snapshot of each member before you replace any of them']),
+      ],
+    },
+  ];
+}

@@ -2,7 +2,7 @@ import type { CheckId } from '../basics/check-id.ts';
 import { formatValue } from '../basics/format.ts';
 import { isBeyondBound } from '../basics/severity.ts';
 import { timings } from '../basics/timings.ts';
-import { secondsSinceRestart } from '../history/member-state.ts';
+import { secondsSinceRestart } from '../history/member-history.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';

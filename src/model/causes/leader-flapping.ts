@@ -1,6 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration, formatInteger, howOften } from '../basics/format.ts';
-import { secondsSinceRestart } from '../history/member-state.ts';
+import { secondsSinceRestart } from '../history/member-history.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { metricContextAt } from '../metrics/evaluation.ts';
 import { increase } from '../metrics/recipe.ts';

@@ -1,6 +1,6 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
 import { caughtUpEntries } from '../history/learner-wait.ts';
-import { trueForSeconds } from '../history/member-state.ts';
+import { trueForSeconds } from '../history/member-history.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
 

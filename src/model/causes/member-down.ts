@@ -1,10 +1,11 @@
 import { formatDuration, joinNames } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
 import { peerHostOf } from '../commands/endpoint.ts';
-import { endsOf, keepsRestarting, lostOftenBy } from '../history/member-ends.ts';
-import { isJoining, trueForSeconds } from '../history/member-state.ts';
-import { answered } from '../sample/access.ts';
+import { endsOf, lostOftenBy } from '../history/member-ends.ts';
+import { isHostUnreachable } from '../sample/access.ts';
 import type { ErrorKind, MemberSample } from '../sample/sample.ts';
+import { isStarting } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
@@ -14,11 +15,6 @@ import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.ts';
 
-/** A planned restart takes less than this; a longer absence is treated as a failure. */
-const restartGraceSeconds = 15;
-/** A busy process may stay silent for this long. */
-const hangGraceSeconds = 5;
-
 /** A member whose process or host is gone: its host refuses or resets the connection, or has no route. Or its process ends after each start. */
 export const memberDown: CauseRow = {
   id: 'member-down',
@@ -27,11 +23,11 @@ export const memberDown: CauseRow = {
     'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of the others, and what was last seen of its host',
   namedBy: ['member-down'],
   find: (context) => [
-    ...missingMembers(context, 'DOWN')
+    ...missingMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
       .filter((member) => !isReachableByPeersOnly(context, member))
       .map((member) => asFailedReboot(context, member, endedMember(context, member))),
     ...(anyAnswers(context) ? context.view.members : [])
-      .filter(({ id, sample }) => keepsRestarting(context.moment, id) && !isReportedElsewhere(sample))
+      .filter(({ state }) => state.kind === 'crash-looping')
       .map((member) => restartLoop(context, member)),
   ],
 };
@@ -40,8 +36,9 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
   const { disconnectedPeers } = peerConnectionsOf(context, member.id);
   const { seen, again, areMany } = endsOf(context.moment, member.id);
   const lack = lackOf(context, member);
+  const isStopping = member.state.kind === 'stopping';
   const hasFailedToStart = areMany || again.at(-1)?.by === 'peers';
-  const recent = !hasFailedToStart && !lack?.isNow && isRecent(context, member, restartGraceSeconds);
+  const recent = !hasFailedToStart && !lack?.isNow && (isStopping || isRecent(context, member, timings.restartSeconds));
   const lostOften = lostOftenText(context, member);
   const mayLoop = !recent && (hasFailedToStart || isLostAgainAndAgain(context, member));
   const { state, logs } = context.commands;
@@ -49,7 +46,7 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
     about: member,
     confidence: recent ? 'low' : disconnectedPeers.length > 0 ? 'high' : 'medium',
     severity: recent ? 'info' : undefined,
-    headline: `${member.label} ${endText(lack, { recent, mayLoop })}.`,
+    headline: `${member.label} ${isStopping ? 'is shutting down' : endText(member, lack, { recent, mayLoop })}.`,
     dont: mayLoop ? 'take another voter down' : 'take another voter down, or remove a member that has its data',
     support: findingsOf(context, ['member-down'], member.id),
     consequences: missingMember,
@@ -82,8 +79,13 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
 
 const startAgain = 'start it again with the data directory it has';
 
-function endText(lack: Lack | undefined, { recent, mayLoop }: { recent: boolean; mayLoop: boolean }): string {
+function endText(
+  { sample }: MemberView,
+  lack: Lack | undefined,
+  { recent, mayLoop }: { recent: boolean; mayLoop: boolean },
+): string {
   if (lack !== undefined) return lack.isNow ? `is down: ${lack.what}` : `went down with ${lack.what}`;
+  if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or cut off';
   if (recent) return 'does not answer: a restart, or a failure';
   return mayLoop ? 'is down, and may end again at each start' : 'is down';
 }
@@ -106,10 +108,10 @@ export const memberHung: CauseRow = {
   reads: 'Status of each member within its deadline, etcd_network_active_peers of the others',
   namedBy: ['member-down'],
   find: (context) =>
-    missingMembers(context, 'HUNG').map((member) => {
-      const joining = isJoining(context.moment, member.id);
-      const starts = isStarting(context, member);
-      const recent = joining || starts || isRecent(context, member, hangGraceSeconds);
+    missingMembers(context, isSilent).map((member) => {
+      const joining = isStarting(member, 'joining');
+      const starts = isStarting(member, 'loading');
+      const recent = joining || starts || isRecent(context, member, timings.pauseSeconds);
       const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, member.id);
       const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
       const shortage = measuredShortage(context, member);
@@ -120,8 +122,8 @@ export const memberHung: CauseRow = {
         headline: joining
           ? `${member.label} was just added and takes the data of the others.`
           : starts
-            ? `${member.label} was started, and gives no answer yet.`
-            : `${member.label} hangs: it neither answers nor refuses.`,
+            ? `${member.label} is starting.`
+            : `${member.label} does not respond: it may be frozen, or its host off or cut off.`,
         dont: joining ? undefined : 'take another voter down',
         support: findingsOf(context, ['member-down'], member.id),
         consequences: missingMember,
@@ -133,7 +135,7 @@ export const memberHung: CauseRow = {
           connected && `${joinNames(connectedPeers)}: connected to it`,
           disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
         ],
-        against: 'not a dead process: nothing refuses the connection',
+        against: starts ? undefined : 'not a process that exited: nothing refuses the connection',
         steps: [
           ...(shortage?.steps ?? []),
           { where: 'from here', command: `ping -c 3 ${peerHostOf(member)}`, remark: 'does the host answer at all?' },
@@ -147,16 +149,15 @@ export const memberHung: CauseRow = {
 
 const reportedElsewhere: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch']);
 
-/**
- * The members with this health word. None when no member answers at all, which no-answer reports, none that fail by TLS, which certificate
- * reports, and none in whose place another cluster answers, which cluster-mismatch reports; and none that keep restarting.
- */
-function missingMembers(context: CauseContext, word: 'DOWN' | 'HUNG'): MemberView[] {
+/** Leaves out what no-answer, certificate and cluster-mismatch report. */
+function missingMembers(context: CauseContext, isWanted: (member: MemberView) => boolean): MemberView[] {
   if (!anyAnswers(context)) return [];
-  return context.view.members
-    .filter(({ health, access, role }) => access === 'down' && health === word && role !== 'unstarted')
-    .filter(({ id, sample }) => !isReportedElsewhere(sample) && !keepsRestarting(context.moment, id));
+  return context.view.members.filter((member) => isWanted(member) && !isReportedElsewhere(member.sample));
 }
+
+/** If the metrics of a hung member respond, its disk or its load is the cause. */
+const isSilent = ({ state, access }: MemberView): boolean =>
+  state.kind === 'starting' ? state.phase !== 'waiting-for-peers' : state.kind === 'hung' && access === 'down';
 
 const anyAnswers = ({ view }: CauseContext): boolean => view.members.some(({ access }) => access !== 'down');
 
@@ -171,13 +172,3 @@ const isRecent = ({ view }: CauseContext, { ageSeconds }: MemberView, grace: num
 
 const lastAnswerText = ({ ageSeconds }: MemberView): string =>
   ageSeconds === undefined ? 'it has not answered since we look' : `last answer ${formatDuration(ageSeconds)} ago`;
-
-/**
- * Whether it refused connections a moment ago and now accepts them without an answer: it is starting, and answers
- * once it has found its peers.
- */
-function isStarting(context: CauseContext, { id }: MemberView): boolean {
-  const silent = trueForSeconds(context.moment, id, ({ statusError }) => statusError?.kind === 'timeout') ?? 0;
-  const gone = trueForSeconds(context.moment, id, (sample) => !answered(sample)) ?? 0;
-  return gone > silent && silent < restartGraceSeconds;
-}

@@ -4,9 +4,9 @@ import { timings } from '../basics/timings.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { hostIn, portOf } from '../commands/endpoint.ts';
-import { keepsRestarting } from '../history/member-ends.ts';
-import { trueForSeconds } from '../history/member-state.ts';
+import { trueForSeconds } from '../history/member-history.ts';
 import { seesLeader } from '../sample/access.ts';
+import { isStarting } from '../view/member-state.ts';
 import { isRebooting } from '../view/reboots.ts';
 import { waitsForPeers } from '../view/starting.ts';
 import {
@@ -28,7 +28,8 @@ export const memberStarting: CauseRow = {
   namedBy: ['member-down', 'endpoint-down'],
   find: (context) => {
     const { view } = context;
-    if (view.endpoints.length === 0 && view.members.every(({ health }) => health !== 'STARTING')) return [];
+    if (view.endpoints.length === 0 && view.members.every((member) => !isStarting(member, 'waiting-for-peers')))
+      return [];
     const places = askedPlaces(view);
     const waiting = places.filter((place) => isWaiting(context, place));
     const [first] = waiting;
@@ -65,11 +66,15 @@ export const memberStarting: CauseRow = {
 };
 
 /** Without a member list a metrics page that tells of a start belongs to the endpoint that is silent, where that is one. */
-function isWaiting({ view, findings, moment }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
+function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
   if (member)
-    return member.health === 'STARTING' && !isRebooting({ findings }, member) && !keepsRestarting(moment, member.id);
+    return (
+      member.state.kind === 'starting' &&
+      member.state.phase === 'waiting-for-peers' &&
+      !isRebooting({ findings }, member)
+    );
   if (waitsForPeers(peerPort)) return true;
-  const starting = view.members.filter(({ health }) => health === 'STARTING');
+  const starting = view.members.filter((one) => isStarting(one, 'waiting-for-peers'));
   return (
     error?.kind === 'timeout' && starting.length >= view.endpoints.filter((one) => one.error.kind === 'timeout').length
   );

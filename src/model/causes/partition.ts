@@ -4,10 +4,10 @@ import { timings } from '../basics/timings.ts';
 import { unheardLinks } from '../checks/peer-disconnected.ts';
 import { clientPortOf, peerHostOf, pingLarge } from '../commands/endpoint.ts';
 import { lastedAt } from '../history/lasted.ts';
-import { keepsRestarting } from '../history/member-ends.ts';
-import { secondsSinceRestart, secondsWithoutLeader, trueForSeconds } from '../history/member-state.ts';
+import { secondsSinceRestart, secondsWithoutLeader, trueForSeconds } from '../history/member-history.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
+import { currentState } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
 import { activeLinks, findingsOf, peerConnectionsOf } from './evidence.ts';
@@ -16,8 +16,6 @@ import { fromOthers, peerAddress, unreachableAtPeerUrl } from './peer-address.ts
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
 const certainSeconds = 8;
-/** A peer notices a closed connection within this time. */
-const noticedSeconds = 15;
 
 /** Members that some can reach and others cannot. A crashed member answers nobody. */
 export const partition: CauseRow = {
@@ -28,7 +26,7 @@ export const partition: CauseRow = {
   find: (context) => {
     if (context.view.quorum.state === 'lost') return votersWithoutLeader(context);
     const alone = context.view.members.flatMap((member) => {
-      if (member.role === 'learner' || member.health === 'STARTING') return [];
+      if (member.role === 'learner' || ['starting', 'stopping'].includes(currentState(member).kind)) return [];
       return (
         unreachableAtPeerUrl(context, member) ??
         cutOffMember(context, member) ??
@@ -148,15 +146,14 @@ function unreachableFromHere(context: CauseContext, member: MemberView): Possibl
  * Whether a member that we cannot connect to is still connected to its peers, for longer than they need to notice a
  * crash.
  */
-export function isReachableByPeersOnly(context: CauseContext, { access, ageSeconds, id, sample }: MemberView): boolean {
+export function isReachableByPeersOnly(context: CauseContext, { state, ageSeconds, id, sample }: MemberView): boolean {
   const kind = sample.statusError?.kind;
-  if (access !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
+  if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
   const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, id);
   return (
     connectedPeers.length > 0 &&
     disconnectedPeers.length === 0 &&
-    (ageSeconds ?? Number.POSITIVE_INFINITY) >= noticedSeconds &&
-    !keepsRestarting(context.moment, id)
+    (ageSeconds ?? Number.POSITIVE_INFINITY) >= timings.failoverSeconds
   );
 }
 

@@ -4,7 +4,7 @@ import { type CommandStep, onHost, remarked } from '../basics/step.ts';
 import { timings } from '../basics/timings.ts';
 import { addressIn } from '../commands/asked-places.ts';
 import { hostIn, peerHostOf, portOf } from '../commands/endpoint.ts';
-import { trueForSeconds } from '../history/member-state.ts';
+import { trueForSeconds } from '../history/member-history.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';

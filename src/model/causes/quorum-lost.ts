@@ -1,7 +1,8 @@
 import { joinNames } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
-import { trueForSeconds } from '../history/member-state.ts';
+import { trueForSeconds } from '../history/member-history.ts';
 import { answered, isLearner } from '../sample/access.ts';
+import { currentState } from '../view/member-state.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, slowRequests } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 import { lacksOf } from './last-seen.ts';
@@ -34,9 +35,9 @@ export const quorumLost: CauseRow = {
     // Enough voters that cannot talk to each other need the network, and no new cluster.
     const wayOut = missing > 0 ? lastWayOut(context, gone) : undefined;
     return {
-      confidence: gone.every(({ health }) => health === 'DOWN') ? 'high' : 'medium',
+      confidence: gone.every((member) => currentState(member).kind === 'down') ? 'high' : 'medium',
       severity: 'critical',
-      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${gone.length === 1 ? 'is' : 'are'} ${gone.every(({ health }) => health === 'DOWN') ? 'down' : 'gone'}.`,
+      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${gone.length === 1 ? 'is' : 'are'} ${gone.every((member) => currentState(member).kind === 'down') ? 'down' : 'gone'}.`,
       dont: 'delete a data directory or remove a member',
       support,
       consequences: [

@@ -1,8 +1,9 @@
 import { formatDuration, howOften, joinNames } from '../basics/format.ts';
 import { onHost, type Step } from '../basics/step.ts';
-import { type End, endsOf, keepsRestarting, lostOftenBy } from '../history/member-ends.ts';
-import { answeredSecondsBefore, type Restart, restartsOf } from '../history/member-state.ts';
+import { type End, endsOf, lostOftenBy } from '../history/member-ends.ts';
+import { answeredSecondsBefore, type Restart, restartsOf } from '../history/member-history.ts';
 import { labelById } from '../sample/access.ts';
+import { isUnavailable } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf, readingText } from './evidence.ts';
@@ -19,7 +20,7 @@ export const restart: CauseRow = {
       const support = findingsOf(context, ['member-restarted'], member.id);
       const [finding] = support;
       const restarts = restartsOf(context.moment, member.id);
-      if (!finding || member.access === 'down' || keepsRestarting(context.moment, member.id)) return [];
+      if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
       const lack = lackOf(context, member);
       return {
         about: member,

@@ -1,6 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatSeconds, namesOf } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
+import { pickHealthySuccessor } from '../maintenance/successor.ts';
 import { registry } from '../metrics/registry.ts';
 import type { Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -60,12 +61,7 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     others && 'the load (the others keep up with it)',
   ].filter((one) => one !== undefined);
   const leads = member.role === 'leader';
-  const successor = measured.find(
-    (one) =>
-      one.role === 'follower' &&
-      !isOutOfBounds(one, 'raftIndexLag') &&
-      findingsOf(context, diskChecks, one.id).length === 0,
-  );
+  const successor = leads ? pickHealthySuccessor(context.view) : undefined;
   return {
     about: member,
     confidence: confidenceOf(member, fsync, commit),
@@ -94,10 +90,7 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
           onHost(member, 'pidstat -d 1', 'who else writes there'),
         ],
       },
-      leads &&
-        context.view.alarms.length === 0 &&
-        successor &&
-        context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
+      successor && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
     ],
   };
 }

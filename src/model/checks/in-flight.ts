@@ -1,5 +1,6 @@
 import { formatSeconds } from '../basics/format.ts';
-import { total } from '../sample/series-index.ts';
+import { findSnapshotPhase } from '../view/derive-member-state.ts';
+import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, remedies, withoutMetrics } from './check.ts';
 
@@ -8,8 +9,8 @@ export const defragInFlightCheck: Check = {
   title: 'defragmentation in flight',
   reads: 'defragInFlight',
   metric: 'defragInFlight',
-  ofMember: ({ readings }) => {
-    if (!readings.defragInFlight.value) return undefined;
+  ofMember: (member) => {
+    if (!hasIssue(member, 'defragmenting')) return undefined;
     return {
       severity: 'warning',
       text: 'is being defragmented: its clients wait until that is done',
@@ -43,10 +44,8 @@ function snapshotText(member: MemberView): string | undefined {
   return sends ? 'sends a snapshot to a member that is too far behind' : takesSnapshot(member);
 }
 
-/** How far a member is with the whole database that it gets instead of the entries that it lacks. */
-export function takesSnapshot({ sample: { metrics } }: MemberView): string | undefined {
-  const set = metrics?.set;
-  if (set && (total(set, 'etcd_server_snapshot_apply_in_progress_total') ?? 0) > 0) return 'installs a snapshot';
-  if (set && (total(set, 'etcd_network_snapshot_receive_inflights_total') ?? 0) > 0) return 'receives a snapshot';
-  return undefined;
+/** Describes how far a member is with the snapshot that it gets from the leader. */
+export function takesSnapshot({ sample }: MemberView): string | undefined {
+  const phase = findSnapshotPhase(sample);
+  return phase && (phase === 'installing' ? 'installs a snapshot' : 'receives a snapshot');
 }

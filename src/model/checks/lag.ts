@@ -1,8 +1,8 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
-import type { Moment } from '../history/moment.ts';
 import { isLearner, seesLeader } from '../sample/access.ts';
-import { furthestStatus } from '../sample/furthest-status.ts';
+import type { Facts } from '../view/derive-view.ts';
+import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { breachOf, type Check, remedies, unmeasuredReadings } from './check.ts';
 import { takesSnapshot } from './in-flight.ts';
@@ -36,33 +36,43 @@ export const revisionLagCheck: Check = {
   reads: 'revisionLag, appliedIndex in the Status of each member',
   forSeconds: 5,
   clearSeconds: 10,
-  ofMember: (member, { levelsOf, moment }) => {
+  ofMember: (member, { levelsOf }, facts) => {
+    const source = 'header revision in the Status of each member, read within one tick';
     const breach = breachOf(member.readings.revisionLag, levelsOf('revisionLag'));
-    if (member.role === 'learner' || breach === undefined) return undefined;
-    const { severity, value, threshold = 0 } = breach;
-    const differs = entriesBehind(member, moment) < value / 10;
+    const gap = measureRevisionGap(member, facts);
+    if (hasIssue(member, 'diverged'))
+      return {
+        severity: 'critical',
+        value: Math.abs(gap),
+        threshold: 0,
+        unit: 'entries',
+        text: `${formatCount(Math.abs(gap))} revisions ${gap > 0 ? 'ahead' : 'behind'} although it has applied the same log: its data differs`,
+        remedy: remedies['alarm-corrupt'],
+        source,
+      };
+    // A member that is too far ahead would make all others seem to lag.
+    if (member.role === 'learner' || breach === undefined || gap >= 0) return undefined;
     return {
-      severity: differs ? 'critical' : severity,
-      value,
-      threshold,
+      ...breach,
       unit: 'entries',
-      text: differs
-        ? `${formatCount(value)} revisions behind although it has applied the same log: its data differs`
-        : `${formatCount(value)} revisions behind the furthest member > ${formatCount(threshold)}`,
-      remedy: differs
-        ? remedies['alarm-corrupt']
-        : "Look at this member's disk and CPU: it applies more slowly than the others.",
-      source: 'header revision in the Status of each member, read within one tick',
+      text: `${formatCount(breach.value)} revisions behind the furthest member > ${formatCount(breach.threshold ?? 0)}`,
+      remedy: "Look at this member's disk and CPU: it applies more slowly than the others.",
+      source,
     };
   },
   unmeasured: (facts) => unmeasuredReadings(facts, 'revisionLag'),
   unknown: (_, member) => member !== undefined && member.readings.revisionLag.value === undefined,
 };
 
-/** By how many applied log entries a member is behind the member with the highest revision. */
-function entriesBehind({ sample: { status } }: MemberView, moment: Moment): number {
-  const furthest = furthestStatus(moment.sample, 'revision');
-  return furthest && status ? Number(furthest.appliedIndex - status.appliedIndex) : 0;
+/** How many revisions a member is ahead of the others, or behind them if negative. Diverged members are no reference. */
+function measureRevisionGap(
+  { id, sample: { status } }: MemberView,
+  { members }: Pick<Facts, 'members'>,
+): number {
+  const others = members.filter((other) => other.id !== id && other.sample.status !== undefined);
+  const intact = others.filter((other) => !hasIssue(other, 'diverged'));
+  const revisions = (intact.length > 0 ? intact : others).map(({ sample }) => Number(sample.status?.revision));
+  return status === undefined || revisions.length === 0 ? 0 : Number(status.revision) - Math.max(...revisions);
 }
 
 export const noNewEntryCheck: Check = {

@@ -2,7 +2,7 @@ import { formatDuration, howOften } from '../basics/format.ts';
 import { isBeyondBound } from '../basics/severity.ts';
 import { timings } from '../basics/timings.ts';
 import { type Losses, lossesSeen, lossesSinceStart, runsAsLong } from '../history/leader-losses.ts';
-import { secondsWithoutLeader } from '../history/member-state.ts';
+import { secondsWithoutLeader } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, withoutMetrics } from './check.ts';

@@ -1,8 +1,13 @@
 import { formatDuration } from '../basics/format.ts';
 import { unknownReasons } from '../basics/reading.ts';
-import { isJoining, lastRestart, secondsSinceRestart } from '../history/member-state.ts';
-import { isLearner, lacksAddress, metricsNotAsked, notAsked, refusesStatus } from '../sample/access.ts';
-import { recentRestartSeconds, whyHung } from '../view/health.ts';
+import { timings } from '../basics/timings.ts';
+import { isJoining, lastRestart, secondsSinceRestart } from '../history/member-history.ts';
+import { isLearner, metricsNotAsked, notAsked } from '../sample/access.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { Finding } from '../view/finding.ts';
+import { whyHung } from '../view/health.ts';
+import { currentState, hasIssue, isStarting, isUnavailable } from '../view/member-state.ts';
+import type { MemberView } from '../view/view.ts';
 import { type Check, remedies, unmeasuredMembers, unmeasuredReadings } from './check.ts';
 
 export const memberDownCheck: Check = {
@@ -10,7 +15,8 @@ export const memberDownCheck: Check = {
   title: 'member down',
   reads: 'Status and /metrics of each member',
   ofMember: (member, { moment }, facts) => {
-    const { access, health, role, sample } = member;
+    const { sample } = member;
+    const state = currentState(member);
     const error = sample.statusError?.text;
     if (notAsked(sample))
       return {
@@ -20,31 +26,14 @@ export const memberDownCheck: Check = {
           'Raise the limit of open files for etcdoc, or look what else uses them up here; this says nothing of etcd.',
         source: 'the error of our own system',
       };
-    // It is up; access-denied tells what is not known of it.
-    if (refusesStatus(sample)) return undefined;
-    // address-unknown tells of it.
-    if (lacksAddress(sample)) return undefined;
-    if (health === 'STARTING')
-      return {
-        severity: !isLearner(sample) ? 'critical' : isJoining(moment, member.id) ? 'info' : 'warning',
-        text: member.trouble ?? 'waits for its peers',
-        remedy: 'Look at its way to its peers and at the peer certificates; do not stop another voter now.',
-        source: 'etcd serves no client before it has found its cluster',
-      };
-    const isHung = health === 'HUNG';
-    // Without a member list only the metrics page was ever asked.
-    const shown = (facts.clusterId === undefined && sample.metricsError) || sample.statusError;
-    if (role !== 'unstarted' && (access === 'down' || isHung))
-      return {
-        severity: !isLearner(sample) ? 'critical' : isJoining(moment, member.id) ? 'info' : 'warning',
-        text: isHung ? `hung: ${whyHung(sample)}` : `unreachable: ${shown?.text ?? 'no answer'}`,
-        remedy: isHung
-          ? 'Its port is open or silent, the process does not answer: look at the process state, its disk and the way there; do not stop another voter now.'
-          : remedies['member-down'],
-        source: 'etcd mixin etcdMembersDown',
-      };
+    // access-denied, address-unknown and member-unstarted report these.
+    if (state.kind === 'unknown' || state.kind === 'never-started') return undefined;
+    if (isUnavailable(member)) {
+      const learnerSeverity = isJoining(moment, member.id) ? 'info' : 'warning';
+      return { severity: isLearner(sample) ? learnerSeverity : 'critical', ...describeAbsence(member, facts) };
+    }
     // Without a member list no API answers at all, which endpoint-down reports once.
-    if (facts.clusterId === undefined || access !== 'metrics-only') return undefined;
+    if (facts.clusterId === undefined || !hasIssue(member, 'api-unreachable')) return undefined;
     return {
       severity: 'warning',
       text: `its metrics answer, but its API does not: ${error ?? 'no answer'}`,
@@ -55,6 +44,34 @@ export const memberDownCheck: Check = {
   cleared: (_, seconds) => `reachable again after ${formatDuration(seconds)}`,
 };
 
+function describeAbsence(member: MemberView, { clusterId }: Facts): Pick<Finding, 'text' | 'remedy' | 'source'> {
+  const { sample, trouble = 'no answer' } = member;
+  const { kind } = currentState(member);
+  const source = 'etcd mixin etcdMembersDown';
+  if (isStarting(member, 'waiting-for-peers'))
+    return {
+      text: trouble,
+      remedy: 'Look at its way to its peers and at the peer certificates; do not stop another voter now.',
+      source: 'etcd serves no client before it has found its cluster',
+    };
+  if (kind === 'starting' || kind === 'stopping')
+    return {
+      text: trouble,
+      remedy: 'Wait until it serves clients again, and do not stop another voter until then.',
+      source,
+    };
+  if (kind === 'hung')
+    return {
+      text: `hung: ${whyHung(sample)}`,
+      remedy:
+        'Its port is open or silent, the process does not answer: look at the process state, its disk and the way there; do not stop another voter now.',
+      source,
+    };
+  // Without a member list only the metrics page was ever asked.
+  const shown = (clusterId === undefined && sample.metricsError) || sample.statusError;
+  return { text: `unreachable: ${shown?.text ?? 'no answer'}`, remedy: remedies['member-down'], source };
+}
+
 export const memberRestartedCheck: Check = {
   id: 'member-restarted',
   title: 'member restarted',
@@ -63,7 +80,7 @@ export const memberRestartedCheck: Check = {
   ofMember: (member, { moment }) => {
     const restart = lastRestart(moment, member.id);
     const seconds = secondsSinceRestart(moment, member.id);
-    if (!restart || seconds > recentRestartSeconds) return undefined;
+    if (!restart || seconds > timings.recentRestartSeconds) return undefined;
     const upgrade = restart.versions ? ` (${restart.versions.join(' -> ')})` : '';
     return {
       severity: 'info',

@@ -11,7 +11,11 @@ export const nodeRolesCheck: Check = {
   title: 'members and control-plane nodes',
   reads: 'member list; the nodes with the role etcd, or where no member has it, control-plane',
   evaluate: ({ controlPlane, members }) => {
-    if (controlPlane?.roleNodes === undefined || members.some(({ sample }) => sample.nodePending)) return [];
+    if (
+      controlPlane?.roleNodes === undefined ||
+      members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)
+    )
+      return [];
     const { role, names } = controlPlane.roleNodes;
     if (names.length === 0) return [];
     const used = members.flatMap(({ sample }) => sample.node?.name ?? []);

@@ -1,7 +1,7 @@
 import { formatPerSecond } from '../basics/format.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
-import { secondsSinceRestart, trueForSeconds } from '../history/member-state.ts';
+import { secondsSinceRestart, trueForSeconds } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { metricContextAt } from '../metrics/evaluation.ts';

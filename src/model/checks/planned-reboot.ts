@@ -1,12 +1,11 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { median } from '../basics/median.ts';
-import { secondsWithoutLeader } from '../history/member-state.ts';
+import { timings } from '../basics/timings.ts';
 import { isSetUpWrongly } from '../history/node-steps.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Finding } from '../view/finding.ts';
-import { standsStill } from '../view/health.ts';
-import { isAway } from '../view/quorum.ts';
+import { hasIssue, isUnavailable } from '../view/member-state.ts';
 import {
   cordonedVoters,
   downForText,
@@ -15,7 +14,6 @@ import {
   pastReboots,
   readDuringElection,
   rebootOf,
-  takeOverSeconds,
   waitedForElection,
 } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
@@ -40,10 +38,9 @@ export const plannedRebootCheck: Check = {
   quiet: true,
   silent: true,
   ...ofNodes,
-  ofMember: (member, { moment, bounds }, facts) => {
+  ofMember: (member, { bounds }, facts) => {
     const steps = rebootOf(facts, member);
-    if (steps === undefined || isSetUpWrongly(member.sample) || secondsWithoutLeader(moment, member.id) !== undefined)
-      return undefined;
+    if (steps === undefined || isSetUpWrongly(member.sample) || hasIssue(member, 'cut-off')) return undefined;
     const [value, threshold] = [downSeconds(facts, steps), bounds.critical ?? bounds.warning ?? learnedSeconds(facts)];
     if (value > threshold || whyNotAlone(facts, member) !== undefined) return undefined;
     return {
@@ -74,7 +71,7 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
   if (facts.quorum.state === 'lost' || others.length < facts.quorum.needed) return 'there is no quorum without it';
   const cordoned = cordonedVoters(facts);
   for (const other of others) {
-    if (isAway(other) || standsStill(other)) return `${other.label} is missing too`;
+    if (isUnavailable(other) || hasIssue(other, 'stalled')) return `${other.label} is missing too`;
     if (cordoned.includes(other)) return `${other.label} is cordoned too`;
     if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
   }
@@ -96,6 +93,6 @@ export function followsFromReboot(
     const steps = isRebooting({ findings }, member) ? rebootOf(facts, member) : undefined;
     if (steps === undefined) return false;
     if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
-    return steps.led && ofElection.includes(check) && downSeconds(facts, steps) <= takeOverSeconds;
+    return steps.led && ofElection.includes(check) && downSeconds(facts, steps) <= timings.failoverSeconds;
   });
 }

@@ -1,16 +1,16 @@
 import { formatDuration, formatInteger } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
-import { secondsSinceRestart, secondsWithoutLeader } from '../history/member-state.ts';
-import type { Moment } from '../history/moment.ts';
-import { evaluate } from '../metrics/evaluate-recipe.ts';
-import { metricContextAt } from '../metrics/evaluation.ts';
-import type { Recipe } from '../metrics/recipe.ts';
+import { secondsWithoutLeader } from '../history/member-history.ts';
 import { answered, isLearner, votersOf } from '../sample/access.ts';
 import { seriesOf } from '../sample/metric-set.ts';
 import { total } from '../sample/series-index.ts';
 import type { Facts } from '../view/derive-view.ts';
-import { followsDowntime, leaderChanges } from '../view/leadership.ts';
-import { termOf } from '../view/revision.ts';
+import {
+  countLeaderChanges,
+  leaderChangeFamily,
+  leaderChangeLimit,
+  measureStableSeconds,
+} from '../view/leader-stability.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, type CheckContext, remedies, unmeasuredCluster, unmeasuredWithoutApi } from './check.ts';
 
@@ -25,12 +25,12 @@ export const quorumLostCheck: Check = {
     const hidden = silent.filter(({ sample }) => sample.statusError?.kind === 'timeout').length;
     const sight = hidden >= needed ? '; those that time out may still form one out of our sight' : '';
     const why =
-      silent.length === 0
+      countAnswering(facts) === voters
         ? 'all answer but elect no leader'
-        : `${voters - silent.length} of ${voters} voters answer, ${needed} needed`;
+        : `${countAnswering(facts)} of ${voters} voters answer, ${needed} needed`;
     return {
       severity: 'critical',
-      value: voters - silent.length,
+      value: countAnswering(facts),
       threshold: needed,
       unit: 'count',
       text: `quorum lost: ${why}${sight}`,
@@ -59,7 +59,7 @@ export const quorumMarginCheck: Check = {
       threshold: needed,
       unit: 'count',
       text: short
-        ? `only ${healthy} of ${voters} voters answer and see a leader${besides}, ${needed} needed`
+        ? `only ${healthy} of ${voters} voters are healthy${besides}, ${needed} needed`
         : `one more failure stops all writes: ${healthy} of ${voters} voters healthy${besides}`,
       remedy: 'Bring the missing voter back before any other maintenance; stop no other member.',
       source: 'etcd fault tolerance: (n-1)/2 failures',
@@ -106,8 +106,7 @@ export const noLeaderCheck: Check = {
 
 function noLeaderText(facts: Facts): string {
   const { clusterId, quorum, members } = facts;
-  if (clusterId !== undefined)
-    return `${quorum.voters - unanswered(facts).length} of ${quorum.voters} voters answer and none sees one`;
+  if (clusterId !== undefined) return `${countAnswering(facts)} of ${quorum.voters} voters answer and none sees one`;
   const asked = members.filter(({ sample }) => answered(sample));
   const texts = asked.map((member) => `${member.label} sees none${connectionText(member)}`);
   return `${texts.join('; ')}; what other members see is not known here`;
@@ -123,26 +122,26 @@ function connectionText({ sample }: MemberView): string {
 
 const unanswered = (facts: Facts) => facts.members.filter(({ sample }) => !isLearner(sample) && !answered(sample));
 
-const countedSeconds = 900;
-/** etcd mixin etcdHighNumberOfLeaderChanges. */
-const manyChanges = 4;
-const family = 'etcd_server_leader_changes_seen_total';
+const countAnswering = (facts: Facts): number =>
+  facts.members.filter(({ sample }) => !isLearner(sample) && answered(sample)).length;
+
+const countedSeconds = leaderChangeLimit.seconds;
 
 /** Counts leader changes in the last 15 minutes, or in the time that the configuration gives for the critical bound. */
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
   reads: 'Status of the members; leaderChanges',
-  levels: { warning: manyChanges },
+  levels: { warning: leaderChangeLimit.count },
   clearSeconds: 10,
-  evaluate: (facts, context) => {
+  evaluate: (_, context) => {
     const { warning = Infinity, critical = Infinity, criticalWithinSeconds = countedSeconds } = boundsOf(context);
-    const isCritical = changesIn(context.moment, criticalWithinSeconds, facts) >= Math.max(1, critical);
+    const isCritical = countLeaderChanges(context.moment, criticalWithinSeconds) >= Math.max(1, critical);
     const seconds = isCritical ? criticalWithinSeconds : countedSeconds;
     const threshold = isCritical ? critical : warning;
-    const value = changesIn(context.moment, seconds, facts);
+    const value = countLeaderChanges(context.moment, seconds);
     if (value < Math.max(1, threshold)) return [];
-    const stable = secondsStable(context.moment, facts);
+    const stable = measureStableSeconds(context.moment);
     return {
       severity: stable !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
       value,
@@ -167,23 +166,6 @@ export const leaderChangesCheck: Check = {
   },
 };
 
-/**
- * Leadership is stable again when no change came for three times the usual time between changes, and for at least a
- * minute.
- */
-const stableFactor = 3;
-const stableSeconds = 60;
-
-/** For how many seconds the leader has not changed; undefined while leadership is not stable. */
-function secondsStable(moment: Moment, facts: Facts): number | undefined {
-  const times = changesSeen(moment, countedSeconds).map(({ to }) => to.at);
-  const [first, last] = [times[0], times.at(-1)];
-  if (first === undefined || last === undefined || times.length < 2) return undefined;
-  const between = (last - first) / (times.length - 1) / 1000;
-  const pause = Math.max(stableSeconds, stableFactor * between);
-  return changesIn(moment, pause, facts) === 0 ? (moment.at - last) / 1000 : undefined;
-}
-
 const boundsOf = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] => ({
   ...bounds,
   ...levelsOf('leaderChanges'),
@@ -192,24 +174,4 @@ const boundsOf = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] =>
 /** A member that has run for 15 minutes and counted fewer changes in all that time needs no history. */
 const alwaysFewer = ({ sample, readings }: MemberView, bound: number): boolean =>
   (readings.uptimeSeconds.value ?? 0) >= countedSeconds &&
-  (sample.metrics === undefined ? Infinity : (total(sample.metrics.set, family) ?? Infinity)) < bound;
-
-/**
- * The changes that we saw, or those that a member counted when that is more. Members that restarted in that time are
- * left out, because they count their start as a change. A change does not count when the old leader went down, as in
- * planned maintenance.
- */
-function changesIn(moment: Moment, seconds: number, { members, term }: Facts): number {
-  const seen = changesSeen(moment, seconds);
-  const forced = seen.filter((turn) => followsDowntime(moment, turn)).length;
-  const recipe: Recipe = { kind: 'increase', family, window: { exactly: seconds } };
-  const counted = members
-    .filter(({ id }) => secondsSinceRestart(moment, id) >= seconds)
-    .map(({ sample }) => evaluate(recipe, metricContextAt(moment, sample, seconds)).value ?? 0);
-  // A member also counts when it alone has lost the leader and finds it again: then the term stays.
-  const isSameTerm = term !== undefined && term === termOf(moment.since(seconds).sample);
-  return Math.max(0, seen.length - forced, ...(isSameTerm ? [] : counted.map((count) => Math.round(count) - forced)));
-}
-
-const changesSeen = (moment: Moment, seconds: number) =>
-  leaderChanges(moment.changes('leader')).filter(({ to }) => to.at > moment.at - seconds * 1000);
+  (sample.metrics === undefined ? Infinity : (total(sample.metrics.set, leaderChangeFamily) ?? Infinity)) < bound;

@@ -1,5 +1,5 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
-import { lastRestart } from '../history/member-state.ts';
+import { lastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { isRecent, type Now, type Thread, type Threads, type Words, worsen } from './thread.ts';

@@ -91,6 +91,7 @@ function maintenanceWords(one: Maintenance): Words {
   const drained = steps.drainedAt !== undefined && 'drained';
   if (steps.unplanned) return wordsOf(`${name} cordoned`, ['it had failed before', uncordoned]);
   if (steps.backAt !== undefined) return rebootedWords(one);
+  if (steps.isUpgrade && !isDown(steps)) return wordsOf(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
   if (!isDown(steps))
     return wordsOf(`${name} cordoned${drained ? ', drained' : ''}`, [uncordoned && 'uncordoned without a reboot']);
   if (thread.severity !== 'info') return wordsOf(`${name} down`, ['its reboot does not go as planned']);

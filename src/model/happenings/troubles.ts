@@ -1,6 +1,7 @@
 import { waitOf } from '../alerts/alert-delay.ts';
 import { hasFinding } from '../alerts/alerts.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
 import { missingMember } from '../causes/cause-row.ts';
 import { causeOf } from '../causes/cause-words.ts';
 import type { Cause } from '../view/cause.ts';
@@ -26,8 +27,6 @@ type Place = { readonly thread: Thread; readonly at: number; readonly severity: 
 
 /** A cause may show itself this much later than its first alerts. */
 const lateCauseMs = 30_000;
-/** A leader hands over, or is replaced, this much before its trouble shows. */
-const earlyElectionMs = 10_000;
 const electingTopics: readonly string[] = [absent, 'partition', 'entries-not-stored'];
 const absenceChecks: ReadonlySet<string> = new Set(['member-down', 'planned-reboot', ...missingMember]);
 
@@ -42,7 +41,8 @@ export function createTroubles(threads: Threads, maintenances: Maintenances): Tr
   function threadFor(topic: string, at: number): Thread {
     const known = open.get(topic) ?? (topic === absent ? undefined : threads.recent(topic, at));
     const thread = known ?? threads.open(topic, 'trouble', at);
-    const election = !known && electingTopics.includes(topic) && threads.recent('leader-flapping', at, earlyElectionMs);
+    const election =
+      !known && electingTopics.includes(topic) && threads.recent('leader-flapping', at, timings.failoverSeconds * 1000);
     if (election && election.kind === 'note') threads.merge(election, thread);
     thread.kind = 'trouble';
     open.set(topic, thread);

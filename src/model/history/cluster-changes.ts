@@ -2,9 +2,10 @@ import { type Access, accessOf, answered, tellsNothing, unstarted, votersOf } fr
 import { type ReportedLeader, reportedLeader, sameLeader } from '../sample/reported-leader.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonedNodes } from './cordoned-nodes.ts';
+import { createDivergenceDetector, type Divergence } from './divergence.ts';
 import { createCommitWatch } from './log-progress.ts';
 import { createNodeSteps, type NodeSteps } from './node-steps.ts';
-import { readAt, restartedBetween } from './process-start.ts';
+import { createRestartDetector } from './restart-detector.ts';
 import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
 import { createWentBackWatch, type WentBack } from './went-back.ts';
 import { type WritesState, writesStateIn } from './writes-pause.ts';
@@ -28,7 +29,13 @@ export type ClusterValues = {
   readonly nodeSteps: readonly NodeSteps[];
 };
 
-export type MemberValues = { readonly access: Access; readonly run: ProcessRun };
+export type MemberValues = {
+  readonly access: Access;
+  readonly run: ProcessRun;
+  /** When the last restart was noticed, in wall ms. Unlike `run`, this includes restarts that are only likely. */
+  readonly restartedAt: number | undefined;
+  readonly divergence: Divergence | undefined;
+};
 
 /** One run of a member's process, from its start to its end; `run` counts those that were seen, from 0. */
 type ProcessRun = { readonly run: number; readonly version?: string | undefined };
@@ -57,6 +64,7 @@ export function createClusterChanges(): ClusterChanges {
   const commitsNothingSince = createCommitWatch();
   const wentBackIn = createWentBackWatch();
   const cordonedAfter = createCordonedNodes();
+  const detectDivergence = createDivergenceDetector();
   const stepsAfter = createNodeSteps();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
   return {
@@ -78,10 +86,12 @@ export function createClusterChanges(): ClusterChanges {
       const cordoned = cordonedAfter(sample);
       cluster.cordoned.record(when, cordoned);
       const restarted = new Set<string>();
+      const divergence = detectDivergence(sample);
       for (const member of sample.members) {
         const changes = members.get(member.id) ?? createMemberChanges();
         members.delete(member.id);
         members.set(member.id, changes);
+        changes.divergence.record(when, divergence.get(member.id));
         if (changes.record(when, sample, member)) restarted.add(member.id);
       }
       cluster.nodeSteps.record(when, stepsAfter(sample, { cordoned, restarted }));
@@ -96,33 +106,24 @@ export function createClusterChanges(): ClusterChanges {
 function createMemberChanges() {
   const access = createValueChanges<Access>();
   const runs = createValueChanges<ProcessRun>((a, b) => a.run === b.run && a.version === b.version);
-  let last: { sample: ClusterSample; member: MemberSample } | undefined;
+  const restartedAt = createValueChanges<number | undefined>();
+  const detectRestart = createRestartDetector();
   let run = 0;
   let version: string | undefined;
-  /** Whether a restart was counted by the version, which the next metrics page will show again. */
-  let counted = false;
   return {
     access,
     run: runs,
-    /** Returns whether the member has restarted since its last answer. */
+    restartedAt,
+    divergence: createValueChanges<Divergence | undefined>(),
+    /** Returns whether the member has provably restarted since its last response. */
     record(when: When, sample: ClusterSample, member: MemberSample): boolean {
       access.record(when, accessOf(member));
-      const now = member.status?.version;
-      // Another version is another process, also when there is no metrics page yet or the counters are too low to show it.
-      const replaced = now !== undefined && version !== undefined && now !== version;
-      version = now ?? version;
-      let restarted = replaced;
-      if (member.metrics) {
-        const before = last?.member.metrics;
-        const seenOnPage =
-          last && before && restartedBetween(before.set, member.metrics.set, readAt(last.sample, before));
-        restarted ||= seenOnPage === true && !counted;
-        counted = false;
-        last = { sample, member };
-      } else counted ||= replaced;
-      if (restarted) run += 1;
+      version = member.status?.version ?? version;
+      const evidence = detectRestart(sample, member);
+      if (evidence !== undefined) restartedAt.record(when, when.at);
+      if (evidence === 'proven') run += 1;
       if (answered(member)) runs.record(when, { run, version });
-      return restarted;
+      return evidence === 'proven';
     },
   };
 }

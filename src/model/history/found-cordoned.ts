@@ -1,7 +1,7 @@
 import { answered, isHidden } from '../sample/access.ts';
 import type { MemberNode } from '../sample/member-node.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { startedAt } from './process-start.ts';
+import { localStartTime } from './process-start.ts';
 
 /** Some clusters keep their control plane cordoned for good. A cordon that is this old is no maintenance. */
 export const standingSeconds = 12 * 3600;
@@ -24,7 +24,7 @@ export function foundCordoned(sample: ClusterSample, member: MemberSample, node:
   const { cordonedAt } = node;
   if (cordonedAt === undefined && members.length > 1 && members.every((one) => one.node?.cordoned)) return undefined;
   if (answered(member) || isHidden(member)) {
-    const started = member.metrics && startedAt(member.metrics.set);
+    const started = localStartTime(member.metrics);
     const isBack = started !== undefined && cordonedAt !== undefined && started > cordonedAt;
     return { cordonedAt, backAt: isBack ? started : undefined };
   }

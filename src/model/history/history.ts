@@ -74,11 +74,14 @@ function memberCount(sample: ClusterSample | undefined): number {
 /** Whether no rate may be computed between two samples in a row: a clock jumped, samples are missing, or the second is from another process. */
 export function isGapBetween(before: ClusterSample, after: ClusterSample): boolean {
   const interval = Math.max(before.intervalSeconds, after.intervalSeconds) * 1000;
+  const drift = after.at - before.at - (after.mono - before.mono);
+  return !isContinuous(before, after) || Math.abs(drift) > Math.max(2_000, interval);
+}
+
+/** Whether the monotonic clock shows that no sample is missing between two samples. */
+export function isContinuous(before: ClusterSample, after: ClusterSample): boolean {
   const elapsed = after.mono - before.mono;
-  const wall = after.at - before.at;
-  return (
-    elapsed <= 0 || elapsed > Math.max(10_000, 3 * interval) || Math.abs(wall - elapsed) > Math.max(2_000, interval)
-  );
+  return elapsed > 0 && elapsed <= Math.max(10_000, 3000 * Math.max(before.intervalSeconds, after.intervalSeconds));
 }
 
 /** The sample, with its lists replaced by those of the sample before where they are equal, so that they take memory only once. */

@@ -3,7 +3,7 @@ import { seesLeader } from '../sample/access.ts';
 import { type MetricSet, seriesOf } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
-import { lastRestart } from './member-state.ts';
+import { lastRestart } from './member-history.ts';
 import type { Moment } from './moment.ts';
 import { startedAt } from './process-start.ts';
 

@@ -1,11 +1,11 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
-import { answered } from '../sample/access.ts';
-import type { MemberSample } from '../sample/sample.ts';
+import { answered, hasConnectedPeer, isHostUnreachable } from '../sample/access.ts';
+import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
-import { restartsOf } from './member-state.ts';
+import { restartsOf } from './member-history.ts';
 import type { Moment } from './moment.ts';
-import { startedAt } from './process-start.ts';
+import { localStartTime, startedAt } from './process-start.ts';
 
 /** Ends of the process of a member that have followed each other closely. */
 export type Ends = {
@@ -114,11 +114,15 @@ function followed(moment: Moment, id: string) {
     // The same process as before: it was the way to it that had ended.
     if (run === undefined && sign.startedAt !== undefined && sign.startedAt === lastStart) seen = [];
     lastStart = sign.startedAt ?? lastStart;
-    const isGone = sign.by === undefined && sign.port !== 'silent';
+    // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
+    if (sign.by === 'answers') seen = seen.filter(({ by }) => by !== 'address');
+    const isGone = sign.by === undefined && (sign.port === 'refuses' || sign.port === 'resets');
     const isReplaced = run?.by === 'answers' && restarts.has(then.sampleNumber);
     const unseen = isGone && before?.by === undefined ? lossesBetween(before, sign) : 0;
     // An address that was silent for long was that of a host that was off.
-    const isDoubtful = run?.by === 'address' && (unseen > 0 || run.to.secondsSince(run.from) > timings.startSeconds);
+    const isDoubtful =
+      run?.by === 'address' &&
+      (unseen > 0 || sign.port === 'unreachable' || run.to.secondsSince(run.from) > timings.startSeconds);
     if (isDoubtful) run = undefined;
     if (run !== undefined && (isReplaced || (isGone && (run.by !== 'address' || sign.port === 'refuses')))) {
       const ranSeconds = run.to.secondsSince(run.from);
@@ -130,7 +134,9 @@ function followed(moment: Moment, id: string) {
     }
     for (let count = 0; count < unseen; count++) seen.push({ mono: then.mono, by: 'peers', ranSeconds: 0 });
     if (before === undefined) found = { at: then, isGone };
-    const by = sign.by ?? (before?.port === 'refuses' && sign.port !== 'refuses' ? 'address' : undefined);
+    const by =
+      sign.by ??
+      (before?.port === 'refuses' && (sign.port === 'silent' || sign.port === 'resets') ? 'address' : undefined);
     if (run !== undefined) run = { by: run.by === 'answers' ? run.by : (sign.by ?? run.by), from: run.from, to: then };
     else if (by !== undefined) run = { by, from: then, to: then };
     before = sign;
@@ -141,7 +147,7 @@ function followed(moment: Moment, id: string) {
 /** What one sample shows of a process. */
 type Sign = {
   readonly by: 'answers' | 'peers' | undefined;
-  readonly port: 'refuses' | 'resets' | 'silent';
+  readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
   readonly startedAt?: number | undefined;
   /** How often each of the others has lost it, by their ids. */
   readonly losses: ReadonlyMap<string, number>;
@@ -154,13 +160,17 @@ function signAt({ sample: { members } }: Moment, id: string): Sign {
   if (member !== undefined && answered(member))
     return { ...answers, startedAt: member.metrics && startedAt(member.metrics.set) };
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
-  const isConnected = peers.some(({ metrics }) => metrics && total(metrics.set, activePeers, { Remote: id }));
-  const { kind, code } = member?.statusError ?? {};
   return {
-    by: isConnected ? 'peers' : undefined,
-    port: kind === 'reset' ? 'resets' : code === 'port-closed' ? 'refuses' : 'silent',
+    by: hasConnectedPeer(members, id) ? 'peers' : undefined,
+    port: classifyPort(member?.statusError),
     losses: new Map(peers.map((peer) => [peer.id, lossesOf(peer, id) ?? 0])),
   };
+}
+
+function classifyPort(error: SampleError | undefined): Sign['port'] {
+  if (error?.kind === 'reset') return 'resets';
+  if (error?.code === 'port-closed') return 'refuses';
+  return isHostUnreachable(error) ? 'unreachable' : 'silent';
 }
 
 /** The counter comes from outside. */
@@ -177,13 +187,10 @@ function isYoung(moment: Moment, id: string, seconds: number): boolean {
   return uptime !== undefined && uptime < seconds;
 }
 
-/** Undefined also where its clock is ahead of ours. */
 function uptimeOf(at: number, member: MemberSample | undefined): number | undefined {
-  const start = member?.metrics && startedAt(member.metrics.set);
+  const start = localStartTime(member?.metrics);
   return start === undefined || start > at ? undefined : (at - start) / 1000;
 }
-
-const activePeers = 'etcd_network_active_peers';
 
 const lossesOf = ({ metrics }: MemberSample, id: string): number | undefined =>
   metrics && total(metrics.set, 'etcd_network_disconnected_peers_total', { Remote: id });

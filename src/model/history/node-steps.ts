@@ -21,6 +21,10 @@ export type NodeSteps = {
   readonly led?: boolean | undefined;
   readonly backAt?: number | undefined;
   readonly uncordonedAt?: number | undefined;
+  /** The kubelet version at the cordon. */
+  readonly kubeletVersion?: string | undefined;
+  /** The node was cordoned for an upgrade, which may neither drain it nor restart etcd. */
+  readonly isUpgrade?: boolean | undefined;
 };
 
 export const isDown = ({ downAt, backAt }: NodeSteps): boolean => downAt !== undefined && backAt === undefined;
@@ -94,7 +98,12 @@ const lateNewsMs = 5000;
 
 function begun(sample: ClusterSample, member: MemberSample, node: MemberNode, before?: Last): NodeSteps | undefined {
   const { at } = sample;
-  const steps = { memberId: member.id, node: node.name, seenAt: at };
+  const steps = {
+    memberId: member.id,
+    node: node.name,
+    seenAt: at,
+    ...(node.kubeletVersion && { kubeletVersion: node.kubeletVersion }),
+  };
   const isWitnessed = before?.cordoned === false || node.cordonedAt === at;
   if (!isWitnessed) {
     const found = foundCordoned(sample, member, node);
@@ -115,18 +124,22 @@ type Look = {
 /** The steps after one more look; the same object when nothing changed. */
 function advanced(steps: NodeSteps, look: Look): NodeSteps {
   const uncordonedAt = look.node?.cordoned ? undefined : (steps.uncordonedAt ?? look.now.at);
-  const changed = { drainedAt: drainedAt(steps, look), ...absence(steps, look), uncordonedAt };
+  const { isUpgrading, kubeletVersion = steps.kubeletVersion } = look.node ?? {};
+  const isUpgrade = isUpgrading || (steps.kubeletVersion !== undefined && kubeletVersion !== steps.kubeletVersion);
+  const changed = {
+    drainedAt: drainedAt(steps, look),
+    ...absence(steps, look),
+    uncordonedAt,
+    ...(isUpgrade && { isUpgrade }),
+  };
   const isSame = Object.entries(changed).every(([name, value]) => steps[name as keyof NodeSteps] === value);
   return isSame ? steps : { ...steps, ...changed };
 }
 
-/** `kubectl drain` asks again every five seconds for a pod that may not leave yet. */
-export const quietMs = 6000;
-
+/** A node is drained only when all its pods are known, and all are gone. */
 function drainedAt(steps: NodeSteps, { node, now }: Look): number | undefined {
-  if (steps.downAt !== undefined || !node?.cordoned || node.podsLeft === undefined) return steps.drainedAt;
-  if (node.podsLeft > 0 || node.evictedAt === undefined) return undefined;
-  return now.at - node.evictedAt >= quietMs || now.awaySince !== undefined ? node.evictedAt : undefined;
+  const isDrained = steps.downAt === undefined && node?.hasAllPods && node.podsLeft === 0;
+  return steps.drainedAt ?? (isDrained ? (node.evictedAt ?? now.at) : undefined);
 }
 
 /** A member that ends again so soon was not really back: one that keeps ending becomes late like one that stays down. */

@@ -16,6 +16,18 @@ export function startedAt(set: MetricSet): number | undefined {
   return seconds ? seconds * 1000 : undefined;
 }
 
+/** How far the member's clock is known to be ahead of ours, in ms. An offset within the measurement error counts as 0. */
+export function clockOffsetMs({ clock }: MetricsSample): number {
+  if (clock === undefined) return 0;
+  return Math.sign(clock.offsetSeconds) * Math.max(0, Math.abs(clock.offsetSeconds) - clock.errorSeconds) * 1000;
+}
+
+/** When the member's process started, in wall ms on our clock. */
+export function localStartTime(page: MetricsSample | undefined): number | undefined {
+  const start = page && startedAt(page.set);
+  return page && start && start - clockOffsetMs(page);
+}
+
 /** When a page was read, wall ms: one that another daemon passed on is older than the sample it stands in. */
 export function readAt(sample: ClusterSample, page: MetricsSample): number {
   return sample.at + Math.min(0, page.mono - sample.mono);

@@ -1,12 +1,13 @@
 import { formatDuration } from '../basics/format.ts';
 import { secondCordon } from '../checks/nodes-cordoned.ts';
-import { awaySeconds, isDown, type NodeSteps, quietMs } from '../history/node-steps.ts';
-import { isAway } from '../view/quorum.ts';
+import { awaySeconds, isDown, type NodeSteps } from '../history/node-steps.ts';
+import { isUnavailable } from '../view/member-state.ts';
+import { isVoter } from '../view/quorum.ts';
 import { downForText, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
+import type { Drain } from './can-drain.ts';
 import { canDrainOne } from './can-drain.ts';
-import type { Drain } from './drain.ts';
-import { type Maintenance, runningMaintenance } from './progress.ts';
+import { isOwnHost, type Maintenance, mayBeDone, runningMaintenance } from './progress.ts';
 
 /** The answer to "may I go on?". `WAIT` passes by itself or with the next step; `STOP` needs a person. */
 export type GoOn = { readonly word: 'GO' | 'WAIT' | 'STOP'; readonly text: string };
@@ -14,8 +15,27 @@ export type GoOn = { readonly word: 'GO' | 'WAIT' | 'STOP'; readonly text: strin
 /** How far a maintenance is, what else is known of that, and whether to go on. */
 export type Stage = { readonly headline: string; readonly detail?: string | undefined; readonly goOn: GoOn };
 
-/** The stage of the maintenance that goes on. It is `GO` only where `canDrain` lets the member go. */
+/** The stage of the maintenance that goes on. It is `GO` only if the next step is safe now. */
 export function stageOf(view: ClusterView): Stage | undefined {
+  const stage = findStage(view);
+  if (stage === undefined || stage.goOn.word === 'STOP') return stage;
+  // Waiting does not help with encrypted nodes, because no later step can be seen.
+  if (view.members.some(({ sample }) => sample.isNodeEncrypted))
+    return { ...stage, goOn: { word: 'STOP', text: 'Nodes are encrypted in etcd, so cordons are not seen.' } };
+  const doubt = stage.goOn.word === 'GO' ? findDoubt(view) : undefined;
+  return doubt ? { ...stage, goOn: { word: 'STOP', text: doubt } } : stage;
+}
+
+const mendFirst = 'Fix this first.';
+
+/** Returns a reason against any GO, including the last uncordon, for which the drain gate is not asked. */
+function findDoubt({ members, quorum, alarms, commitsNothingSince }: ClusterView): string | undefined {
+  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsNothingSince !== undefined) return mendFirst;
+  const unseen = members.find((member) => isVoter(member) && member.sample.nodeProblem !== undefined);
+  return unseen && `The node of ${unseen.label} is not known, so a cordon would not be seen.`;
+}
+
+function findStage(view: ClusterView): Stage | undefined {
   const maintenance = runningMaintenance(view);
   if (maintenance === undefined) return undefined;
   const second = view.quorum.state === 'ok' ? secondCordon(view) : undefined;
@@ -43,28 +63,35 @@ const wait = (text: string): GoOn => ({ word: 'WAIT', text });
 
 function beforeReboot({ view, member, steps }: AtNode): Stage {
   const { label } = member;
-  const { podsLeft, evictedAt } = member.sample.node ?? {};
+  const { podsLeft = 0, hasAllPods, evictedAt } = member.sample.node ?? {};
   const drain = canDrainOne(view, member);
-  const reboot = (when: string) =>
-    refusal(drain) ??
-    go(drain.leader ? `Move the leader, then reboot ${label}: ${moveLeader(view)}` : `Reboot ${label} ${when}.`);
+  const detail = isOwnHost(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
+  if (steps.isUpgrade)
+    return {
+      headline: `${label} is being upgraded.`,
+      goOn: wait(`Leave the other nodes alone until ${label} is uncordoned.`),
+    };
   if (steps.drainedAt !== undefined) {
-    const detail = 'Let kubectl drain end: a pod that may not leave is not seen.';
-    return { headline: `${label} is drained.`, detail, goOn: reboot('now') };
+    const reboot = drain.leader ? `Move the leader, then reboot ${label}: ${moveLeader(view)}` : `Reboot ${label} now.`;
+    return { headline: `${label} is drained.`, detail, goOn: refusal(drain) ?? go(reboot) };
   }
-  const notYet = wait(`Do not reboot ${label} yet.`);
-  const left = `${podsLeft || 'no'} ${(podsLeft ?? 0) > 1 ? 'pods are' : 'pod is'} left`;
-  if (evictedAt !== undefined && (podsLeft !== undefined || view.at - evictedAt < quietMs)) {
-    const detail = `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
-    return { headline: `${label} is being drained${podsLeft === undefined ? '' : `: ${left}`}.`, detail, goOn: notYet };
-  }
-  if (podsLeft) return { headline: `${label} is cordoned: ${left}. Drain it.`, goOn: notYet };
-  // The evictions of a drain follow its cordon at once.
-  const mayShow = view.writes !== undefined && view.at - (steps.cordonedAt ?? 0) < quietMs;
+  const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
+  if (podsLeft === 0)
+    return {
+      headline: `${state}; pods left: not known.`,
+      detail,
+      // A countdown would suggest that the node may go when it ends.
+      goOn:
+        (drain.secondsLeft === undefined ? refusal(drain) : undefined) ??
+        wait(`Reboot ${label} only after kubectl drain has finished.`),
+    };
+  const left = `${hasAllPods ? '' : 'at least '}${podsLeft} ${podsLeft === 1 ? 'pod is' : 'pods are'} left`;
+  const eviction =
+    evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
   return {
-    headline: `${label} is cordoned; pods left: not known.`,
-    detail: 'Only kubectl drain can tell when it is drained.',
-    goOn: mayShow ? notYet : reboot('once it is drained'),
+    headline: `${state}: ${left}.`,
+    detail: detail ?? (eviction || undefined),
+    goOn: wait(evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`),
   };
 }
 
@@ -74,7 +101,7 @@ function whileDown({ view, member, steps, next }: AtNode): Stage {
   // Where the others can spare one more, `canDrain` does not wait for the minute.
   const until = view.quorum.healthy > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
   return {
-    headline: `${label} is rebooting, as planned, ${downForText(view, steps)}.`,
+    headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'}, as planned, ${downForText(view, steps)}.`,
     goOn: wait(`Leave ${next?.label ?? 'the others'} alone until ${label} ${until}.`),
   };
 }
@@ -85,22 +112,35 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
   const back = `${label} is back${away === undefined ? '' : ` after ${formatDuration(Math.round(away))}`}`;
   if (sample.node?.ready === false)
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
+  if (steps.isUpgrade)
+    return { headline: `${back}.`, goOn: wait(`Leave the other nodes alone until ${label} is uncordoned.`) };
   const headline = `${back}. Uncordon it.`;
-  if (next === undefined)
-    return { headline, goOn: go(`Uncordon ${label}${view.quorum.voters > 1 ? ': it is the last one' : ''}.`) };
-  return { headline, goOn: answerForNext(view, next) };
+  if (next !== undefined) return { headline, goOn: answerForNext(view, next) };
+  const { healthy, needed, voters } = view.quorum;
+  if (healthy < voters && healthy <= needed) return { headline, goOn: { word: 'STOP', text: mendFirst } };
+  return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? ': it is the last one' : ''}.`) };
 }
 
-function betweenNodes(view: ClusterView, { done, next }: Maintenance): Stage | undefined {
-  const headline = `${done.length} of ${view.quorum.voters} nodes ${done.length === 1 ? 'is' : 'are'} done.`;
-  return next && { headline, goOn: answerForNext(view, next) };
+function betweenNodes(view: ClusterView, { done, next, since, steps }: Maintenance): Stage | undefined {
+  if (next === undefined) return undefined;
+  // If etcdoc was started in the middle, it has not seen the nodes before.
+  const wasStartedLate = [...steps.values()].some(
+    ({ seenAt, backAt = seenAt, foundDown }) => foundDown || backAt < seenAt,
+  );
+  const isUnsure = wasStartedLate && mayBeDone(next, since);
+  const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${done.length === 1 ? 'is' : 'are'} done.`;
+  const goOn = answerForNext(view, next);
+  if (!isUnsure || goOn.word !== 'GO') return { headline, goOn };
+  return { headline, goOn: wait(`${next.label} restarted within the last hour. It may be done already.`) };
 }
 
 function answerForNext(view: ClusterView, next: MemberView): GoOn {
-  if (isAway(next)) return bringBack(next);
+  if (isUnavailable(next)) return bringBack(next);
   const drain = canDrainOne(view, next);
+  const warning = isOwnHost(view, next) ? ' This monitor runs there: watch from another node.' : '';
   return (
-    refusal(drain) ?? go(`${next.label} is next.${drain.leader ? ` Move the leader first: ${moveLeader(view)}` : ''}`)
+    refusal(drain) ??
+    go(`${next.label} is next.${warning || (drain.leader ? ` Move the leader first: ${moveLeader(view)}` : '')}`)
   );
 }
 
@@ -110,10 +150,10 @@ const bringBack = ({ label }: MemberView): GoOn => ({
 });
 
 /** Undefined where the member may go. */
-function refusal({ label, answer, passes, brief, secondsLeft }: Drain): GoOn | undefined {
+function refusal({ label, answer, isTransient, brief, secondsLeft }: Drain): GoOn | undefined {
   if (answer === 'yes' || answer === 'after') return undefined;
   if (secondsLeft !== undefined) return wait(`${label} may go in ${formatDuration(secondsLeft)}.`);
-  return { word: passes ? 'WAIT' : 'STOP', text: `Leave ${label} up: ${brief}.` };
+  return { word: isTransient ? 'WAIT' : 'STOP', text: `Leave ${label} up: ${brief}.` };
 }
 
 /** It names no successor: which is the fittest changes from sample to sample. */

@@ -1,9 +1,9 @@
 import { formatDuration } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
 import { awaySeconds, goesOn, type NodeSteps } from '../history/node-steps.ts';
 import { pauseIn } from '../history/writes-pause.ts';
-import { takeOverSeconds } from '../view/reboots.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { isVoter } from './voter-state.ts';
 
 /** The maintenance of the members' nodes, one after the other. Times are wall ms. */
 export type Maintenance = {
@@ -39,11 +39,20 @@ export function maintenanceOf(view: ClusterView): Maintenance | undefined {
   const isWhole = done.length === voters.length && ![...steps.values()].some(goesOn);
   const overAt = isWhole ? lastAt : lastAt + idleMs;
   if (steps.size === 0 || view.at > overAt + idleMs) return undefined;
-  // One that started shortly before may have been done before the first look; the leader goes last, so that it is moved once.
-  const rank = ({ startedAt = 0, role }: MemberView) =>
-    2 * Number(startedAt > since - hourMs) + Number(role === 'leader');
+  // The node that runs etcdoc goes last, and the leader before it, so that leadership moves as little as possible.
+  const rank = (member: MemberView) =>
+    4 * Number(isOwnHost(view, member)) + 2 * Number(mayBeDone(member, since)) + Number(member.role === 'leader');
   const [next] = voters.filter(({ id }) => !steps.has(id)).toSorted((a, b) => rank(a) - rank(b));
   return { since, endedAt: view.at >= overAt ? lastAt : undefined, steps, done, next };
+}
+
+/** A member that started shortly before the first known step may have been done before etcdoc was started. */
+export const mayBeDone = ({ startedAt = 0 }: MemberView, since: number): boolean => startedAt > since - hourMs;
+
+/** Whether etcdoc runs on the host of this member, and of no other. */
+export function isOwnHost({ members, writes }: ClusterView, { id }: MemberView): boolean {
+  const local = members.filter(({ sample }) => sample.host !== undefined && !sample.metrics?.relay);
+  return local.length <= 1 && (local[0]?.id ?? writes?.memberId) === id;
 }
 
 /** The same while it goes on. */
@@ -52,7 +61,8 @@ export function runningMaintenance(view: ClusterView): Maintenance | undefined {
   return maintenance?.endedAt === undefined ? maintenance : undefined;
 }
 
-const isDone = (steps: NodeSteps | undefined): boolean => steps?.backAt !== undefined && !goesOn(steps);
+const isDone = (steps: NodeSteps | undefined): boolean =>
+  steps !== undefined && (steps.backAt !== undefined || steps.isUpgrade === true) && !goesOn(steps);
 
 /** "3 nodes rebooted in 21m; writes never stopped." Undefined unless a maintenance has just ended. */
 export function endedText(view: ClusterView): string | undefined {
@@ -61,15 +71,16 @@ export function endedText(view: ClusterView): string | undefined {
   const { since, endedAt, steps } = maintenance;
   // It would read as if it were said of the time since, too.
   if (pauseIn(view.writesStates ?? [], endedAt, view.at).failedSeconds > 0) return undefined;
+  if (view.members.some(({ startedAt = 0 }) => startedAt > endedAt)) return undefined;
   const seconds = Math.round((endedAt - since) / 1000);
   const took = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
-  const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} rebooted in ${took}`;
+  const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} ${[...steps.values()].every((one) => one.isUpgrade) ? 'upgraded' : 'rebooted'} in ${took}`;
   const [only] = view.quorum.voters === 1 ? steps.values() : [];
   const away = only && awaySeconds(only);
   if (away !== undefined) return `${what}; etcd was away for ${formatDuration(Math.round(away))}.`;
   const { failedSeconds, unknownSeconds } = pauseIn(view.writesStates ?? [], since, endedAt);
   if (failedSeconds > 0) return `${what}; writes stopped for ${formatDuration(failedSeconds)}.`;
   const led = [...steps.values()].some((one) => one.led);
-  if (unknownSeconds > (led ? takeOverSeconds : 0)) return `${what}; not all of it was watched.`;
+  if (unknownSeconds > (led ? timings.failoverSeconds : 0)) return `${what}; not all of it was watched.`;
   return `${what}; writes ${led ? 'only waited for a new leader' : 'never stopped'}.`;
 }

@@ -1,9 +1,9 @@
 import { formatDuration, namesOf } from '../basics/format.ts';
 import { rememberRecent } from '../basics/get-or-create.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
+import type { Drain } from './can-drain.ts';
 import { canDrain } from './can-drain.ts';
-import type { Drain } from './drain.ts';
-import { isVoter } from './voter-state.ts';
 
 /** `canDrain` of all voters in two sentences: "cp-1 or cp-3 may go down in 13s: cp-2 is only just back. cp-1 leads: move that." */
 export const whoMayGo = (view: ClusterView): string => sentencesOf(view);
@@ -24,6 +24,8 @@ function whoMayGoIn(view: ClusterView): string {
     return `${names(waiting)} may go down in ${formatDuration(longest.secondsLeft)}: ${longest.brief}.${leads(waiting)}`;
   const may = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
   const refused = drains.find((drain) => !may.includes(drain));
+  if (may.length > 0 && view.members.some(({ sample }) => sample.isNodeEncrypted))
+    return 'Nodes are encrypted in etcd, so cordons are not seen.';
   if (refused === undefined)
     return may.length === 0 ? 'Not known who may go down.' : `Any one may go down now.${leads(may)}`;
   if (may.length > 0) return `Only ${names(may)} may go down: ${refused.brief}.${leads(may)}`;

@@ -1,5 +1,6 @@
-import { standstillSeconds } from '../history/member-state.ts';
+import { standstillSeconds } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
+import { clockOffsetMs } from '../history/process-start.ts';
 import { revisionGrowth } from '../history/rate-over-time.ts';
 import { furthestStatus } from '../sample/furthest-status.ts';
 import type { MetricsSample, StatusSample } from '../sample/sample.ts';
@@ -77,7 +78,10 @@ function ofPage(context: MetricContext, read: (page: MetricsSample) => number | 
 function evaluateSince(family: string, context: MetricContext): Evaluation {
   const time = ofPage(context, (page) => total(page.set, family));
   if (time.value === undefined) return time;
-  return time.value > 0 ? known(Math.max(0, context.moment.at / 1000 - time.value)) : unknown('no-observations');
+  const { metrics } = context.member;
+  if (time.value <= 0 || metrics === undefined) return unknown('no-observations');
+  // The timestamp comes from the member's clock.
+  return known(Math.max(0, (context.moment.at + clockOffsetMs(metrics)) / 1000 - time.value));
 }
 
 /** 0 in these fields means that this version of etcd does not fill them. */

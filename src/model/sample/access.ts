@@ -1,5 +1,5 @@
 import { hasAlarm } from './alarms.ts';
-import type { ClusterSample, MemberSample } from './sample.ts';
+import type { ClusterSample, MemberSample, SampleError } from './sample.ts';
 import { total } from './series-index.ts';
 
 /** What a member answers: full: gRPC and metrics; api-only: gRPC; metrics-only: metrics; down: neither. A refusal is an answer, too. */
@@ -24,6 +24,16 @@ export const tellsNothing = ({ status, metrics }: MemberSample): boolean =>
 
 /** Whether it answers, and refuses us all of it. */
 export const refusesAll = (member: MemberSample): boolean => refusesStatus(member) && tellsNothing(member);
+
+/** Whether the host itself gave no sign of life. It is powered off, or cut off from here. */
+export const isHostUnreachable = (error: SampleError | undefined): boolean =>
+  error?.code === 'no-route' || error?.code === 'connect-timeout';
+
+/** Whether any other member reports an active peer connection to this one. */
+export const hasConnectedPeer = (members: readonly MemberSample[], id: string): boolean =>
+  members.some(
+    (peer) => peer.id !== id && peer.metrics && total(peer.metrics.set, 'etcd_network_active_peers', { Remote: id }),
+  );
 
 /** Whether its metrics page was left out on purpose, as by `check --quick`: where it could not be read, the error says why. */
 export const metricsNotAsked = ({ metrics, metricsError }: MemberSample): boolean =>
@@ -78,6 +88,8 @@ export type Voters = {
   readonly hidden: number;
   /** Answered and sees a leader. */
   readonly healthy: number;
+  /** Voters in the member list that were not asked. They are not in `all`, but they count as hidden and towards `needed`. */
+  readonly unasked: number;
   readonly needed: number;
   /** Whether any member sees a leader, learners included. */
   readonly hasLeader: boolean;
@@ -85,13 +97,15 @@ export type Voters = {
 
 export function votersOf(sample: ClusterSample): Voters {
   const all = sample.members.filter((member) => !isLearner(member));
+  const unasked = sample.unasked?.filter(({ learner }) => !learner).length ?? 0;
   return {
     all,
+    unasked,
     answered: all.filter((member) => !tellsNothing(member)).length,
-    hidden: all.filter(isHidden).length,
+    hidden: all.filter(isHidden).length + unasked,
     healthy: all.filter((member) => seesLeader(member) === true).length,
     hasLeader: sample.members.some((member) => seesLeader(member) === true),
-    needed: Math.floor(all.length / 2) + 1,
+    needed: Math.floor((all.length + unasked) / 2) + 1,
   };
 }
 

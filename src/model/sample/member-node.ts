@@ -9,10 +9,15 @@ export type MemberNode = {
   readonly ready?: boolean | undefined;
   /** When its kubelet last renewed its lease, by the clock of the node. */
   readonly kubeletAt?: number | undefined;
-  /** Of a cordoned node: the pods that the log has shown on it, and that a drain has still to take away. Undefined where that is not known. */
+  /** The remaining fields are set only while the node is cordoned. */
+  readonly kubeletVersion?: string | undefined;
+  /** The pods that a drain still has to evict. Without `hasAllPods`, as in recordings up to 0.8, it is a lower bound. */
   readonly podsLeft?: number | undefined;
-  /** Of a cordoned node: when the log last showed that a pod was told to leave it, or was gone. */
+  readonly hasAllPods?: boolean | undefined;
+  /** When a pod was last seen to start terminating or to be gone. */
   readonly evictedAt?: number | undefined;
+  /** An upgrade job runs on the node, and will uncordon it. */
+  readonly isUpgrading?: boolean | undefined;
 };
 
 /** The names that the node of a member can have, the likelier first. RKE2 and K3s add eight hex digits to the name of the node. */

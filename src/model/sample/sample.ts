@@ -18,7 +18,7 @@ export type SampleError = {
   readonly attempts?: readonly FailedAttempt[] | undefined;
 };
 
-export type FailedAttempt = { readonly url: string; readonly code?: ErrorCode | undefined };
+type FailedAttempt = { readonly url: string; readonly code?: ErrorCode | undefined };
 
 /** ★ Distinctions within a kind. Kinds are part of recordings and /metrics and cannot be split, so new cases go here. */
 export const errorCodes = [
@@ -137,6 +137,7 @@ export type MemberSample = {
   readonly node?: MemberNode | undefined;
   /** Why no node is known, where etcd has nodes or may have them. */
   readonly nodeProblem?: string | undefined;
+  readonly isNodeEncrypted?: boolean | undefined;
   /** The next samples may still bring its node. */
   readonly nodePending?: boolean | undefined;
 };
@@ -166,15 +167,28 @@ export type OtherCluster = {
   readonly peerUrls?: readonly string[] | undefined;
 };
 
-/** Who changes the cluster now, and since when (wall ms), by the key that keeps others from it meanwhile. */
-export type Reservation = {
+/** A member of the cluster that `--no-expand` leaves out. */
+export type UnaskedMember = Pick<MemberSample, 'id' | 'name' | 'learner'>;
+
+/** The content of the key that keeps maintenance actions apart. Times are wall ms. */
+export type MaintenanceLock = {
   readonly action: string;
-  /** The name of the host. */
+  /** The host name of the holder. */
   readonly by: string;
   readonly since: number;
-  /** The member that may be taken down at any moment, when it is reserved for that. */
+  /** The member that is being drained. */
   readonly memberId?: string | undefined;
+  /** `running`: the lock ends with the run that holds it. `prepared`: the member may go down at any moment. Absent up to 0.8. */
+  readonly phase?: 'running' | 'prepared' | undefined;
+  readonly expiresAt?: number | undefined;
+  /** A process start after this time, on the member's own clock, is a restart after the yes. */
+  readonly restartAfter?: number | undefined;
+  /** The key has no lease, so etcd never removes it. */
+  readonly isPermanent?: boolean | undefined;
 };
+
+/** Why it is not known whether the lock is held. */
+export type LockProblem = 'denied' | 'unreadable';
 
 /** One poll of all members: what is recorded, replayed and held in the history. `at` is wall ms, `mono` monotonic ms. */
 export type ClusterSample = {
@@ -184,7 +198,10 @@ export type ClusterSample = {
   readonly clusterId?: string | undefined;
   readonly members: readonly MemberSample[];
   readonly endpoints: readonly EndpointSample[];
-  readonly reservation?: Reservation | undefined;
+  readonly unasked?: readonly UnaskedMember[] | undefined;
+  /** The maintenance lock. Recordings store it under this name. */
+  readonly reservation?: MaintenanceLock | undefined;
+  readonly lockProblem?: LockProblem | undefined;
   /** All endpoints that a person gave; only where one of them belongs to no member. */
   readonly given?: readonly string[] | undefined;
   /** Problems of the collector itself, such as TLS files that changed but cannot be used yet. */

@@ -1,10 +1,12 @@
 import { joinNames } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { nobodyUsesIt } from '../causes/unusual-load.ts';
+import { canDrain } from '../maintenance/can-drain.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
 import type { AnyChart, CauseId } from '../view/cause.ts';
+import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { healthy, rowFor } from './badge.ts';
 import type { Badge, BadgeRow } from './badge-row.ts';
@@ -48,17 +50,11 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
     const headline = unused ?? endedText(view) ?? calmHeadline(view);
     return { ...calm, badge: healthy, headline, effect: '', notes: notes.filter((note) => note !== unused) };
   }
-  if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage && heldBack(stage.goOn, row) };
+  if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
   const badge = { word: row.word, level: row.level };
   return { ...calm, badge, headline: stage?.headline ?? row.headline(view), effect, goOn: stage?.goOn };
 }
-
-/** The last step asks nothing of `canDrain`, and must not be green while quorum or writes are in doubt. */
-const heldBack = (goOn: GoOn, { word }: Badge): GoOn =>
-  goOn.word === 'GO' && !withQuorumAndWrites.has(word) ? { word: 'STOP', text: 'Mend this first.' } : goOn;
-
-const withQuorumAndWrites: ReadonlySet<Badge['word']> = new Set(['UNHEALTHY', 'DEGRADED', 'NOTICE'] as const);
 
 function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
   const { word, level, why } = row;
@@ -101,7 +97,8 @@ const told: ReadonlySet<CauseId> = new Set([
 ] as const);
 
 /** "All 3 members answer, any one of them may fail." */
-function calmHeadline({ members, quorum, clusterId }: ClusterView): string {
+function calmHeadline(view: ClusterView): string {
+  const { members, quorum, clusterId } = view;
   if (clusterId === undefined) return 'Nothing is wrong in what the metrics pages tell.';
   const silent = members.filter(({ access }) => access === 'down');
   if (silent.length > 0)
@@ -113,6 +110,9 @@ function calmHeadline({ members, quorum, clusterId }: ClusterView): string {
   const answer = whoAnswers(members.length);
   if (unknown.length > 0) return `${answer}; ${members.length === 1 ? 'its disk is' : `${names} are`} not known.`;
   if (quorum.voters === 1) return `${answer}. There is no other to take over.`;
+  const drains = canDrain(view).filter(({ memberId }) => members.some((one) => one.id === memberId && isVoter(one)));
+  const refusal = drains.every((drain) => drain.answer === 'no') && quorum.canLose > 0 ? drains[0] : undefined;
+  if (refusal !== undefined) return `${answer}, but none may go down now: ${refusal.brief}.`;
   return `${answer}, ${whoMayFail(quorum.canLose)}.`;
 }
 

@@ -1,16 +1,17 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
 import { runningMaintenance } from '../maintenance/progress.ts';
-import { isHidden, isLearner, seesLeader } from '../sample/access.ts';
+import { isHidden } from '../sample/access.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import type { CauseId } from '../view/cause.ts';
-import { hasNoLeader } from '../view/quorum.ts';
+import { describeUnasked, hasNoLeader, listUnaskedVoters } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import type { BadgeRow } from './badge-row.ts';
 import { judge } from './verdict.ts';
 
 const missingMembers = [
   'went-back',
+  'data-differs',
   'nodes-cordoned',
   'peer-certificate',
   'member-starting',
@@ -115,12 +116,15 @@ export const badges: readonly BadgeRow[] = [
     word: 'AT RISK',
     level: 'critical',
     // A moment later it is known whether the quorum is lost, or that a leader is there which only others reach.
-    holds: ({ clusterId, members, quorum: { healthy: well, needed } }) =>
-      clusterId !== undefined && members.length > 0 && well < needed && !members.some(({ sample }) => isHidden(sample)),
-    explainedBy: ['certificate', 'partition', 'busy-host'],
+    holds: ({ clusterId, members, quorum: { healthy: well, unknown = 0, needed } }) =>
+      clusterId !== undefined &&
+      members.length > 0 &&
+      well + unknown < needed &&
+      !members.some(({ sample }) => isHidden(sample)),
+    explainedBy: ['certificate', 'partition', 'busy-host', 'data-differs'],
     tellsItself: true,
     headline: ({ quorum: { healthy: well, voters, needed } }) =>
-      `Only ${well} of ${voters} voters ${well === 1 ? 'answers and sees' : 'answer and see'} a leader, ${needed} are needed.`,
+      `Only ${well} of ${voters} voters ${well === 1 ? 'is' : 'are'} healthy, ${needed} are needed.`,
     works: 'Whether writes work is not known from here.',
   },
   {
@@ -139,7 +143,7 @@ export const badges: readonly BadgeRow[] = [
     // A cluster of one voter can never lose one.
     holds: (view) => {
       const { healthy: well, unknown = 0, voters, needed } = view.quorum;
-      return well + unknown <= needed + upForAMoment(view) && well + unknown >= needed && needed < voters;
+      return well + unknown <= needed && well + unknown >= needed && needed < voters;
     },
     explainedBy: missingMembers,
     headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are well.`,
@@ -159,7 +163,7 @@ export const badges: readonly BadgeRow[] = [
     // Red is for what clients feel.
     level: 'warning',
     holds: (view) => judge(view).verdict === 'unhealthy',
-    explainedBy: ['went-back'],
+    explainedBy: ['went-back', 'data-differs'],
     headline: () => 'Something is not as it should be.',
     works: 'Reads and writes work.',
   },
@@ -170,6 +174,15 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: [],
     headline: () => 'Something is not as it should be.',
     works: 'Reads and writes work.',
+  },
+  {
+    word: 'UNKNOWN',
+    level: 'unknown',
+    holds: (view) => listUnaskedVoters(view).length > 0,
+    explainedBy: [],
+    tellsItself: true,
+    headline: (view) => `${describeUnasked(view)}.`,
+    works: 'It is not known how many failures the cluster tolerates.',
   },
   {
     word: 'UNKNOWN',
@@ -204,15 +217,6 @@ function isWellButForReboot(view: ClusterView): boolean {
   const { healthy: well, voters } = view.quorum;
   return well + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
 }
-
-/** How many voters answer now and keep restarting: nobody can count on them. */
-const upForAMoment = ({ members, causes }: ClusterView): number =>
-  members.filter(
-    ({ id, sample }) =>
-      !isLearner(sample) &&
-      seesLeader(sample) &&
-      causes.some(({ cause, subject }) => cause === 'member-down' && subject === id),
-  ).length;
 
 function alarmed(type: Alarm['type']) {
   return ({ alarms }: ClusterView): boolean => alarms.some((alarm) => alarm.type === type);

@@ -1,5 +1,7 @@
 import { type Level, type Severity, worseSeverity } from '../basics/severity.ts';
 import { hidesAlarms, isHidden, seesLeader } from '../sample/access.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { listUnaskedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** The state of the cluster in one word; `unknown` when no member could be measured. */
@@ -25,31 +27,32 @@ export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/** Whether a voter sees no leader while others do, but not yet long enough to tell a partition from an election. */
-export const isTooSoon = ({ members, leader, findings, causes }: ClusterView): boolean =>
-  leader.id !== undefined &&
+/** Whether the next samples will tell a partition from an election, or diverged data from a race. */
+export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
   members.some(
-    ({ id, role, sample }) =>
-      role !== 'learner' &&
-      seesLeader(sample) === false &&
-      !findings.some(({ check, subject }) => check === 'no-leader' && subject === id) &&
-      !causes.some(({ cause, subject }) => cause === 'partition' && subject === id),
+    (member) =>
+      member.mayHaveDiverged ||
+      (leader.id !== undefined &&
+        member.role !== 'learner' &&
+        hasIssue(member, 'no-leader') &&
+        !hasIssue(member, 'cut-off')),
   );
 
 /** A refusal, and a metrics page without numbers, are answers that tell nothing. */
 const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== undefined;
 
 /** Whether enough voters could be asked, or the missing ones failed by themselves and not because of our own system. */
-const couldAskEnough = ({ quorum, members }: ClusterView): boolean =>
-  (quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
-  !members.some(({ sample }) => isHidden(sample));
+const couldAskEnough = ({ quorum, members, unasked }: ClusterView): boolean =>
+  listUnaskedVoters({ unasked }).length === 0 &&
+  ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
+    !members.some(({ sample }) => isHidden(sample)));
 
 /** With an alarm on, a cluster with a leader and fast disks refuses every write. */
 const tellsAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));
 
-/** Causes count too: a cause can be worse than each of its findings. So do alarms, which other rule sets have no rule for: writes are refused. */
-const worstSeverity = ({ findings, causes, alarms }: ClusterView): Severity =>
-  alarms.length > 0
+/** Causes count too: a cause can be worse than each of its findings. So do alarms and diverged data, for which other rule sets have no rule. */
+const worstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
+  alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
     : [...findings, ...causes].map(({ severity }) => severity).reduce(worseSeverity, 'info');
 

@@ -1,8 +1,8 @@
 import type { Reading } from '../basics/reading.ts';
 import { isBeyondBound } from '../basics/severity.ts';
-import { hasStoredEntry, secondsSinceRestart } from '../history/member-state.ts';
+import { hasStoredEntry, secondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { startedAt } from '../history/process-start.ts';
+import { localStartTime } from '../history/process-start.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { type MetricContext, metricContextAt } from '../metrics/evaluation.ts';
 import { metricOf, type OwnMetrics, ownMetricIds, type Readings } from '../metrics/own-metrics.ts';
@@ -17,14 +17,17 @@ import { total } from '../sample/series-index.ts';
 import { clusterVersionOf, versionOf, versionsOf } from '../sample/versions.ts';
 import { alarmsOf } from './alarms.ts';
 import { controlPlaneOf } from './control-plane.ts';
+import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
 import { healthOf } from './health.ts';
+import { isLeaderUnstable } from './leader-stability.ts';
 import { leadershipOf } from './leadership.ts';
 import { sortMembers } from './member-order.ts';
+import type { MemberState } from './member-state.ts';
 import { endedOutage } from './outage.ts';
 import { quorumOf } from './quorum.ts';
 import { waitedForElection } from './reboots.ts';
 import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
-import { whyStarting } from './starting.ts';
+import { sumTotals } from './totals.ts';
 import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
 import { writesOver, writesSeconds } from './writes.ts';
 
@@ -37,8 +40,12 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
   const alarms = alarmsOf(sample);
   const leader = leadershipOf(moment);
   const contexts = sample.members.map((member) => metricContextAt(moment, member, windowSeconds));
+  const rtt = Object.fromEntries(
+    contexts.filter(({ member }) => answered(member)).map((context) => [context.member.id, rttFrom(context, levelsOf)]),
+  );
+  const all = contexts.map((context) => collectEvidence(context, alarms, levelsOf, ownMetrics));
   const members = sortMembers(
-    contexts.map((context) => memberViewOf(context, readingsOf(context, levelsOf, ownMetrics), alarms, leader.id)),
+    all.map((evidence) => memberViewOf(evidence, deriveMemberState(evidence, { moment, all, leader, rtt }), leader.id)),
   );
   return {
     at: sample.at,
@@ -50,6 +57,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     freshness: freshnessOf(moment),
     quorum: quorumOf(moment, members),
     leader,
+    isLeaderUnstable: isLeaderUnstable(moment),
     commitsNothingSince: moment.changes('commitsNothing').at(-1)?.value,
     term: termOf(sample),
     revision: revisionOf(sample),
@@ -58,22 +66,20 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     versions: versionsOf(sample),
     clusterVersion: clusterVersionOf(sample),
     storageVersion: sample.members.find(({ status }) => status?.storageVersion)?.status?.storageVersion,
-    totals: totalsOf(members),
+    totals: sumTotals(members),
     alarms,
     members,
     endpoints: sample.endpoints,
-    reservation: sample.reservation,
+    unasked: sample.unasked,
+    lock: sample.reservation,
+    lockProblem: sample.lockProblem,
     given: sample.given,
     writes: writesOver(moment, writesSeconds(windowSeconds)),
     controlPlane: sample.controlPlane && controlPlaneOf(sample.controlPlane),
     nodeSteps: moment.changes('nodeSteps').at(-1)?.value,
     writesStates: [...moment.changes('writes')],
     notices: sample.notices,
-    rtt: Object.fromEntries(
-      contexts
-        .filter(({ member }) => accessOf(member) !== 'down')
-        .map((context) => [context.member.id, rttFrom(context, levelsOf)]),
-    ),
+    rtt,
     silentPairs: silentPairs(moment),
   };
 }
@@ -106,70 +112,36 @@ function rttFrom(context: MetricContext, levelsOf: LevelsOf): Readonly<Record<st
   return row;
 }
 
-/** Each member counts its own part of these, so the number of the cluster is the sum. */
-const summed: readonly MetricId[] = [
-  'rangesPerSecond',
-  'txnsPerSecond',
-  'watchers',
-  'slowWatchers',
-  'slowApplyPerSecond',
-  'slowReadIndexPerSecond',
-  'proposalsPending',
-  'proposalsFailedPerSecond',
-  'heartbeatFailuresPerSecond',
-  'clientSentBytesPerSecond',
-  'clientReceivedBytesPerSecond',
-  'peerSentBytesPerSecond',
-  'peerReceivedBytesPerSecond',
-];
+type MemberEvidence = StateEvidence & { readonly context: MetricContext; readonly readings: Readings };
 
-/** Every member applies the same log and so counts all of these: the number of the cluster is the highest one. */
-const replicated: readonly MetricId[] = [
-  'putsPerSecond',
-  'deletesPerSecond',
-  'proposalsCommittedPerSecond',
-  'proposalsAppliedPerSecond',
-  'keys',
-];
-
-/** Numbers of the whole cluster. One that a member with metrics does not have is left out, because it would be too low. */
-function totalsOf(members: readonly MemberView[]): Readonly<Partial<Record<MetricId, number>>> {
-  const full = members.filter(({ access }) => access === 'full' || access === 'metrics-only');
-  const totals: Partial<Record<MetricId, number>> = {};
-  const add = (metrics: readonly MetricId[], of: (values: readonly number[]) => number) => {
-    for (const metric of metrics) {
-      const values = full.flatMap(({ readings }) => readings[metric].value ?? []);
-      if (full.length > 0 && values.length === full.length) totals[metric] = of(values);
-    }
+function collectEvidence(
+  context: MetricContext,
+  alarms: readonly Alarm[],
+  levelsOf: LevelsOf,
+  ownMetrics?: OwnMetrics,
+): MemberEvidence {
+  const { member } = context;
+  const readings = readingsOf(context, levelsOf, ownMetrics);
+  const read = (metric: MetricId): Reading => {
+    const { recipe, levels } = registry[metric];
+    return levelsOf(metric) === levels ? readings[metric] : readMetric(recipe, context, levels);
   };
-  // A member without metrics serves clients too, so the sum of the others would be too low.
-  if (!members.some(({ access }) => access === 'api-only'))
-    add(summed, (values) => values.reduce((sum, value) => sum + value, 0));
-  add(replicated, (values) => Math.max(...values));
-  // Status tells it too, of members without metrics.
-  const writes = members.flatMap(({ readings }) => readings.writesPerSecond.value ?? []);
-  if (writes.length > 0) totals.writesPerSecond = Math.max(...writes);
-  return totals;
+  return { context, member, readings, read, alarms: alarms.filter(({ memberId }) => memberId === member.id) };
 }
 
 /** All that is shown of one member. */
-function memberViewOf(
-  context: MetricContext,
-  read: Readings,
-  alarms: readonly Alarm[],
-  leaderId: string | undefined,
-): MemberView {
+function memberViewOf(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
+  const { context, alarms } = evidence;
   const { member, moment } = context;
-  const own = alarms.filter(({ memberId }) => memberId === member.id);
-  const readings = withoutOldWrites(read);
+  const readings = withoutOldWrites(evidence.readings);
   const nodeSteps = moment.changes('nodeSteps').at(-1)?.value;
   const elections = { at: moment.at, intervalSeconds: moment.sample.intervalSeconds, nodeSteps };
   const health = healthOf({
     member,
     readings,
-    alarms: own,
+    alarms,
     secondsSinceRestart: secondsSinceRestart(moment, member.id),
-    starting: whyStarting(moment, member),
+    state,
     apiAnswers: moment.sample.clusterId !== undefined,
     isPast: (check) => endedOutage(moment, check, member.id) !== undefined || waitedForElection(elections, check),
   });
@@ -177,16 +149,19 @@ function memberViewOf(
     id: member.id,
     label: labelAmong(moment.sample.members, member),
     role: roleOf(member, leaderId),
+    state,
     ...health,
     access: accessOf(member),
     version: versionOf(member),
     ageSeconds: ageSeconds(context),
     seenSeconds: seenSeconds(context),
-    startedAt: member.metrics && startedAt(member.metrics.set),
+    startedAt: localStartTime(member.metrics),
+    restartedAt: moment.memberChanges(member.id, 'restartedAt').at(-1)?.value,
+    mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     untested: !hasStoredEntry(moment, member.id),
     relayAgeSeconds: relayAgeSeconds(context),
     readings,
-    alarms: own,
+    alarms,
     sample: member,
   };
 }

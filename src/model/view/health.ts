@@ -1,23 +1,15 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { unknownReasons } from '../basics/reading.ts';
 import { isBeyondBound, type Level } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
 import { type AnyMetricId, isInRegistry, type Readings, readingOf } from '../metrics/own-metrics.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
-import {
-  accessOf,
-  isLearner,
-  lacksAddress,
-  metricsNotAsked,
-  notAsked,
-  refusesAll,
-  refusesStatus,
-  seesLeader,
-  tellsNothing,
-  unstarted,
-} from '../sample/access.ts';
+import { accessOf, metricsNotAsked, refusesStatus, tellsNothing } from '../sample/access.ts';
 import { refusalOf } from '../sample/refusal.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { isOn } from './alarms.ts';
+import { currentState, hasIssue, type MemberState, type StartPhase } from './member-state.ts';
+import { neverSawLeader, waitsForPeers } from './starting.ts';
 import type { Alarm, HealthWord, MemberView } from './view.ts';
 
 /** What a member's health is judged by. */
@@ -27,16 +19,12 @@ type HealthFacts = {
   /** The member's own alarms. */
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
-  /** See `whyStarting`. */
-  readonly starting?: string | undefined;
+  readonly state: MemberState;
   /** Whether the findings of a check may come from an outage that has ended, which says nothing of the present. */
   readonly isPast: (check: CheckId) => boolean;
   /** Whether any endpoint answers the API. When none does, that is a finding about the cluster, not about each member. */
   readonly apiAnswers: boolean;
 };
-
-/** For how long a restart is shown. */
-export const recentRestartSeconds = 300;
 
 /** One state of a member: the word of the HEALTH column, how bad it is, and a sentence on what is wrong and what would mend it. */
 type State = {
@@ -52,53 +40,32 @@ const states: readonly State[] = [
   {
     word: 'UNSTARTED',
     level: 'warning',
-    holds: ({ member }) => unstarted(member),
+    holds: isIn('never-started'),
     text: () =>
       'was added but has never started: start etcd with this peer URL, or remove it if nobody wants it any more',
   },
   {
     word: 'DEFRAG',
     level: 'warning',
-    holds: ({ readings }) => (readings.defragInFlight.value ?? 0) > 0,
+    holds: (facts) => hasIssue(facts, 'defragmenting'),
     text: () => 'is being defragmented: its clients wait until that is done',
   },
-  {
-    word: 'UNKNOWN',
-    level: 'unknown',
-    holds: ({ member }) => accessOf(member) === 'down' && notAsked(member),
-    text: ({ statusError }) => `not asked: ${textOf(statusError)}`,
-  },
-  { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesAll(member) },
-  {
-    word: 'UNKNOWN',
-    level: 'unknown',
-    holds: ({ member }) => lacksAddress(member),
-    text: ({ statusError }) => `no known address leads to it from here: ${textOf(statusError)}`,
-  },
-  {
-    word: 'STARTING',
-    level: 'critical',
-    holds: ({ starting }) => starting !== undefined,
-    text: (_, { starting }) => starting,
-  },
-  {
-    word: 'HUNG',
-    level: 'critical',
-    holds: ({ member }) => !member.status && member.statusError?.kind === 'timeout',
-    text: (member) => `no answer: ${whyHung(member)}`,
-  },
-  {
-    word: 'DOWN',
-    level: 'critical',
-    holds: ({ member }) => accessOf(member) === 'down',
-    text: ({ statusError }) => `cannot be reached: ${textOf(statusError)}`,
-  },
+  { word: 'UNKNOWN', level: 'unknown', holds: isIn('unknown'), text: describeAbsence },
+  { word: 'STARTING', level: 'critical', holds: isIn('starting'), text: describeAbsence },
+  { word: 'HUNG', level: 'critical', holds: isIn('hung'), text: describeAbsence },
+  { word: 'DOWN', level: 'critical', holds: isIn('down', 'stopping'), text: describeAbsence },
   {
     word: 'CORRUPT',
     level: 'critical',
-    holds: (member) => isOn(member, 'CORRUPT'),
+    holds: (facts) => hasIssue(facts, 'corrupt'),
     text: () =>
       'alarm CORRUPT: members disagree on data; compare all of them before one is replaced (etcdoc diagnose hashkv)',
+  },
+  {
+    word: 'DIVERGED',
+    level: 'critical',
+    holds: (facts) => hasIssue(facts, 'diverged'),
+    text: () => 'its revision differs from the other members at the same log index (etcdoc diagnose hashkv)',
   },
   {
     word: 'NOSPACE',
@@ -109,14 +76,13 @@ const states: readonly State[] = [
   {
     word: 'NOLEADER',
     level: 'critical',
-    holds: ({ member }) => seesLeader(member) === false,
+    holds: (facts) => hasIssue(facts, 'no-leader'),
     text: () => 'sees no leader: no writes and no linearizable reads here',
   },
   {
     word: 'STALLED',
     level: 'critical',
-    // A learner has no vote; a check of its own tells when it stands still.
-    holds: (facts) => !isLearner(facts.member) && levelOf(facts, 'standstillSeconds') === 'critical',
+    holds: (facts) => hasIssue(facts, 'stalled'),
     text: () => 'its log stands still while the others go on: it counts for no quorum',
   },
   { word: 'SLOW', level: 'warning', holds: isAnyBeyondBound('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
@@ -124,8 +90,7 @@ const states: readonly State[] = [
   {
     word: 'WARN',
     level: 'warning',
-    holds: ({ member, apiAnswers }) =>
-      apiAnswers && accessOf(member) === 'metrics-only' && member.statusError !== undefined && !refusesStatus(member),
+    holds: (facts) => facts.apiAnswers && hasIssue(facts, 'api-unreachable'),
   },
   { word: 'WARN', level: 'warning', holds: (facts) => levelsOf(facts).some(isBeyondBound) },
   { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesStatus(member) },
@@ -133,7 +98,7 @@ const states: readonly State[] = [
   {
     word: 'RESTARTED',
     level: 'ok',
-    holds: ({ secondsSinceRestart }) => secondsSinceRestart <= recentRestartSeconds,
+    holds: ({ secondsSinceRestart }) => secondsSinceRestart <= timings.recentRestartSeconds,
   },
 ];
 
@@ -145,6 +110,32 @@ export function healthOf(facts: HealthFacts): Pick<MemberView, 'health' | 'level
   if (!state) return { health: 'ok', level: 'ok', trouble };
   const critical = levelsOf(facts).includes('critical');
   return { health: state.word, level: critical ? 'critical' : state.level, trouble };
+}
+
+function isIn(...kinds: readonly MemberState['kind'][]) {
+  return (facts: HealthFacts) => kinds.includes(currentState(facts).kind);
+}
+
+function describeAbsence(member: MemberSample, facts: HealthFacts): string | undefined {
+  const state = currentState(facts);
+  const error = textOf(member.statusError);
+  if (state.kind === 'starting') return describeStart(member, state.phase);
+  if (state.kind === 'stopping')
+    return 'is shutting down: its client port is closed, and its process has not exited yet';
+  if (state.kind === 'hung') return `no answer: ${whyHung(member)}`;
+  if (state.kind !== 'unknown') return `cannot be reached: ${error}`;
+  if (state.reason === 'local-error') return `not asked: ${error}`;
+  return state.reason === 'no-address' ? `no known address leads to it from here: ${error}` : undefined;
+}
+
+function describeStart(member: MemberSample, phase: StartPhase): string {
+  if (phase === 'joining') return 'was just added and is copying the database';
+  if (phase === 'loading') return 'is starting and does not serve clients yet';
+  const sign =
+    !waitsForPeers(member.peerPort) && neverSawLeader(member)
+      ? 'its metrics answer, and it has seen no leader yet'
+      : 'its peer port answers, its client port not yet';
+  return `has started and waits for its peers: ${sign}`;
 }
 
 function isAnyBeyondBound(...metrics: readonly MetricId[]) {
@@ -160,15 +151,11 @@ function levelOf(facts: HealthFacts, metric: AnyMetricId): Level {
   return check !== undefined && facts.isPast(check) ? 'ok' : level;
 }
 
-/** Whether a voter takes no entry any more while the others do: it has a vote, and nothing is stored there. */
-export const standsStill = ({ role, readings }: Pick<MemberView, 'role' | 'readings'>): boolean =>
-  role !== 'learner' && isBeyondBound(readings.standstillSeconds.level);
-
 /** What it may mean that a member does not answer in time. The error comes last, because a narrow screen cuts the end. */
 export function whyHung(member: MemberSample): string {
   const meaning = member.metrics
     ? 'its metrics answer, so overloaded or waiting for its disk'
-    : 'frozen or cut off, or without CPU time, or waiting for its disk';
+    : 'its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk';
   return `${meaning} (${textOf(member.statusError)})`;
 }
 

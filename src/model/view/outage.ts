@@ -1,5 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { standstillSeconds } from '../history/member-state.ts';
+import { standstillSeconds } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { seesLeader, votersOf } from '../sample/access.ts';
 import { alarmsIn, hasAlarm } from '../sample/alarms.ts';

@@ -1,8 +1,9 @@
+import { joinNames } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import type { Moment } from '../history/moment.ts';
-import { anySeesLeader, isHidden, isLearner, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
-import type { MemberSample } from '../sample/sample.ts';
-import { standsStill } from './health.ts';
+import { anySeesLeader, isHidden, isLearner, labelOf, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
+import type { MemberSample, UnaskedMember } from '../sample/sample.ts';
+import { hasIssue, isUnavailable } from './member-state.ts';
 import { termOf } from './revision.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
@@ -12,12 +13,11 @@ import type { ClusterView, MemberView, Quorum } from './view.ts';
  * Without the member list the number of voters is not known: a member without a leader may be cut off from a quorum that is well.
  */
 export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum {
-  const { all, answered, hidden, healthy: seeing, needed, hasLeader } = votersOf(moment.sample);
-  const stalled = members.filter((one) => seesLeader(one.sample) === true && standsStill(one)).length;
+  const { all, unasked, answered, hidden, healthy: seeing, needed, hasLeader } = votersOf(moment.sample);
   // Where a quorum sees the leader, one that does not may as well be cut off.
   const electing = hasLeader && seeing < needed ? all.filter((one) => isElecting(moment, one)).length : 0;
-  const healthy = seeing - stalled + electing;
-  const unknown = all.filter(lacksAddress).length;
+  const healthy = members.filter(countsTowardsQuorum).length + electing;
+  const unknown = all.filter(lacksAddress).length + unasked;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
   const settled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= timings.failoverSeconds);
   const state = (): Quorum['state'] => {
@@ -28,8 +28,18 @@ export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum
     return answered < needed || settled ? 'lost' : 'unknown';
   };
   const canLose = Math.max(0, healthy - needed);
-  return { state: state(), voters: all.length, healthy, ...(unknown > 0 && { unknown }), needed, canLose };
+  return { state: state(), voters: all.length + unasked, healthy, ...(unknown > 0 && { unknown }), needed, canLose };
 }
+
+const countsTowardsQuorum = (member: MemberView): boolean =>
+  isVoter(member) &&
+  (member.state.kind === 'up' || member.state.kind === 'degraded') &&
+  seesLeader(member.sample) === true &&
+  !hasIssue(member, 'stalled') &&
+  !hasIssue(member, 'diverged');
+
+/** A member that was added as a voter counts towards the quorum even if it has never started. */
+export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);
 
 /** Members are asked a moment apart: when the leader is moved, one may answer in the few milliseconds between the old leader and the new one. */
 function isElecting({ before, sample }: Moment, member: MemberSample): boolean {
@@ -50,17 +60,22 @@ export const isQuorumHidden = ({ members }: Pick<ClusterView, 'members'>): boole
 export const hasNoLeader = ({ quorum, members }: Pick<ClusterView, 'quorum' | 'members'>): boolean =>
   quorum.state === 'lost' || anySeesLeader(members) === false;
 
-/** Whether a member can be neither asked nor treated. One that is busy or sees no leader is there. */
-export const isAway = ({ access, role, health }: MemberView): boolean =>
-  access === 'down' || role === 'unstarted' || health === 'HUNG' || health === 'STARTING';
-
 export const awayVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
-  members.filter((member) => !isLearner(member.sample) && isAway(member));
+  members.filter((member) => isVoter(member) && isUnavailable(member));
 
 /** How many voters may still fail while those that are away stay away; below 0 there is no quorum. */
 export const mayStillFail = ({ members, quorum }: Pick<ClusterView, 'members' | 'quorum'>): number =>
-  members.filter((member) => !isLearner(member.sample) && !isAway(member)).length - quorum.needed;
+  members.filter((member) => isVoter(member) && !isUnavailable(member)).length - quorum.needed;
 
-/** The other voters that answer. */
+/** The other voters that are available. */
 export const otherVoters = (members: readonly MemberView[], member: MemberView): readonly MemberView[] =>
-  members.filter(({ id, role, access }) => id !== member.id && role !== 'learner' && access !== 'down');
+  members.filter((other) => other.id !== member.id && isVoter(other) && !isUnavailable(other));
+
+export const listUnaskedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>): readonly UnaskedMember[] =>
+  unasked.filter(({ learner }) => !learner);
+
+/** "m4 and m5 were not asked (--no-expand)" */
+export function describeUnasked(view: Pick<ClusterView, 'unasked'>): string {
+  const names = listUnaskedVoters(view).map(labelOf);
+  return `${joinNames(names)} ${names.length === 1 ? 'was' : 'were'} not asked (--no-expand)`;
+}

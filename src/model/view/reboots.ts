@@ -1,5 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
 import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
 import { isLearner, labelById } from '../sample/access.ts';
 import type { ClusterView, MemberView } from './view.ts';
@@ -47,9 +48,6 @@ export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId:
 
 type Elections = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
 
-/** In this time another member leads when a leader has ended. */
-export const takeOverSeconds = 10;
-
 /** Checks that count the requests which waited meanwhile, and for how long they do. */
 const ofRequests: readonly CheckId[] = [
   'slow-apply',
@@ -63,7 +61,7 @@ const windowSeconds = 60;
 /** Whether what a check finds may come from the planned reboot of a leader. */
 export function waitedForElection({ at, intervalSeconds, nodeSteps = [] }: Elections, check: CheckId): boolean {
   // The requests are counted with the sample after the election.
-  const mostMs = (takeOverSeconds + intervalSeconds + windowSeconds) * 1000;
+  const mostMs = (timings.failoverSeconds + intervalSeconds + windowSeconds) * 1000;
   return ofRequests.includes(check) && nodeSteps.some(({ led, downAt = 0 }) => led && Math.abs(at - downAt) <= mostMs);
 }
 
@@ -74,6 +72,6 @@ export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Election
   // A leader that falls silent is missed only by the next sample.
   return nodeSteps.some(
     ({ led, downAt = 0 }) =>
-      led && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + takeOverSeconds * 1000,
+      led && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + timings.failoverSeconds * 1000,
   );
 }

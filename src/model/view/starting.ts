@@ -1,20 +1,16 @@
-import { isJoining } from '../history/member-state.ts';
+import { isJoining } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { type PeerPortSample, servesPeersOnly } from '../sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 
-/** Why a member that gives no answer is taken for one that has started and waits for its peers; undefined for any other. */
-export function whyStarting(moment: Moment, member: MemberSample): string | undefined {
-  if (!isSilent(moment.sample, member) || isJoining(moment, member.id)) return undefined;
-  // Who is connected to all does not wait for them: it reads its log, or has no file descriptor left for a client.
-  if (isConnected(moment.sample, member)) return undefined;
-  if (waitsForPeers(member.peerPort) || isBesideWaiting(moment.sample))
-    return `${waits}: its peer port answers, its client port not yet`;
-  return neverSawLeader(member) ? `${waits}: its metrics answer, and it has seen no leader yet` : undefined;
+/** Whether a member that does not respond has started and is waiting for its peers. */
+export function isWaitingForPeers(moment: Moment, member: MemberSample): boolean {
+  if (!isSilent(moment.sample, member) || isJoining(moment, member.id)) return false;
+  // A member that is connected to all peers is replaying its WAL, or has run out of file descriptors.
+  if (isConnected(moment.sample, member)) return false;
+  return waitsForPeers(member.peerPort) || isBesideWaiting(moment.sample) || neverSawLeader(member);
 }
-
-const waits = 'has started and waits for its peers';
 
 /** Whether a peer port is that of a member that serves no client yet, and has peers to wait for. */
 export const waitsForPeers = (port: PeerPortSample | undefined): boolean =>
@@ -37,7 +33,7 @@ function isConnected({ members }: ClusterSample, { id }: MemberSample): boolean 
 }
 
 /** A member counts the first leader after its start as a change. */
-const neverSawLeader = ({ metrics }: MemberSample): boolean =>
+export const neverSawLeader = ({ metrics }: MemberSample): boolean =>
   metrics !== undefined &&
   total(metrics.set, 'etcd_server_has_leader') === 0 &&
   total(metrics.set, 'etcd_server_leader_changes_seen_total') === 0;

@@ -1,4 +1,4 @@
-import { lastRestart } from '../history/member-state.ts';
+import { lastRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { compareVersions, minorsApart } from '../sample/versions.ts';
 import type { ClusterView } from './view.ts';

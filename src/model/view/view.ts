@@ -10,11 +10,12 @@ import type { SilentPair } from '../metrics/silent-links.ts';
 import type { ChangedBounds, Waits } from '../metrics/thresholds.ts';
 import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
-import type { EndpointSample, MemberSample, Reservation } from '../sample/sample.ts';
+import type { EndpointSample, LockProblem, MaintenanceLock, MemberSample, UnaskedMember } from '../sample/sample.ts';
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
 import type { Happening } from './happening.ts';
+import type { MemberState } from './member-state.ts';
 import type { WritesView } from './writes-view.ts';
 
 /** All that the screen, the reports and /metrics show of one moment. It is derived from raw samples and never stored. */
@@ -36,6 +37,8 @@ export type ClusterView = {
   readonly freshness: Freshness;
   readonly quorum: Quorum;
   readonly leader: Leadership;
+  /** Whether the leader keeps changing, by the default limit. */
+  readonly isLeaderUnstable?: boolean | undefined;
   /** Since when the leader has proposals in hand and commits nothing, wall ms; undefined while it commits. */
   readonly commitsNothingSince?: number | undefined;
   readonly term?: bigint | undefined;
@@ -52,8 +55,10 @@ export type ClusterView = {
   readonly alarms: readonly Alarm[];
   readonly members: readonly MemberView[];
   readonly endpoints: readonly EndpointSample[];
-  /** See `ClusterSample`. */
-  readonly reservation?: Reservation | undefined;
+  /** Members of the cluster that `--no-expand` leaves out of `members`. */
+  readonly unasked?: readonly UnaskedMember[] | undefined;
+  readonly lock?: MaintenanceLock | undefined;
+  readonly lockProblem?: LockProblem | undefined;
   /** See `ClusterSample`. */
   readonly given?: readonly string[] | undefined;
   /** Who writes; undefined where no log of a member can be read. */
@@ -92,9 +97,9 @@ export type Freshness = { readonly state: 'complete' | 'partial' | 'stale'; read
 export type Quorum = {
   readonly state: 'ok' | 'lost' | 'unknown';
   readonly voters: number;
-  /** Voters that answered this poll, see a leader and whose log does not stand still. */
+  /** Voters that are available, see a leader, store entries and hold the same data as the others. */
   readonly healthy: number;
-  /** Voters to which no known address leads: they are neither healthy nor lost. */
+  /** Voters that were not asked or have no known address. They count as neither healthy nor lost. */
   readonly unknown?: number | undefined;
   readonly needed: number;
   /** How many more voters may fail before the quorum is lost. */
@@ -132,6 +137,7 @@ export type HealthWord =
   | 'DOWN'
   | 'HUNG'
   | 'STARTING'
+  | 'DIVERGED'
   | 'UNSTARTED'
   | 'CORRUPT'
   | 'NOSPACE'
@@ -151,6 +157,8 @@ export type MemberView = {
   /** The member's name, or the first 8 digits of its id until it has one. */
   readonly label: string;
   readonly role: Role;
+  readonly state: MemberState;
+  /** The state in one word. Unlike `state`, it reflects the configured thresholds. */
   readonly health: HealthWord;
   readonly level: Level;
   readonly access: Access;
@@ -161,9 +169,14 @@ export type MemberView = {
   readonly ageSeconds?: number | undefined;
   /** For how many seconds it has answered without a pause over one connection; undefined when it does not answer. */
   readonly seenSeconds?: number | undefined;
+  /** When its process started, in wall ms on our clock. */
   readonly startedAt?: number | undefined;
-  /** Whether its log took no entry in the last minute, as far as it was watched: then it is not known whether it would take one. */
+  /** When its last restart was noticed, in wall ms. Without metrics this includes a restart that is only likely. */
+  readonly restartedAt?: number | undefined;
+  /** It was not seen to store an entry recently, so it is not known whether its disk works. */
   readonly untested?: boolean | undefined;
+  /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
+  readonly mayHaveDiverged?: boolean | undefined;
   /** Seconds since another daemon read the metrics that it passed on; undefined when they were read directly. */
   readonly relayAgeSeconds?: number | undefined;
   readonly readings: Readings;

@@ -6,8 +6,8 @@ import { counted, totalOf } from './words.ts';
 
 /** The whole period in one sentence. */
 export function answerOf(period: Period): string {
-  const { from, to, gaps } = period;
-  const missing = gaps.seconds > 0 ? `, of which ${formatDuration(gaps.seconds)} were not recorded` : '';
+  const { seconds, missingSeconds } = period;
+  const missing = missingSeconds > 0 ? `, of which ${formatDuration(missingSeconds)} were not recorded` : '';
   const parts = [
     membersPart(period),
     writesPart(period),
@@ -15,7 +15,7 @@ export function answerOf(period: Period): string {
     ...troublePart(period),
     dataPart(period),
   ];
-  return `In ${formatDuration((to - from) / 1000)}${missing}, ${parts.join('; ')}.`;
+  return `In ${formatDuration(seconds)}${missing}, ${parts.join('; ')}.`;
 }
 
 /** How bad the period was at its worst. What is not known is not well. */

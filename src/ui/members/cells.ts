@@ -92,6 +92,7 @@ function databaseBar({ readings }: MemberView, look: Look): readonly Span[] {
 /** The word behind the name: only what is special has one. */
 export function roleSpan({ role, health }: MemberView, columns: number): Span {
   if (health === 'NOLEADER') return cutSpan('no leader', columns, 'critical');
+  if (health === 'DIVERGED') return cutSpan('diverged', columns, 'critical');
   if (health === 'STALLED') return cutSpan('stalled', columns, 'critical');
   return cutSpan(roles[role], columns, role === 'leader' ? 'accent' : 'dim');
 }

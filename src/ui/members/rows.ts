@@ -1,8 +1,9 @@
 import { formatDuration } from '../../model/basics/format.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { type Maintenance, runningMaintenance } from '../../model/maintenance/progress.ts';
-import { lacksAddress, refusesAll } from '../../model/sample/access.ts';
+import { isHostUnreachable } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
+import { currentState, hasIssue } from '../../model/view/member-state.ts';
 import { isRebooting, stepsOf } from '../../model/view/reboots.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
@@ -151,13 +152,17 @@ const errors: Readonly<Partial<Record<ErrorKind, string>>> = {
 };
 
 /** What stands in the row of a member that has no numbers; undefined for one that has some. */
-function noteOf({ health, access, role, sample, trouble }: MemberView): string | undefined {
-  if (role === 'unstarted') return 'has never started';
-  if (health === 'DEFRAG') return 'is being defragmented';
-  if (health === 'STARTING') return 'waits for its peers';
-  if (refusesAll(sample)) return trouble;
-  if (access !== 'down') return undefined;
-  if (health === 'UNKNOWN') return lacksAddress(sample) ? 'its address is not known' : 'was not asked';
+function noteOf(member: MemberView): string | undefined {
+  const { sample, trouble } = member;
+  const state = currentState(member);
+  if (state.kind === 'never-started') return 'has never started';
+  if (hasIssue(member, 'defragmenting')) return 'is being defragmented';
+  if (state.kind === 'starting') return state.phase === 'waiting-for-peers' ? 'waits for its peers' : 'is starting';
+  if (state.kind === 'stopping') return 'is shutting down';
+  if (state.kind === 'unknown')
+    return { denied: trouble, 'no-address': 'its address is not known', 'local-error': 'was not asked' }[state.reason];
+  if (member.access !== 'down') return undefined;
+  if (isHostUnreachable(sample.statusError)) return 'its host is unreachable';
   const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no answer' };
   return errors[kind] ?? text;
 }

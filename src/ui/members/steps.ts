@@ -71,9 +71,13 @@ export function stepRow(props: PaneProps, member: MemberView, maintenance: Maint
   return { cells };
 }
 
-/** Why a node is not known is too long for the row: the detail of the member has it. */
-const withoutSteps = ({ sample: { node, nodeProblem } }: MemberView, isNext: boolean): string =>
-  [isNext && 'next', node?.ready === false && 'its node is not ready', nodeProblem && 'its node is not known']
+/** The full reason why a node is not known is too long for the row, so it is in the member's details. */
+const withoutSteps = ({ sample: { node, nodeProblem, isNodeEncrypted } }: MemberView, isNext: boolean): string =>
+  [
+    isNext && 'next',
+    node?.ready === false && 'its node is not ready',
+    nodeProblem && `its node is ${isNodeEncrypted ? 'encrypted' : 'not known'}`,
+  ]
     .filter(Boolean)
     .join('; ');
 
@@ -86,9 +90,9 @@ function stepCell(name: NodeStep, steps: NodeSteps, member: MemberView, view: Cl
   if (at !== undefined && !(name === 'down' && steps.foundDown)) return span(clockTime(at));
   if (name === 'cordoned' || (name === 'down' && steps.backAt !== undefined)) return span('earlier');
   if (name !== 'drained') return span('');
-  const left = member.sample.node?.podsLeft;
+  const { podsLeft: left, hasAllPods } = member.sample.node ?? {};
   const isOver = steps.downAt !== undefined || steps.backAt !== undefined;
-  return left === undefined || isOver ? span('not known', 'dim') : span(`${left} left`, 'bold');
+  return !left || isOver ? span('not known', 'dim') : span(`${left}${hasAllPods ? '' : '+'} left`, 'bold');
 }
 
 /** With its reason where that has room. */

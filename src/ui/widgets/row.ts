@@ -109,7 +109,14 @@ export function signOfMember({ access, health, level }: MemberView, look: Look):
   return signSpan(level === 'ok' ? 'well' : 'attention', tone, look);
 }
 
-const stopped: ReadonlySet<MemberView['health']> = new Set(['DOWN', 'HUNG', 'STARTING', 'CORRUPT', 'DEFRAG'] as const);
+const stopped: ReadonlySet<MemberView['health']> = new Set([
+  'DOWN',
+  'HUNG',
+  'STARTING',
+  'CORRUPT',
+  'DIVERGED',
+  'DEFRAG',
+] as const);
 
 const toneOfLevel = (level: Level): Tone => (level === 'unknown' ? 'dim' : level);
 

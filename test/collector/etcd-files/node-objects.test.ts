@@ -8,7 +8,6 @@ import { storedAsProtobuf, storedEncrypted } from '../../lab/kubernetes-object.t
 const fixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/kubernetes/objects/${name}.pb`, import.meta.url));
 const json = (object: unknown) => Buffer.from(JSON.stringify(object));
-const nodes = new Set(['cp-1']);
 const runs = { numRuns: 50 };
 
 test.each([
@@ -17,7 +16,11 @@ test.each([
   ['cp-3-lost', false, false],
   ['cp-3-cordoned-lost', true, false],
 ])('the node %s; the time of a taint is not that of the cordon', (name, cordoned, ready) =>
-  expect(nodeStateOf(fixture(`node-${name}`))).toEqual({ cordoned, ready }),
+  expect(nodeStateOf(fixture(`node-${name}`))).toEqual({
+    cordoned,
+    ready,
+    kubeletVersion: cordoned ? expect.stringMatching(/^v1\./) : undefined,
+  }),
 );
 
 test('a taint counts more than the condition, and without both it is not known whether a node is ready', () => {
@@ -44,7 +47,7 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
     const status = { conditions: [{ type: 'Ready', status: ready ? 'True' : 'Unknown' }], addresses: [{ address }] };
     const asJson = json({ kind: 'Node', metadata: { managedFields }, spec: { unschedulable: true }, status });
     for (const value of [asJson, storedNode('a', ready ? 'cordoned' : 'cordoned-lost', { cordonedAt, address })]) {
-      expect(nodeStateOf(value)).toEqual({ cordoned: true, cordonedAt, ready });
+      expect(nodeStateOf(value)).toMatchObject({ cordoned: true, cordonedAt, ready });
       expect(nodeAddressesOf(value)).toContain(address);
     }
     const lease = json({ kind: 'Lease', spec: { renewTime: time.replace('000Z', '123456Z') } });
@@ -53,17 +56,17 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
   fc.assert(alike, runs);
 });
 
-test('a pod counts when a drain of one of the nodes takes it away', () => {
-  expect(podStateOf(fixture('api-6b4b594df5-2tfzc-on-cp-1'), nodes)).toMatchObject({ node: 'cp-1', leaves: false });
-  expect(podStateOf(fixture('api-6b4b594df5-5xx6l-on-cp-2'), nodes)).toBe('other');
+test('a pod counts when a drain of its node takes it away', () => {
+  expect(podStateOf(fixture('api-6b4b594df5-2tfzc-on-cp-1'), 'cp-1')).toMatchObject({ node: 'cp-1', leaves: false });
+  expect(podStateOf(fixture('api-6b4b594df5-5xx6l-on-cp-2'), 'cp-1')).toBe('other');
   for (const owner of ['DaemonSet', 'Node'] as const)
-    expect(podStateOf(storedPod('a', 'cp-1', { owner }), nodes)).toBe('other');
+    expect(podStateOf(storedPod('a', 'cp-1', { owner }), 'cp-1')).toBe('other');
   const asJson = json({
     kind: 'Pod',
     metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' },
     spec: { nodeName: 'cp-1' },
   });
-  expect(podStateOf(asJson, nodes)).toMatchObject({ leaves: true });
+  expect(podStateOf(asJson, 'cp-1')).toMatchObject({ leaves: true });
 });
 
 test('no damage throws, or gives a time that a recording cannot hold', () => {
@@ -87,7 +90,7 @@ test('no damage throws, or gives a time that a recording cannot hold', () => {
     .record({ kind: fc.constantFrom('Node', 'Lease', 'Pod'), metadata: part, spec: part, status: part })
     .map(json);
   const holds = fc.property(fc.oneof(damaged, misshapen, fc.constant(storedLease('a', 9e15))), (value) => {
-    podStateOf(value, nodes);
+    podStateOf(value, 'cp-1');
     nodeAddressesOf(value);
     for (const at of [nodeStateOf(value)?.cordonedAt, renewalOf(value)])
       expect(new Date(at ?? 0).getTime()).not.toBeNaN();

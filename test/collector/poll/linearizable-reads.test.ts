@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createLinearizableReads } from '../../../src/collector/poll/linearizable-reads.ts';
 import { EtcdError } from '../../../src/collector/wire/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/wire/grpc/etcd-client.ts';
+import type { ErrorCode } from '../../../src/model/sample/sample.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
@@ -52,11 +53,11 @@ test('a member whose read failed or was slow reads again soon, until a read is f
 });
 
 test('a read that is refused for lack of permission has gone through the leader, so it counts as successful', async () => {
-  const refused = (grpcCode: number, text: string) => new EtcdError('auth', text, { grpcCode });
+  const refused = (grpcCode: number, text: string, code?: ErrorCode) => new EtcdError('auth', text, { grpcCode, code });
   const { clock, run } = over({
-    a: refused(3, 'etcdserver: user name is empty: no password is sent'),
+    a: refused(3, 'etcdserver: user name is empty: no password is sent', 'password-withheld'),
     b: refused(7, 'etcdserver: permission denied'),
-    c: refused(3, 'etcdserver: authentication failed, invalid user ID or password'),
+    c: refused(3, 'etcdserver: authentication failed, invalid user ID or password', 'wrong-password'),
   });
   await run(95);
   for (const id of ['a', 'b'])

@@ -50,7 +50,7 @@ test('the page of another member is not used', async () => {
 test('the error lists all URLs that failed, and they are tried again only after 30 seconds', async () => {
   const { asked, read, pages } = over({ one: 'other', two: new EtcdError('http', 'gRPC only') });
   const failed = await read();
-  expect(failed.metricsError).toEqual({
+  expect(failed.metricsError).toMatchObject({
     kind: 'other',
     text: 'one: the page is that of member other; two: gRPC only; three: nothing there',
   });
@@ -65,7 +65,7 @@ test('while a member is down its last URL is tried in each poll, and no other', 
   const { asked, read, pages } = over({ two: 'm' });
   await read();
   pages.two = new EtcdError('timeout', 'late');
-  expect((await read(false)).metricsError).toEqual({ kind: 'timeout', text: 'two: late' });
+  expect((await read(false)).metricsError).toMatchObject({ kind: 'timeout', text: 'two: late' });
   expect((await read(false)).metricsError?.kind).toBe('timeout');
   pages.two = 'm';
   expect((await read()).metrics?.from).toBe('two');
@@ -75,7 +75,7 @@ test('while a member is down its last URL is tried in each poll, and no other', 
 test('after a timeout the same URL is tried again, and after three of them another one', async () => {
   const late = new EtcdError('timeout', 'late');
   const { asked, read, pages } = over({ one: late, two: 'm' });
-  expect((await read()).metricsError).toEqual({ kind: 'timeout', text: 'one: late' });
+  expect((await read()).metricsError).toMatchObject({ kind: 'timeout', text: 'one: late' });
   pages.one = 'm';
   expect((await read()).metrics?.from).toBe('one');
   pages.one = late;

@@ -1,7 +1,8 @@
 import { createServer } from 'node:http';
 import { afterEach, expect, test } from 'vitest';
 import { createPeerPorts } from '../../../src/collector/poll/peer-ports.ts';
-import { closed } from '../../../src/collector/wire/error-text.ts';
+import { createClosedError } from '../../../src/collector/wire/error-text.ts';
+import { sampleError } from '../../../src/collector/wire/etcd-error.ts';
 import { askPeerPort, isOfEtcd } from '../../../src/collector/wire/peer-port.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 import { startSilentTcp } from '../../lab/hostile-tcp.ts';
@@ -88,8 +89,10 @@ test.each([
   ['http://a:2379', false],
   ['https://a:2379', true],
 ])('where the others answer at %s, the hint at TLS stays: %s', async (others, stays) => {
-  const statusError = { kind: 'reset', text: closed({ url: new URL('http://c:2379'), tls: undefined }) } as const;
-  const { members } = await peerPorts()(sampleWith({ statusError, clientUrls: ['http://c:2379'] }, others));
+  const statusError = sampleError(createClosedError({ url: new URL('http://c:2379'), tls: undefined }, undefined));
+  const { members } = await peerPorts()(
+    sampleWith({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),
+  );
   expect(members[2]?.statusError?.text).toBe(
     `c:2379 closed the connection without an answer${stays ? '; if it wants TLS, try https://c:2379' : ''}`,
   );

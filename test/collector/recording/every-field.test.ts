@@ -31,14 +31,30 @@ const peerPort = {
   foundAt: 'https://10.0.0.21:2380',
 } as const;
 
-const error = { kind: 'timeout', text: 'no answer within 900 ms' } as const;
+const error = {
+  kind: 'timeout',
+  code: 'connect-timeout',
+  text: 'no answer within 900 ms',
+  attempts: [{ url: 'http://10.0.0.11:2381/metrics', code: 'no-route' }],
+} as const;
 
 const sample: EveryField<ClusterSample> = {
   at: 1_760_000_000_000,
   mono: 81_000.5,
   intervalSeconds: 2,
   clusterId: 'cdf818194e3a8c32',
-  reservation: { action: 'drain-ready', by: 'cp-2', since: 1_759_999_000_000, memberId: '8e9e05c52164694d' },
+  reservation: {
+    action: 'drain-ready',
+    by: 'cp-2',
+    since: 1_759_999_000_000,
+    memberId: '8e9e05c52164694d',
+    phase: 'prepared',
+    expiresAt: 1_760_000_200_000,
+    restartAfter: 1_759_998_997_000,
+    isPermanent: true,
+  },
+  lockProblem: 'denied',
+  unasked: [{ id: 'a2', name: 'cp-2', learner: false }],
   members: [
     {
       id: '8e9e05c52164694d',
@@ -97,10 +113,14 @@ const sample: EveryField<ClusterSample> = {
         ready: true,
         kubeletAt: 1_759_999_995_000,
         podsLeft: 14,
+        hasAllPods: true,
+        isUpgrading: true,
+        kubeletVersion: 'v1.34.3',
         evictedAt: 1_759_999_998_000,
       },
       peerPort,
       nodePending: true,
+      isNodeEncrypted: true,
       nodeProblem: 'the nodes are encrypted in etcd',
     },
   ],

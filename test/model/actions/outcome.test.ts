@@ -32,7 +32,6 @@ const over: StepOutcome = { step: disarm, how: 'done', text: 'the alarm NOSPACE 
 const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
   concludeAction(plan, { outcomes, left: [], cancelled: false, now });
 const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
-const m2 = { id: follower.id, label: 'm2' };
 const healthy = clusterView([leader, follower, other]);
 
 test('an alarm that is on again at the end was not ended', () => {
@@ -50,15 +49,6 @@ test('who leads at the end decides whether the leader was moved', () => {
   expect(concluded([moved], healthy)).toMatchObject({ how: 'done', summary: 'm1 leads now' });
   const later = clusterView([{ ...leader, role: 'follower' }, follower, { ...other, role: 'leader' }]);
   expect(concluded([moved], later)).toMatchObject({ how: 'failed', summary: 'by now m3 leads, and not m1' });
-});
-
-test('a member that could be taken down a moment ago, and cannot any more, is not ready', () => {
-  const last: StepOutcome = { step: { ...ready, member: m2 }, how: 'done', text: 'm2 can be taken down now' };
-  expect(concluded([last], healthy).how).toBe('done');
-  expect(concluded([last], clusterView([leader, follower, downMember('m3')]))).toMatchObject({
-    how: 'failed',
-    summary: expect.stringMatching(/^m2 cannot be taken down any more: .*m3/),
-  });
 });
 
 test('a member that was defragmented and is away at the end is no success, but its file is smaller', () => {

@@ -193,7 +193,12 @@ describe('nothing is changed', () => {
       'there is no quorum',
     ],
     ['while a voter is down', clusterView([leader, follower, downMember('m3')]), 'refused', 'm3 does not answer'],
-    ['while a voter hangs', clusterView([leader, follower, { ...other, health: 'HUNG' }]), 'refused', 'm3 hangs'],
+    [
+      'while a voter hangs',
+      clusterView([leader, follower, { ...other, state: { kind: 'hung' } }]),
+      'refused',
+      'm3 hangs',
+    ],
     [
       'while data is damaged',
       clusterView([leader, follower, alarm(other, 'CORRUPT')]),
@@ -221,7 +226,7 @@ describe('nothing is changed', () => {
 describe('the leader', () => {
   test('is moved to the voter with the least unused space, and not to one with a slow disk', () => {
     expect(planMoveLeader(healthy, undefined)).toMatchObject({ title: 'move the leader from m1 to m3' });
-    const slow = clusterView([leader, follower, { ...other, health: 'SLOW' }]);
+    const slow = clusterView([leader, follower, { ...other, state: { kind: 'degraded', issues: ['slow'] } }]);
     expect(planMoveLeader(slow, undefined)).toMatchObject({ title: 'move the leader from m1 to m2' });
   });
 

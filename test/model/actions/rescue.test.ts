@@ -65,7 +65,7 @@ describe('a full database with a member away', () => {
       kind: 'refused',
       because: 'm3 is there',
     });
-    const busy = { ...m3, health: 'DEFRAG' } as const;
+    const busy = { ...m3, state: { kind: 'degraded', issues: ['defragmenting'] } } as const;
     expect(planRescue(full([leader, m2, busy]))).toMatchObject({ first: 'see etcdoc check' });
   });
 });

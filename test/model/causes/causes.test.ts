@@ -335,9 +335,10 @@ describe('causes', () => {
   });
   test('name a follower that keeps up as the next leader when the disk of the leader is slow', () => {
     const nextWhenBehind = (...behind: string[]) => {
-      const status = (name: string, at: number) => ({
-        raftIndex: BigInt((behind.includes(name) ? 3000 : 9000) + at),
-      });
+      const status = (name: string, at: number) => {
+        const raftIndex = BigInt((behind.includes(name) ? 3000 : 9000) + at);
+        return { raftIndex, appliedIndex: raftIndex };
+      };
       const [cause] = viewAfter(20, (at) => ({
         a: { page: slowPage(at, 0.064, 0.128), status: status('a', at) },
         b: { page: pageAfter(at), status: status('b', at) },

@@ -50,6 +50,12 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['etcdctl member remove ', 'the step before it keeps a copy of the files, and it says: with a quorum'],
   ['then empty the data directory and add the member again', 'the same'],
   ['replace that member, after a snapshot of it, and only if all others agree', 'the others have the same data'],
+  ['take a snapshot of each member before you replace any of them', 'the snapshots come first'],
+  ['mv /etc/kubernetes/manifests/etcd.yaml', 'it stops the static pod, and keeps the manifest'],
+  ['run k0s reset, and install the controller with that token', 'the data of that host was moved aside before'],
+  ['run kubeadm reset, then kubeadm join --control-plane', 'the data of that host was moved aside before'],
+  [', and remove "cluster-init:"', 'it edits a setting that would found another cluster'],
+  ['it would found a second, empty cluster', warns],
   // A data directory that is emptied
   ['and empty the data directory of that one: no key was ever written to it (revision 1)', 'it names the place'],
   ['then add it again, with an empty data directory: the voters have all data', 'a learner has a copy'],

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { canDrain, drainExitCode } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { refusalOf } from '../../../src/model/sample/refusal.ts';
+import type { ErrorCode } from '../../../src/model/sample/sample.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { statusLine } from '../../../src/model/summary/status-line.ts';
 import { judge } from '../../../src/model/summary/verdict.ts';
@@ -81,20 +82,17 @@ describe('where etcd tells its Status to the role root alone', () => {
 
 describe('where etcd asks for a user and does not even tell who the members are', () => {
   const endpoint = 'http://10.0.0.1:2379';
-  const viewOf = (text: string) => {
-    const error = { kind: 'auth', text } as const;
+  const viewOf = (code: ErrorCode) => {
+    const error = { kind: 'auth', code, text: 'refused' } as const;
     const { clusterId: _, ...sample } = sampleOf({ seconds: 0, members: {}, endpoints: [{ endpoint, error }] });
     return createMonitor({ windowSeconds: 5 }).push(sample);
   };
 
-  test.each([
-    ['etcdserver: user name is empty', 'A user is needed here, and none was given (--user): not measured.'],
-    [
-      'etcdserver: authentication failed, invalid user ID or password',
-      'The user or the password is wrong (--user): not measured.',
-    ],
-  ])('%s', (said, headline) => {
-    const view = viewOf(said);
+  test.each<[ErrorCode, string]>([
+    ['user-required', 'A user is needed here, and none was given (--user): not measured.'],
+    ['wrong-password', 'The user or the password is wrong (--user): not measured.'],
+  ])('%s', (code, headline) => {
+    const view = viewOf(code);
     expect(diagnosisOf(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, headline });
     expect(diagnosisOf(view).do.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
@@ -104,5 +102,5 @@ describe('where etcd asks for a user and does not even tell who the members are'
 
 test('why a password is not sent is not taken for a missing user', () => {
   const text = 'etcdserver: user name is empty: no password is sent to http://10.0.0.2:2379 without TLS';
-  expect(refusalOf({ kind: 'auth', text }).why).toContain('no password is sent');
+  expect(refusalOf({ kind: 'auth', code: 'password-withheld', text }).why).toContain('no password is sent');
 });

@@ -70,7 +70,9 @@ describe('members', () => {
       { severity: 'critical', text: 'unreachable: connect ECONNREFUSED 10.0.0.1:2379' },
     ]);
     expect(said('member-down', [threeAt(0, { c: 'hung' })])).toMatchObject([
-      { text: 'hung: frozen or cut off, or without CPU time, or waiting for its disk (timeout after 2s)' },
+      {
+        text: 'hung: its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk (timeout after 2s)',
+      },
     ]);
     expect(said('member-down', [threeAt(0, { c: { page: false } })])).toEqual([]);
   });

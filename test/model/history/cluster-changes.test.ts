@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createHistory } from '../../../src/model/history/history.ts';
-import { lastRestart } from '../../../src/model/history/member-state.ts';
+import { lastRestart } from '../../../src/model/history/member-history.ts';
 import { beginning, idOf, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 
 /** The runs of member c, by version, after samples every two seconds. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { canDrain, drainExitCode, drainsNamed, needsWatching } from '../../../src/model/maintenance/can-drain.ts';
+import { canDrain, drainExitCode, drainsNamed } from '../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { peersPage, slowPage, viewAfter, viewOf } from '../causes/views.ts';
@@ -56,19 +56,15 @@ describe('a member can be taken down', () => {
     expect(canDrain(back)[0]?.first).toEqual(['wait until every other voter has run for 1m00s']);
     expect(drainExitCode(canDrain(back), true)).toBe(1);
     const alsoDown = viewAfter(20, (at) => ({ a: young(at, 5), c: 'down' }));
-    expect(reasonsOf(alsoDown, 'b')).toBe(
-      'at most 1 sound voter of 3 would be left, 2 needed: c does not answer, a started 25s ago (sound after 1m00s)',
-    );
+    expect(reasonsOf(alsoDown, 'b')).toBe('at most 1 sound voter of 3 would be left, 2 needed: c does not answer');
     const bothYoung = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: 'down' }));
     expect(canDrain(bothYoung).find(({ label }) => label === 'c')).toMatchObject({
       answer: 'wait',
-      reasons: ['it is down already; a, b started 20s to 25s ago (sound after 1m00s)'],
+      reasons: ['a, b started 20s to 25s ago (sound after 1m00s)'],
     });
     const alarm = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
     const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
-    expect(reasonsOf(alsoFull, 'b')).toBe(
-      'alarm NOSPACE is on: clear it first; a, c started 22s to 25s ago (sound after 1m00s)',
-    );
+    expect(canDrain(alsoFull)[1]?.blockers.map(({ id }) => id)).toEqual(['alarm', 'uptime']);
   });
   test('not beside one whose gRPC hangs while its metrics go on', () => {
     const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
@@ -158,10 +154,8 @@ describe('a member can be taken down', () => {
     const hidden = (seconds: number) => viewAfter(seconds, () => ({ c: { page: false } }));
     expect(answers(hidden(20))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
     expect(reasonsOf(hidden(20), 'b')).toBe('c shows no uptime and was seen running for 20s (sound after 1m00s)');
-    expect(needsWatching(hidden(20))).toBe(true);
     expect(answers(hidden(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
     expect(reasonsOf(hidden(60), 'b')).toContain('the disks of c are not known');
-    expect(needsWatching(hidden(60))).toBe(false);
   });
   test('without metrics not after a restart between two samples, which only the connection shows', () => {
     const connectedAt = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });
@@ -179,7 +173,7 @@ describe('a member can be taken down', () => {
 });
 
 describe('waiting helps', () => {
-  const helps = (view: ClusterView) => canDrain(view).find(({ label }) => label === 'b')?.passes;
+  const helps = (view: ClusterView) => canDrain(view).find(({ label }) => label === 'b')?.isTransient;
   const young = (at: number) => ({ page: pageAfter(at, { process_start_time_seconds: beginning / 1000 }) });
   const full = { status: { errors: [`memberID:${BigInt(`0x${idOf('c')}`)} alarm:NOSPACE `] } };
   const blind = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };

@@ -34,8 +34,8 @@ describe('the answer for a healthy follower of three, and whether waiting helps'
     ['accessDenied', 'no', false],
     ['learner', 'no', false],
     ['noAddress', 'unknown', false],
-  ])('when the other follower is %s: %s, %s', (state, answer, passes) => {
-    expect(findDrain(buildView({ c: state }), 'b')).toMatchObject({ answer, passes });
+  ])('when the other follower is %s: %s, %s', (state, answer, isTransient) => {
+    expect(findDrain(buildView({ c: state }), 'b')).toMatchObject({ answer, isTransient });
   });
 });
 
@@ -79,7 +79,8 @@ test.each<[string, Cluster, string, string]>([
     'b',
     'no',
   ],
-  ['a voter that has no address', { b: 'noAddress', c: 'slow' }, 'b', 'unknown'],
+  ['a voter that has no address', { b: 'noAddress' }, 'b', 'unknown'],
+  ['a voter that has no address while another is slow', { b: 'noAddress', c: 'slow' }, 'b', 'no'],
   ['a voter while another follows a different leader', { c: () => ({ status: { leaderId: idOf('b') } }) }, 'b', 'no'],
   [
     'a voter while another is in an old term and cordoned',
@@ -147,13 +148,13 @@ describe('no member is safe to take down', () => {
     'while another member is %s, even with a voter to spare',
     (state) => {
       const view = buildView({ ...fiveMembers, c: state });
-      for (const name of ['a', 'b']) expect(findDrain(view, name)).toMatchObject({ answer: 'no', passes: true });
+      for (const name of ['a', 'b']) expect(findDrain(view, name)).toMatchObject({ answer: 'no', isTransient: true });
     },
   );
 
   test.each(['NOSPACE', 'CORRUPT'] as const)('during a %s alarm, and waiting does not help', (type) => {
     const view = buildView({ ...fiveMembers, c: () => ({ status: { errors: alarmErrors('c', type) } }) });
-    expect(canDrain(view)).toMatchObject(view.members.map(() => ({ answer: 'no', passes: false })));
+    expect(canDrain(view)).toMatchObject(view.members.map(() => ({ answer: 'no', isTransient: false })));
   });
 
   test('while the leader keeps changing', () => {

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
-import { fittestSuccessor } from '../../../src/model/maintenance/voter-state.ts';
+import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
@@ -31,7 +31,7 @@ describe('three nodes in turn', () => {
   test.each([
     [18, calm],
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
-    [36, 'MAINTENANCE b is being drained: no pod is left. | WAIT Do not reboot b yet. | 00'],
+    [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
     [114, 'MAINTENANCE b is back after 50s. Uncordon it. | WAIT c may go in 46s. | 00'],
     [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT c may go in 2s. | 00'],
@@ -183,7 +183,8 @@ test('the recording of a real Kubernetes, at each moment of what was done', asyn
   const { views, lines } = await watch(replay, 'screen');
   const moments = {
     '19:05:20': calm,
-    '19:06:02': 'MAINTENANCE cp-2 is cordoned; pods left: not known. | GO Reboot cp-2 once it is drained. | 00',
+    '19:06:02':
+      'MAINTENANCE cp-2 is cordoned; pods left: not known. | WAIT Reboot cp-2 only after kubectl drain has finished. | 00',
     '19:06:44': 'MAINTENANCE cp-2 is rebooting, as planned, for 40s. | WAIT Leave cp-3 alone',
     '19:06:56': 'MAINTENANCE cp-2 is back after 50s. Uncordon it. | WAIT cp-3 may go in',
     '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT cp-3 may go in 12s. | 00',
@@ -213,10 +214,10 @@ test('there is no yes before the nodes were read; where they cannot be, the yes 
     }));
     return canDrain(viewOf(samples))[1];
   };
-  expect(answer(true)).toMatchObject({ answer: 'unknown', passes: true });
+  expect(answer(true)).toMatchObject({ answer: 'unknown', isTransient: true });
   expect(answer(false)).toMatchObject({
     answer: 'yes',
-    reasons: expect.arrayContaining(['no node is known of a, c']),
+    reasons: expect.arrayContaining(['a cordon of a, c would not be seen (no answer)']),
   });
 });
 
@@ -238,6 +239,6 @@ test.each<[string, Partial<MemberSample>]>([
 });
 
 test('the leader is not moved to a node that is cordoned', () => {
-  expect(fittestSuccessor(viewOf(hourUntil(18)))?.label).toBe('b');
-  expect(fittestSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
+  expect(pickSuccessor(viewOf(hourUntil(18)))?.label).toBe('b');
+  expect(pickSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
 });

@@ -45,6 +45,7 @@ function planAt(seconds: number, course: Course): MemberPlan {
   const pods = cordoned &&
     drained !== undefined && {
       podsLeft: Math.max(0, drained - seconds),
+      hasAllPods: true,
       evictedAt: wallAt(Math.min(seconds, drained)),
     };
   const node = { cordoned, ...pods, ...course.node?.(seconds) };

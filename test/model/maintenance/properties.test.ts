@@ -7,9 +7,11 @@ import { rulesOptions } from '../../../src/model/basics/rules-option.ts';
 import { ownActionOf } from '../../../src/model/basics/step.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
-import { fittestSuccessor } from '../../../src/model/maintenance/voter-state.ts';
+import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
+import { metricIds } from '../../../src/model/metrics/registry.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
-import { idOf } from '../samples.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 import { buildView, listDrainable, type MemberState, memberStates } from './member-states.ts';
 
 type States = Readonly<Record<string, MemberState>>;
@@ -51,39 +53,41 @@ test('a yes for a voter leaves a quorum of healthy voters', () => {
   expect(yeses).toBeGreaterThan(0);
 });
 
-// Known defect: the gate learns of snapshots and leader changes from findings, so muting either check or choosing a
-// rule set turns that no into a yes. The clusters here have no leader changes, and no snapshots unless the check runs.
-test('a yes does not depend on --rules or on muted checks', () => {
-  const ids = checks.map(({ id }) => id);
-  const withoutSnapshots = fc.tuple(
-    randomCluster(allStates.filter((state) => !snapshotStates.includes(state))),
-    fc.oneof(
-      fc.constantFrom(...rulesOptions.filter((rules) => rules !== 'etcdoc')).map((rules) => ({ rules })),
-      fc.constant(muteChecks(ids)),
-    ),
+test('the answers do not depend on --rules, muted checks or thresholds', () => {
+  const limit = fc.constantFrom(1e-9, 1e9);
+  const levels = fc.record({ warning: limit, critical: limit });
+  const settings: fc.Arbitrary<Partial<MonitorOptions>> = fc.oneof(
+    fc.constantFrom(...rulesOptions).map((rules) => ({ rules })),
+    fc.subarray(checks.map(({ id }) => id)).map(muteChecks),
+    fc.constant(muteChecks(checks.map(({ id }) => id))),
+    levels.map((all) => ({ thresholds: { metrics: Object.fromEntries(metricIds.map((id) => [id, all])) } })),
+    levels.map((all) => ({ thresholds: { checks: Object.fromEntries(checks.map(({ id }) => [id, all])) } })),
   );
-  const withSnapshotCheck = fc.tuple(
-    randomCluster(allStates),
-    fc.subarray(ids.filter((id) => id !== 'snapshot-in-flight')).map(muteChecks),
-  );
-  const property = fc.property(fc.oneof(withoutSnapshots, withSnapshotCheck), ([cluster, options]) => {
-    expect(listDrainable(buildView(cluster, options))).toEqual(listDrainable(buildView(cluster)));
+  const listAnswers = (view: ClusterView) => canDrain(view).map(({ answer, isTransient }) => [answer, isTransient]);
+  const property = fc.property(randomCluster(allStates), settings, (cluster, options) => {
+    expect(listAnswers(buildView(cluster, options))).toEqual(listAnswers(buildView(cluster)));
   });
-  fc.assert(property, { numRuns: 40 });
+  fc.assert(property, { numRuns: 60 });
 });
 
-// Known defects: the causes slow-disk and busy-host pick a successor of their own, so their steps are not checked here,
-// and only the drain advice passes over a voter that lags or has just started.
-test('maintenance advice names no successor but the one that fittestSuccessor picks', () => {
+test('all advice names the successor that pickSuccessor picks', () => {
   const property = fc.property(randomCluster([...allStates, 'fragmented', 'fragmented']), (cluster) => {
     const view = buildView(cluster);
     const plan = planMoveLeader(view, undefined);
-    if (isPlan(plan)) expect(plan.steps).toMatchObject([{ to: { id: fittestSuccessor(view)?.id } }]);
-
-    const healthyIds = listHealthyVoters(cluster).map(idOf);
-    const healthy = view.members.filter(({ id }) => healthyIds.includes(id));
-    for (const { answer, first } of canDrain(view))
-      expect(ownActionOf(first)?.member).toBe(answer === 'after' ? fittestSuccessor(view, healthy)?.id : undefined);
+    const successor = pickSuccessor(view)?.id;
+    if (isPlan(plan)) expect(plan.steps).toMatchObject([{ to: { id: successor } }]);
+    const advice = [...canDrain(view).map(({ first }) => first), ...view.causes.map((cause) => cause.do)];
+    for (const action of advice.map(ownActionOf))
+      if (action?.id === 'move-leader') expect(action.member).toBe(successor);
   });
-  fc.assert(property, { numRuns: 40, examples: [[{ a: 'healthy', b: 'fragmented', c: 'healthy' }]] });
+  fc.assert(property, { numRuns: 40, examples: [[{ a: 'slow', b: 'cordoned', c: 'healthy' }]] });
+});
+
+test('the headline does not say that a failure is tolerated while every member is refused', () => {
+  const property = fc.property(randomCluster(allStates), (cluster) => {
+    const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
+    if (canDrain(view).every(({ answer }) => answer === 'no'))
+      expect(diagnosisOf(view).headline).not.toMatch(/any \w+ of them may fail/);
+  });
+  fc.assert(property, { numRuns: 30, examples: [[{ a: 'healthy', b: 'healthy', c: 'receivingSnapshot' }]] });
 });

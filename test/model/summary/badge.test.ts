@@ -72,7 +72,7 @@ test('while fewer answer than a quorum needs, nobody is told that writes work', 
   const { badge, headline, effect } = diagnosisOf(latest ?? clusterView([]));
   expect([latest?.quorum.state, badge.word]).toEqual(['unknown', 'AT RISK']);
   expect([headline, effect]).toEqual([
-    'Only 1 of 3 voters answers and sees a leader, 2 are needed.',
+    'Only 1 of 3 voters is healthy, 2 are needed.',
     'Whether writes work is not known from here.',
   ]);
 });

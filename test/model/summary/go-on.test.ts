@@ -43,7 +43,8 @@ test.each<[string, Course['node'] & object, string]>([
   ['pods are left and none was evicted', () => ({ podsLeft: 3 }), 'WAIT'],
   ['pods are left long after the last eviction', () => ({ podsLeft: 3, evictedAt: wallAt(2) }), 'WAIT'],
   ['pods are being evicted and their number is unknown', (seconds) => ({ evictedAt: wallAt(seconds) }), 'WAIT'],
-  ['no pod is left', () => ({ podsLeft: 0, evictedAt: wallAt(2) }), 'GO'],
+  ['no pod is known to be left, but not all were read', () => ({ podsLeft: 0, evictedAt: wallAt(2) }), 'WAIT'],
+  ['no pod is left', () => ({ podsLeft: 0, hasAllPods: true, evictedAt: wallAt(2) }), 'GO'],
 ])('the reboot of a cordoned node when %s', (_, node, word) => {
   expect(diagnosisOf(viewOf(hourUntil(20, { b: { cordoned: 2, node } }))).goOn?.word).toBe(word);
 });
@@ -61,4 +62,18 @@ test('the last node is not uncordoned before it is ready', () => {
 test('the maintenance stops when the next member is down, although five members tolerate that', () => {
   const samples = hourUntil(16, { b: threeReboots.b, c: { down: 12 }, d: {}, e: {} });
   expect(diagnosisOf(viewOf(samples)).goOn?.word).toBe('STOP');
+});
+
+test.each([
+  ['during a drain', 10],
+  ['before the next node', 100],
+])('encrypted nodes stop the maintenance %s', (_, seconds) => {
+  const encrypted = { node: undefined, nodeProblem: 'its node is encrypted in etcd', isNodeEncrypted: true };
+  const samples = hourUntil(seconds, { b: { cordoned: 2, down: 20, back: 22, uncordoned: 24 } });
+  const changed = samples.slice(-1).map((sample) => ({
+    ...sample,
+    members: sample.members.map((member) => (member.name === 'c' ? { ...member, ...encrypted } : member)),
+  }));
+  const { goOn } = diagnosisOf(viewOf([...samples.slice(0, -1), ...changed]));
+  expect(goOn).toEqual({ word: 'STOP', text: expect.stringContaining('encrypted') });
 });

@@ -62,7 +62,7 @@ describe('trouble', () => {
   test('says why a member is down', () => {
     expect(memberC('down').trouble).toBe('cannot be reached: connect ECONNREFUSED 10.0.0.1:2379');
     expect(memberC('hung').trouble).toBe(
-      'no answer: frozen or cut off, or without CPU time, or waiting for its disk (timeout after 2s)',
+      'no answer: its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk (timeout after 2s)',
     );
     expect(memberC({ status: false, error: 'timeout', page: pageAfter(0) }).trouble).toBe(
       'no answer: its metrics answer, so overloaded or waiting for its disk (timeout after 2s)',

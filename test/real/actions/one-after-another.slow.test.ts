@@ -32,7 +32,7 @@ test('what a killed run leaves behind ends by itself, and the next one waits for
   expect(JSON.parse(await reserved())).toMatchObject({ action: 'defrag', by: expect.any(String) });
   const { code, stdout } = await program.run(['defrag', '--cluster']);
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/^\S+Z waiting defragmentation by \S+ since \d\d:\d\d$/m);
+  expect(stdout).toMatch(/^\S+Z waiting defragmentation by \S+ since \d\d:\d\d, until .*release/m);
   expect(oneAtATime(cluster)).toBe(4);
   expect(await reserved()).toBe('');
 });

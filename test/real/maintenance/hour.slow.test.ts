@@ -42,10 +42,10 @@ test.concurrent.for<[number, string, PlaneOptions, TerminalOptions]>([
   for (const [index, next] of turns.slice(0, reboots)) {
     const [node, member] = [nodes[index], members[index]];
     const pods = Array.from({ length: 14 }, (_, at) => `api-${node}-${at}`);
+    for (const pod of pods) await kubernetes.putPod(pod, node);
     await kubernetes.putNode(node, 'cordoned');
+    await shows(`MAINTENANCE .*${node}.*\\b14\\b`, 'WAIT ');
     for (const pod of pods) await kubernetes.evictPod(pod, node);
-    // Pods are counted from the WAL, which only a member host has.
-    if (!options.remote) await shows(`MAINTENANCE .*${node}.*\\b14\\b`, 'WAIT ');
     for (const pod of pods) await kubernetes.deletePod(pod);
     await shows(`MAINTENANCE .*${node}`, `GO .*${node}`);
     if (next === undefined) {

@@ -31,7 +31,7 @@ const moments: readonly Moment[] = [
     says: [/^ AT RISK {2}cp-1 does not answer/, /^■ cp-1 .*connection refused/m, /^do +on cp-1/m, /^don't /m],
   },
   { recording: 'member-killed', at: 29, moment: 'back', says: [/^ HEALTHY /, /● cp-1 restarted/] },
-  { recording: 'hung', at: 18, moment: 'hung', says: [/^ AT RISK {2}cp-1 hangs/, /^■ cp-1 .*no answer/m] },
+  { recording: 'hung', at: 18, moment: 'hung', says: [/^ AT RISK {2}cp-1 does not respond/, /^■ cp-1 .*no answer/m] },
   {
     recording: 'quorum-lost-and-regained',
     at: 18,

@@ -151,12 +151,7 @@ export const leaseGrantResponse = { header: message(1, header), ID: signed64(2) 
 /** `TTL` is 0 when the lease has ended. */
 export const leaseKeepAliveResponse = { header: message(1, header), ID: signed64(2), TTL: signed64(3) };
 
-/** `responses` are those of the reads and writes that were done. */
-export const txnResponse = {
-  header: message(1, header),
-  succeeded: bool(2),
-  responses: messages(3, { responseRange: message(1, keyResponse) }),
-};
+export const txnResponse = { header: message(1, header), succeeded: bool(2) };
 
 export const authenticateResponse = { header: message(1, header), token: text(2) };
 

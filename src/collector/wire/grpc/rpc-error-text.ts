@@ -41,12 +41,17 @@ const uselessToken = /invalid auth token|revision of auth store is old|revision 
 /** Whether the call was refused for its token, before anything was done: with another one it may be made again. */
 export function wantsToken(error: unknown): error is EtcdError & { readonly grpcCode: number } {
   if (!(error instanceof EtcdError) || error.grpcCode === undefined) return false;
-  const { grpcCode, message } = error;
-  return grpcCode === codes.unauthenticated || uselessToken.test(message) || error.errorCode === 'user-required';
+  const { grpcCode, message, errorCode } = error;
+  const lacksUser = errorCode === 'user-required' || errorCode === 'password-withheld';
+  return lacksUser || grpcCode === codes.unauthenticated || uselessToken.test(message);
 }
 
 /** Whether the member may answer this call to others, but not to our user. */
 export const isDenied = (error: unknown): error is EtcdError => error instanceof EtcdError && error.kind === 'auth';
+
+/** Whether etcd refused a write because of a NOSPACE or CORRUPT alarm. */
+export const isAlarmRefusal = (error: unknown): boolean =>
+  error instanceof EtcdError && /database space exceeded|corrupt cluster/.test(error.message);
 
 /** Whether the member refused the call because it is a learner. */
 export function isLearnerRefusal(error: unknown): boolean {

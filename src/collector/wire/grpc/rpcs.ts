@@ -42,22 +42,17 @@ export const requests = {
     to.tag(1, WireType.Varint).int64(seconds),
   lease: ({ lease }: { readonly lease: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).int64(lease),
   delete: ({ key }: Pick<Put, 'key'>, to: BinaryWriter) => to.tag(1, WireType.LengthDelimited).bytes(key),
-  /** Puts a key that is not there; else it gets the one that is. */
-  putNew: (put: Put, to: BinaryWriter) => {
-    const { key } = put;
-    // An enum of etcd: 1 is the revision in which the key was created.
+  /** Puts a key if its mod revision is still the given one. A key that does not exist has mod revision 0. */
+  putIf: ({ modRevision, ...put }: Put & { readonly modRevision: bigint }, to: BinaryWriter) => {
     to.tag(1, WireType.LengthDelimited).fork();
-    to.tag(2, WireType.Varint).int32(1);
-    to.tag(3, WireType.LengthDelimited).bytes(key);
-    to.tag(5, WireType.Varint).int64(0n);
+    // Compare.CompareTarget MOD
+    to.tag(2, WireType.Varint).int32(2);
+    to.tag(3, WireType.LengthDelimited).bytes(put.key);
+    to.tag(6, WireType.Varint).int64(modRevision);
     to.join();
     to.tag(2, WireType.LengthDelimited).fork();
     to.tag(2, WireType.LengthDelimited).fork();
     requests.put(put, to);
-    to.join().join();
-    to.tag(3, WireType.LengthDelimited).fork();
-    to.tag(1, WireType.LengthDelimited).fork();
-    requests.range({ key, limit: 0n, serializable: false, want: 'sizes' }, to);
     to.join().join();
   },
   /** The called member answers when it has removed the old revisions, too. */
@@ -134,7 +129,7 @@ export const rpcs = {
 export const writingRpcs = {
   put: rpc('KV/Put', requests.put, answers.doneResponse),
   delete: rpc('KV/DeleteRange', requests.delete, answers.doneResponse),
-  putNew: rpc('KV/Txn', requests.putNew, answers.txnResponse),
+  putIf: rpc('KV/Txn', requests.putIf, answers.txnResponse),
   compact: rpc('KV/Compact', requests.compact, answers.doneResponse),
   defragment: rpc('Maintenance/Defragment', writeNothing, answers.doneResponse)({}),
   moveLeader: rpc('Maintenance/MoveLeader', requests.moveLeader, answers.doneResponse),

@@ -23,14 +23,10 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
     /** Gives how many seconds it took. */
     put: async (put: Put, deadlineMs: number, signal?: AbortSignal) =>
       (await ask(rpcs.put(put), deadlineMs, signal)).seconds,
-    /** Puts a key that is not there yet. Gives the one that is, undefined when it was put. */
-    putNew: async (put: Put, deadlineMs: number) => {
-      const { succeeded, responses } = (await ask(rpcs.putNew(put), deadlineMs)).message;
-      if (succeeded) return undefined;
-      const found = responses[0]?.responseRange?.kvs[0];
-      if (found === undefined) throw new EtcdError('parse', 'etcd did not say what the key holds');
-      return found;
-    },
+    /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
+    putIf: async (put: Put, modRevision: bigint, deadlineMs: number) =>
+      (await ask(rpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
+    delete: async (key: Uint8Array, deadlineMs: number) => void (await ask(rpcs.delete({ key }), deadlineMs)),
     /** Lets a lease begin anew. Gives whether it was still there. */
     renewLease: async (lease: bigint, deadlineMs: number) =>
       (await ask(rpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,

@@ -1,5 +1,5 @@
 import { usualWindow } from '../../basics/screen-options.ts';
-import { lastRestart } from '../../history/member-state.ts';
+import { lastRestart } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { isDown } from '../../history/node-steps.ts';
 import { readAt, restartedBetween } from '../../history/process-start.ts';

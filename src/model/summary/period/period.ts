@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../basics/get-or-create.ts';
-import { createHistory } from '../../history/history.ts';
+import { createHistory, isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeSteps } from '../../history/node-steps.ts';
 import { writesState } from '../../history/writes-pause.ts';
@@ -18,6 +18,9 @@ export type Period = KeptHappenings & {
   readonly from: number;
   readonly to: number;
   readonly samples: number;
+  /** The elapsed time, and the part of it without samples. A clock that was set changes neither. */
+  readonly seconds: number;
+  readonly missingSeconds: number;
   /** The longest interval that was set. */
   readonly intervalSeconds: number;
   /** Where samples are missing. One that ends before it begins is a clock that was set back. */
@@ -57,13 +60,19 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
   const members = new Map<string, MemberCounter>();
   const [leader, writes] = [createAvailability(), createAvailability()];
   const [revisions, columns, happenings] = [createRevisionWatch(), createColumns(), createKeptHappenings(since)];
-  const counts = { samples: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
+  const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
   let nodeSteps: readonly NodeSteps[] = [];
   let last: ClusterSample | undefined;
 
   function count(moment: Moment): void {
     counts.samples += 1;
     counts.intervalSeconds = Math.max(counts.intervalSeconds, moment.sample.intervalSeconds);
+    if (last) {
+      const isClockStep = !moment.before && isContinuous(last, moment.sample);
+      const seconds = isClockStep ? moment.secondsSince(last) : Math.max(0, moment.at - last.at) / 1000;
+      counts.seconds += seconds;
+      if (!moment.before && !isClockStep) counts.missingSeconds += seconds;
+    }
     if (last && !moment.before) counts.gaps = withSpan(counts.gaps, { at: last.at, endedAt: moment.at, isCut: false });
     if (leaderChanges(moment.changes('leader')).at(-1)?.to.sampleNumber === moment.sampleNumber)
       counts.leaderChanges += 1;

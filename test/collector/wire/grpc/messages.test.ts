@@ -108,12 +108,11 @@ test('requests are written as etcd reads them', () => {
     ],
     [written(requests.delete, { key }), generated.DeleteRangeRequestSchema, { key }],
     [
-      written(requests.putNew, { key, value: Uint8Array.of(1), lease: 7n }),
+      written(requests.putIf, { key, value: Uint8Array.of(1), lease: 7n, modRevision: 5n }),
       generated.TxnRequestSchema,
       {
-        compare: [{ target: 1, key, targetUnion: { case: 'createRevision', value: 0n } }],
+        compare: [{ target: 2, key, targetUnion: { case: 'modRevision', value: 5n } }],
         success: [{ request: { case: 'requestPut', value: { key, value: Uint8Array.of(1), lease: 7n } } }],
-        failure: [{ request: { case: 'requestRange', value: { key } } }],
       },
     ],
     [written(requests.leaseGrant, { seconds: 90 }), generated.LeaseGrantRequestSchema, { TTL: 90n }],

@@ -117,7 +117,7 @@ test('a member that advertises http gets neither password nor token where https 
   expect(second.seen).toEqual([]);
   expect(members.map(({ status }) => status?.version)).toEqual(['3.5.30', undefined]);
   const why = `no password is sent to ${second.server.url} without TLS: let the member advertise https, or give that URL with --endpoints`;
-  expect(members[1]?.statusError).toEqual({ kind: 'auth', text: `${refusal.text}: ${why}` });
+  expect(members[1]?.statusError).toEqual({ kind: 'auth', code: 'password-withheld', text: `${refusal.text}: ${why}` });
 });
 
 test('when no given endpoint uses TLS, the other members get the password too', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
+import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
 import { planBack, planDrainReady, planRelease } from '../../../../src/model/actions/drain-ready.ts';
 import { peersPage } from '../../causes/views.ts';
 import { beginning, idOf, pageAfter } from '../../samples.ts';
@@ -53,8 +54,8 @@ describe('drain-ready', () => {
   test('watches the other voters for a few seconds before it moves the leader', async () => {
     const cluster = startFakeCluster();
     const disconnect = () => cluster.set({ b: (seconds) => ({ page: peersPage(seconds, { c: 0 }) }) });
-    cluster.hooks.passEntry = () => cluster.after(8, disconnect);
-    expect(await runAction(drainReady('a', 15))).toMatchObject({ outcomes: [{ how: 'failed' }] });
+    const onPlanned = () => cluster.after(4, disconnect);
+    expect(await runAction(drainReady('a', 15), { onPlanned })).toMatchObject({ outcomes: [{ how: 'failed' }] });
     expect(cluster.changes).toEqual([]);
   });
 
@@ -128,9 +129,61 @@ describe('drain-ready', () => {
   });
 });
 
-describe('waiting for a member to come back', () => {
-  const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planBack(member, timeoutSeconds));
+const waitForB = (timeoutSeconds: number) => planFor('b', (member) => planBack(member, timeoutSeconds));
 
+describe('the lock behind a yes', () => {
+  const abortAfter = (seconds: number) => {
+    const user = new AbortController();
+    setTimeout(() => user.abort(), seconds * 1000);
+    return { signal: user.signal };
+  };
+
+  test.each([
+    ['--wait that times out', () => runAction(waitForB(5))],
+    ['--wait that is interrupted', () => runAction(waitForB(60), abortAfter(8))],
+    ['a second run that times out', () => runAction(drainReady('b', 5))],
+    ['a second run that is interrupted', () => runAction(drainReady('b'), abortAfter(8))],
+  ])('survives %s', async (_, run) => {
+    const cluster = startFakeCluster();
+    await runAction(drainReady('b'));
+    const prepared = cluster.lock.holder();
+    expect(prepared).toMatchObject({ memberId: idOf('b'), phase: 'prepared' });
+    cluster.set({ c: 'lagging' });
+    expect((await run()).how).not.toBe('done');
+    expect(cluster.lock.holder()).toEqual(prepared);
+  });
+
+  test('is not ended by a restart before the yes', async () => {
+    const cluster = startFakeCluster({ ...fiveMembers, c: 'lagging', d: 'lagging' });
+    cluster.after(10, () => cluster.set({ b: restartedAt(10) }));
+    cluster.after(20, () => cluster.set({ c: 'healthy', d: 'healthy' }));
+    expect(await runAction(drainReady('b'))).toMatchObject({ how: 'done' });
+    expect(await runAction(drainReady('c', 5))).toMatchObject({ how: 'stopped' });
+  });
+
+  test.each(['getLatest', 'grantLease', 'putIf'] as const)('the answer is unknown if %s is denied', async (call) => {
+    startFakeCluster().hooks[call] = () => {
+      throw new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7, code: 'permission-denied' });
+    };
+    const { how, summary } = await runAction(drainReady('b'));
+    expect([how, summary]).toEqual(['unknown', expect.stringContaining('readwrite permission on etcdoc/reservation')]);
+  });
+
+  test('there is no yes if the final write of the lock fails', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.passEntry = () => Object.assign(cluster.hooks, { putIf: failWithTimeout });
+    expect(await runAction(drainReady('b', 10))).toMatchObject({ how: 'failed' });
+  });
+
+  test('there is no yes if another run takes the lock during the write probe', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.passEntry = () => cluster.lock.giveToOther(1200, 'c');
+    expect((await runAction(drainReady('b', 10))).how).not.toBe('done');
+    expect(cluster.lock.holder()?.memberId).toBe(idOf('c'));
+  });
+});
+
+describe('waiting for a member to come back', () => {
   test('holds the lock until the member has restarted and caught up', async () => {
     const cluster = startFakeCluster();
     const restarted = (seconds: number) =>

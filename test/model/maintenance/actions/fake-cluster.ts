@@ -2,12 +2,12 @@ import { onTestFinished, vi } from 'vitest';
 import type { ActionOptions } from '../../../../src/actions/action-context.ts';
 import type { MakePlan } from '../../../../src/actions/prepare-action.ts';
 import { EtcdError } from '../../../../src/collector/wire/etcd-error.ts';
-import { readReservation, writeReservation } from '../../../../src/collector/wire/reservation-key.ts';
+import { decodeLock, encodeLock } from '../../../../src/collector/wire/lock-key.ts';
 import { planDefragmentation } from '../../../../src/model/actions/defrag.ts';
 import type { ActionResult } from '../../../../src/model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../../../src/model/actions/plan.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
-import type { ClusterSample, Reservation } from '../../../../src/model/sample/sample.ts';
+import type { ClusterSample, MaintenanceLock } from '../../../../src/model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../../../../src/model/view/view.ts';
 import { connectionTo } from '../../../lab/connection-to.ts';
 import { beginning, idOf } from '../../samples.ts';
@@ -86,14 +86,16 @@ export function startFakeCluster(members: Cluster = {}) {
       const leaderId = status.leaderId && idOf(cluster.leader);
       return { ...member, status: { ...status, ...indexes, leaderId, term, errors: [...status.errors, ...alarms] } };
     });
-    return { ...sample, intervalSeconds: 1, clusterId, members };
+    return { ...sample, intervalSeconds: 1, clusterId, members, reservation: lock.holder() };
   }
 
   function createClient(name: string) {
     const record = (change: string) => void cluster.changes.push(change);
     return {
       ...lock.calls,
-      status: () => ({ status: { dbSizeBytes: 20_000_000, revision: 900n } }),
+      status: () => ({
+        status: takeSample().members.find((member) => member.name === name)?.status ?? failWithTimeout(),
+      }),
       read: () => ({ seconds: 0.001, revision: 900n }),
       memberList: () => ({ members: takeSample().members }),
       hashKv: () => ({ hash: cluster.hashes[name] ?? 1, hashRevision: 900n, compactRevision: 0n }),
@@ -179,11 +181,16 @@ export async function finish<T>(work: Promise<T>): Promise<T> {
 
 /** The lock key and its leases, which expire on the fake clock. */
 function createLockStore() {
-  type Entry = { readonly value: Uint8Array; readonly lease: bigint };
+  type Entry = { readonly value: Uint8Array; readonly lease: bigint; readonly modRevision: bigint };
   const leases = new Map<bigint, { readonly seconds: number; expiresAt: number }>();
   let entry: Entry | undefined;
   const isAlive = (lease: bigint) => (leases.get(lease)?.expiresAt ?? 0) > Date.now();
-  const read = () => (entry && isAlive(entry.lease) ? entry : undefined);
+  const read = () => (entry && (entry.lease === 0n || isAlive(entry.lease)) ? entry : undefined);
+  let revision = 0n;
+  const store = (put: Omit<Entry, 'modRevision'>) => {
+    revision += 1n;
+    entry = { ...put, modRevision: revision };
+  };
   let lastLease = 0n;
   const grantLease = (seconds: number) => {
     lastLease += 1n;
@@ -191,17 +198,17 @@ function createLockStore() {
     return lastLease;
   };
   return {
-    holder: (): Reservation | undefined => {
+    holder: (): MaintenanceLock | undefined => {
       const found = read();
-      return found && readReservation(found.value);
+      return found && decodeLock(found);
     },
     /** Ends all leases, as if none had been renewed in time. */
     expire: () => leases.clear(),
-    /** Gives the lock to another process, which has prepared the named member or else is defragmenting. */
+    /** Gives the lock to another process, which has prepared the named member or else is defragmenting. 0 seconds means no lease. */
     giveToOther(seconds: number, member?: string) {
       const action = member === undefined ? 'defrag' : 'drain-ready';
-      const value = writeReservation({ action, by: 'other', since: Date.now(), memberId: member && idOf(member) });
-      entry = { value, lease: grantLease(seconds) };
+      const value = encodeLock({ action, by: 'other', since: Date.now(), memberId: member && idOf(member) });
+      store({ value, lease: seconds === 0 ? 0n : grantLease(seconds) });
     },
     calls: {
       getLatest: () => ({ found: read() }),
@@ -212,15 +219,14 @@ function createLockStore() {
         if (found) found.expiresAt = Date.now() + found.seconds * 1000;
         return found !== undefined;
       },
-      put(put: Entry) {
-        // The write test puts an empty value under another key.
-        if (put.value.length > 0) entry = put;
-        return 0.001;
+      put: () => 0.001,
+      putIf(put: Entry, modRevision: bigint) {
+        const isUnchanged = (read()?.modRevision ?? 0n) === modRevision;
+        if (isUnchanged) store(put);
+        return isUnchanged;
       },
-      putNew(put: Entry) {
-        const found = read();
-        entry = found ?? put;
-        return found;
+      delete() {
+        entry = undefined;
       },
     },
   };

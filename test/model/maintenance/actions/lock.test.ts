@@ -92,7 +92,7 @@ test('an action stops when another has taken its expired lock, and leaves that l
 
 test.each([
   ['getLatest', new EtcdError('timeout', 'no answer within 5000 ms')],
-  ['putNew', new EtcdError('rpc', 'etcdserver: too many requests')],
+  ['putIf', new EtcdError('rpc', 'etcdserver: too many requests')],
 ] as const)('nothing changes when the lock is unknown because %s fails', async (call, error) => {
   const cluster = startFakeCluster();
   cluster.hooks[call] = () => Promise.reject(error);
@@ -111,4 +111,27 @@ test.each(['defragmenting', 'hung'] as const)('an action waits for the lock whil
     });
   };
   expect(await runAction(defragInPlace, { onPlanned })).toMatchObject({ how: 'done' });
+});
+
+test('a write of the lock whose response is lost does not make the run wait for itself', async () => {
+  const cluster = startFakeCluster();
+  const { putIf } = cluster.lock.calls;
+  let isFirst = true;
+  cluster.lock.calls.putIf = (...args) => {
+    const succeeded = putIf(...args);
+    if (!isFirst) return succeeded;
+    isFirst = false;
+    return failWithTimeout();
+  };
+  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  expect([isFirst, cluster.lock.holder()]).toEqual([false, undefined]);
+});
+
+test('a key without a lease is replaced if its member is gone, and named otherwise', async () => {
+  const cluster = startFakeCluster();
+  cluster.lock.giveToOther(0, 'e');
+  expect(await runAction(defragInPlace)).toMatchObject({ how: 'done' });
+  cluster.pollSeconds = 300;
+  cluster.lock.giveToOther(0);
+  expect((await runAction(defragInPlace)).summary).toContain('etcdctl del etcdoc/reservation');
 });

@@ -31,12 +31,13 @@ export function secondsWithoutLeader(moment: Moment, id: string): number | undef
     : seconds;
 }
 
-/** A new member copies the data of the others before it answers; this is how long that may take. */
-const joiningSeconds = 60;
-
 /** Whether a member that does not answer was added or started for the first time a moment ago: then it is not hung, it joins. */
 export function isJoining(moment: Moment, id: string): boolean {
-  for (let then: Moment | undefined = moment; then && moment.secondsSince(then) <= joiningSeconds; then = then.before) {
+  for (
+    let then: Moment | undefined = moment;
+    then && moment.secondsSince(then) <= timings.joinSeconds;
+    then = then.before
+  ) {
     const member = then.member(id);
     if (!member || unstarted(member)) return then !== moment;
     if (answered(member)) return false;
@@ -57,23 +58,20 @@ export function standstillSeconds(moment: Moment, id: string): number | undefine
   });
 }
 
-/** Of entries that are older nobody can tell whether the member would still take one. */
-const provenSeconds = 60;
-
 /**
- * Whether the log of a member was seen to store an entry lately. Where nothing is written there is nothing to see. A member can name an entry
- * committed while it still stores it: only when it names a later one too has the first been stored.
+ * Whether a member was recently seen to store raft entries. An idle cluster gives no evidence. A member can report an
+ * entry as committed while it is still writing it, so only a second entry proves that the first one reached the disk.
  */
 export function hasStoredEntry(moment: Moment, id: string): boolean {
   let rises = 0;
   let last: number | undefined;
-  for (const then of moment.past(provenSeconds)) {
+  for (const then of moment.past(Math.max(timings.writeEvidenceSeconds, 3 * moment.sample.intervalSeconds))) {
     const index = indexAt(then, id);
     if (index === undefined) continue;
     if (last !== undefined && index > last) rises += 1;
     last = index;
   }
-  return indexAt(moment, id) !== undefined && rises > 1;
+  return rises > 1 && standstillSeconds(moment, id) === 0;
 }
 
 function indexAt(moment: Moment, id: string): number | undefined {

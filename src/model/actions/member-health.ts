@@ -1,7 +1,7 @@
 import type { StatusSample } from '../sample/sample.ts';
 
 /** One member as it is at one moment, for the log of a run. */
-export type MemberState = {
+export type MemberHealth = {
   readonly id: string;
   readonly label: string;
   /** `unknown`: it refuses our user, which says nothing about the member. */
@@ -16,4 +16,4 @@ export type MemberState = {
 };
 
 /** The members before the first step of a run, and after the last. */
-export type MemberStates = { readonly [When in 'before' | 'after']?: readonly MemberState[] | undefined };
+export type MemberStates = { readonly [When in 'before' | 'after']?: readonly MemberHealth[] | undefined };

@@ -1,0 +1,57 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { MemberClients } from '../collector/wire/member-clients.ts';
+import { isVoter } from '../model/view/quorum.ts';
+import type { ClusterView } from '../model/view/view.ts';
+import { errorMessage } from '../text/errors.ts';
+
+/** Which voters have just stored a write. */
+export type WriteProbe = { readonly storedBy: ReadonlySet<string>; readonly error?: string | undefined };
+
+type ProbeContext = Pick<MemberClients, 'client' | 'writer'> & { readonly deadlineMs: number };
+
+/** A voter that takes longer than this shows as stalled in the next samples. */
+const replicationMs = 3000;
+const pollMs = 50;
+
+/**
+ * Commits two entries that change no data, and waits for each voter to get them. A voter can report an entry as
+ * committed while it is still writing it, so only the second entry proves that the first one reached its disk.
+ */
+export async function probeWrites(
+  view: ClusterView,
+  { client, writer, deadlineMs }: ProbeContext,
+): Promise<WriteProbe> {
+  const readIndex = async (id: string, withinMs: number) => (await client(id).status(withinMs)).status.raftIndex;
+  const reachesIndex = async (id: string, index: bigint) => {
+    for (const giveUpAt = performance.now() + replicationMs; performance.now() < giveUpAt; await pause(pollMs))
+      if ((await readIndex(id, replicationMs).catch(() => 0n)) >= index) return true;
+    return false;
+  };
+  let voters = view.members.filter((member) => isVoter(member) && member.sample.status).map(({ id }) => id);
+  const leader = voters.find((id) => id === view.leader.id) ?? voters[0] ?? '';
+  try {
+    for (let entries = 0; entries < 2; entries += 1) {
+      await writer(leader).passEntry(deadlineMs);
+      const index = await readIndex(leader, deadlineMs);
+      const hasEntry = await Promise.all(voters.map((id) => reachesIndex(id, index)));
+      voters = voters.filter((_, at) => hasEntry[at]);
+    }
+    return { storedBy: new Set(voters) };
+  } catch (error) {
+    return { storedBy: new Set(), error: `the write test failed: ${errorMessage(error)}` };
+  }
+}
+
+/** Replaces the evidence from earlier samples by the result of a probe. A member without an API cannot be probed. */
+export const applyProbe = (view: ClusterView, { storedBy }: WriteProbe): ClusterView => ({
+  ...view,
+  members: view.members.map((member) =>
+    member.sample.status ? { ...member, untested: !storedBy.has(member.id) } : member,
+  ),
+});
+
+/** Returns the view as it would be if every voter passed a probe. A probe is only worth its writes if that gives a yes. */
+export const assumeProbePasses = (view: ClusterView): ClusterView => ({
+  ...view,
+  members: view.members.map((member) => ({ ...member, untested: false })),
+});

@@ -1,0 +1,139 @@
+import { applyProbe, probeWrites, type WriteProbe } from '../../actions/write-probe.ts';
+import { createMemberClients } from '../../collector/wire/member-clients.ts';
+import type { More } from '../../loop/measure.ts';
+import { clockTime } from '../../model/basics/clock.ts';
+import { timings } from '../../model/basics/timings.ts';
+import { canDrain, drainExitCode, drainsNamed } from '../../model/maintenance/can-drain.ts';
+import { isRecentlyStarted, tellsUptime } from '../../model/maintenance/recent-starts.ts';
+import type { ExitCode } from '../../model/summary/verdict.ts';
+import { isUnavailable } from '../../model/view/member-state.ts';
+import { isVoter } from '../../model/view/quorum.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { canDrainText, noMemberText, notYetText } from '../../report/can-drain-text.ts';
+import { checkReport, drainOf } from '../../report/check-report.ts';
+import { exitCodeFor } from '../../report/exit-code.ts';
+import type { ReportOptions } from '../../report/format.ts';
+import { json } from '../../report/json.ts';
+import { jsonText, withoutSecrets } from '../../text/clean.ts';
+import { errorMessage, UsageError } from '../../text/errors.ts';
+import type { ConnectionPlan } from '../options/connection-plan.ts';
+import { connectionOf } from '../options/read-connection.ts';
+import { print } from '../process/standard-output.ts';
+
+export type DrainFlags = {
+  /** Seconds. */
+  readonly wait?: number | undefined;
+  readonly writeTest?: boolean | undefined;
+  readonly output: 'text' | 'json';
+};
+
+type RunningProbe = { result?: WriteProbe };
+
+/** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
+export function createDrainQuestion(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
+  const isAll = name === 'all';
+  const ask = (view: ClusterView) => drainsNamed(canDrain(view, plan.distribution, plan.reach), name);
+  const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
+  let firstAt: number | undefined;
+  let lastReason: string | undefined;
+  let probe: RunningProbe | undefined;
+  let lastResult: WriteProbe | undefined;
+  let probeEndedAt = 0;
+  let probes = 0;
+
+  /** With `--write-test`, only the first sample after a probe can give a yes. */
+  const refine: More['refine'] = (view, sampleNow) => {
+    const result = view.at >= probeEndedAt ? probe?.result : undefined;
+    if (result !== undefined) {
+      [probe, lastResult] = [undefined, result];
+      return applyProbe(view, result);
+    }
+    // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
+    if (lastResult !== undefined && !isAll && ask(view).every(({ leader }) => leader))
+      return applyProbe(view, lastResult);
+    const unproven = applyProbe(view, { storedBy: new Set() });
+    const isLastDoubt = ask(unproven).some(
+      ({ blockers }) => blockers.length === 1 && blockers[0]?.id === 'write-evidence',
+    );
+    if (probe === undefined && isLastDoubt) {
+      const running: RunningProbe = {};
+      probe = running;
+      probes += 1;
+      void runProbe(view, plan).then((ended) => {
+        [running.result, probeEndedAt] = [ended, Date.now()];
+        sampleNow();
+      });
+    }
+    return unproven;
+  };
+
+  /** Without `--wait`, sampling goes on only while it can turn an unknown into an answer. */
+  function canLearnMore(view: ClusterView): boolean {
+    firstAt ??= view.at;
+    const drains = ask(view);
+    const lacksUptime = view.members.some(
+      (one) => isVoter(one) && !isUnavailable(one) && !tellsUptime(one) && isRecentlyStarted(one),
+    );
+    if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
+    const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probes === 1);
+    return isEarly && drains.some(({ answer, isTransient }) => answer === 'unknown' && isTransient);
+  }
+
+  /** Prints each new reason once, on stderr. */
+  function keepsWaiting(view: ClusterView): boolean {
+    const drains = ask(view);
+    // Waiting does not help if no member has that name.
+    if (view.members.length > 0 && drainExitCode(drains, isAll) === 0) return false;
+    if (probe !== undefined) return probes === 1 || performance.now() < waitEndsAt;
+    if (performance.now() >= waitEndsAt) return false;
+    const refused = drains.filter((drain) => drainExitCode([drain], isAll) !== 0);
+    const drain = refused.find(({ answer }) => answer !== 'unknown') ?? refused[0];
+    const reason = drain === undefined ? '' : `${drain.answer} ${drain.blockers[0]?.id}`;
+    const text = drain === undefined ? noMemberText(view) : notYetText(drain);
+    if (reason !== lastReason) process.stderr.write(`${clockTime(view.at)} ${withoutSecrets(text)}`);
+    lastReason = reason;
+    return true;
+  }
+
+  return {
+    more: {
+      needed: wait === undefined ? canLearnMore : keepsWaiting,
+      refine: writeTest ? refine : undefined,
+      ms: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
+      everySeconds: 2,
+      watched: wait === undefined ? 'the members, until they tell enough' : name,
+    },
+
+    /** Prints the answer and returns it as an exit code. */
+    async answer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
+      if (view.members.length === 0) {
+        await print(output === 'json' ? json(view, options) : noMemberText(view));
+        return 3;
+      }
+      const probeError = lastResult?.error;
+      const drains = ask(view).map((drain) =>
+        probeError !== undefined && drain.answer === 'unknown'
+          ? { ...drain, reasons: [...drain.reasons, probeError] }
+          : drain,
+      );
+      if (drains.length === 0)
+        throw new UsageError(
+          '--can-drain',
+          `no member ${name}; there are ${view.members.map(({ label }) => label).join(', ')}`,
+        );
+      const exitCode = exitCodeFor(drainExitCode(drains, isAll), options);
+      const report = { ...checkReport(view, options), exitCode, maintenance: drains.map(drainOf) };
+      await print(withoutSecrets(output === 'json' ? jsonText(report, 2) : canDrainText(drains)));
+      return exitCode;
+    },
+  };
+}
+
+async function runProbe(view: ClusterView, plan: ConnectionPlan): Promise<WriteProbe> {
+  try {
+    const clients = createMemberClients(view, await connectionOf(plan)());
+    return await probeWrites(view, { ...clients, deadlineMs: plan.commandTimeoutMs }).finally(clients.close);
+  } catch (error) {
+    return { storedBy: new Set(), error: `the write test failed: ${errorMessage(error)}` };
+  }
+}

@@ -1,0 +1,101 @@
+import type { MemberNode } from '../../model/sample/member-node.ts';
+import { endsWithin } from '../../system/deadline.ts';
+import { type NodeState, type PodState, podStateOf } from '../etcd-files/node-objects.ts';
+import { below } from '../wire/grpc/key-ranges.ts';
+import type { ReadValues } from './node-keys.ts';
+
+/** docs/maintenance.md states these limits. */
+const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSample: 20, waitMs: 300 };
+
+type TrackedPod = PodState & { readonly key: Uint8Array; readonly revision: bigint };
+
+/** What is known of one cordoned node. `pods` is undefined until the scan has finished, and if it fails. */
+type Drain = {
+  pods?: TrackedPod[] | undefined;
+  evictedAt?: number;
+  isUpgrading?: boolean;
+  work?: Promise<void> | undefined;
+};
+
+type DrainProgress = Pick<MemberNode, 'podsLeft' | 'hasAllPods' | 'evictedAt' | 'isUpgrading'>;
+
+/**
+ * Follows the pods of cordoned nodes. etcd has no index by node, so each cordon costs one scan of all pods. After that
+ * only the pods that are left on the node are read, and their values are sent only if they have changed.
+ */
+export function createNodePods(prefix: string) {
+  const drains = new Map<string, Drain>();
+
+  return {
+    /** `cordoned` has the nodes to follow, by name. */
+    async update(cordoned: ReadonlyMap<string, NodeState>, read: ReadValues | undefined, at: number): Promise<void> {
+      for (const name of drains.keys()) if (!cordoned.has(name)) drains.delete(name);
+      if (read === undefined) return;
+      for (const [name, { cordonedAt = at }] of cordoned) {
+        const known = drains.get(name);
+        if (known?.work !== undefined) continue;
+        const drain = known ?? {};
+        drains.set(name, drain);
+        const work = known
+          ? rereadPods(drain, read, at)
+          : scanPods(drain, read, { prefix, node: name, cordonedAt }, at);
+        drain.work = work.catch(() => undefined).finally(() => (drain.work = undefined));
+      }
+      if (drains.size > 0) await endsWithin(Promise.all([...drains.values()].map(({ work }) => work)), limits.waitMs);
+    },
+
+    describe(node: string): DrainProgress {
+      const { pods, evictedAt, isUpgrading } = drains.get(node) ?? {};
+      return pods === undefined ? {} : { podsLeft: pods.length, hasAllPods: true, evictedAt, isUpgrading };
+    },
+  };
+}
+
+type Scan = { readonly prefix: string; readonly node: string; readonly cordonedAt: number };
+
+/** Managed fields give the time of a cordon in whole seconds, on the clock of another API server. */
+const cordonSlackMs = 5000;
+
+async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordonedAt }: Scan, at: number): Promise<void> {
+  const { key: first, end } = below(`${prefix}/pods/`);
+  const pods: TrackedPod[] = [];
+  let bytes = 0;
+  for (let key: Uint8Array | undefined = first; key !== undefined; ) {
+    const { kvs, count, more }: Awaited<ReturnType<ReadValues>> = await read({ key, end, limit: limits.podsPerPage });
+    if (count > limits.pods || bytes > limits.bytes) return;
+    for (const { key: podKey, value, modRevision } of kvs) {
+      bytes += value.length;
+      const pod = podStateOf(value, node);
+      // An encrypted or unreadable pod may be on this node.
+      if (pod === undefined) return;
+      if (pod === 'other') continue;
+      if (pod.isUpgradeJob) drain.isUpgrading = true;
+      // A pod that was created after the cordon tolerates it, and a drain does not wait for it.
+      else if (pod.leaves || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
+        pods.push({ ...pod, key: Uint8Array.from(podKey), revision: modRevision });
+    }
+    const last = more ? kvs.at(-1) : undefined;
+    key = last && Buffer.concat([last.key, Uint8Array.of(0)]);
+  }
+  if (pods.some(({ leaves }) => leaves)) drain.evictedAt = at;
+  drain.pods = pods;
+}
+
+/** Pods take turns, so the count can lag behind a large drain. It is never too low. */
+async function rereadPods(drain: Drain, read: ReadValues, at: number): Promise<void> {
+  const { pods = [] } = drain;
+  const due = pods.slice(0, limits.rereadsPerSample);
+  if (due.length === 0) return;
+  const reread = async (before: TrackedPod): Promise<TrackedPod[]> => {
+    const { count, kvs } = await read({ key: before.key, limit: 1, minModRevision: before.revision + 1n });
+    const [changed] = kvs;
+    const now = changed && podStateOf(changed.value, before.node);
+    // A StatefulSet recreates a pod under the same key.
+    const isGone = count === 0 || now === 'other' || (now !== undefined && now.uid !== before.uid);
+    if (isGone || (now?.leaves && !before.leaves)) drain.evictedAt = at;
+    if (isGone) return [];
+    return [changed && now ? { ...before, ...now, revision: changed.modRevision } : before];
+  };
+  const kept = await Promise.all(due.map(reread));
+  drain.pods = [...pods.slice(due.length), ...kept.flat()];
+}

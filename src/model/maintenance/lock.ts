@@ -1,0 +1,97 @@
+import type { ActionId } from '../basics/action-id.ts';
+import { clockTime } from '../basics/clock.ts';
+import { formatDuration } from '../basics/format.ts';
+import type { Step } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
+import { shellWord } from '../commands/command-line.ts';
+import { clockOffsetMs, startedAt } from '../history/process-start.ts';
+import { labelOf } from '../sample/access.ts';
+import type { MaintenanceLock } from '../sample/sample.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { MemberView } from '../view/view.ts';
+import { isInStep, whyUnfit } from './voter-problems.ts';
+
+/** The etcd key of the maintenance lock. All releases must agree on it. */
+export const lockKeyName = 'etcdoc/reservation';
+
+export const lockPermission = `readwrite permission on ${lockKeyName}`;
+
+export const grantLockPermission: Step = {
+  where: 'as root, grant it to a role of this user',
+  command: 'etcdctl role grant-permission ROLE readwrite etcdoc/ --prefix',
+};
+
+/** Turns a lock into one that outlives its run, because the member may now go down at any moment. */
+export function toPreparedLock(
+  lock: MaintenanceLock,
+  { sample: { metrics } }: MemberView,
+  now: number,
+): MaintenanceLock {
+  const start = metrics && startedAt(metrics.set);
+  // Start times and clock offsets are each accurate to about a second.
+  const restartAfter = metrics && start && Math.round(Math.max(start + 1000, now + clockOffsetMs(metrics) - 3000));
+  return { ...lock, phase: 'prepared', since: now, expiresAt: now + timings.drainLockSeconds * 1000, restartAfter };
+}
+
+/**
+ * Whether a lock has served its purpose although its key still exists: the member was removed, or it has restarted
+ * since the yes and caught up. Without metrics a restart cannot be dated, and only the lease ends the lock.
+ */
+export function isLockSpent(lock: MaintenanceLock, facts: Facts): boolean {
+  if (lock.memberId === undefined || lock.phase === 'running' || facts.clusterId === undefined) return false;
+  const member = facts.members.find(({ id }) => id === lock.memberId);
+  if (member === undefined) return findLockedName(lock, facts) === undefined;
+  const { metrics } = member.sample;
+  const hasRestarted =
+    lock.restartAfter === undefined
+      ? (member.startedAt ?? 0) > lock.since
+      : ((metrics && startedAt(metrics.set)) ?? 0) > lock.restartAfter;
+  return hasRestarted && whyUnfit(member) === undefined && isInStep(member);
+}
+
+const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
+  defrag: 'defragmentation',
+  compact: 'compaction',
+  disarm: 'end of the alarm',
+  'move-leader': 'move of the leader',
+};
+
+/** Says who holds a lock, until when, and how to release it. */
+export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: string; reason: string; release: Step } {
+  const { action, by, since, phase, expiresAt, isPermanent } = lock;
+  const name = findLockedName(lock, facts);
+  const what =
+    name === undefined ? (actionNouns[action as ActionId] ?? action) : `${name} is prepared to be taken down`;
+  const brief = `${what} by ${by} since ${formatMinute(since)}`;
+  if (isPermanent)
+    return {
+      brief,
+      reason: `${brief}, and the key ${lockKeyName} never expires because it has no lease`,
+      release: { where: 'if nobody needs that lock, delete it', command: `etcdctl del ${lockKeyName}` },
+    };
+  if (name === undefined || phase === 'running')
+    return {
+      brief,
+      reason: `${brief}, until that run ends`,
+      release: `wait for it, or stop that run on ${by} to release the lock`,
+    };
+  const limit =
+    expiresAt === undefined
+      ? `for ${formatDuration(timings.drainLockSeconds)} at most`
+      : `${formatMinute(expiresAt)} at the latest`;
+  return {
+    brief,
+    reason: `${brief}, until it has restarted, ${limit}`,
+    release: {
+      where: `if ${name} stays up, release the lock`,
+      command: `etcdoc drain-ready ${shellWord(name)} --release ${facts.flags ?? ''}`.trimEnd(),
+    },
+  };
+}
+
+function findLockedName({ memberId }: MaintenanceLock, { members, unasked = [] }: Facts): string | undefined {
+  const listed = unasked.find(({ id }) => id === memberId);
+  return listed ? labelOf(listed) : members.find(({ id }) => id === memberId)?.label;
+}
+
+const formatMinute = (at: number): string => clockTime(at).slice(0, 5);

@@ -1,0 +1,147 @@
+import type { Reading } from '../basics/reading.ts';
+import { isBeyondBound } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
+import { keepsRestarting } from '../history/member-ends.ts';
+import { isJoining, secondsWithoutLeader } from '../history/member-history.ts';
+import type { Moment } from '../history/moment.ts';
+import { type MetricId, registry } from '../metrics/registry.ts';
+import {
+  answered,
+  hasConnectedPeer,
+  isHostUnreachable,
+  isLearner,
+  lacksAddress,
+  notAsked,
+  refusesAll,
+  refusesStatus,
+  seesLeader,
+  unstarted,
+} from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import { total } from '../sample/series-index.ts';
+import { isOn } from './alarms.ts';
+import { type CurrentState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
+import { isWaitingForPeers } from './starting.ts';
+import type { Alarm, ClusterView } from './view.ts';
+
+/** The evidence about one member. */
+export type StateEvidence = {
+  readonly member: MemberSample;
+  readonly alarms: readonly Alarm[];
+  /** Reads a metric against the registry's limits, whatever the config file says. */
+  readonly read: (metric: MetricId) => Reading;
+};
+
+/** The evidence about the cluster around it. */
+export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
+  readonly moment: Moment;
+  readonly all: readonly StateEvidence[];
+};
+
+export function deriveMemberState(evidence: StateEvidence, context: StateContext): MemberState {
+  const { member } = evidence;
+  const current = deriveCurrentState(evidence, context);
+  const errorKind = member.statusError?.kind;
+  // A bad certificate or another cluster at its address explains the failures better than restarts do.
+  const isMisconfigured = errorKind === 'tls' || errorKind === 'cluster-mismatch';
+  return !isMisconfigured && keepsRestarting(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
+}
+
+function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentState {
+  const { member } = evidence;
+  // A member that is being defragmented may not respond to Status.
+  const isDefragmenting = issueRules.defragmenting(evidence, context);
+  const absence = member.status || isDefragmenting ? undefined : deriveAbsence(member, context.moment);
+  if (absence !== undefined) return absence;
+  const issues = memberIssues.filter((issue) => issueRules[issue](evidence, context));
+  return issues.length === 0 ? up : { kind: 'degraded', issues };
+}
+
+const up: CurrentState = { kind: 'up' };
+
+/** The state of a member that gave no Status. Undefined if its metrics show that it runs normally. */
+function deriveAbsence(member: MemberSample, moment: Moment): CurrentState | undefined {
+  if (unstarted(member)) return { kind: 'never-started' };
+  if (refusesAll(member)) return { kind: 'unknown', reason: 'denied' };
+  if (lacksAddress(member)) return { kind: 'unknown', reason: 'no-address' };
+  if (!answered(member) && notAsked(member)) return { kind: 'unknown', reason: 'local-error' };
+  if (isWaitingForPeers(moment, member)) return { kind: 'starting', phase: 'waiting-for-peers' };
+  const { statusError } = member;
+  const isSilent = statusError?.kind === 'timeout' && (answered(member) || !isHostUnreachable(statusError));
+  if (isSilent && isJoining(moment, member.id)) return { kind: 'starting', phase: 'joining' };
+  const isClosed = statusError?.code === 'port-closed' || statusError?.kind === 'reset';
+  const transition =
+    isSilent || (isClosed && isAlive(moment, member.id)) ? findTransition(moment, member.id) : undefined;
+  if (transition === 'starting') return { kind: 'starting', phase: 'loading' };
+  if (isSilent) return { kind: 'hung' };
+  if (transition === 'stopping') return { kind: 'stopping' };
+  return answered(member) ? undefined : { kind: 'down' };
+}
+
+/** A process without a client API is starting if it was just gone, and stopping if it just served clients. */
+function findTransition(moment: Moment, id: string): 'starting' | 'stopping' | undefined {
+  const hasStatus = (then: Moment) => then.member(id)?.status !== undefined;
+  const isGone = (then: Moment) => {
+    const error = then.member(id)?.statusError;
+    return (error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(then, id);
+  };
+  const last = moment.last((then) => hasStatus(then) || isGone(then), timings.shutdownSeconds);
+  if (last === undefined) return undefined;
+  if (hasStatus(last)) return 'stopping';
+  return moment.secondsSince(last) <= timings.startSeconds ? 'starting' : undefined;
+}
+
+const isAlive = (moment: Moment, id: string): boolean =>
+  moment.member(id)?.metrics !== undefined || hasConnectedPeer(moment.sample.members, id);
+
+const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context: StateContext) => boolean>> = {
+  defragmenting: ({ read }) => (read('defragInFlight').value ?? 0) > 0,
+  corrupt: (evidence) => isOn(evidence, 'CORRUPT'),
+  diverged: ({ member }, { moment }) => moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'confirmed',
+  stalled: ({ member, read }) => !isLearner(member) && isBeyondBound(read('standstillSeconds').level),
+  'cut-off': ({ member }, { moment }) => secondsWithoutLeader(moment, member.id) !== undefined,
+  'no-leader': ({ member }) => seesLeader(member) === false,
+  'old-term': ({ member: { status } }, { leader }) => {
+    if (status?.leaderId === undefined || leader.id === undefined) return false;
+    return status.leaderId !== leader.id || status.term !== (leader.spans.at(-1)?.term ?? status.term);
+  },
+  slow: (evidence, context) =>
+    hasSlowDisk(evidence, 'walFsyncP99', context) ||
+    hasSlowDisk(evidence, 'backendCommitP99', context) ||
+    hasSlowNetwork(evidence, context),
+  lagging: ({ read }) => isBeyondBound(read('raftIndexLag').level) || isBeyondBound(read('applyBacklog').level),
+  'snapshot-transfer': ({ member, read }) =>
+    (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
+  'api-unreachable': ({ member }) => member.statusError !== undefined && !refusesStatus(member),
+};
+
+/** Whether the member is receiving or installing a snapshot from the leader. */
+export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {
+  if (metrics === undefined) return undefined;
+  if (total(metrics.set, 'etcd_server_snapshot_apply_in_progress_total')) return 'installing';
+  return total(metrics.set, 'etcd_network_snapshot_receive_inflights_total') ? 'receiving' : undefined;
+}
+
+/**
+ * A member is slow if it exceeds the critical limit, or exceeds the warning limit and takes this many times as long as
+ * the fastest voter. If all voters have the same modest hardware, relying on one of them is no worse than on another.
+ */
+const slowFactor = 2;
+
+function hasSlowDisk({ member, read }: StateEvidence, metric: MetricId, { all }: StateContext): boolean {
+  const { level, value = 0 } = read(metric);
+  if (level !== 'warning') return level === 'critical';
+  const others = all.filter((other) => other.member !== member && !isLearner(other.member));
+  const values = others.flatMap((other) => other.read(metric).value ?? []);
+  return values.length === 0 || value > slowFactor * Math.min(...values);
+}
+
+/** One distant peer raises the round-trip time of every member, so the member's fastest link decides. */
+function hasSlowNetwork({ member, read }: StateEvidence, { rtt }: StateContext): boolean {
+  const { level } = read('peerRttP99');
+  if (!isBeyondBound(level)) return false;
+  const findFastest = (id: string) => Math.min(...Object.values(rtt[id] ?? {}).flatMap(({ value }) => value ?? []));
+  const own = findFastest(member.id);
+  const { warning = 0, critical = Number.POSITIVE_INFINITY } = registry.peerRttP99.levels ?? {};
+  return own > critical || (own > warning && own > slowFactor * Math.min(...Object.keys(rtt).map(findFastest)));
+}

@@ -1,0 +1,60 @@
+/**
+ * What a member is doing now. `deriveMemberState` decides it from samples alone: alert thresholds, muted checks and
+ * rule sets have no influence. Checks, causes, actions, the drain gate and the screen all read it.
+ */
+export type MemberState = CurrentState | { readonly kind: 'crash-looping'; readonly current: CurrentState };
+
+/** The state in the latest sample. A crash-looping member alternates between several of these. */
+export type CurrentState =
+  | { readonly kind: 'up' }
+  | { readonly kind: 'degraded'; readonly issues: readonly MemberIssue[] }
+  | { readonly kind: 'starting'; readonly phase: StartPhase }
+  | { readonly kind: 'stopping' | 'hung' | 'down' | 'never-started' }
+  | { readonly kind: 'unknown'; readonly reason: 'denied' | 'no-address' | 'local-error' };
+
+/** `joining`: a new member copies the database. `loading`: the process runs, but does not serve clients yet. */
+export type StartPhase = 'joining' | 'waiting-for-peers' | 'loading';
+
+/** ★ The ways in which a running member can be degraded, worst first. */
+export const memberIssues = [
+  'defragmenting',
+  'corrupt',
+  'diverged',
+  'stalled',
+  'cut-off',
+  'no-leader',
+  'old-term',
+  'slow',
+  'lagging',
+  'snapshot-transfer',
+  'api-unreachable',
+] as const;
+
+export type MemberIssue = (typeof memberIssues)[number];
+
+type WithState = { readonly state: MemberState };
+
+export const currentState = ({ state }: WithState): CurrentState =>
+  state.kind === 'crash-looping' ? state.current : state;
+
+export function hasIssue(member: WithState, issue: MemberIssue): boolean {
+  const state = currentState(member);
+  return state.kind === 'degraded' && state.issues.includes(issue);
+}
+
+export function isStarting(member: WithState, phase: StartPhase): boolean {
+  const state = currentState(member);
+  return state.kind === 'starting' && state.phase === phase;
+}
+
+/** Whether the member serves no requests from here. A member that is degraded or refuses our user is still available. */
+export function isUnavailable(member: WithState): boolean {
+  const state = currentState(member);
+  return state.kind === 'unknown' ? state.reason !== 'denied' : state.kind !== 'up' && state.kind !== 'degraded';
+}
+
+export function withoutIssue(state: MemberState, issue: MemberIssue): MemberState {
+  if (state.kind !== 'degraded') return state;
+  const issues = state.issues.filter((one) => one !== issue);
+  return issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };
+}

@@ -1,0 +1,62 @@
+import { describe, expect, test } from 'vitest';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
+import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
+import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { clock, watch } from '../watch-recording.ts';
+import { listDrainable } from './member-states.ts';
+
+const replay = async (name: string, thresholds?: Thresholds) =>
+  (await watch(readSamples(`test/fixtures/${name}.ndjson.gz`), 'screen', thresholds)).views;
+
+const replayToEnd = async (name: string, thresholds?: Thresholds) =>
+  (await replay(`drain-gate/${name}`, thresholds)).at(-1) ?? expect.fail('no samples');
+
+describe('the drain gate', () => {
+  test('says no during a snapshot transfer even if that check is muted, and the headline says why', async () => {
+    const view = await replayToEnd('snapshot-in-flight', { checks: { 'snapshot-in-flight': false } });
+    expect(canDrain(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'no']);
+    expect(diagnosisOf(view).headline).toContain('snapshot');
+  });
+
+  test('says yes once leadership has been stable after a series of elections', async () => {
+    const view = await replayToEnd('elections-then-calm');
+    expect(diagnosisOf(view).badge.word).toBe('HEALTHY');
+    expect(listDrainable(view)).toHaveLength(3);
+  });
+
+  test('the advice for a slow leader skips a cordoned follower', async () => {
+    const view = await replayToEnd('slow-leader-cordoned-follower');
+    const advised = view.causes.flatMap(({ next }) =>
+      next.flatMap((step) => (typeof step === 'object' && step.action?.member) || []),
+    );
+    expect(pickSuccessor(view)?.label).toBe('c');
+    expect(advised).toEqual([pickSuccessor(view)?.id]);
+  });
+});
+
+// 0.8.0 made these recordings on cp-3 of a kubeadm 1.34 cluster. They hold only the pods that appeared in the WAL.
+describe('maintenance on Kubernetes', () => {
+  const findViewAt = (views: readonly ClusterView[], time: string) =>
+    views.findLast(({ at }) => clock(at) <= time) ?? expect.fail(`no sample before ${time}`);
+
+  test('a drain that a disruption budget blocks gets no GO, and the own node goes last', async () => {
+    const views = await replay('kubernetes/blocked-drain');
+    const whileCordoned = views.filter(({ at }) => clock(at) >= '13:52:34' && clock(at) < '13:53:47').map(diagnosisOf);
+    expect(new Set(whileCordoned.map(({ goOn }) => goOn?.word))).toEqual(new Set(['WAIT']));
+    expect(whileCordoned.filter(({ headline }) => headline.includes('is drained'))).toEqual([]);
+    const diagnoseAt = (time: string) => diagnosisOf(findViewAt(views, time));
+    expect(diagnoseAt('13:55:52').goOn).toMatchObject({ word: 'GO', text: expect.stringMatching(/^cp-1 /) });
+    expect(diagnoseAt('13:56:00').headline).toContain('at least 3 pods');
+    expect(diagnoseAt('13:58:33').goOn?.text).toContain('another node');
+  });
+
+  test('a reboot of more than two minutes is not a crash loop', async () => {
+    const views = await replay('kubernetes/long-reboot');
+    const badges = views.filter(({ at }) => clock(at) >= '14:22:44').map((view) => diagnosisOf(view).badge.word);
+    expect(new Set(badges)).toEqual(new Set(['MAINTENANCE']));
+    expect(diagnosisOf(findViewAt(views, '14:25:30')).headline).toContain('cp-1 is back after 2m32s');
+  });
+});
