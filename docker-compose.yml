@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.8.1
+    image: etcdoc:0.9.0
     build: .
     command: ["serve"]
     restart: unless-stopped

@@ -59,7 +59,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc
-    app.kubernetes.io/version: 0.8.1
+    app.kubernetes.io/version: 0.9.0
 spec:
   selector:
     matchLabels:
@@ -72,7 +72,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: etcdoc
-        app.kubernetes.io/version: 0.8.1
+        app.kubernetes.io/version: 0.9.0
     spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
@@ -115,7 +115,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcdoc
-          image: etcdoc:0.8.1
+          image: etcdoc:0.9.0
           imagePullPolicy: IfNotPresent
           args: [serve, --config, /etc/etcdoc/config.yaml]
           env:
@@ -123,6 +123,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: spec.nodeName
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
           ports:
             - name: http
               containerPort: 8080

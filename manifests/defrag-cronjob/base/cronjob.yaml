@@ -5,7 +5,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc-defrag
-    app.kubernetes.io/version: 0.8.1
+    app.kubernetes.io/version: 0.9.0
 spec:
   # Early on each working day: few clients write at night, and a failure is seen some hours later. By the rule below most runs defragment
   # nothing. The clock is that of kube-controller-manager, often UTC; `timeZone` names another one.
@@ -30,7 +30,7 @@ spec:
           # Not the name that the pods of the DaemonSet have: the Service would list this pod, too.
           labels:
             app.kubernetes.io/name: etcdoc-defrag
-            app.kubernetes.io/version: 0.8.1
+            app.kubernetes.io/version: 0.9.0
         spec:
           restartPolicy: Never
           serviceAccountName: etcdoc-defrag
@@ -77,7 +77,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: etcdoc
-              image: etcdoc:0.8.1
+              image: etcdoc:0.9.0
               imagePullPolicy: IfNotPresent
               args:
                 - defrag
