@@ -65,10 +65,7 @@ export const revisionLagCheck: Check = {
 };
 
 /** How many revisions a member is ahead of the others, or behind them if negative. Diverged members are no reference. */
-function measureRevisionGap(
-  { id, sample: { status } }: MemberView,
-  { members }: Pick<Facts, 'members'>,
-): number {
+function measureRevisionGap({ id, sample: { status } }: MemberView, { members }: Pick<Facts, 'members'>): number {
   const others = members.filter((other) => other.id !== id && other.sample.status !== undefined);
   const intact = others.filter((other) => !hasIssue(other, 'diverged'));
   const revisions = (intact.length > 0 ? intact : others).map(({ sample }) => Number(sample.status?.revision));
