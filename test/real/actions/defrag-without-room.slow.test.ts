@@ -77,5 +77,10 @@ test('a member that could not be defragmented is told to end with the next write
   rmSync(other(member));
   execFileSync('sh', ['-c', 'rm -f "$0"/member/snap/db.tmp.*', member.dataDir]);
   await restart(cluster, member);
-  expect((await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl])).code).toBe(0);
+  // After two exits in a row the member can count as crash-looping until it has run for a while.
+  await eventually(async () => {
+    const second = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
+    expect(second.code, second.stdout).toBe(0);
+    return true;
+  });
 });
