@@ -53,7 +53,7 @@ export function createNodePods(prefix: string) {
 
 type Scan = { readonly prefix: string; readonly node: string; readonly cordonedAt: number };
 
-/** Managed fields give the time of a cordon in whole seconds, on the clock of another API server. */
+/** managedFields gives the time of a cordon in whole seconds, on the clock of another API server. */
 const cordonSlackMs = 5000;
 
 async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordonedAt }: Scan, at: number): Promise<void> {

@@ -63,7 +63,7 @@ export function createUnknownAddresses(context: Context) {
     if (link === 'lost') return isShown || hasMoved ? lostByPeers : error;
     // The connection that led to it fell silent: that says more than what its other addresses do.
     if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return isShown ? unknown(error) : endedBy;
-    // Peers may still count as connected a member that is frozen or has lost power, but not one whose port is closed.
+    // Peers can still report a connection to a frozen or powered-off member, but not to one whose port is closed.
     const isClosed = error.code === 'port-closed' && !isRecent(silence);
     return isShown || (link === 'connected' && (hasMoved || isClosed)) ? unknown(error) : error;
   };

@@ -32,8 +32,8 @@ export const hostsBehindProxy = ({ proxy }: ConnectionSettings, members: readonl
   );
 
 /**
- * Steps for a shell with the exports, and before the first that needs them the command that gives them: `at` is its place, -1 where none
- * does. `isShown` leaves out commands that have no room where the steps are read.
+ * Inserts the exports command before the first step that needs it. `at` is its index, or -1 if no step
+ * does. `isShown` filters out commands that do not fit where the steps are displayed.
  */
 export function withExports(
   steps: readonly Step[],

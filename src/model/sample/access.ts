@@ -25,7 +25,7 @@ export const tellsNothing = ({ status, metrics }: MemberSample): boolean =>
 /** Whether it answers, and refuses us all of it. */
 export const refusesAll = (member: MemberSample): boolean => refusesStatus(member) && tellsNothing(member);
 
-/** Whether the host itself gave no sign of life. It is powered off, or cut off from here. */
+/** Whether the host itself did not respond, because it is powered off or unreachable from here. */
 export const isHostUnreachable = (error: SampleError | undefined): boolean =>
   error?.code === 'no-route' || error?.code === 'connect-timeout';
 

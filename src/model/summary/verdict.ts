@@ -50,7 +50,7 @@ const couldAskEnough = ({ quorum, members, unasked }: ClusterView): boolean =>
 /** With an alarm on, a cluster with a leader and fast disks refuses every write. */
 const tellsAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));
 
-/** Causes count too: a cause can be worse than each of its findings. So do alarms and diverged data, for which other rule sets have no rule. */
+/** A cause can be more severe than its findings, so causes count too. Alarms and divergence count under every rule set. */
 const worstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'

@@ -1,7 +1,7 @@
 import type { MetricId } from '../metrics/registry.ts';
 import type { MemberView } from './view.ts';
 
-/** Each member counts its own part of these, so the number of the cluster is the sum. */
+/** Each member counts its own share of these, so the cluster total is the sum. */
 const summed: readonly MetricId[] = [
   'rangesPerSecond',
   'txnsPerSecond',
@@ -18,7 +18,7 @@ const summed: readonly MetricId[] = [
   'peerReceivedBytesPerSecond',
 ];
 
-/** Every member applies the same log and so counts all of these: the number of the cluster is the highest one. */
+/** Every member applies the same log and counts all of these, so the cluster total is the maximum. */
 const replicated: readonly MetricId[] = [
   'putsPerSecond',
   'deletesPerSecond',
@@ -27,7 +27,7 @@ const replicated: readonly MetricId[] = [
   'keys',
 ];
 
-/** Numbers of the whole cluster. One that a member with metrics does not have is left out, because it would be too low. */
+/** Computes the cluster totals. A total is omitted if a member with metrics lacks the value, because it would be too low. */
 export function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<MetricId, number>>> {
   const full = members.filter(({ access }) => access === 'full' || access === 'metrics-only');
   const totals: Partial<Record<MetricId, number>> = {};
@@ -41,7 +41,7 @@ export function sumTotals(members: readonly MemberView[]): Readonly<Partial<Reco
   if (!members.some(({ access }) => access === 'api-only'))
     add(summed, (values) => values.reduce((sum, value) => sum + value, 0));
   add(replicated, (values) => Math.max(...values));
-  // Status tells it too, of members without metrics.
+  // The write rate also comes from Status, so it is known for members without metrics.
   const writes = members.flatMap(({ readings }) => readings.writesPerSecond.value ?? []);
   if (writes.length > 0) totals.writesPerSecond = Math.max(...writes);
   return totals;
