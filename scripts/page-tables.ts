@@ -43,10 +43,10 @@ export const pageTables: Readonly<Record<string, () => string>> = {
   checks: () =>
     table(
       ['check', 'says', 'reads', 'must hold for'],
-      checks.map(({ id, title, reads, forSeconds = 0 }) => [
+      checks.map(({ id, title, reads, thresholdUnit, forSeconds = 0 }) => [
         code(id),
         title,
-        reads,
+        thresholdUnit === undefined ? reads : `${reads}; thresholds in ${thresholdUnit}`,
         forSeconds === 0 ? 'at once' : formatDuration(forSeconds),
       ]),
     ),

@@ -1,4 +1,4 @@
-import { formatBytes, formatInteger, formatSeconds } from '../model/basics/format.ts';
+import { formatBytes, formatInteger, formatSeconds, plural } from '../model/basics/format.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { countedRefusals } from './clients/counted-refusals.ts';
@@ -182,8 +182,7 @@ function whyNoClient(view: ClusterView | undefined): string {
 function connectedText(connections: readonly ClientConnection[] | undefined, clients: number, ports: string): string {
   if (connections === undefined) return `nothing listens on port ${ports} here`;
   if (connections.length === 0) return `nobody is connected to port ${ports}`;
-  const [many, whose] = [connections.length === 1 ? '' : 's', clients === 1 ? '' : 's'];
-  return `${connections.length} connection${many} from ${clients} client${whose}`;
+  return `${plural(connections, '# connection')} from ${plural(clients, '# client')}`;
 }
 
 function slowText(byClient: ReadonlyMap<string, SlowRequests>, byResource: ReadonlyMap<string, SlowRequests>): string {
@@ -191,7 +190,7 @@ function slowText(byClient: ReadonlyMap<string, SlowRequests>, byResource: Reado
   if (count === 0) return 'no slow request in the log';
   const [client] = byClient.keys();
   const [resource] = byResource.keys();
-  return `${count} slow request${count === 1 ? '' : 's'} in the log, most ${client === undefined ? '' : `from ${client}, most `}for ${resource}`;
+  return `${plural(count, '# slow request')} in the log, most ${client === undefined ? '' : `from ${client}, most `}for ${resource}`;
 }
 
 function resourceText([name, slow]: readonly [string, SlowRequests]): string {

@@ -10,7 +10,7 @@ import {
   type Waited,
   waitedBetween,
 } from '../collector/host/disk-statistics.ts';
-import { formatRatio, formatSeconds, formatValue } from '../model/basics/format.ts';
+import { formatRatio, formatSeconds, formatValue, plural } from '../model/basics/format.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
 import { boundsOf } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -147,7 +147,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
         `Some process waited for a disk ${formatRatio(waited.some)} of the time, all at once ${formatRatio(waited.full)}.`,
       isSlow && adviceFor(other),
       unread > 0 &&
-        `What ${unread === 1 ? '1 process writes' : `${unread} processes write`} could not be read; root may read most.`,
+        `What ${plural(unread, '# process writes', '# processes write')} could not be read; root may read most.`,
       nowLine(view),
     ],
     data: {

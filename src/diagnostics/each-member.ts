@@ -1,4 +1,5 @@
 import { EtcdError } from '../collector/wire/etcd-error.ts';
+import { plural } from '../model/basics/format.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { answerWithin } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
@@ -37,7 +38,7 @@ export async function* eachMember<T>(
   const pending = new Map(
     members.map((member) => [member.id, ask(member).then((value): MemberAnswer<T> => ({ member, value }))]),
   );
-  yield progress(0, total, `asking ${total} ${total === 1 ? 'member' : 'members'}`);
+  yield progress(0, total, `asking ${plural(total, '# member')}`);
   while (pending.size > 0 && !signal.aborted) {
     const answer = await Promise.race(pending.values());
     pending.delete(answer.member.id);

@@ -1,4 +1,4 @@
-import { namesOf } from '../model/basics/format.ts';
+import { namesOf, plural } from '../model/basics/format.ts';
 import { isOn } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
@@ -134,7 +134,7 @@ function summaryOf(
   if (groups.length === 0) return `no member gave a hash at revision ${revision}${missing}`;
   if (groups.length > 1) return `hashes could not all be compared at revision ${revision}${missing}`;
   const count = groups[0]?.[0]?.length ?? 0;
-  return `${count} ${count === 1 ? 'member has one hash' : 'members have the same hash'} at revision ${revision}${missing}`;
+  return `${plural(count, '# member has one hash', '# members have the same hash')} at revision ${revision}${missing}`;
 }
 
 function dataOf({ member, value }: MemberAnswer<Asked<Hash>>) {

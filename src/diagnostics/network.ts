@@ -1,5 +1,5 @@
 import { isDenied } from '../collector/wire/grpc/rpc-error-text.ts';
-import { formatSeconds } from '../model/basics/format.ts';
+import { formatSeconds, plural } from '../model/basics/format.ts';
 import type { Level } from '../model/basics/severity.ts';
 import { withLevel } from '../model/metrics/read-metric.ts';
 import { boundsOf } from '../model/metrics/thresholds.ts';
@@ -182,6 +182,6 @@ function summaryOf(
   const peers = slowest
     ? `slowest link ${slowest.from} to ${slowest.to}, ${formatSeconds(slowest.seconds)}`
     : 'no round trip between members known';
-  const who = answers.length === 1 ? '1 member answers' : `${answers.length} members answer`;
+  const who = plural(answers, '# member answers', '# members answer');
   return `${who} within ${formatSeconds(Math.max(0, ...medians))} (median); ${peers}`;
 }

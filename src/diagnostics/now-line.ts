@@ -20,5 +20,5 @@ export function seenThen(view: ClusterView | undefined, at: number | undefined):
 }
 
 /** That etcdoc was started says nothing of that moment, nor does a finding that is only information: it may have stood for months. */
-const isTelling = ({ kind, text, alertKey }: EventEntry): boolean =>
-  kind !== 'OK' && !(kind === 'INFO' && alertKey !== undefined) && !text.startsWith('etcdoc started');
+const isTelling = ({ kind, about, alertKey }: EventEntry): boolean =>
+  kind !== 'OK' && !(kind === 'INFO' && alertKey !== undefined) && about !== 'start';

@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { hasBoltPages } from '../collector/etcd-files/bolt/meta.ts';
+import { plural } from '../model/basics/format.ts';
 import { kindOf, shellWord } from '../system/input/file-kinds.ts';
 import { firstBytesOf, type Met, statOf, walk } from './walk.ts';
 
@@ -29,7 +30,7 @@ export function whatLiesIn(directory: string, command: string, takes: Takes = {}
     members.length > 0 &&
       `${members.length === 1 ? 'a data directory lies' : `${members.length} data directories lie`} below it${some}: ${typed(named)}`,
     newest !== undefined &&
-      `${files.length === 1 ? 'a file that may be a snapshot lies there' : 'files that may be snapshots lie there, the newest'}: ${typed([newest.path])}`,
+      `${plural(files, 'a file that may be a snapshot lies there', 'files that may be snapshots lie there, the newest')}: ${typed([newest.path])}`,
   ];
   return found.filter((text) => text !== false).join(' ; ') || undefined;
 }

@@ -91,11 +91,7 @@ function outcome(view: ClusterView, { check, state, unmeasured, offBecause }: Ch
   const read =
     state === 'unknown'
       ? []
-      : [
-          check.metric === undefined
-            ? (seenBy(view, check) ?? `read ${check.reads.replace(/; bounds in .*/, '')}`)
-            : valuesOf(view, check.metric),
-        ];
+      : [check.metric === undefined ? (seenBy(view, check) ?? `read ${check.reads}`) : valuesOf(view, check.metric)];
   const reasons = Map.groupBy(unmeasured, ({ text }) => text);
   const unseen = [...reasons].map(([text, ones]) => {
     const names = ones.map(({ subject, subjectName }) => (subject === 'cluster' ? '' : subjectName));

@@ -2,6 +2,7 @@ import { waitOf } from '../model/alerts/alert-delay.ts';
 import { firstFew } from '../model/basics/first-few.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { Step } from '../model/basics/step.ts';
+import { namedEndpoints } from '../model/checks/unlisted-endpoints.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
 import { badgeOf } from '../model/summary/badge.ts';
 import { diagnosisOf } from '../model/summary/diagnosis.ts';
@@ -103,10 +104,8 @@ function causeLines(cause: Cause, index: number): string {
 
 /** The view without the endpoints that have a finding. */
 function withoutFoundEndpoints(view: ClusterView): ClusterView {
-  const found = view.findings.flatMap(({ check, text }) => (check === 'endpoint-down' ? [text] : []));
-  const isFound = ({ endpoint, error }: ClusterView['endpoints'][number]) =>
-    found.some((text) => text.includes(`${endpoint}: ${error.text}`));
-  return { ...view, endpoints: view.endpoints.filter((one) => !isFound(one)) };
+  const isListed = view.members.length === 0 && view.findings.some(({ check }) => check === 'endpoint-down');
+  return isListed ? { ...view, endpoints: view.endpoints.slice(namedEndpoints) } : view;
 }
 
 /** Findings that differ only in the member share their lines; findings of one check share their remedy. */

@@ -1,11 +1,12 @@
 import type { CheckId } from '../model/basics/check-id.ts';
 import { firstFew } from '../model/basics/first-few.ts';
-import { formatDuration } from '../model/basics/format.ts';
+import { formatDuration, plural } from '../model/basics/format.ts';
 import { type Unknown, unknownReasons } from '../model/basics/reading.ts';
-import { noApi, whyUnknown } from '../model/checks/check.ts';
+import { whyUnknown } from '../model/checks/check.ts';
 import { metricIds, registry } from '../model/metrics/registry.ts';
 import { type Access, refusesStatus } from '../model/sample/access.ts';
 import { whyRefused } from '../model/sample/refusal.ts';
+import type { UnmeasuredCheck } from '../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { CheckResult } from './check-results.ts';
 
@@ -68,9 +69,9 @@ function reasonsOf(view: ClusterView, results: readonly CheckResult[]): string[]
   const silent = new Set(view.members.filter(({ access }) => access !== 'full').map(({ id }) => id));
   const reasons = results.flatMap(({ check, state, unmeasured }) => {
     const why = unmeasured.find(({ subject }) => !silent.has(subject)) ?? unmeasured[0];
-    if (state !== 'unknown' || why === undefined || saidAbove.has(why.text)) return [];
+    if (state !== 'unknown' || why === undefined || saidAbove.has(why.reason)) return [];
     const secondsLeft = Math.max(...unmeasured.map((one) => one.secondsLeft ?? 0));
-    return [{ id: check.id, text: why.secondsLeft === undefined ? inShort(why.text) : moreHistory, secondsLeft }];
+    return [{ id: check.id, text: why.secondsLeft === undefined ? inShort(why) : moreHistory, secondsLeft }];
   });
   const groups = [...Map.groupBy(reasons, ({ text }) => text)].sort(([, a], [, b]) => b.length - a.length);
   const shown = groups.slice(0, mostReasons).map(([text, group]) => {
@@ -79,7 +80,7 @@ function reasonsOf(view: ClusterView, results: readonly CheckResult[]): string[]
   });
   const left = groups.slice(mostReasons).flatMap(([, group]) => group).length;
   if (left === 0) return shown;
-  return [...shown, `${left === 1 ? '1 more check' : `${left} more checks`} for other reasons: -v names them`];
+  return [...shown, `${plural(left, '# more check')} for other reasons: -v names them`];
 }
 
 /** The longest wait of the group. */
@@ -90,12 +91,12 @@ function howLong(group: readonly { readonly secondsLeft: number }[]): string {
 }
 
 /** Without the version that came first with it. */
-const inShort = (why: string): string => (why.startsWith(`${notExposed} (`) ? notExposed : why);
+const inShort = ({ reason, text }: UnmeasuredCheck): string => (reason === 'not-exposed' ? notExposed : text);
 const notExposed = unknownReasons['not-exposed'].text;
 
 const moreHistory = 'needs';
 /** Reasons that a line about the member or the API gives already. */
-const saidAbove = new Set<string>([noApi, unknownReasons.down.text]);
+const saidAbove = new Set<UnmeasuredCheck['reason']>(['no-api', 'down']);
 const mostReasons = 3;
 const mostIds = 6;
 

@@ -1,3 +1,4 @@
+import { plural } from '../model/basics/format.ts';
 import { paragraph } from './paragraph.ts';
 
 /** Which program made a report, on which host, from which endpoints: a report that is sent to others needs it. */
@@ -21,7 +22,7 @@ export type ReportOrigin = {
 export function originText(from: ReportOrigin, { windowSeconds }: { readonly windowSeconds: number }): string {
   const what = `${from.recorded ? 'recording' : 'asked'} ${from.asked.join(', ')}`;
   const origin = from.origin === undefined ? '' : ` (${from.origin})`;
-  const samples = from.samples === 1 ? '1 sample' : `${from.samples} samples`;
+  const samples = plural(from.samples, '# sample');
   const rules = from.rules === 'etcdoc' ? '' : `, rules ${from.rules}`;
   return paragraph(
     `etcdoc ${from.etcdoc} on ${from.host}: ${what}${origin}, ${samples}, window ${windowSeconds} s${rules}`,

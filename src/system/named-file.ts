@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, parse, resolve } from 'node:path';
-import { kindOf, kindText, shellWord } from './input/file-kinds.ts';
+import { kindOf, rejectKind, shellWord } from './input/file-kinds.ts';
 import { whyUnread } from './input/input-error.ts';
 import { isWritable, readRegular } from './regular-file.ts';
 
@@ -23,8 +23,11 @@ export function bytesIn(file: NamedFile): Buffer {
   const bytes = read(file);
   const kind = kindOf(bytes);
   if (kind === undefined) return bytes;
-  const [, todo, command] = /^([^:]+): ([^,]+)$/.exec(kind.cure ?? '') ?? [];
-  if (command === undefined) throw refusal(file.from, file.path, kindText(kind, file.path));
+  const { cure } = kind;
+  // A command with a remark needs more than a path, so it is shown as a template.
+  if (typeof cure !== 'object' || cure.remark !== undefined)
+    throw refusal(file.from, file.path, rejectKind(kind, file.path).message);
+  const { where: todo, command } = cure;
   // What comes out may be a secret, and an archive sets the modes of its files by itself.
   const made = freeName(file, 'plain', '');
   const mend = command.includes('PLAIN')

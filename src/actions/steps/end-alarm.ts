@@ -1,7 +1,7 @@
 import { withResult } from '../../diagnostics/diagnostic.ts';
 import { hashKv } from '../../diagnostics/hashkv.ts';
 import type { CompareStep, DisarmStep, TryWriteStep } from '../../model/actions/plan.ts';
-import { formatSeconds } from '../../model/basics/format.ts';
+import { formatSeconds, plural } from '../../model/basics/format.ts';
 import { alarmsNamed, isOn } from '../../model/view/alarms.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -50,7 +50,7 @@ export const disarm: RunStep<DisarmStep> = async function* ({ alarms }, { writer
     if (performance.now() - started > longestMs)
       throw new Error(problem ?? `the alarm ${first} is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
   }
-  const text = `${alarmsNamed(alarms)} ${alarms.length === 1 ? 'is' : 'are'} over`;
+  const text = `${alarmsNamed(alarms)} ${plural(alarms, 'is', 'are')} over`;
   return { text, seconds: (performance.now() - started) / 1000 };
 };
 

@@ -10,13 +10,13 @@ import { longestAnswerMs, windowFeed } from '../../loop/feed.ts';
 import { measure } from '../../loop/measure.ts';
 import type { Ask } from '../../model/basics/consent.ts';
 import type { DiagnosticResult, LoadSize } from '../../model/basics/diagnostic.ts';
-import { refusalStep } from '../../model/basics/step.ts';
 import type { MonitorOptions } from '../../model/monitor.ts';
 import { type FailOn, judgeLevels } from '../../model/summary/verdict.ts';
 import { whyNoMember } from '../../model/view/no-member.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { diagnosticJson, diagnosticList, diagnosticListJson, diagnosticText } from '../../report/diagnostic-report.ts';
 import { untilAborted } from '../../system/deadline.ts';
+import { InputError } from '../../system/input/input-error.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
@@ -157,12 +157,10 @@ async function look(
   }
 }
 
-function notRun({ id }: Diagnostic, why: string): DiagnosticResult {
-  const step = refusalStep(why);
-  if (typeof step === 'string') return resultOf(id, notKnown(`could not be run: ${why}`));
-  const parts = step.where?.split(': ') ?? [];
-  const cure = { ...step, where: parts.pop() };
-  return resultOf(id, { ...notKnown(`could not be run: ${parts.join(': ')}`), notes: [cure] });
+function notRun({ id }: Diagnostic, error: unknown): DiagnosticResult {
+  if (!(error instanceof InputError && error.fix))
+    return resultOf(id, notKnown(`could not be run: ${errorMessage(error)}`));
+  return resultOf(id, { ...notKnown(`could not be run: ${error.reason}`), notes: [error.fix] });
 }
 
 /** The run of a diagnostic, or why there is none. */
@@ -196,6 +194,6 @@ async function runOne(
     throw new Error('it gave no result');
   } catch (error) {
     cancelled.throwIfAborted();
-    return notRun(diagnostic, errorMessage(error));
+    return notRun(diagnostic, error);
   }
 }

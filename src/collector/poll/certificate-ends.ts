@@ -9,7 +9,7 @@ export function certificateEnds(files: readonly CertificateFile[]): CertificateS
   return files.flatMap(({ what, path }) => {
     const { ends } = endsIn({ what, path });
     // In a chain the first certificate counts. In a CA bundle the newest one counts, because old CAs stay there for old clients.
-    const notAfter = what.endsWith('CA') ? Math.max(...ends) : ends[0];
+    const notAfter = isCaBundle(what) ? Math.max(...ends) : ends[0];
     return notAfter === undefined || !Number.isFinite(notAfter) ? [] : [{ what: `${what} ${path}`, notAfter }];
   });
 }
@@ -61,9 +61,11 @@ function endsIn({ what, path }: CertificateFile): { readonly ends: readonly numb
   if (read.state !== 'text')
     return { ends: [], problem: `${path} ${read.state === 'unusable' ? read.reason : refusals[read.state]}` };
   try {
-    const { all, leftOut }: Trusted = what.endsWith('CA') ? readTrusted({ path }) : readCertificates({ path }, 'cert');
+    const { all, leftOut }: Trusted = isCaBundle(what) ? readTrusted({ path }) : readCertificates({ path }, 'cert');
     return { ends: all.map(({ validTo }) => Date.parse(validTo)), ...(leftOut && { problem: leftOut }) };
   } catch (error) {
     return { ends: [], problem: errorMessage(error) };
   }
 }
+
+const isCaBundle = (what: CertificateFile['what']): boolean => what === 'CA' || what === 'peer CA';

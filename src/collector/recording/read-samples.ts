@@ -1,3 +1,4 @@
+import { plural } from '../../model/basics/format.ts';
 import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { Content } from '../../system/input/contents.ts';
@@ -11,7 +12,7 @@ export async function* readSamples(path: string): AsyncGenerator<ClusterSample, 
   let missing = 0;
   for await (const { content, missingBefore } of filesOf(path)) {
     missing += missingBefore;
-    const notice = `${missing} ${missing === 1 ? 'file' : 'files'} of the recording ${missing === 1 ? 'is' : 'are'} missing`;
+    const notice = `${plural(missing, '# file')} of the recording ${plural(missing, 'is', 'are')} missing`;
     for await (const sample of samplesIn(content)) yield missing === 0 ? sample : withNotice(sample, notice);
   }
 }

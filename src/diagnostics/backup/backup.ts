@@ -3,7 +3,7 @@ import { openHost } from '../../collector/discovery/host-files.ts';
 import { statOf } from '../../inspect/walk.ts';
 import { capitalised } from '../../model/basics/capitalised.ts';
 import { formatBytes, formatDuration, formatInteger } from '../../model/basics/format.ts';
-import { refusalStep, type Step, saidBefore, withWaysByHand } from '../../model/basics/step.ts';
+import { type Step, saidBefore, withWaysByHand } from '../../model/basics/step.ts';
 import { commandsFor } from '../../model/commands/commands.ts';
 import { backupPlacesOf } from '../../model/commands/distributions.ts';
 import { someOf } from '../../model/files/packed.ts';
@@ -107,7 +107,7 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
     },
     notes: [
       ...others.map(({ text }) => `${capitalised(text)}.`),
-      ...looked.map(({ path, why }) => why !== undefined && refusalStep(`${path}: ${why}`)),
+      ...looked.map(({ path, why, fix }) => (fix ? saidBefore(path, fix) : why !== undefined && `${path}: ${why}`)),
       ...leftOutText(evidence),
       behindText(best, view),
       settings && settingsText(settings),

@@ -3,6 +3,7 @@ import { noSnapshotLine } from '../../inspect/snapshot/no-snapshot.ts';
 import { readSnapshot, type Snapshot } from '../../inspect/snapshot/read-snapshot.ts';
 import { firstBytesOf } from '../../inspect/walk.ts';
 import { formatBytes } from '../../model/basics/format.ts';
+import { type CommandStep, saidBefore } from '../../model/basics/step.ts';
 import type { Checksum, Database } from '../../model/files/database.ts';
 import { judgeInspected } from '../../model/files/judge.ts';
 import { packedNotes, someOf } from '../../model/files/packed.ts';
@@ -14,6 +15,8 @@ type SnapshotLook = {
   readonly state: 'whole' | 'damaged' | 'unread';
   /** Why it is not whole or not known to be, or what in its archive was not looked at. */
   readonly why?: string | undefined;
+  /** `why` as a step with the command that opens the file. */
+  readonly fix?: CommandStep | undefined;
   readonly checksum?: Checksum | undefined;
   /** What is in it; undefined for one that was only streamed, or was not read. */
   readonly database?: Database | undefined;
@@ -61,7 +64,13 @@ function lookOf(path: string, found: Snapshot): Look {
 function lookOfOne(path: string, found: Snapshot): Look {
   if (found.kind === 'none') {
     const { state, text } = found.why;
-    return state === 'closed' ? { state: 'unread', why: noSnapshotLine(found.why) } : { state, why: text };
+    if (state !== 'closed') return { state, why: text };
+    const [step] = found.why.steps;
+    return {
+      state: 'unread',
+      why: noSnapshotLine(found.why),
+      fix: typeof step === 'object' ? saidBefore(text, step) : undefined,
+    };
   }
   const { level, headline, notes } = judgeInspected({ path, ...found });
   const [outline, database] = found.kind === 'database' ? [found.database, found.database] : [found.outline];

@@ -1,4 +1,11 @@
-import { formatDuration, formatInteger, formatPerSecond, howOften, joinNames } from '../../model/basics/format.ts';
+import {
+  formatDuration,
+  formatInteger,
+  formatPerSecond,
+  howOften,
+  joinNames,
+  plural,
+} from '../../model/basics/format.ts';
 import { conditionsOf } from '../../model/checks/conditions.ts';
 import { leasesHeld } from '../../model/view/leases.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -18,7 +25,7 @@ const manyLeases = 500;
 /** "465 requests were refused since the start, 7/s now"; undefined when none was. */
 export function refusedSummary({ counted, logged }: Refusals, view: ClusterView | undefined): string | undefined {
   const sum = (all: readonly { readonly count: number }[]) => all.reduce((count, one) => count + one.count, 0);
-  const requests = (count: number) => `${formatInteger(count)} refused request${count === 1 ? '' : 's'}`;
+  const requests = (count: number) => plural(count, '# refused request');
   if (view === undefined || counted.length === 0)
     return logged.length === 0 ? undefined : `${requests(sum(logged))} in the log`;
   const rates = view.members.map(({ readings }) => readings.refusedPerSecond);

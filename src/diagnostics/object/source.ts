@@ -1,6 +1,6 @@
 import { keyValue, readMessage } from '../../collector/wire/grpc/answers.ts';
 import { findKey } from '../../inspect/keys/find-key.ts';
-import { whyUnread } from '../../system/input/input-error.ts';
+import { InputError, whyUnread } from '../../system/input/input-error.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { readWhole } from '../../system/input/whole.ts';
 import type { StoredKey } from './stored-key.ts';
@@ -32,6 +32,7 @@ export async function readInput(path: string | undefined, signal: AbortSignal): 
   const name = path ?? 'standard input';
   if (path === undefined && process.stdin.isTTY) throw new Error(`${name} is a terminal: pipe a value into it`);
   const input = await readWhole(path ?? standardInput, mostMebibytes, signal).catch((error: unknown) => {
+    if (error instanceof InputError) throw new InputError(error.fault, `${name}: ${error.reason}`, error.fix);
     const isLarge = (error as NodeJS.ErrnoException).code === 'EFBIG';
     throw new Error(
       isLarge ? `${name} has more than ${mostMebibytes} MiB: give fewer keys` : `${name}: ${whyUnread(error)}`,

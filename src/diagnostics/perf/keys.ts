@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { formatCount, formatDuration } from '../../model/basics/format.ts';
+import { formatCount, formatDuration, plural } from '../../model/basics/format.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import type { WritingContext } from '../diagnostic.ts';
 
@@ -73,7 +73,7 @@ export async function openKeys(
       }
       const left = await count().catch(() => undefined);
       const many =
-        left === undefined ? `up to ${formatCount(mostKeys)} keys are` : left === 1 ? '1 key is' : `${left} keys are`;
+        left === undefined ? `up to ${formatCount(mostKeys)} keys are` : plural(left, '# key is', '# keys are');
       return `${many} left under ${prefix}: no member could remove them. Remove them with etcdctl del --prefix ${prefix}; etcd does it by itself ${formatDuration(leaseSeconds)} after it has a quorum again.`;
     },
   };

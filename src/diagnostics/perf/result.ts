@@ -1,5 +1,5 @@
 import type { LoadSize } from '../../model/basics/diagnostic.ts';
-import { formatCount, formatSeconds, formatValue } from '../../model/basics/format.ts';
+import { formatCount, formatSeconds, formatValue, plural } from '../../model/basics/format.ts';
 import { type MetricId, registry } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -37,7 +37,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
   const failed = [...errors.values()].reduce((sum, count) => sum + count, 0);
   const complaints = [
     stopped === undefined ? undefined : `stopped early, ${stopped}`,
-    failed === 0 ? undefined : `${formatCount(failed)} put${failed === 1 ? '' : 's'} failed`,
+    failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
     perSecond > wanted * leastReached ? undefined : 'too few writes a second',
     (slowest ?? 0) <= slowestSeconds ? undefined : `the slowest took ${formatSeconds(slowest ?? 0)}`,
     deviation(latencies) <= mostDeviation ? undefined : 'their times differ by more than 100 ms',

@@ -1,6 +1,7 @@
+import { type Step, saidBefore } from '../../model/basics/step.ts';
 import { type Content, contentsOf } from '../../system/input/contents.ts';
-import { beginningBytes, kindText, shellWord } from '../../system/input/file-kinds.ts';
-import { whyUnread } from '../../system/input/input-error.ts';
+import { beginningBytes, rejectKind, shellWord } from '../../system/input/file-kinds.ts';
+import { InputError, whyUnread } from '../../system/input/input-error.ts';
 import type { OpenOptions } from '../../system/input/open-file.ts';
 import { isText, textOf } from '../../system/input/text.ts';
 import { type Progress, progress, whileRunning } from '../diagnostic.ts';
@@ -39,7 +40,7 @@ export type SourcesRead = {
   /** Those that were read as text. */
   readonly names: readonly string[];
   /** What was not read to its end: `NAME: why`. */
-  readonly failures: readonly string[];
+  readonly failures: readonly Step[];
   /** What is no log, and what it is instead. */
   readonly noLogs: readonly { readonly name: string; readonly why: string }[];
   /** What had to be filled in, each sentence once. */
@@ -57,7 +58,8 @@ export async function* readSources(
   signal: AbortSignal,
   takeLog: TakeLog,
 ): AsyncGenerator<Progress, SourcesRead> {
-  const [names, failures, filledIn] = [[] as string[], [] as string[], new Set<string>()];
+  const [names, failures, filledIn] = [[] as string[], [] as Step[], new Set<string>()];
+  let lastError: unknown;
   const noLogs: SourcesRead['noLogs'][number][] = [];
   let [before, read] = [0, 0];
   const onRead = (bytes: number) => {
@@ -71,7 +73,8 @@ export async function* readSources(
       return void noLogs.push({ name: content.name, why: 'it is empty' });
     names.push(content.name);
     for (const one of sentences) filledIn.add(one);
-    if (failure !== undefined) failures.push(`${content.name}: ${failure}`);
+    if (failure !== undefined) failures.push(describeFailure(content.name, failure));
+    lastError = failure;
   };
   const readAll = async () => {
     for (const { name, bytes, isOfHost, open } of sources) {
@@ -82,8 +85,13 @@ export async function* readSources(
         }
       } catch (error) {
         // An archive that is cut off fails in its last file, and then by itself.
-        const why = whyUnread(error);
-        if (!failures.at(-1)?.endsWith(`${name}: ${why}`)) failures.push(`${name}: ${why}`);
+        const isRepeat =
+          error === lastError ||
+          (error instanceof InputError &&
+            lastError instanceof InputError &&
+            error.fault === 'cut' &&
+            lastError.fault === 'cut');
+        if (!isRepeat) failures.push(describeFailure(name, error));
       }
       if (signal.aborted) return;
       [before, read] = [before + (bytes ?? read), 0];
@@ -100,13 +108,19 @@ export async function* readSources(
   return { names, failures, noLogs, filledIn: [...filledIn] };
 }
 
+function describeFailure(name: string, error: unknown): Step {
+  if (error instanceof InputError && error.fix) return saidBefore(`${name}: ${error.reason}`, error.fix);
+  const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES';
+  return `${name}: ${whyUnread(error)}${isDenied ? ', run as root' : ''}`;
+}
+
 /** A file that was changed so lately may be in the middle of a line. */
 const writingMs = 60_000;
 
 /** All that comes before a failure counts. */
 async function readLog(content: LogContent, isOfHost: boolean, signal: AbortSignal, take: (entry: LogEntry) => void) {
   const { changedAt, packing = [] } = content;
-  let failure: string | undefined;
+  let failure: unknown;
   let isEnded = true;
   async function* bytes(): AsyncGenerator<Buffer, void> {
     try {
@@ -115,7 +129,7 @@ async function readLog(content: LogContent, isOfHost: boolean, signal: AbortSign
         yield piece;
       }
     } catch (error) {
-      failure = whyUnread(error);
+      failure = error;
     }
   }
   async function* text(): AsyncGenerator<string, void> {
@@ -138,7 +152,8 @@ async function readLog(content: LogContent, isOfHost: boolean, signal: AbortSign
 
 /** Undefined for text, and for what may have a log in it: reading that fails, with what to do. */
 function whyNoLog({ name, entry, kind, beginning }: LogContent): string | undefined {
-  if (kind !== undefined) return kind.hasInside || ['journal', 'utf-32'].includes(kind.id) ? undefined : kindText(kind);
+  if (kind !== undefined)
+    return kind.hasInside || ['journal', 'utf-32'].includes(kind.id) ? undefined : rejectKind(kind).message;
   if (beginning === undefined) return undefined;
   const first = beginning.subarray(0, beginningBytes);
   const path = entry === undefined && name !== 'standard input' ? shellWord(name) : 'FILE';

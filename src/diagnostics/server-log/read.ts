@@ -1,4 +1,5 @@
 import { dayMs } from '../../model/basics/clock.ts';
+import { stepText } from '../../model/basics/step.ts';
 import type { HostContext, LogChoice, Progress } from '../diagnostic.ts';
 import { mayBeTrace } from './api-trace.ts';
 import { createLastPart } from './last-part.ts';
@@ -176,5 +177,5 @@ export async function* readOtherLog(
     if ((entry.at ?? since) < since) hasOlder = true;
     else take(entry);
   });
-  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures] };
+  return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures.map(stepText)] };
 }

@@ -1,13 +1,11 @@
 import { dayTime } from '../../model/basics/clock.ts';
-import { formatInteger } from '../../model/basics/format.ts';
-import { refusalStep } from '../../model/basics/step.ts';
+import { plural } from '../../model/basics/format.ts';
+import { stepText } from '../../model/basics/step.ts';
 import type { Conclusion, HostContext, LogChoice } from '../diagnostic.ts';
 import { isoTime } from './api-server.ts';
 import { whoSeesJournal } from './journal.ts';
 import type { UnreadWhy } from './parse/log-entry.ts';
 import type { LogRead } from './read.ts';
-
-const many = (count: number, what: string): string => `${formatInteger(count)} ${what}${count === 1 ? '' : 's'}`;
 
 /** ★ Why lines were not understood, and what to do. */
 const unreadWords: Readonly<Record<UnreadWhy, string>> = {
@@ -21,8 +19,8 @@ const unreadWords: Readonly<Record<UnreadWhy, string>> = {
 export function missingText({ unread, dropped, failures }: LogRead): string | undefined {
   const count = unread.reduce((sum, one) => sum + one.count, 0);
   const all = [
-    count > 0 && `${many(count, 'line')} could not be read`,
-    dropped > 0 && `journald dropped ${many(dropped, 'line')}`,
+    count > 0 && `${plural(count, '# line')} could not be read`,
+    dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
     failures.length > 0 && 'not all of the log was read',
   ];
   return all.filter((text) => text !== false).join(', ') || undefined;
@@ -36,13 +34,11 @@ const some = (names: readonly string[]): string =>
 export const missingNotes = ({ unread, dropped, failures }: LogRead): Conclusion['notes'] => [
   ...unread.map(
     ({ why, count, log, line }) =>
-      `Not counted: ${many(count, 'line')} of etcd, ${count === 1 ? '' : 'from '}line ${line} of ${log}${count === 1 ? '' : ' on'}, ${unreadWords[why]}.`,
+      `Not counted: ${plural(count, '# line')} of etcd, ${count === 1 ? '' : 'from '}line ${line} of ${log}${count === 1 ? '' : ' on'}, ${unreadWords[why]}.`,
   ),
   dropped > 0 &&
-    `journald dropped ${many(dropped, 'line')} of the service, so there was more than is counted here. It keeps more with a higher LogRateLimitBurst= in the unit.`,
-  ...failures
-    .slice(0, mostNamed)
-    .map((text) => (text.endsWith(': permission denied') ? `${text}, run as root` : refusalStep(text))),
+    `journald dropped ${plural(dropped, '# line')} of the service, so there was more than is counted here. It keeps more with a higher LogRateLimitBurst= in the unit.`,
+  ...failures.slice(0, mostNamed),
   failures.length > mostNamed && `${failures.length - mostNamed} more files that were not read stand in -o json.`,
 ];
 
@@ -68,15 +64,15 @@ export function readingNotes(read: LogRead, members: readonly string[], log: Log
       process.geteuid?.() !== 0 &&
       `The journal may have more: ${whoSeesJournal}.`,
     cut > 0 &&
-      `${many(cut, 'line')} ${cut === 1 ? 'is' : 'are'} cut off, and counted by what is left: figures may be missing. journalctl --no-pager cuts none.`,
+      `${plural(cut, '# line')} ${plural(cut, 'is', 'are')} cut off, and counted by what is left: figures may be missing. journalctl --no-pager cuts none.`,
     windowText(read, log),
     ...read.filledIn.slice(0, mostNamed),
     members.length > 1 &&
       `Lines of ${members.length} members: ${some(members.toSorted())}.${read.isMixed ? ' Most do not say whose they are: name a file for each member, or use kubectl logs --prefix.' : ''}`,
     shown.length > 0 &&
       (withLines.length > 0 || failures.length === 0) &&
-      `Read: ${some(shown)}: ${lines === 1 ? '1 line' : `${lines} lines`} of etcd; times are UTC.`,
-    passed > 0 && `Passed over: ${many(passed, 'file')} without a line of etcd.`,
+      `Read: ${some(shown)}: ${plural(lines, '# line')} of etcd; times are UTC.`,
+    passed > 0 && `Passed over: ${plural(passed, '# file')} without a line of etcd.`,
     read.doubted.length > 0 &&
       `Nothing shows that etcd wrote ${some(read.doubted)}. A file counts as etcd's when it is the only one that is named.`,
     withLines.length === 0 &&
@@ -86,10 +82,11 @@ export function readingNotes(read: LogRead, members: readonly string[], log: Log
 }
 
 function windowText({ window: { since, older, end }, lines }: LogRead, log: LogChoice): string | false {
-  const left = older === 0 ? 'no line is older' : `${many(older, 'older line')} ${older === 1 ? 'is' : 'are'} left out`;
+  const left =
+    older === 0 ? 'no line is older' : `${plural(older, '# older line')} ${plural(older, 'is', 'are')} left out`;
   if (end === undefined || log.since === undefined || 'at' in log.since) {
     if (lines === 0)
-      return older > 0 && `All ${many(older, 'line')} of etcd in it are from before that time: see --since.`;
+      return older > 0 && `All ${plural(older, '# line')} of etcd in it are from before that time: see --since.`;
     return log.since !== undefined && older > 0 && `Counted from ${dayTime(since)} on: ${left}.`;
   }
   if (since < end - log.since.seconds * 1000)
@@ -105,7 +102,7 @@ export const readingData = (read: LogRead) => ({
   cutLines: read.cut,
   unreadLines: read.unread.map(({ why, count, log, line }) => ({ why, count, file: log, firstLine: line })),
   droppedLines: read.dropped,
-  notRead: read.failures,
+  notRead: read.failures.map(stepText),
 });
 
 /** What is older than this before the end of the log is over, as far as the log tells. */

@@ -1,6 +1,6 @@
 import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { hasBoltPages } from '../../collector/etcd-files/bolt/meta.ts';
-import { refusalStep, type Step, stepText } from '../../model/basics/step.ts';
+import { type Step, stepText } from '../../model/basics/step.ts';
 import { someOf } from '../../model/files/packed.ts';
 import { otherSnapshot } from '../../model/files/remedies.ts';
 import { shellWord } from '../../system/input/file-kinds.ts';
@@ -29,13 +29,12 @@ export const other = (what: string, step: Step = nameOne): NoSnapshot => ({
   steps: [step],
 });
 
-/** Of a file that is not opened, by the words of its refusal. The command in them becomes a step, so that it can be pasted. */
-export function closed(refusal: string): NoSnapshot {
-  const step = refusalStep(refusal);
-  if (typeof step === 'string') return { state: 'closed', text: `not looked into: ${refusal}`, steps: [] };
-  const [what, where] = step.where?.split(': ') ?? [];
-  return { state: 'closed', text: `not looked into: ${what}`, steps: [{ ...step, where }] };
-}
+/** For a file that cannot be opened. The fix becomes a step, so that it can be pasted. */
+export const closed = (reason: string, fix?: Step): NoSnapshot => ({
+  state: 'closed',
+  text: `not looked into: ${reason}`,
+  steps: fix ? [fix] : [],
+});
 
 type TextKind = { readonly has: RegExp; readonly name: string; readonly step?: (file: string) => Step };
 

@@ -62,7 +62,7 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof InputError)) throw error;
-    if (error.fault === 'refused') return { found: closed(error.message), packed: undefined };
+    if (error.fault === 'refused') return { found: closed(error.reason, error.fix), packed: undefined };
     fault = error.message;
   }
   if (chosen === undefined) return { found: noneIn(names, fault), packed: undefined };
@@ -116,7 +116,7 @@ async function lookAt(
   if ('state' in found && found.state === 'closed' && entry === undefined && packing.length > 0)
     for await (const _ of rest);
   const error = failure();
-  if (error?.fault === 'refused') return { found: closed(error.message) };
+  if (error?.fault === 'refused') return { found: closed(error.reason, error.fix) };
   const fault = error?.message;
   if (!('state' in found) || found.state === 'other') return { found, fault };
   // An archive has empty files, and files of unknown kinds, that nobody took for a snapshot.

@@ -1,4 +1,4 @@
-import { formatBytes, formatDuration, namesOf } from '../basics/format.ts';
+import { formatBytes, formatDuration, namesOf, plural } from '../basics/format.ts';
 import { faultsOfDefrag } from '../checks/advisories.ts';
 import { type Conditions, conditionsOf } from '../checks/conditions.ts';
 import { toldFault } from '../checks/fault.ts';
@@ -44,7 +44,7 @@ function faultsIn(able: readonly MemberView[], conditions: Conditions): string[]
   const versions = new Set(able.flatMap(({ version }) => version ?? []));
   return [...versions].flatMap((version) => {
     const running = able.filter((one) => one.version === version);
-    const who = `${namesOf(running)} ${running.length === 1 ? 'runs' : 'run'} ${version}`;
+    const who = `${namesOf(running)} ${plural(running, 'runs', 'run')} ${version}`;
     return faultsOfDefrag(version, conditions).map((fault) => `${who}: ${toldFault(fault)}.`);
   });
 }
@@ -70,7 +70,7 @@ function roomOf(
     ...(others.length === 0
       ? []
       : [
-          `${namesOf(others)} ${others.length === 1 ? 'needs' : 'need'} room on disk for a copy of the data${size}: see df there first.`,
+          `${namesOf(others)} ${plural(others, 'needs', 'need')} room on disk for a copy of the data${size}: see df there first.`,
         ]),
   ];
 }

@@ -1,4 +1,4 @@
-import { formatInteger, namesOf } from '../basics/format.ts';
+import { formatInteger, namesOf, plural } from '../basics/format.ts';
 import { countFollowers } from '../maintenance/successor.ts';
 import { inStepEntries, isInStep, whyUnfit } from '../maintenance/voter-problems.ts';
 import { alarmsRefused, refusedText, whyRefused } from '../sample/refusal.ts';
@@ -81,4 +81,4 @@ export function whyNotLeader(member: MemberView, view: ClusterView): string | un
 
 /** "m2 and m3 are more than 1,000 entries behind". */
 export const behindText = (members: readonly NamedMember[]): string =>
-  `${namesOf(members)} ${members.length === 1 ? 'is' : 'are'} more than ${formatInteger(inStepEntries)} entries behind`;
+  `${namesOf(members)} ${plural(members, 'is', 'are')} more than ${formatInteger(inStepEntries)} entries behind`;

@@ -1,4 +1,4 @@
-import { formatBytes, formatSeconds } from '../basics/format.ts';
+import { formatBytes, formatSeconds, plural } from '../basics/format.ts';
 import { type Step, stepText } from '../basics/step.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { ActionPlan, NoPlan, PlanStep } from './plan.ts';
@@ -111,7 +111,7 @@ function returnedText(outcomes: readonly StepOutcome[]): string | undefined {
   const sum = (of: (outcome: StepOutcome) => number | undefined) =>
     treated.reduce((total, outcome) => total + (of(outcome) ?? 0), 0);
   const [before, after] = [sum(({ bytes }) => bytes?.before), sum(({ bytes }) => bytes?.after)];
-  const members = treated.length === 1 ? '1 member' : `${treated.length} members`;
+  const members = plural(treated, '# member');
   const time = formatSeconds(sum(({ seconds }) => seconds));
   const later = outcomes.slice(outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1);
   return [

@@ -1,5 +1,5 @@
 import { capitalised } from '../basics/capitalised.ts';
-import { formatRatio, namesOf } from '../basics/format.ts';
+import { formatRatio, namesOf, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { whyUnfit } from '../maintenance/voter-problems.ts';
@@ -27,7 +27,7 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
   const { without = [] } = request;
   const here = whole.members.filter((member) => without.some(({ id }) => id === member.id) && !isUnavailable(member));
   if (here.length > 0)
-    return refused(`${namesOf(here)} ${here.length === 1 ? 'is' : 'are'} there`, 'name only members that are away');
+    return refused(`${namesOf(here)} ${plural(here, 'is', 'are')} there`, 'name only members that are away');
   const view = withoutMembers(whole, without);
   if (without.length > 0 && mayStillFail(view) < 0)
     return refused(`without ${namesOf(without)} there is no quorum`, 'bring voters back, as etcdoc check says');
@@ -86,4 +86,4 @@ function cautionsWithout(view: ClusterView, left: readonly NamedMember[]): strin
 
 /** Each member raises the alarm by itself when it stores a write in a file that is larger than its quota. */
 const whenBack = (left: readonly NamedMember[]): string =>
-  `when ${namesOf(left)} ${left.length === 1 ? 'is' : 'are'} back, the next write can raise the alarm again: run etcdoc rescue nospace once more then`;
+  `when ${namesOf(left)} ${plural(left, 'is', 'are')} back, the next write can raise the alarm again: run etcdoc rescue nospace once more then`;

@@ -204,7 +204,6 @@ export function changeOf(before: AlertState | undefined, now: AlertState): Alert
 export function clearedText(alert: Alert, seconds: number): string {
   if (alert.hasLeft) return 'is no member any more';
   const check = checkById(alert.check);
-  const text =
-    check?.cleared?.(alert, seconds) ?? `${check?.title ?? alert.check}: over after ${formatDuration(seconds)}`;
-  return alert.wasFound && alert.flaps === 0 ? text.replace(/ after (?=\d)/, ' after at least ') : text;
+  const after = `after ${alert.wasFound && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
+  return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: over ${after}`;
 }

@@ -1,4 +1,5 @@
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
+import { withDetails } from '../basics/message.ts';
 import { severityWords } from '../basics/severity-words.ts';
 import { causeNote } from '../causes/cause-words.ts';
 import { lastRestart } from '../history/member-history.ts';
@@ -46,7 +47,8 @@ function startOf(sample: ClusterSample): EventEntry {
   return {
     at: sample.at,
     kind: 'INFO',
-    text: `etcdoc started: ${count} member${count === 1 ? '' : 's'}, interval ${formatDuration(sample.intervalSeconds)}`,
+    about: 'start',
+    ...withDetails('etcdoc started', [plural(count, '# member'), `interval ${formatDuration(sample.intervalSeconds)}`]),
   };
 }
 
@@ -65,25 +67,28 @@ function noticesOf({ at, notices = [] }: ClusterSample, before: ClusterSample | 
   ];
 }
 
-function memberLine({ at, members }: ClusterSample, member: MemberSample, text: string): EventEntry {
-  return { at, kind: 'INFO', subject: member.id, subjectName: labelAmong(members, member), text };
+function memberLine({ at, members }: ClusterSample, member: MemberSample, text: string, short = text): EventEntry {
+  return { at, kind: 'INFO', subject: member.id, subjectName: labelAmong(members, member), text, shorter: [short] };
 }
 
 function membershipOf(sample: ClusterSample, before: ClusterSample): EventEntry[] {
   // No member list at all: nobody answered, which says nothing about the members.
   if (sample.members.length === 0 || before.members.length === 0) return [];
-  const line = (member: MemberSample, text: string) => memberLine(sample, member, text);
+  const line = (member: MemberSample, text: string, short?: string) => memberLine(sample, member, text, short);
   const removed = before.members
     .filter(({ id }) => !sample.members.some((member) => member.id === id))
-    .map((member) => line(member, 'was removed from the cluster'));
+    .map((member) => line(member, 'was removed from the cluster', 'was removed'));
   const others = sample.members.flatMap((member) => {
     const old = before.members.find(({ id }) => id === member.id);
     if (!old) {
       const as = isLearner(member) ? ' as learner' : '';
-      return [line(member, `was added to the cluster${as}${unstarted(member) ? ', not started yet' : ''}`)];
+      return [
+        line(member, `was added to the cluster${as}${unstarted(member) ? ', not started yet' : ''}`, 'was added'),
+      ];
     }
     const lines: EventEntry[] = [];
-    if (isLearner(old) && !isLearner(member)) lines.push(line(member, 'was promoted from learner to voter'));
+    if (isLearner(old) && !isLearner(member))
+      lines.push(line(member, 'was promoted from learner to voter', 'was promoted'));
     if (old.name !== member.name) {
       lines.push(line(member, old.name === '' ? `started as ${member.name}` : `was called ${old.name} before`));
     }
@@ -113,7 +118,8 @@ function leaderOf(moment: Moment): EventEntry[] {
     from.value.id === to.value.id ? `${to.value.name} elected again` : `${from.value.name} -> ${to.value.name}`;
   const term = to.value.term === undefined ? '' : `, term ${to.value.term}`;
   // A change without a pause is what maintenance does; too many of them are an alert.
-  return [{ at: moment.at, kind: gap ? 'WARN' : 'INFO', text: `leader changed: ${who}${without}${term}` }];
+  const text = `leader changed: ${who}${without}`;
+  return [{ at: moment.at, kind: gap ? 'WARN' : 'INFO', text: text + term, shorter: [text] }];
 }
 
 function alertLine(
@@ -126,7 +132,8 @@ function alertLine(
   const base = { at: sample.at, subject, subjectName: subject && alert.subjectName, alertKey: alert.key };
   if (kind !== 'cleared') {
     const cause = causeNote(alert.finding, causes) || undefined;
-    return { ...base, kind: severityWords[alert.finding.severity], text: alert.finding.text, cause };
+    const { severity, text, shorter } = alert.finding;
+    return { ...base, kind: severityWords[severity], text, shorter, cause };
   }
   if (alert.severity === 'info') return undefined;
   return { ...base, kind: 'OK', text: `${clearedText(alert, seconds)}${returnsOf(alert)}` };

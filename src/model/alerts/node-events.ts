@@ -1,4 +1,5 @@
 import { firstFew } from '../basics/first-few.ts';
+import { plural } from '../basics/format.ts';
 import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { NodeSteps } from '../history/node-steps.ts';
@@ -68,7 +69,8 @@ function cordonsOf(moment: Moment): EventEntry[] {
   };
   return Object.entries(news).flatMap(([what, nodes]): EventEntry[] => {
     const names = nodes.map(({ name }) => name).filter((name) => what === 'deleted' || !ofMembers.includes(name));
-    const text = `node${names.length === 1 ? '' : 's'} ${firstFew(names, 5)} ${what}`;
-    return names.length === 0 ? [] : [{ at: moment.at, kind: 'INFO', text }];
+    const nodeChange = what as keyof typeof news;
+    const text = `${plural(names, 'node')} ${firstFew(names, 5)} ${what}`;
+    return names.length === 0 ? [] : [{ at: moment.at, kind: 'INFO', text, nodeChange }];
   });
 }

@@ -105,3 +105,13 @@ export const namesOf = (members: readonly { readonly label: string }[], last?: '
 
 /** "once", "3 times". */
 export const howOften = (count: number): string => (count === 1 ? 'once' : `${formatInteger(count)} times`);
+
+/**
+ * Picks the singular or the plural form. A leading `#` is replaced by the count: `plural(3, '# member')` is "3 members", and
+ * `plural(members, 'is', 'are')` is "is" for one member.
+ */
+export function plural(items: number | readonly unknown[], one: string, many = `${one}s`): string {
+  const count = typeof items === 'number' ? items : items.length;
+  const form = count === 1 ? one : many;
+  return form.startsWith('#') ? formatInteger(count) + form.slice(1) : form;
+}

@@ -50,14 +50,6 @@ export function stepText(step: Step): string {
   return `${where === undefined ? '' : `${where}: `}${command}${remark === undefined ? '' : ` (${remark})`}`;
 }
 
-/** The refusal of a file as a step, where it ends with the command that opens the file: `NAME: it is an xz file: unpack it first: xz -dc ...`. */
-export function refusalStep(refusal: string): Step {
-  const [, where, command, remark] = opensFile.exec(refusal) ?? [];
-  return command === undefined ? refusal : { where, command, remark };
-}
-
-const opensFile = /^(.*?: (?:unpack|decrypt|convert|write) [\w ]{1,30} first): (.*?)(?: \((etcdoc does [^()]*)\))?$/;
-
 /** All that can be done: behind each step of etcdoc its way by hand. */
 export const withWaysByHand = (steps: readonly Step[]): readonly Step[] =>
   steps.flatMap((step) => [step, ...(typeof step === 'string' ? [] : (step.byHand ?? []).map(markedByHand))]);

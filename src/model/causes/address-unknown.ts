@@ -1,4 +1,4 @@
-import { joinNames, namesOf } from '../basics/format.ts';
+import { joinNames, namesOf, plural } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { type AddressTrouble, addressTroubleOf } from '../checks/address-unknown.ts';
 import { clientPortOf, hostIn, portOf } from '../commands/endpoint.ts';
@@ -18,7 +18,7 @@ export const addressUnknown: CauseRow = {
     if (trouble === undefined || isMeant(context, trouble)) return [];
     const { text, unknown } = trouble;
     const { evidence, steps, dont } = adviceFor(trouble, context.view.members);
-    const [names, are] = [namesOf(unknown), unknown.length === 1 ? 'is' : 'are'];
+    const [names, are] = [namesOf(unknown), plural(unknown, 'is', 'are')];
     const isWell = unknown.length === 0;
     return {
       confidence: 'high',
@@ -108,9 +108,9 @@ function signsOfLife(context: CauseContext, unknown: readonly MemberView[]): Pos
   const links = unknown.map(({ id }) => peerConnectionsOf(context, id).connectedPeers);
   const peers = [...new Set(links.flat())];
   if (links.some((connected) => connected.length === 0))
-    return [`nothing says that ${namesOf(unknown)} ${unknown.length === 1 ? 'is' : 'are'} down`];
+    return [`nothing says that ${namesOf(unknown)} ${plural(unknown, 'is', 'are')} down`];
   return [
-    `${joinNames(peers)} ${peers.length === 1 ? 'is' : 'are'} connected to ${namesOf(unknown)}`,
+    `${joinNames(peers)} ${plural(peers, 'is', 'are')} connected to ${namesOf(unknown)}`,
     detail('a member that is frozen may still count as connected'),
   ];
 }

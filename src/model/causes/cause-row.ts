@@ -31,6 +31,7 @@ export type PossibleCause = {
   readonly severity?: Severity | undefined;
   /** See `Cause`. */
   readonly headline: string;
+  readonly brief?: string | undefined;
   readonly effect?: string | undefined;
   /** The reasons, the strongest first; those of the findings that support it when there are none. */
   readonly evidence: readonly Optional<Detailed<string>>[];

@@ -1,4 +1,4 @@
-import { namesOf } from '../basics/format.ts';
+import { namesOf, plural } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, onlyOne } from './evidence.ts';
@@ -17,7 +17,7 @@ export const clockDrift: CauseRow = {
     return {
       about: onlyOne(members),
       confidence: 'medium',
-      headline: `The ${members.length === 1 ? 'clock' : 'clocks'} of ${names} ${members.length === 1 ? 'is' : 'are'} off.`,
+      headline: `The ${plural(members, 'clock')} of ${names} ${plural(members, 'is', 'are')} off.`,
       effect: 'Reads and writes work. Leases and certificates are judged by these clocks.',
       support,
       evidence: support.map(({ subjectName, text }) => `${subjectName}: ${text}`),

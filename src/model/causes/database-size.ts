@@ -77,10 +77,7 @@ export const quotaSoon: CauseRow = {
     const left = member.readings.secondsToQuota.value;
     const mostlyFree = share !== undefined && share < fragmentationBounds.inUseRatio;
     const usedUp = value >= 1;
-    const growing =
-      !usedUp && left !== undefined && left > 0
-        ? `full in about ${formatDuration(left)} if it goes on growing so`
-        : undefined;
+    const fullIn = !usedUp && left !== undefined && left > 0 ? `full in about ${formatDuration(left)}` : undefined;
     const { commands } = context;
     const whileAway = roomWhileAway(
       context,
@@ -92,8 +89,8 @@ export const quotaSoon: CauseRow = {
       confidence: 'high',
       headline: usedUp
         ? 'The database has reached its quota: writes are refused, or will be.'
-        : growing
-          ? `The database is ${growing.replace(' if it goes on growing so', '')}.`
+        : fullIn
+          ? `The database is ${fullIn}.`
           : `The database is nearly full: ${formatRatio(value)} of its quota is used.`,
       effect: usedUp
         ? 'Reads work. Writes are refused, or will be with the next one.'
@@ -103,7 +100,7 @@ export const quotaSoon: CauseRow = {
       consequences: spaceChecks,
       evidence: [
         fullText(member),
-        growing,
+        fullIn && `${fullIn} if it goes on growing so`,
         fillerText(context),
         ...context.view.members.flatMap(databaseSizeText).map(detail),
       ],

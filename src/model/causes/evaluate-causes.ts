@@ -58,7 +58,7 @@ function causeOf(
   severity: Severity,
   explains: readonly Finding[],
 ): Cause {
-  const { about, confidence, headline, effect, dont, support, against } = cause;
+  const { about, confidence, headline, brief, effect, dont, support, against } = cause;
   const reasons = cause.evidence.filter(isGiven);
   const evidence = reasons.length > 0 ? [...ownLimitsOf(support), ...reasons] : support.map((finding) => finding.text);
   const { placed, exports } = context.commands;
@@ -76,6 +76,7 @@ function causeOf(
     subjectName: about?.label ?? 'cluster',
     confidence,
     headline,
+    brief,
     // While an alarm is on the state of the cluster says it all: what works at other times may be refused.
     effect: context.view.alarms.length === 0 ? effect : undefined,
     why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isGiven),

@@ -1,4 +1,4 @@
-import { formatInteger, joinNames, namesOf } from '../basics/format.ts';
+import { formatInteger, joinNames, namesOf, plural } from '../basics/format.ts';
 import { isGiven, type Optional, remarked, type Step } from '../basics/step.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { isLearner } from '../sample/access.ts';
@@ -42,7 +42,7 @@ export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): 
     newCluster: [
       silent.length > 0 &&
         `find out on the hosts of ${joinNames(silent)} whether etcd runs there: what is silent from here may be a quorum that we do not see`,
-      `only if ${namesOf(gone)} cannot come back with ${gone.length === 1 ? 'its' : 'their'} data: make a new cluster of what ${label} has, and restore no older snapshot:`,
+      `only if ${namesOf(gone)} cannot come back with ${plural(gone, 'its', 'their')} data: make a new cluster of what ${label} has, and restore no older snapshot:`,
       ...(own?.steps ?? restoreSteps(context, best, others, gone)),
       commands.etcdoc('diagnose hashkv', 'at the end: all members must hold the same data', best),
     ],

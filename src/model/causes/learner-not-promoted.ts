@@ -1,4 +1,4 @@
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
 import { forgottenSeconds } from '../checks/voters.ts';
 import { learnerWait } from '../history/learner-wait.ts';
 import { seesLeader } from '../sample/access.ts';
@@ -31,7 +31,7 @@ export const learnerNotPromoted: CauseRow = {
         about: member,
         confidence: 'high',
         headline: `The learner ${member.label} has caught up, and is not promoted.`,
-        effect: `Reads and writes work, with ${voters} ${voters === 1 ? 'voter' : 'voters'} and not ${voters + 1}.`,
+        effect: `Reads and writes work, with ${plural(voters, '# voter')} and not ${voters + 1}.`,
         support,
         evidence: [
           `it has run as a learner${waited}, and has no vote`,

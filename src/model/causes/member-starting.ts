@@ -1,4 +1,4 @@
-import { formatDuration, joinNames } from '../basics/format.ts';
+import { formatDuration, joinNames, plural } from '../basics/format.ts';
 import { onHost, type Step } from '../basics/step.ts';
 import { timings } from '../basics/timings.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
@@ -124,9 +124,9 @@ function headlineOf(
     waiting.length > 1 && waiting.length === places.length ? `All ${places.length} members` : namesOfPlaces(waiting);
   const waits = waiting.length === 1 ? `${who} has started and waits for` : `${who} have started and wait for`;
   const isNamed = gone.length > 0 && gone.length < 3 && gone.every(({ name, label }) => name === label);
-  if (!isNamed) return `${waits} ${waiting.length === 1 ? 'its' : 'their'} peers.`;
+  if (!isNamed) return `${waits} ${plural(waiting, 'its', 'their')} peers.`;
   const areDown = gone.every(({ error }) => error?.kind === 'refused');
-  return `${waits} ${namesOfPlaces(gone)}${areDown ? `, which ${gone.length === 1 ? 'is' : 'are'} down` : ''}.`;
+  return `${waits} ${namesOfPlaces(gone)}${areDown ? `, which ${plural(gone, 'is', 'are')} down` : ''}.`;
 }
 
 /** For how long it was seen silent; undefined where it was so from the first look on. */
@@ -166,7 +166,7 @@ function certificateText({ member, peerPort, name }: AskedPlace): string | undef
 }
 
 const startOthers = ({ commands }: CauseContext, gone: readonly AskedPlace[]): Step[] => [
-  `start ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with the data ${gone.length === 1 ? 'directory it has' : 'directories they have'}`,
+  `start ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with the data ${plural(gone, 'directory it has', 'directories they have')}`,
   ...gone.slice(0, 1).flatMap((place) => [commands.state(place), commands.logs(place)]),
 ];
 

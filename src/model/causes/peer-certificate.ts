@@ -3,6 +3,7 @@ import type { CommandStep } from '../basics/step.ts';
 import { type CertificateFault, faultyCertificates, isKeptOut } from '../checks/peer-certificate.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
+import { showExpiry } from '../commands/distributions.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
@@ -45,14 +46,14 @@ export const peerCertificate: CauseRow = {
           ([why, ones]) => `${named(ones.map(({ place }) => place))}: ${why}`,
         ),
         waiting.length > 0 && `${named(waiting)}: started, and waiting for peers before any client is served`,
-        all.some(({ what }) => what.includes('clientAuth')) &&
+        all.some(({ lacking }) => lacking?.includes('clientAuth')) &&
           detail(
             'where a member has a second peer certificate as a client, that one counts, and is not seen from here',
           ),
       ],
       steps: [
         `make a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}; etcd reads it without a restart`,
-        renewal(commands.certificates),
+        commands.certificates !== showExpiry && commands.certificates,
         showCertificate(first.place, shownBy[fault.kind]),
         detail(commands.logs(first.place)),
       ],
@@ -67,12 +68,12 @@ const whose = (alike: readonly Placed[], places: readonly AskedPlace[]): string 
     ? `All ${alike.length} peer certificates`
     : `The peer certificates of ${namesOfPlaces(alike.map(({ place }) => place))}`;
 
-function ofSeveral({ kind, what }: CertificateFault, alike: readonly Placed[]): string {
+function ofSeveral({ kind, lacking = [] }: CertificateFault, alike: readonly Placed[]): string {
   if (kind === 'address') return "lack their members' addresses";
   if (kind === 'issuer') return 'are of different CAs';
-  const isSame = alike.every((one) => one.what === what);
-  if (kind === 'usage') return isSame ? what.replace('lacks', 'lack') : 'lack serverAuth or clientAuth';
-  return alike.every((one) => one.what.startsWith('expired')) ? 'have expired' : 'are not valid now';
+  if (kind === 'time') return alike.every(({ isExpired }) => isExpired) ? 'have expired' : 'are not valid now';
+  const isSame = alike.every((one) => one.lacking?.join() === lacking.join());
+  return isSame ? `lack ${joinNames(lacking)}` : 'lack serverAuth or clientAuth';
 }
 
 function effectOf(places: readonly AskedPlace[], waiting: readonly AskedPlace[]): string | undefined {
@@ -92,7 +93,3 @@ const showCertificate = (place: AskedPlace, what: string): CommandStep => ({
   command: `openssl s_client -connect ${shellWord(addressIn(peerUrlOf(place) ?? ''))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
   remark: 'shows the one in use',
 });
-
-/** Where no distribution renews them, that step only shows when each file ends. */
-const renewal = (step: CommandStep | string) =>
-  typeof step === 'object' && step.command.startsWith('openssl') ? undefined : step;

@@ -1,4 +1,4 @@
-import { joinNames } from '../basics/format.ts';
+import { joinNames, plural } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
 import { trueForSeconds } from '../history/member-history.ts';
 import { answered, isLearner } from '../sample/access.ts';
@@ -26,7 +26,7 @@ export const quorumLost: CauseRow = {
     const missing = needed - left;
     const first = gone.slice(0, Math.max(1, missing));
     const isRefused = gone.every(({ sample }) => sample.statusError?.code === 'port-closed');
-    const [names, verb] = [gone.map(({ label }) => label), gone.length === 1 ? 'refuses' : 'refuse'];
+    const [names, verb] = [gone.map(({ label }) => label), plural(gone, 'refuses', 'refuse')];
     const errors = gone.map(
       (member) =>
         `${member.label}: ${member.sample.statusError?.text ?? 'no answer'}${downForText(context, member.id)}`,
@@ -37,7 +37,7 @@ export const quorumLost: CauseRow = {
     return {
       confidence: gone.every((member) => currentState(member).kind === 'down') ? 'high' : 'medium',
       severity: 'critical',
-      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${gone.length === 1 ? 'is' : 'are'} ${gone.every((member) => currentState(member).kind === 'down') ? 'down' : 'gone'}.`,
+      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${plural(gone, 'is', 'are')} ${gone.every((member) => currentState(member).kind === 'down') ? 'down' : 'gone'}.`,
       dont: 'delete a data directory or remove a member',
       support,
       consequences: [

@@ -5,6 +5,7 @@ import { runawayRate } from '../checks/unusual-writes.ts';
 import { rateOverTime, rateText, secondsWhile } from '../history/rate-over-time.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
+import type { Cause } from '../view/cause.ts';
 import { mainWriter } from '../view/main-writer.ts';
 import { revisionOf } from '../view/revision.ts';
 import { whatIsWritten } from '../view/writes-view.ts';
@@ -38,7 +39,9 @@ export const readBurst: CauseRow = {
 };
 
 /** The headline of `clientsGone` when the watchers are gone too. */
-export const nobodyUsesIt = 'etcd is well, but nobody uses it: is the API server down?';
+/** Whether all watchers left together with the writers. Only then is `clients-gone` certain. */
+export const isUnusedCluster = ({ cause, confidence }: Cause): boolean =>
+  cause === 'clients-gone' && confidence === 'high';
 
 /** Writes have almost stopped: etcd is healthy, but its clients may be down. */
 export const clientsGone: CauseRow = {
@@ -57,7 +60,7 @@ export const clientsGone: CauseRow = {
       support: [],
       confidence: isUnused ? 'high' : 'medium',
       headline: isUnused
-        ? nobodyUsesIt
+        ? 'etcd is well, but nobody uses it: is the API server down?'
         : `Hardly anybody writes since ${clockTime(context.view.at - seconds * 1000)}: who uses etcd may be down.`,
       since: context.view.at - seconds * 1000,
       evidence: [rateText(rate, formatPerSecond, ' revisions'), isUnused && 'all watchers are gone'],

@@ -1,5 +1,5 @@
 import { capitalised } from '../basics/capitalised.ts';
-import { joinNames } from '../basics/format.ts';
+import { joinNames, plural } from '../basics/format.ts';
 import { worseSeverity } from '../basics/severity.ts';
 import { type Advisory, advisoryAgainstUpgrade } from '../checks/advisories.ts';
 import { minorOf } from '../sample/versions.ts';
@@ -93,5 +93,5 @@ function versionChangeInProgress(context: CauseContext, { text, next, against }:
 /** "a and b still run 3.5.16". */
 function membersAt({ view }: CauseContext, version: string): string {
   const left = view.members.filter((member) => member.version === version).map(({ label }) => label);
-  return `${joinNames(left)} still ${left.length === 1 ? 'runs' : 'run'} ${version}`;
+  return `${joinNames(left)} still ${plural(left, 'runs', 'run')} ${version}`;
 }

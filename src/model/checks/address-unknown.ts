@@ -1,4 +1,4 @@
-import { joinNames, namesOf } from '../basics/format.ts';
+import { joinNames, namesOf, plural } from '../basics/format.ts';
 import { lacksAddress } from '../sample/access.ts';
 import type { MemberView } from '../view/view.ts';
 import { type SharedAddress, sharedAddressOf, wronglyAdvertised } from './advertised.ts';
@@ -48,7 +48,7 @@ export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble
       unknown,
     };
   if (unknown.length === 0) return undefined;
-  const where = unknown.length === 1 ? 'its address' : 'their addresses';
+  const where = plural(unknown, 'its address', 'their addresses');
   return { kind: 'unreachable', text: `${namesOf(unknown)} cannot be reached from here at ${where}`, unknown };
 }
 

@@ -21,6 +21,8 @@ export type Check = AlertTimes & {
   readonly title: string;
   /** What it reads, for the documentation. */
   readonly reads: string;
+  /** The unit of the check's thresholds, for the documentation. */
+  readonly thresholdUnit?: string | undefined;
   /** The metric that it reads, when it is only one; the list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
   /** What the list of passed checks shows for a member, when the check reads no single metric. */
@@ -46,7 +48,7 @@ export type Check = AlertTimes & {
   /** Whether the subject, a member or the cluster, cannot be measured now, so that its alert neither continues nor ends. */
   readonly unknown?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
   /** The text of the event when the alert ends; a general text unless given. */
-  readonly cleared?: ((alert: Alert, seconds: number) => string) | undefined;
+  readonly cleared?: ((alert: Alert, after: string) => string) | undefined;
   /** Writes no events, because another event reports the same. */
   readonly silent?: boolean | undefined;
   /** Wakes nobody: the daemon writes one line of information, and no alert fires. */
@@ -85,7 +87,7 @@ export function breachOf({ value, level }: Reading, levels: Levels | undefined) 
 }
 
 /** A reason, or how many seconds of history are missing. */
-type Reason = string | number | Pick<Unmeasured, 'text' | 'secondsLeft'>;
+type Reason = string | number | Pick<Unmeasured, 'text' | 'reason' | 'secondsLeft'>;
 
 /** The members that a check cannot measure; `why` returns the reason, or undefined for members that it can. */
 export function unmeasuredMembers(
@@ -94,7 +96,7 @@ export function unmeasuredMembers(
 ): readonly Unmeasured[] {
   return facts.members.flatMap((member) => {
     if (member.role === 'unstarted') return [];
-    const reason = member.access === 'down' ? unknownReasons.down.text : why(member);
+    const reason = member.access === 'down' ? memberDown : why(member);
     if (reason === undefined) return [];
     return [{ subject: member.id, subjectName: member.label, ...reasonOf(reason) }];
   });
@@ -127,10 +129,11 @@ export const unmeasuredWithoutApi = (facts: Facts): Unmeasured | [] =>
 /** "needs 4m12s more of history". */
 export function needsHistory(seconds: number): Exclude<Reason, string | number> {
   const secondsLeft = Math.max(1, Math.ceil(seconds));
-  return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), secondsLeft };
+  return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), reason: 'collecting', secondsLeft };
 }
 
-export const noApi = 'no member answers the API';
+const noApi = { reason: 'no-api', text: 'no member answers the API' } as const;
+const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
 export const noMetrics = unknownReasons['no-metrics'].text;
 
@@ -142,11 +145,12 @@ const reasonOf = (why: Reason): Exclude<Reason, string | number> => {
 /** Why nobody knows the number of a metric. */
 export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<Reason, string | number> {
   if (unknown.reason === 'collecting') return needsHistory(unknown.secondsLeft);
-  const { text } = unknownReasons[unknown.reason];
-  if (unknown.reason !== 'not-exposed' || !isInRegistry(metric)) return { text };
+  const { reason } = unknown;
+  const { text } = unknownReasons[reason];
+  if (reason !== 'not-exposed' || !isInRegistry(metric)) return { reason, text };
   const { needs, sinceVersion } = registry[metric];
   if (needs) return { text: `exposed only with ${needs}` };
-  return { text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
+  return { reason, text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
 }
 
 /** What a check cannot measure that does not say so itself. */

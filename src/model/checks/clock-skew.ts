@@ -15,7 +15,8 @@ type OffsetRange = { readonly low: number; readonly high: number };
 export const clockSkewCheck: Check = {
   id: 'clock-skew',
   title: 'clock skew',
-  reads: 'Date header of /metrics of each member; bounds in seconds',
+  reads: 'Date header of /metrics of each member',
+  thresholdUnit: 'seconds',
   shows: ({ sample: { metrics } }) =>
     metrics?.clock &&
     `${formatSeconds(metrics.clock.offsetSeconds)} from ours, give or take ${formatSeconds(metrics.clock.errorSeconds)}`,

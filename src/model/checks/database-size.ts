@@ -52,7 +52,8 @@ const criticalFrom = 0.5;
 export const growthCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
-  reads: 'dbInUseBytes over ten minutes to four hours, quotaBytes; bounds in seconds until full',
+  reads: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
+  thresholdUnit: 'seconds until full',
   levels: { warning: 24 * hour, critical: hour, below: true },
   forSeconds: 60,
   clearSeconds: 60,
@@ -98,7 +99,8 @@ const leastRevisions = 1000;
 export const compactionCheck: Check = {
   id: 'compaction-stalled',
   title: 'compaction stalled',
-  reads: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds; bounds in seconds',
+  reads: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds',
+  thresholdUnit: 'seconds',
   levels: { warning: lateSeconds },
   forSeconds: 60,
   evaluate: (facts, context) => {
@@ -122,7 +124,8 @@ export const compactionCheck: Check = {
   unmeasured: (facts, context) => {
     if (facts.members.every(({ sample }) => !sample.metrics)) return unmeasuredCluster('no member shows its metrics');
     const age = lastCompactionOf(context.moment, facts);
-    if (age === undefined) return unmeasuredCluster('not exposed by this version (since 3.5.0)');
+    if (age === undefined)
+      return unmeasuredCluster({ reason: 'not-exposed', text: 'not exposed by this version (since 3.5.0)' });
     const { warning = lateSeconds } = context.bounds;
     if (age.atLeast && age.seconds < warning) return unmeasuredCluster(warning - age.seconds);
     return facts.revisionPerSecond === undefined ? unmeasuredCluster('needs a second sample') : [];

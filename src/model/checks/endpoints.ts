@@ -1,5 +1,5 @@
 import { firstFew } from '../basics/first-few.ts';
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check, CheckFinding } from './check.ts';
@@ -29,7 +29,7 @@ export const endpointDownCheck: Check = {
     };
   },
   unmeasured: () => [],
-  cleared: (_, seconds) => `somebody answers again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `somebody answers again ${after}`,
 };
 
 export const staleCheck: Check = {
@@ -50,7 +50,7 @@ export const staleCheck: Check = {
     };
   },
   unmeasured: () => [],
-  cleared: (_, seconds) => `a member answers again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `a member answers again ${after}`,
 };
 
 /** Each member that does not answer has a finding of its own; this one says that none is left. */
@@ -90,7 +90,7 @@ function foreignCluster({ endpoints, says, seat }: ForeignCluster): CheckFinding
       // The subject of the finding already names the endpoint.
       error.text.replace(`${endpoint} `, ''),
       says && `: ${sizeText(says)}`,
-      more.length > 0 && `; so ${more.length === 1 ? 'does' : 'do'} ${more.map((one) => one.endpoint).join(', ')}`,
+      more.length > 0 && `; so ${plural(more, 'does', 'do')} ${more.map((one) => one.endpoint).join(', ')}`,
       seat && `; ${seat.label} was added for it and has never started`,
     ]
       .filter((part) => typeof part === 'string')

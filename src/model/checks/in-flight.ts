@@ -1,4 +1,3 @@
-import { formatSeconds } from '../basics/format.ts';
 import { findSnapshotPhase } from '../view/derive-member-state.ts';
 import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
@@ -18,7 +17,7 @@ export const defragInFlightCheck: Check = {
       source: 'etcd_disk_defrag_inflight',
     };
   },
-  cleared: (_, seconds) => `defragmentation done after ${formatSeconds(Math.max(1, seconds))}`,
+  cleared: (_, after) => `defragmentation done ${after}`,
 };
 
 export const snapshotInFlightCheck: Check = {

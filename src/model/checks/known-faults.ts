@@ -6,7 +6,11 @@ import { rightsFaults } from './known-faults/rights.ts';
 import { stops } from './known-faults/stops.ts';
 
 /** Faults that do the same harm. */
-export type Harm = { readonly words: string; readonly faults: readonly Fault[] };
+export type Harm = {
+  readonly words: string;
+  readonly rareWords?: string | undefined;
+  readonly faults: readonly Fault[];
+};
 
 /** What is older gets no patch releases any more. */
 export const oldestSupported = '3.5.0';
@@ -32,17 +36,21 @@ const withoutSupport: readonly Fault[] = [
  * `advisories` for those that do. A fault that no release mends is not here, as there is nothing to upgrade to.
  */
 export const harms: readonly Harm[] = [
-  { words: 'it can damage data', faults: dataFaults },
-  { words: 'it can stop a member', faults: stops },
-  { words: 'it can give wrong answers', faults: wrongAnswers },
-  { words: 'it can let in who has no right', faults: rightsFaults },
-  { words: 'it can refuse what should work', faults: refusals },
-  { words: 'it has no support', faults: withoutSupport },
+  canCause('damage data', dataFaults),
+  canCause('stop a member', stops),
+  canCause('give wrong answers', wrongAnswers),
+  canCause('let in who has no right', rightsFaults),
+  canCause('refuse what should work', refusals),
+  { words: 'has no support', faults: withoutSupport },
 ];
 
 /** The known faults of a release, by the harm they can do. */
 export const knownFaults = (version: string): readonly Harm[] =>
-  harms.flatMap(({ words, faults }) => {
-    const its = faults.filter((one) => affects(one, version));
-    return its.length === 0 ? [] : [{ words, faults: its }];
+  harms.flatMap((harm) => {
+    const faults = harm.faults.filter((one) => affects(one, version));
+    return faults.length === 0 ? [] : [{ ...harm, faults }];
   });
+
+function canCause(harm: string, faults: readonly Fault[]): Harm {
+  return { words: `can ${harm}`, rareWords: `can rarely ${harm}`, faults };
+}

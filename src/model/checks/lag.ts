@@ -1,4 +1,4 @@
-import { formatCount, formatDuration } from '../basics/format.ts';
+import { formatCount } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
 import { isLearner, seesLeader } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -26,8 +26,8 @@ export const followerLagCheck: Check = {
     };
   },
   unknown: (_, member) => member !== undefined && member.readings.raftIndexLag.value === undefined,
-  cleared: ({ max }, seconds) =>
-    `caught up after ${formatDuration(seconds)}${max === undefined ? '' : ` (was ${formatCount(max)} entries behind)`}`,
+  cleared: ({ max }, after) =>
+    `caught up ${after}${max === undefined ? '' : ` (was ${formatCount(max)} entries behind)`}`,
 };
 
 export const revisionLagCheck: Check = {
@@ -95,7 +95,7 @@ export const noNewEntryCheck: Check = {
     };
   },
   unknown: (_, member) => member !== undefined && member.readings.standstillSeconds.value === undefined,
-  cleared: (_, seconds) => `takes new entries again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `takes new entries again ${after}`,
 };
 
 export const nothingCommittedCheck: Check = {
@@ -117,5 +117,5 @@ export const nothingCommittedCheck: Check = {
   unmeasured: (facts) =>
     unmeasuredReadings(facts, 'proposalsPending').filter(({ subject }) => subject === facts.leader.id),
   unknown: ({ leader }) => leader.id === undefined,
-  cleared: (_, seconds) => `writes are committed again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `writes are committed again ${after}`,
 };

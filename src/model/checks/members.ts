@@ -41,10 +41,13 @@ export const memberDownCheck: Check = {
       source: 'Status of the member',
     };
   },
-  cleared: (_, seconds) => `reachable again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `reachable again ${after}`,
 };
 
-function describeAbsence(member: MemberView, { clusterId }: Facts): Pick<Finding, 'text' | 'remedy' | 'source'> {
+function describeAbsence(
+  member: MemberView,
+  { clusterId }: Facts,
+): Pick<Finding, 'text' | 'shorter' | 'remedy' | 'source'> {
   const { sample, trouble = 'no answer' } = member;
   const { kind } = currentState(member);
   const source = 'etcd mixin etcdMembersDown';
@@ -69,7 +72,8 @@ function describeAbsence(member: MemberView, { clusterId }: Facts): Pick<Finding
     };
   // Without a member list only the metrics page was ever asked.
   const shown = (clusterId === undefined && sample.metricsError) || sample.statusError;
-  return { text: `unreachable: ${shown?.text ?? 'no answer'}`, remedy: remedies['member-down'], source };
+  const reason = shown?.text ?? 'no answer';
+  return { text: `unreachable: ${reason}`, shorter: [reason], remedy: remedies['member-down'], source };
 }
 
 export const memberRestartedCheck: Check = {
@@ -114,5 +118,5 @@ export const metricsUnavailableCheck: Check = {
   unmeasured: (facts) =>
     unmeasuredMembers(facts, ({ sample }) => (metricsNotAsked(sample) ? unknownReasons['not-asked'].text : undefined)),
   unknown: (_, member) => member?.access === 'down',
-  cleared: (_, seconds) => `metrics answer again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `metrics answer again ${after}`,
 };

@@ -1,7 +1,7 @@
 import { formatValue, type Unit } from '../basics/format.ts';
 import type { Unknown } from '../basics/reading.ts';
 import { type AnyMetricId, isInRegistry, metricOf, readingOf } from '../metrics/own-metrics.ts';
-import { type LevelCheck, type MetricEntry, metricIds, registry } from '../metrics/registry.ts';
+import { type LevelCheck, metricIds, registry } from '../metrics/registry.ts';
 import { hasBounds } from '../metrics/thresholds.ts';
 import { breachOf, type Check, unmeasuredReadings } from './check.ts';
 import { withFilesUsedUp } from './files-used-up.ts';
@@ -28,23 +28,26 @@ export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       const breach = breachOf(readingOf(member, metric), levelsOf(metric));
       if (breach === undefined) return undefined;
       const entry = metricOf(facts, metric);
-      const text = textOf(entry, breach.value, breach.threshold, levelsOf(metric)?.below === true);
-      return { ...breach, unit: entry.unit, text, remedy: rule.remedy, source: rule.source };
+      const { value, threshold } = breach;
+      const { title: long, brief = long, unit } = entry;
+      const comparison = formatComparison(value, threshold, unit, levelsOf(metric)?.below === true);
+      const shorter = [`${brief} ${comparison}`, `${brief} ${formatValue(value, unit)}`];
+      return { ...breach, unit, text: `${long} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
     },
     unmeasured: (facts, { levelsOf }) => (hasBounds(levelsOf(metric)) ? unmeasuredReadings(facts, metric) : []),
     unknown: (_, member) => unreadReasons.has(member && readingOf(member, metric).unknown?.reason),
-    cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, seconds) => {
+    cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
       const worst = value < threshold ? worstText('min', min, unit) : worstText('max', max, unit);
-      return `${title} is well again after ${formatValue(Math.max(1, Math.round(seconds)), 'seconds')}${worst}`;
+      return `${title} is well again ${after}${worst}`;
     },
   };
 }
 
-function textOf({ title, unit }: MetricEntry, value: number, threshold: number | undefined, below: boolean): string {
+function formatComparison(value: number, threshold: number | undefined, unit: Unit, below: boolean): string {
   const [now, bound] = [formatValue(value, unit), threshold === undefined ? undefined : formatValue(threshold, unit)];
-  if (bound === undefined) return `${title} ${now}`;
-  if (now === bound) return `${title} just ${below ? 'under' : 'over'} ${bound}`;
-  return `${title} ${now} ${below ? '<' : '>'} ${bound}`;
+  if (bound === undefined) return now;
+  if (now === bound) return `just ${below ? 'under' : 'over'} ${bound}`;
+  return `${now} ${below ? '<' : '>'} ${bound}`;
 }
 
 /** Reasons that say nothing of the number: an alert about it goes on. */

@@ -1,4 +1,4 @@
-import { namesOf } from '../basics/format.ts';
+import { namesOf, plural } from '../basics/format.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { awayVoters } from '../view/quorum.ts';
 import { cordonedVoters, stepsOf } from '../view/reboots.ts';
@@ -48,4 +48,4 @@ export function secondCordon(facts: Facts): SecondCordon | undefined {
   return { text, remedy: `Uncordon ${namesOf(surplus)}: ${why}.`, surplus, stopsWrites };
 }
 
-const namesAre = (members: readonly MemberView[]): string => `${namesOf(members)} ${members.length > 1 ? 'are' : 'is'}`;
+const namesAre = (members: readonly MemberView[]): string => `${namesOf(members)} ${plural(members, 'is', 'are')}`;

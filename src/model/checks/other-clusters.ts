@@ -1,4 +1,4 @@
-import { formatInteger } from '../basics/format.ts';
+import { formatInteger, plural } from '../basics/format.ts';
 import { type ClusterWeight, isClearlyMeant, neverWritten } from '../sample/meant-cluster.ts';
 import type { EndpointSample, OtherCluster } from '../sample/sample.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -62,7 +62,7 @@ export function sizeText(cluster: ClusterWeight): string {
     : revision === undefined
       ? 'its revision is not known'
       : `revision ${formatInteger(revision)}`;
-  return voters === undefined ? data : `${voters} ${voters === 1 ? 'voter' : 'voters'}, ${data}`;
+  return voters === undefined ? data : `${plural(voters, '# voter')}, ${data}`;
 }
 
 /** This cluster and the others, each with its id, its size and its endpoints. */

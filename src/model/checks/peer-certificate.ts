@@ -46,6 +46,9 @@ export type CertificateFault = {
   readonly why: string;
   /** Follows "a new one". */
   readonly wanted: string;
+  readonly isExpired?: boolean | undefined;
+  /** The key usages that the certificate lacks. */
+  readonly lacking?: PeerCertificate['usages'] | undefined;
 };
 
 export type FaultyCertificate = { readonly place: AskedPlace; readonly faults: readonly CertificateFault[] };
@@ -86,6 +89,7 @@ function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usa
   if (at > notAfter || at < notBefore)
     faults.push({
       kind: 'time',
+      isExpired: at > notAfter,
       what: at > notAfter ? `expired on ${dayOf(notAfter)}` : `is not valid before ${minuteOf(notBefore)}`,
       why: `valid from ${minuteOf(notBefore)} to ${minuteOf(notAfter)}${at > notAfter ? '' : ': compare the clocks'}`,
       wanted: 'that is valid now',
@@ -101,6 +105,7 @@ function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usa
   if (lacking.length > 0)
     faults.push({
       kind: 'usage',
+      lacking,
       what: `lacks ${joinNames(lacking)}`,
       why: `made for ${usages[0] ?? 'other uses'} only; a member is server and client of its peers`,
       wanted: 'with serverAuth and clientAuth',

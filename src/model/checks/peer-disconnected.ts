@@ -155,7 +155,7 @@ export const splitViewCheck: Check = {
   forSeconds: 5,
   clearSeconds: 10,
   evaluate: (facts, { moment }) =>
-    compareAnswers(moment, facts.members, (member) => seenLeader(member, facts.members)) ??
+    compareAnswers(moment, facts.members, (member) => seenLeader(member, facts.members), namesLeader) ??
     compareAnswers(moment, facts.members, knownMembers) ??
     [],
   unmeasured: ({ members }, { moment }) => {
@@ -171,17 +171,22 @@ export const splitViewCheck: Check = {
 /** What a member says, such as "know 3 members"; equal texts are equal answers. */
 type Answer = (member: MemberSample) => string | undefined;
 
-function compareAnswers(moment: Moment, members: readonly MemberView[], answerOf: Answer): CheckFinding | undefined {
+function compareAnswers(
+  moment: Moment,
+  members: readonly MemberView[],
+  answerOf: Answer,
+  isClaim: (member: MemberSample) => boolean = () => false,
+): CheckFinding | undefined {
   const answers = members.flatMap(({ id, label, sample }) => {
     const answer = answerOf(sample);
     const isSame = (member: MemberSample) => answerOf(member) === answer;
     const isSteady = answer !== undefined && (trueForSeconds(moment, id, isSame, steadySeconds) ?? 0) >= steadySeconds;
-    return isSteady ? [{ label, answer }] : [];
+    return isSteady ? [{ label, answer, sample }] : [];
   });
   const groups = Map.groupBy(answers, ({ answer }) => answer);
   if (groups.size < 2) return undefined;
   const parts = [...groups].sort(([, a], [, b]) => b.length - a.length);
-  const leaders = parts.filter(([answer]) => answer.startsWith('see leader ')).length;
+  const leaders = parts.filter(([, group]) => group.some(({ sample }) => isClaim(sample))).length;
   return {
     severity: leaders > 1 ? 'critical' : 'warning',
     value: groups.size,
@@ -191,6 +196,8 @@ function compareAnswers(moment: Moment, members: readonly MemberView[], answerOf
     source: 'Status of each member, read within one tick',
   };
 }
+
+const namesLeader = ({ status }: MemberSample): boolean => status?.leaderId !== undefined;
 
 function seenLeader({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
   if (!status) return undefined;

@@ -33,7 +33,8 @@ export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
 export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
-  reads: 'Status of each member and its node; bounds in seconds that a reboot may take, learned unless given',
+  reads: 'Status of each member and its node',
+  thresholdUnit: 'seconds that a reboot may take, learned unless given',
   levels: {},
   quiet: true,
   silent: true,

@@ -1,4 +1,4 @@
-import { formatDuration, formatInteger } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
 import { secondsWithoutLeader } from '../history/member-history.ts';
 import { answered, isLearner, votersOf } from '../sample/access.ts';
@@ -38,7 +38,7 @@ export const quorumLostCheck: Check = {
       source: 'etcd mixin etcdInsufficientMembers',
     };
   },
-  cleared: (_, seconds) => `quorum regained after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `quorum regained ${after}`,
 };
 
 export const quorumMarginCheck: Check = {
@@ -67,7 +67,7 @@ export const quorumMarginCheck: Check = {
   },
   // While quorum is lost there is no margin either, so the alert continues.
   unknown: ({ quorum }) => quorum.state !== 'ok',
-  cleared: (_, seconds) => `quorum has margin again after ${formatDuration(seconds)}`,
+  cleared: (_, after) => `quorum has margin again ${after}`,
 };
 
 export const noLeaderCheck: Check = {
@@ -100,8 +100,7 @@ export const noLeaderCheck: Check = {
       source: 'etcd mixin etcdNoLeader',
     };
   },
-  cleared: ({ subject }, seconds) =>
-    `${subject === 'cluster' ? 'a leader is back' : 'sees the leader again'} after ${formatDuration(seconds)}`,
+  cleared: ({ subject }, after) => `${subject === 'cluster' ? 'a leader is back' : 'sees the leader again'} ${after}`,
 };
 
 function noLeaderText(facts: Facts): string {
@@ -147,7 +146,7 @@ export const leaderChangesCheck: Check = {
       value,
       threshold,
       unit: 'count',
-      text: `${formatInteger(value)} leader ${value === 1 ? 'change' : 'changes'} in ${seconds / 60} min${stable === undefined ? '' : `, none for ${formatDuration(stable)}`}`,
+      text: `${plural(value, '# leader change')} in ${seconds / 60} min${stable === undefined ? '' : `, none for ${formatDuration(stable)}`}`,
       remedy: remedies['leader-changes'],
       source: 'etcd mixin etcdHighNumberOfLeaderChanges (4 in 15 min)',
     };

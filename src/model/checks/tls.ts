@@ -11,7 +11,8 @@ const day = 86_400;
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
-  reads: "each member's serving certificate, the client's, and files that discovery found; bounds in seconds left",
+  reads: "each member's serving certificate, the client's, and files that discovery found",
+  thresholdUnit: 'seconds left',
   shows: ({ sample: { servingCertNotAfter } }, at) =>
     servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
   levels: { warning: 30 * day, critical: 7 * day, below: true },

@@ -1,4 +1,5 @@
 import { firstFew } from '../basics/first-few.ts';
+import { plural } from '../basics/format.ts';
 import { hostIn } from '../commands/endpoint.ts';
 import type { Moment } from '../history/moment.ts';
 import { answered, unstarted } from '../sample/access.ts';
@@ -34,7 +35,7 @@ export const unlistedEndpointCheck: Check = {
 
 /** "2 of 3 given endpoints lead to no member". */
 export const unlistedText = ({ given = [] }: Facts, count: number): string =>
-  `${count} of ${given.length} given endpoints ${count === 1 ? 'leads' : 'lead'} to no member`;
+  `${count} of ${given.length} given endpoints ${plural(count, 'leads', 'lead')} to no member`;
 
 /** Errors that say nothing against the endpoint, or that another check tells. */
 const toldElsewhere: ReadonlySet<ErrorKind> = new Set(['auth', 'local', 'cluster-mismatch']);

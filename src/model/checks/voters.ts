@@ -96,7 +96,8 @@ export const learnerCheck: Check = {
 export const learnerStuckCheck: Check = {
   id: 'learner-stuck',
   title: 'learner stuck',
-  reads: 'raft index in the Status of the learner, over five minutes; bounds in seconds',
+  reads: 'raft index in the Status of the learner, over five minutes',
+  thresholdUnit: 'seconds',
   levels: { warning: stuckSeconds },
   ofMember: (member, context) => {
     if (!isLearning(member)) return undefined;

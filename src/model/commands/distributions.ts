@@ -21,7 +21,7 @@ const usualBackups = [
 ];
 
 const podLogs: LogPlace = { files: '/var/log/pods/kube-system_etcd-*/etcd/*.log*' };
-const eachCertificate: Step = {
+export const showExpiry: Step = {
   where: 'for each file of --cert-file, --peer-cert-file and the client',
   command: 'openssl x509 -enddate -noout -in FILE',
 };
@@ -57,7 +57,7 @@ const service = (name: string, unit = 'etcd'): Distribution => ({
   name,
   logs: [{ unit }],
   state: `systemctl status ${unit}`,
-  certificates: eachCertificate,
+  certificates: showExpiry,
   addsMembers: false,
 });
 
@@ -68,7 +68,7 @@ export const anyHost: Distribution = {
   showsLog: 'journalctl _COMM=etcd --since -10min',
   logRemark: 'or the log of its container',
   state: 'ps -fC etcd,k3s-server',
-  certificates: eachCertificate,
+  certificates: showExpiry,
   addsMembers: false,
 };
 

@@ -1,4 +1,4 @@
-import { formatInteger } from '../basics/format.ts';
+import { formatInteger, plural } from '../basics/format.ts';
 import { type FileJudgement, type FileRule, levelOf, notesOf, withSteps } from './judgement.ts';
 import { lockText } from './lock.ts';
 import type { BrokenRecord, Log } from './log.ts';
@@ -13,7 +13,7 @@ export function judgeLog(log: Log): FileJudgement {
   if (level === 'critical') return { level, headline: 'This log is damaged: etcd does not start from it.', notes };
   const { entries, committed, term } = log;
   if (entries === 0) return { level, headline: 'This log is whole, and has no entries yet.', notes };
-  const count = `${formatInteger(entries)} ${entries === 1 ? 'entry' : 'entries'}`;
+  const count = plural(entries, '# entry', '# entries');
   return {
     level,
     headline: `This log is whole: ${count}, committed up to ${formatInteger(committed)} in term ${term}.`,

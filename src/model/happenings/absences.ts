@@ -1,4 +1,6 @@
+import { plural } from '../basics/format.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
+import { trimPeriod } from '../basics/message.ts';
 import { lastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -122,9 +124,10 @@ function goingOnWords(down: readonly string[], findings: readonly Finding[], { v
   const who = fewNames(down, 'members');
   if (has('no-answer')) return wordsOf('no member answers', []);
   if (has('quorum-lost')) return wordsOf('quorum lost', [down.length > 0 && `${who} down`, 'no writes']);
-  if (down.length === 0) return wordsOf(causes[0]?.headline.replace(/\.$/, '') ?? findings[0]?.text ?? '', []);
+  if (down.length === 0) return wordsOf(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
   const state = has('member-down') ? 'down' : 'not answering';
-  return wordsOf(`${who} ${state}`, [findings.find(isMemberDown)?.text.replace(/^unreachable: /, '')]);
+  const finding = findings.find(isMemberDown);
+  return wordsOf(`${who} ${state}`, [finding?.shorter?.[0] ?? finding?.text]);
 }
 
 function endedWords(absence: Absence, { view }: Now): Words | undefined {
@@ -139,7 +142,7 @@ function endedWords(absence: Absence, { view }: Now): Words | undefined {
     return wordsOf('quorum was lost', [names.size > 0 && `${who} down`, writes]);
   }
   if (names.size === 0) return undefined;
-  const gone = causes.has('member-down') ? `${names.size > 1 ? 'were' : 'was'} down` : 'did not answer';
+  const gone = causes.has('member-down') ? `${plural(names.size, 'was', 'were')} down` : 'did not answer';
   const times = names.size > 1 ? 1 : hasRestarted ? Math.max(...restarts.values()) : count;
   const short = `${who} ${hasRestarted ? 'restarted' : gone}${times > 1 ? ` ${times} times` : ''}`;
   const how = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';

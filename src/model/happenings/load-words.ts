@@ -30,7 +30,8 @@ export function loadWords(load: Load): Words {
   const isWell = !load.hadTrouble && kind !== 'runaway';
   const verdict = isWell ? `; etcd ${thread.endedAt === undefined ? 'takes' : 'took'} it` : '';
   const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${whatIsWritten(writer)}` : '';
-  return { short, medium: `${what}: ${size}${verdict}`, text: `${what}: ${size}${times}${verdict}${written}` };
+  const main = `${what}: ${size}`;
+  return { short, text: main + times + verdict + written, shorter: [main + verdict, main] };
 }
 
 /** What each kind is called: for little room, and where there is more. */

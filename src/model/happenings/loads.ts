@@ -1,6 +1,6 @@
 import { activityAt } from '../causes/activity.ts';
 import { type Burst, burstOf } from '../causes/burst.ts';
-import { nobodyUsesIt } from '../causes/unusual-load.ts';
+import { isUnusedCluster } from '../causes/unusual-load.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { mainWriter } from '../view/main-writer.ts';
@@ -37,7 +37,7 @@ export function createLoads(threads: Threads): Loads {
   }
 
   function followCordons({ events, moment, view }: Now): void {
-    if (!events.some((event) => isOfNodes(event, 'cordoned'))) return;
+    if (!events.some(({ nodeChange }) => nodeChange === 'cordoned')) return;
     if (writes?.kind === 'writes' && view.at - writes.thread.at <= view.intervalSeconds * 2000) writes.kind = 'drain';
     if (writes?.kind !== 'drain' || !isRecent(writes.thread, view.at)) writes = begin('drain', view.at, writes);
     drain = writes;
@@ -91,7 +91,7 @@ export function createLoads(threads: Threads): Loads {
       silence.words = wordsOf('clients gone', ['hardly any writes']);
     }
     silence.endedAt = undefined;
-    if (cause.headline === nobodyUsesIt) silence.words = wordsOf('clients gone', ['no watchers', 'no writes']);
+    if (isUnusedCluster(cause)) silence.words = wordsOf('clients gone', ['no watchers', 'no writes']);
   }
 
   return {
@@ -105,8 +105,8 @@ export function createLoads(threads: Threads): Loads {
       return burst && writes?.thread;
     },
     threadOf(event, { view, moment }) {
-      if (isOfNodes(event, 'cordoned')) return drain?.thread;
-      if (!isOfNodes(event, 'uncordoned')) return undefined;
+      if (event.nodeChange === 'cordoned') return drain?.thread;
+      if (event.nodeChange !== 'uncordoned') return undefined;
       const [now = [], before = []] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value);
       const names = before.map(({ name }) => name).filter((name) => !now.some((one) => one.name === name));
       const isLastStep = drain && isRecent(drain.thread, view.at, uncordonMs);
@@ -129,9 +129,6 @@ export function createLoads(threads: Threads): Loads {
 }
 
 const causeIn = ({ view }: Now, id: CauseId) => view.causes.find(({ cause }) => cause === id);
-
-const isOfNodes = ({ about, step, text }: EventEntry, what: 'cordoned' | 'uncordoned'): boolean =>
-  about === 'node' && step === undefined && text.endsWith(` ${what}`);
 
 /** Kubernetes reads what it moves. Where the log does not tell what is written, both have to begin together. */
 const explainsReads = ({ names, thread }: Load, { since, lastAt }: Burst): boolean =>

@@ -1,4 +1,5 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
+import { listForms } from '../basics/message.ts';
 import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { type Now, type Thread, type Threads, type Words, worsen } from './thread.ts';
@@ -102,11 +103,11 @@ function maintenanceWords(one: Maintenance): Words {
 function rebootedWords({ name, steps, thread, pauseSeconds, leader, lostQuorum }: Maintenance): Words {
   const seconds = awaySeconds(steps);
   const hasHandedOver = steps.led && leader !== undefined && leader !== name;
-  const { text, short } = wordsOf(`${name} rebooted${thread.severity === 'info' ? ' as planned' : ' with alarm'}`, [
+  const words = wordsOf(`${name} rebooted${thread.severity === 'info' ? ' as planned' : ' with alarm'}`, [
     seconds !== undefined && `away ${wholeSeconds(seconds)}`,
     // An election between two samples stops the writes unseen.
     !((steps.led || lostQuorum) && pauseSeconds === 0) && writesText(pauseSeconds),
   ]);
   const more = [hasHandedOver && `it led, ${leader} leads since`, goesOn(steps) && 'still cordoned'];
-  return { short, text: [text, ...more].filter(Boolean).join('; ') };
+  return { short: words.short, text: [words.text, ...more].filter(Boolean).join('; '), shorter: listForms(words) };
 }

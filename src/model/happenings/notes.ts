@@ -10,7 +10,7 @@ const ofMembership: ReadonlySet<CheckId> = new Set(['learner', 'even-members', '
 
 /** The thread of an event that is a part of nothing else. Events of one kind in a short time share one. */
 export function noteOf(event: EventEntry, threads: Threads, { view }: Now): Thread {
-  const { at, about, kind, text, subjectName } = event;
+  const { at, about, kind, text, shorter = [], subjectName } = event;
   if (about === 'notice') return noticeOf(event, threads);
   const check = view.alerts.find(({ key }) => key === event.alertKey)?.check;
   const membership = check && ofMembership.has(check) ? threads.recent('membership', at) : undefined;
@@ -26,20 +26,18 @@ export function noteOf(event: EventEntry, threads: Threads, { view }: Now): Thre
   const who = subjectName === undefined ? '' : `${fewNames(names, 'members')}${check ? ':' : ''} `;
   if (about === 'leader') {
     thread.endedAt = at;
-    thread.words = leaderWords(events.length, text, view.leader.name);
+    thread.words = leaderWords(events.length, event, view.leader.name);
   } else {
-    const short = check ? checkTitle(check) : kind === 'MARK' ? text : withoutDetails(text);
-    thread.words = { text: `${who}${text}`, short: `${who}${short}` };
+    const short = check ? checkTitle(check) : (shorter.at(-1) ?? text);
+    thread.words = { text: who + text, shorter: shorter.map((form) => who + form), short: who + short };
   }
   return thread;
 }
 
-function leaderWords(changes: number, text: string, leader = 'another member'): Words {
+function leaderWords(changes: number, { text, shorter = [] }: EventEntry, leader = 'another member'): Words {
   if (changes > 1) return wordsOf(`leader changed ${changes} times`, [`last to ${leader}`]);
-  return { short: `${leader} became leader`, text: text.replace(/, term \d+$/, '') };
+  return { short: `${leader} became leader`, text: shorter[0] ?? text };
 }
-
-const withoutDetails = (text: string): string => text.replace(/(?:[:,] | (?:to|from) ).*/, '');
 
 /** A problem of etcdoc itself goes on until the event that says that it is over. */
 function noticeOf({ at, kind, text }: EventEntry, threads: Threads): Thread {
@@ -48,6 +46,6 @@ function noticeOf({ at, kind, text }: EventEntry, threads: Threads): Thread {
   const thread = threads.recent(topic, at) ?? threads.open(topic, 'note', at);
   thread.severity = 'warning';
   thread.endedAt = isOver ? at : undefined;
-  if (!isOver) thread.words = { text, short: text.replace(/: .*/, '') };
+  if (!isOver) thread.words = { text, short: text };
   return thread;
 }

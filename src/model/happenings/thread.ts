@@ -7,7 +7,7 @@ import type { ClusterView } from '../view/view.ts';
 /** One sample: its view, and the events that it adds to the log. */
 export type Now = { readonly moment: Moment; readonly view: ClusterView; readonly events: readonly EventEntry[] };
 
-export type Words = Pick<Happening, 'text' | 'medium' | 'short'>;
+export type Words = Pick<Happening, 'text' | 'shorter' | 'short' | 'cause'>;
 
 /** A happening while later samples may still change it. What has the same `topic` at the same time is one thread. */
 export type Thread = {

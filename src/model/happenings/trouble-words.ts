@@ -1,11 +1,11 @@
 import type { CheckId } from '../basics/check-id.ts';
+import { listForms, trimPeriod } from '../basics/message.ts';
 import { compareSeverity } from '../basics/severity.ts';
 import { causeTitle } from '../causes/cause-words.ts';
 import { checkById } from '../checks/own-limits.ts';
 import type { Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { Words } from './thread.ts';
-import { fewNames } from './words.ts';
 
 /** What is told of a trouble: of one sample while it goes on, of all its samples when it is over. */
 export type Trouble = {
@@ -40,7 +40,11 @@ function isMilder(one: Finding, other: Finding): boolean {
 
 /** Where plain words say more than the title and the findings. */
 const plainWords: Readonly<Partial<Record<CauseId, Words>>> = {
-  'quota-exhausted': { short: 'database full', text: 'database full: no writes (alarm NOSPACE)' },
+  'quota-exhausted': {
+    short: 'database full',
+    text: 'database full: no writes (alarm NOSPACE)',
+    shorter: ['database full: no writes'],
+  },
 };
 
 /** Their findings say what the title says. */
@@ -53,18 +57,28 @@ const toldByFinding: ReadonlySet<CauseId> = new Set([
 
 /** "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense: it stays when the trouble is over. */
 export function troubleWords({ cause, names, findings }: Trouble): Words {
-  const who = names.length === 0 ? '' : `${fewNames(names, 'members').replace(' and ', ', ')}: `;
+  const sorted = [...new Set(names)].sort();
+  const who = sorted.length === 0 ? '' : `${sorted.length > 2 ? `${sorted.length} members` : sorted.join(', ')}: `;
   if (cause === undefined) {
     const [first] = findings;
     const where = first?.subjectType === 'endpoint' || first?.subjectType === 'file' ? `${first.subjectName}: ` : who;
-    return { short: `${who}${checkTitle(first?.check)}`, text: `${where}${first?.text}` };
+    return {
+      short: `${who}${checkTitle(first?.check)}`,
+      text: `${where}${first?.text}`,
+      shorter: first?.shorter?.map((form) => where + form),
+    };
   }
   const follows = ({ check }: Finding) => Number(!cause.because.includes(check));
-  const texts = findings.toSorted((a, b) => follows(a) - follows(b)).map(({ text }) => text);
+  const [first, second] = findings.toSorted((a, b) => follows(a) - follows(b));
   const short = `${who}${causeTitle(cause)}`;
-  const lead = toldByFinding.has(cause.cause) ? who : `${short}, `;
-  const text = texts.length > 0 ? `${lead}${texts.slice(0, 2).join('; ')}` : cause.headline.replace(/\.$/, '');
-  return plainWords[cause.cause] ?? { short, text: text.replace('?,', '?') };
+  const words = { short, cause: cause.cause, ...plainWords[cause.cause] };
+  if (first === undefined) return { text: trimPeriod(cause.headline), ...words };
+  const lead = toldByFinding.has(cause.cause) ? who : `${short}${cause.confidence === 'low' ? '' : ','} `;
+  const both = second && [`${first.text}; ${second.text}`, `${abbreviate(first)}; ${abbreviate(second)}`];
+  const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((form) => lead + form);
+  return { text, shorter, ...words };
 }
+
+const abbreviate = ({ text, shorter }: Finding): string => shorter?.[0] ?? text;
 
 export const checkTitle = (check: CheckId | undefined): string => (check && checkById(check)?.title) ?? '';

@@ -1,19 +1,19 @@
 import { formatDuration, joinNames } from '../basics/format.ts';
-import { isGiven, type Optional } from '../basics/step.ts';
+import { withDetails } from '../basics/message.ts';
+import type { Optional } from '../basics/step.ts';
 import type { Moment } from '../history/moment.ts';
 import { writesPause } from '../history/writes-pause.ts';
 import type { Words } from './thread.ts';
 
 /** "cp-2 restarted: away 50s, writes went on": what it was, then what is known of it. */
 export function wordsOf(short: string, details: readonly Optional<string>[], what = short): Words {
-  const known = details.filter(isGiven).join(', ');
-  return { short, text: known === '' ? what : `${what}: ${known}` };
+  return { short, ...withDetails(what, details) };
 }
 
 /** "cp-1 and cp-2"; more than `most` are counted: "3 members". */
-export function fewNames(names: Iterable<string>, plural: string, most = 2): string {
+export function fewNames(names: Iterable<string>, noun: string, most = 2): string {
   const sorted = [...new Set(names)].sort();
-  return sorted.length > most ? `${sorted.length} ${plural}` : joinNames(sorted);
+  return sorted.length > most ? `${sorted.length} ${noun}` : joinNames(sorted);
 }
 
 /** Samples come seconds apart: tenths would say more than is known. */

@@ -1,4 +1,4 @@
-import { namesOf } from '../basics/format.ts';
+import { namesOf, plural } from '../basics/format.ts';
 import { lacksAddress } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
@@ -43,7 +43,7 @@ export function describeVotersLeft(facts: Facts, member: MemberView): string {
   const left = facts.members.filter((other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other));
   const { voters, needed } = facts.quorum;
   const atMost = left.some(isRecentlyStarted) ? 'at most ' : '';
-  return `${atMost}${left.length} sound voter${left.length === 1 ? '' : 's'} of ${voters} would be left, ${needed} needed`;
+  return `${atMost}${plural(left, '# sound voter')} of ${voters} would be left, ${needed} needed`;
 }
 
 /** The member in question, the other voters, and the healthy ones among those. */

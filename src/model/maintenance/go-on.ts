@@ -1,4 +1,5 @@
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
+import type { Message } from '../basics/message.ts';
 import { secondCordon } from '../checks/nodes-cordoned.ts';
 import { awaySeconds, isDown, type NodeSteps } from '../history/node-steps.ts';
 import { isUnavailable } from '../view/member-state.ts';
@@ -10,10 +11,15 @@ import { canDrainOne } from './can-drain.ts';
 import { isOwnHost, type Maintenance, mayBeDone, runningMaintenance } from './progress.ts';
 
 /** The answer to "may I go on?". `WAIT` passes by itself or with the next step; `STOP` needs a person. */
-export type GoOn = { readonly word: 'GO' | 'WAIT' | 'STOP'; readonly text: string };
+export type GoOn = { readonly word: 'GO' | 'WAIT' | 'STOP' } & Message;
 
 /** How far a maintenance is, what else is known of that, and whether to go on. */
-export type Stage = { readonly headline: string; readonly detail?: string | undefined; readonly goOn: GoOn };
+export type Stage = {
+  readonly headline: string;
+  readonly brief?: string | undefined;
+  readonly detail?: string | undefined;
+  readonly goOn: GoOn;
+};
 
 /** The stage of the maintenance that goes on. It is `GO` only if the next step is safe now. */
 export function stageOf(view: ClusterView): Stage | undefined {
@@ -58,8 +64,8 @@ type AtNode = {
   readonly next: MemberView | undefined;
 };
 
-const go = (text: string): GoOn => ({ word: 'GO', text });
-const wait = (text: string): GoOn => ({ word: 'WAIT', text });
+const go = (text: string, ...shorter: string[]): GoOn => ({ word: 'GO', text, shorter });
+const wait = (text: string, ...shorter: string[]): GoOn => ({ word: 'WAIT', text, shorter });
 
 function beforeReboot({ view, member, steps }: AtNode): Stage {
   const { label } = member;
@@ -85,7 +91,7 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
         (drain.secondsLeft === undefined ? refusal(drain) : undefined) ??
         wait(`Reboot ${label} only after kubectl drain has finished.`),
     };
-  const left = `${hasAllPods ? '' : 'at least '}${podsLeft} ${podsLeft === 1 ? 'pod is' : 'pods are'} left`;
+  const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   const eviction =
     evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
   return {
@@ -128,7 +134,7 @@ function betweenNodes(view: ClusterView, { done, next, since, steps }: Maintenan
     ({ seenAt, backAt = seenAt, foundDown }) => foundDown || backAt < seenAt,
   );
   const isUnsure = wasStartedLate && mayBeDone(next, since);
-  const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${done.length === 1 ? 'is' : 'are'} done.`;
+  const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   const goOn = answerForNext(view, next);
   if (!isUnsure || goOn.word !== 'GO') return { headline, goOn };
   return { headline, goOn: wait(`${next.label} restarted within the last hour. It may be done already.`) };

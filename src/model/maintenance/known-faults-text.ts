@@ -1,6 +1,7 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { type Condition, type Conditions, conditionNames, conditionWords, mayHold } from '../checks/conditions.ts';
 import { type Fault, releasesWith, toldFault } from '../checks/fault.ts';
+import type { Harm } from '../checks/known-faults.ts';
 import { knownFaults, oldestSupported } from '../checks/known-faults.ts';
 import { compareVersions, minorOf } from '../sample/versions.ts';
 
@@ -17,28 +18,27 @@ export type Known = {
 
 /** Undefined when nothing is known. A condition that nobody can know is said once, before all that needs it. */
 export function knownOf(version: string, conditions: Conditions): Known | undefined {
-  const harms = knownFaults(version).map(({ words, faults }) => ({
-    words,
+  const harms = knownFaults(version).map(({ faults, ...harm }) => ({
+    ...harm,
     faults: faults.filter(({ when }) => mayHold(when, conditions)),
   }));
   const possible = harms.flatMap(({ faults }) => faults);
   if (possible.length === 0) return undefined;
-  const unsure = conditionNames.map((condition) =>
-    sentence(
-      `if ${conditionWords(condition)}`,
-      possible.filter((one) => unknownOf(one, conditions) === condition),
-    ),
-  );
-  const sure = harms.map(({ words, faults }) =>
-    sentence(
-      words,
-      faults.filter((one) => unknownOf(one, conditions) === undefined),
-    ),
-  );
-  const [first = '', ...others] = [...sure, ...unsure].filter((one) => one !== '');
-  const text = [first, ...others.map((one) => capitalised(one))].join('. ');
+  const unsure = conditionNames.map((condition) => ({
+    words: `if ${conditionWords(condition)}`,
+    faults: possible.filter((one) => unknownOf(one, conditions) === condition),
+  }));
+  const sure = harms.map((harm) => ({
+    ...harm,
+    faults: harm.faults.filter((one) => unknownOf(one, conditions) === undefined),
+  }));
+  const groups = [
+    ...sure.flatMap((harm) => describeHarm(harm, 'it ')),
+    ...unsure.flatMap((harm) => describeHarm(harm, '')),
+  ];
+  const text = groups.map((group, index) => (index === 0 ? group.text : capitalised(group.text))).join('. ');
   const amount = new Set(possible.map((one) => one.text)).size;
-  const worst = first.replace(/^it |:.*/gs, '');
+  const worst = groups[0]?.title;
   const summary = amount === 1 ? text : `${amount} faults, the worst ${worst} (etcdoc check -v names each)`;
   return { text, summary, ...fixOf(version, possible) };
 }
@@ -47,12 +47,12 @@ export function knownOf(version: string, conditions: Conditions): Known | undefi
 const unknownOf = ({ when = [] }: Fault, conditions: Conditions): Condition | undefined =>
   when.find((one) => conditions[one] === undefined);
 
-/** "it can stop a member: a member can fail to start after a power loss (rare); ..."; '' without faults. */
-function sentence(words: string, faults: readonly Fault[]): string {
-  if (faults.length === 0) return '';
-  const rarely = faults.every(({ rare }) => rare) ? words.replace(/^it can /, 'it can rarely ') : words;
-  const texts = new Set(faults.map((one) => (rarely === words ? toldFault(one) : one.text)));
-  return `${rarely}: ${[...texts].join('; ')}`;
+/** Lists the bugs of one group after its title. Returns nothing for an empty group. */
+function describeHarm({ words, rareWords, faults }: Harm, subject: string): { title: string; text: string }[] {
+  if (faults.length === 0) return [];
+  const title = faults.every(({ rare }) => rare) ? (rareWords ?? words) : words;
+  const texts = new Set(faults.map((one) => (title === words ? toldFault(one) : one.text)));
+  return [{ title, text: `${subject}${title}: ${[...texts].join('; ')}` }];
 }
 
 /** The patch release that ends what its minor release ends, else the next minor release with support that ends something. */

@@ -1,4 +1,4 @@
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { awaySeconds, goesOn, type NodeSteps } from '../history/node-steps.ts';
 import { pauseIn } from '../history/writes-pause.ts';
@@ -74,7 +74,7 @@ export function endedText(view: ClusterView): string | undefined {
   if (view.members.some(({ startedAt = 0 }) => startedAt > endedAt)) return undefined;
   const seconds = Math.round((endedAt - since) / 1000);
   const took = seconds >= 600 && seconds < 3600 ? `${Math.round(seconds / 60)}m` : formatDuration(seconds);
-  const what = `${steps.size} ${steps.size === 1 ? 'node' : 'nodes'} ${[...steps.values()].every((one) => one.isUpgrade) ? 'upgraded' : 'rebooted'} in ${took}`;
+  const what = `${plural(steps.size, '# node')} ${[...steps.values()].every((one) => one.isUpgrade) ? 'upgraded' : 'rebooted'} in ${took}`;
   const [only] = view.quorum.voters === 1 ? steps.values() : [];
   const away = only && awaySeconds(only);
   if (away !== undefined) return `${what}; etcd was away for ${formatDuration(Math.round(away))}.`;

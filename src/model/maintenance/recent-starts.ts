@@ -1,4 +1,4 @@
-import { formatDuration, joinNames } from '../basics/format.ts';
+import { formatDuration, joinNames, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import type { MemberView } from '../view/view.ts';
 
@@ -17,7 +17,7 @@ export function recentStartsText(recent: readonly MemberView[]): string {
     ...(withoutUptime.length === 0
       ? []
       : [
-          `${namesOf(withoutUptime)} ${withoutUptime.length === 1 ? 'shows no uptime and was' : 'show no uptime and were'} seen running for ${agesText(withoutUptime)}`,
+          `${namesOf(withoutUptime)} ${plural(withoutUptime, 'shows no uptime and was', 'show no uptime and were')} seen running for ${agesText(withoutUptime)}`,
         ]),
   ]
     .join(', ')
@@ -42,5 +42,5 @@ export function secondsUntilSound(running: readonly MemberView[], needed: number
 export function recentStartsBrief(recent: readonly MemberView[]): string {
   const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
   if (!recent.every(tellsUptime)) return `the uptime of ${names} is not known`;
-  return `${names} ${recent.length > 1 ? 'have only just started' : 'is only just back'}`;
+  return `${names} ${plural(recent, 'is only just back', 'have only just started')}`;
 }

@@ -1,6 +1,6 @@
-import { joinNames } from '../basics/format.ts';
+import { joinNames, plural } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
-import { nobodyUsesIt } from '../causes/unusual-load.ts';
+import { isUnusedCluster } from '../causes/unusual-load.ts';
 import { canDrain } from '../maintenance/can-drain.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
@@ -18,6 +18,9 @@ export type Diagnosis = {
   readonly badge: Badge;
   /** One sentence. */
   readonly headline: string;
+  /** The headline without its details, then in a few words. */
+  readonly brief?: string | undefined;
+  readonly short?: string | undefined;
   /** What still works and since when the rest does not; '' when all is well. */
   readonly effect: string;
   readonly why: readonly string[];
@@ -46,14 +49,21 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   );
   const calm = { why: [], do: [], chart: 'load', subject: 'cluster', others: [], notes } as const;
   if (row === undefined) {
-    const unused = notes.find((note) => note === nobodyUsesIt);
+    const unused = view.causes.find(isUnusedCluster)?.headline;
     const headline = unused ?? endedText(view) ?? calmHeadline(view);
     return { ...calm, badge: healthy, headline, effect: '', notes: notes.filter((note) => note !== unused) };
   }
   if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
   const badge = { word: row.word, level: row.level };
-  return { ...calm, badge, headline: stage?.headline ?? row.headline(view), effect, goOn: stage?.goOn };
+  return {
+    ...calm,
+    badge,
+    headline: stage?.headline ?? row.headline(view),
+    brief: stage?.brief,
+    effect,
+    goOn: stage?.goOn,
+  };
 }
 
 function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
@@ -79,8 +89,24 @@ function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): 
     silent.length > 1
       ? `${joinNames(silent.map(({ subject: id }) => labelById(view.members, id)))} do not answer.`
       : undefined;
-  const headline = row.tellsItself && !isExplained ? row.headline(view) : (together ?? first.headline);
-  return { badge, headline, effect: said, why: reasons, do: steps, exports, dont, chart, subject, others, notes };
+  const own = row.tellsItself && !isExplained ? row.headline(view) : together;
+  const { headline, brief, short }: Pick<Diagnosis, 'headline' | 'brief' | 'short'> =
+    own === undefined ? first : { headline: own };
+  return {
+    badge,
+    headline,
+    brief,
+    short,
+    effect: said,
+    why: reasons,
+    do: steps,
+    exports,
+    dont,
+    chart,
+    subject,
+    others,
+    notes,
+  };
 }
 
 /** Causes that say no more than that a member does not answer. */
@@ -101,8 +127,7 @@ function calmHeadline(view: ClusterView): string {
   const { members, quorum, clusterId } = view;
   if (clusterId === undefined) return 'Nothing is wrong in what the metrics pages tell.';
   const silent = members.filter(({ access }) => access === 'down');
-  if (silent.length > 0)
-    return `The voters answer; ${nameList(silent)} ${silent.length === 1 ? 'does' : 'do'} not yet.`;
+  if (silent.length > 0) return `The voters answer; ${nameList(silent)} ${plural(silent, 'does', 'do')} not yet.`;
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );

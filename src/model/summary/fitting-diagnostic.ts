@@ -1,6 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { type DiagnosticId, diagnosticIds } from '../basics/diagnostic.ts';
-import { causeOf, causeTitle } from '../causes/cause-words.ts';
+import { causeOf } from '../causes/cause-words.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Happening } from '../view/happening.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -97,7 +97,7 @@ export function diagnosticForHappening(happening: Happening, view: ClusterView):
   const causes = [
     ...alerts.flatMap((alert) => causeOf(alert, view.causes) ?? []),
     // A cause from readings alone has no alert: its happening is named for it.
-    ...view.causes.filter((cause) => happening.short.includes(causeTitle(cause))),
+    ...view.causes.filter(({ cause }) => cause === happening.cause),
   ];
   return firstFitting([
     ...causes.map(({ cause, subject }) => ({ id: cause, subject })),

@@ -1,8 +1,11 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
 import { formatDuration } from '../basics/format.ts';
+import { trimPeriod } from '../basics/message.ts';
 import { type Severity, worseSeverity, worstFirst } from '../basics/severity.ts';
 import { slowRequests } from '../causes/cause-row.ts';
+import { causeTitle } from '../causes/cause-words.ts';
+import { checkById } from '../checks/own-limits.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import { type AnyChart, type Cause, type CauseId, type ChartId, isExplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -11,10 +14,12 @@ import type { ClusterView } from '../view/view.ts';
 /** One thing that is wrong, ready to be told: a cause, or a finding that no cause explains. */
 export type Problem = Pick<
   Cause,
-  'headline' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
+  'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
 > & {
   readonly id: CauseId | CheckId;
   readonly chart: AnyChart;
+  /** The subject and the name of the problem: "cp-3: slow disk". */
+  readonly short: string;
 };
 
 /** What is wrong, worst first; `orInfo` names causes that count even as information. */
@@ -24,7 +29,9 @@ export function problemsOf(view: ClusterView, orInfo: readonly string[] = []): P
   const tells = ({ severity, cause }: Cause) => severity !== 'info' || orInfo.includes(cause);
   const isTold = (finding: Finding) => causes.some((cause) => tells(cause) && cause.explains.includes(finding));
   return worstFirst([
-    ...causes.filter(tells).map((cause): Problem => ({ ...cause, id: cause.cause })),
+    ...causes
+      .filter(tells)
+      .map((cause): Problem => ({ ...cause, id: cause.cause, short: nameProblem(cause, causeTitle(cause)) })),
     ...open
       .filter((finding) => finding.severity !== 'info' && !isTold(finding))
       .map((finding) => problemOf(finding, view)),
@@ -55,7 +62,8 @@ function problemOf(finding: Finding, { members, waits }: ClusterView): Problem {
     id: check,
     severity,
     subject,
-    headline: `${said.replace(/\.$/, '')}.`,
+    headline: `${trimPeriod(said)}.`,
+    short: nameProblem(finding, checkById(check)?.title ?? check),
     effect: effects[check],
     why: [
       ...(source === '' || threshold === undefined || isOwnLimit ? [] : [`the bound is from: ${source}`]),
@@ -65,6 +73,9 @@ function problemOf(finding: Finding, { members, waits }: ClusterView): Problem {
     chart: isLimitId(check) ? (limitedMetric(check) as AnyMetricId) : (charts[check] ?? 'load'),
   };
 }
+
+const nameProblem = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>, title: string): string =>
+  subject === 'cluster' ? capitalised(title) : `${subjectName}: ${title}`;
 
 /** Said of a finding whose alert the configuration holds back. */
 export const waitText = (seconds: number): string => `an alert once it has lasted ${formatDuration(seconds)}`;

@@ -1,4 +1,5 @@
 import { capitalised } from '../basics/capitalised.ts';
+import { plural } from '../basics/format.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
 import { runningMaintenance } from '../maintenance/progress.ts';
 import { isHidden } from '../sample/access.ts';
@@ -124,7 +125,7 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: ['certificate', 'partition', 'busy-host', 'data-differs'],
     tellsItself: true,
     headline: ({ quorum: { healthy: well, voters, needed } }) =>
-      `Only ${well} of ${voters} voters ${well === 1 ? 'is' : 'are'} healthy, ${needed} are needed.`,
+      `Only ${well} of ${voters} voters ${plural(well, 'is', 'are')} healthy, ${needed} are needed.`,
     works: 'Whether writes work is not known from here.',
   },
   {

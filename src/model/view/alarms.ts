@@ -1,3 +1,4 @@
+import { plural } from '../basics/format.ts';
 import { labelById } from '../sample/access.ts';
 import { alarmName, alarmsIn, alarmsInText, type KnownAlarm, noMember } from '../sample/alarms.ts';
 import { labelAmong } from '../sample/labels.ts';
@@ -24,7 +25,7 @@ export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
 
 /** "the alarm NOSPACE", "the alarms CORRUPT and NOSPACE". */
 export const alarmsNamed = (types: readonly KnownAlarm[]): string =>
-  `the ${types.length === 1 ? 'alarm' : 'alarms'} ${types.join(' and ')}`;
+  `the ${plural(types, 'alarm')} ${types.join(' and ')}`;
 
 export const isOn = ({ alarms }: Pick<ClusterView, 'alarms'>, wanted: KnownAlarm): boolean =>
   alarms.some(({ type }) => type === wanted);

@@ -1,4 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
+import { trimPeriod } from '../basics/message.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
@@ -88,6 +89,8 @@ export type Cause = {
   readonly confidence: Confidence;
   /** What a person has to know first, in one sentence that names the member: "cp-3 has a slow disk." */
   readonly headline: string;
+  /** The headline without its details, for narrow screens. */
+  readonly brief?: string | undefined;
   /** What still works and what is at risk; undefined where the state of the cluster says it all. */
   readonly effect?: string | undefined;
   /** The reasons in short sentences, the strongest first. */
@@ -116,7 +119,7 @@ export type Cause = {
 
 /** A cause in a few sentences, without the last full stop: what it is, and what still works. */
 export const causeText = ({ headline, effect }: Cause): string =>
-  [headline, effect].filter(Boolean).join(' ').replace(/\.$/, '');
+  trimPeriod([headline, effect].filter(Boolean).join(' '));
 
 /** Whether a cause explains the finding and is at least as severe, so that the finding need not be listed on its own. */
 export function isExplained(finding: Finding, causes: readonly Cause[]): boolean {

@@ -1,5 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import type { Unit } from '../basics/format.ts';
+import type { Unknown } from '../basics/reading.ts';
 import type { Severity } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
 
@@ -21,6 +22,8 @@ export type Finding = {
   readonly unit?: Unit | undefined;
   /** One sentence without the subject's name in front: "WAL fsync p99 38 ms > 10 ms". */
   readonly text: string;
+  /** Shorter forms of `text`, longest first. */
+  readonly shorter?: readonly string[] | undefined;
   readonly remedy: Step;
   readonly source: string;
 };
@@ -33,6 +36,8 @@ export type UnmeasuredCheck = {
   readonly subjectName: string;
   /** Why, without the subject in front: "needs 4m12s more of history". */
   readonly text: string;
+  /** The reason as a code, if it is one of the common ones. */
+  readonly reason?: Unknown['reason'] | 'no-api' | undefined;
   /** Seconds until it can be made, where only history is missing. */
   readonly secondsLeft?: number | undefined;
 };
@@ -74,14 +79,18 @@ export type EventEntry = {
   readonly subject?: string | undefined;
   readonly subjectName?: string | undefined;
   readonly text: string;
+  /** Shorter forms of `text`, longest first. */
+  readonly shorter?: readonly string[] | undefined;
   /** The cause of an alert when it was raised, in a few words. */
   readonly cause?: string | undefined;
   /** The key of the alert that the line is about, if any: the screen shows its duration and values. */
   readonly alertKey?: string | undefined;
   /** What kind of change it tells, where it may be a part of something larger. */
-  readonly about?: 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
+  readonly about?: 'start' | 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
   /** The step in the maintenance of the member's node that the line is about, if any. */
   readonly step?: NodeStep | undefined;
+  /** The change to nodes that have no member. */
+  readonly nodeChange?: 'cordoned' | 'uncordoned' | 'deleted' | undefined;
 };
 
 export type NodeStep = 'cordoned' | 'drained' | 'down' | 'back' | 'uncordoned';

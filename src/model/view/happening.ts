@@ -1,4 +1,5 @@
 import type { Severity } from '../basics/severity.ts';
+import type { CauseId } from './cause.ts';
 import type { EventEntry } from './finding.ts';
 
 /** One thing that happened, as a person would tell it: many events, one line. */
@@ -16,8 +17,10 @@ export type Happening = {
   readonly severity: Severity;
   /** What it was and what it meant: "cp-2 rebooted as planned: away 50s, writes went on". */
   readonly text: string;
-  /** With fewer figures, where the end of `text` matters more than its middle. */
-  readonly medium?: string | undefined;
+  /** Forms between `text` and `short`, longest first. */
+  readonly shorter?: readonly string[] | undefined;
+  /** The cause that it is named after. */
+  readonly cause?: CauseId | undefined;
   /** For little room: "cp-2 rebooted as planned". */
   readonly short: string;
   /** The keys of the alerts in force that it stands for. */

@@ -1,4 +1,4 @@
-import { joinNames } from '../basics/format.ts';
+import { joinNames, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import type { Moment } from '../history/moment.ts';
 import { anySeesLeader, isHidden, isLearner, labelOf, lacksAddress, seesLeader, votersOf } from '../sample/access.ts';
@@ -77,5 +77,5 @@ export const listUnaskedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>
 /** "m4 and m5 were not asked (--no-expand)" */
 export function describeUnasked(view: Pick<ClusterView, 'unasked'>): string {
   const names = listUnaskedVoters(view).map(labelOf);
-  return `${joinNames(names)} ${names.length === 1 ? 'was' : 'were'} not asked (--no-expand)`;
+  return `${joinNames(names)} ${plural(names, 'was', 'were')} not asked (--no-expand)`;
 }

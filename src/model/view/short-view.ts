@@ -1,4 +1,5 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
+import type { Message } from '../basics/message.ts';
 import { changedStep } from '../basics/step.ts';
 import type { Cause } from './cause.ts';
 import type { Alert, EventEntry, Finding } from './finding.ts';
@@ -36,10 +37,11 @@ function renamerOf({ members }: Pick<ClusterView, 'members'>): Renamer | undefin
 
 function shortened(view: ClusterView, renamed: Renamer): ClusterView {
   const maybe = (text: string | undefined) => (text === undefined ? undefined : renamed(text));
-  const shortenedText = <T extends { readonly subjectName: string; readonly text: string }>(one: T): T => ({
+  const shortenedText = <T extends Message & { readonly subjectName: string }>(one: T): T => ({
     ...one,
     subjectName: renamed(one.subjectName),
     text: renamed(one.text),
+    shorter: one.shorter?.map(renamed),
   });
   // A cause refers to the findings that it explains by identity.
   const findings = new Map<Finding, Finding>(view.findings.map((finding) => [finding, shortenedText(finding)]));
@@ -47,6 +49,7 @@ function shortened(view: ClusterView, renamed: Renamer): ClusterView {
     ...one,
     subjectName: renamed(one.subjectName),
     headline: renamed(one.headline),
+    brief: maybe(one.brief),
     effect: maybe(one.effect),
     why: one.why.map(renamed),
     do: one.do.map((step) => changedStep(step, renamed)),
@@ -65,12 +68,13 @@ function shortened(view: ClusterView, renamed: Renamer): ClusterView {
     ...one,
     subjectName: maybe(one.subjectName),
     text: renamed(one.text),
+    shorter: one.shorter?.map(renamed),
     cause: maybe(one.cause),
   });
   const happening = (one: Happening): Happening => ({
     ...one,
     text: renamed(one.text),
-    medium: maybe(one.medium),
+    shorter: one.shorter?.map(renamed),
     short: renamed(one.short),
     // Few are ever opened.
     get events() {

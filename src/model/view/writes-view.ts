@@ -44,7 +44,8 @@ export type KeyRates = { readonly key: string; readonly writesPerSecond: number;
 
 /** "configmaps in ci", "configmaps in ci and web", "pods in 8 namespaces", "pods, deleted" */
 export function whatIsWritten({ resource, namespaces, ...rates }: WriterView): string {
-  const what = rates.deletesPerSecond > rates.writesPerSecond / 2 ? `${resource}, deleted,` : resource;
-  if (namespaces.length === 0) return what.replace(/,$/, '');
+  const isDeleted = rates.deletesPerSecond > rates.writesPerSecond / 2;
+  if (namespaces.length === 0) return isDeleted ? `${resource}, deleted` : resource;
+  const what = isDeleted ? `${resource}, deleted,` : resource;
   return `${what} in ${namespaces.length > 2 ? `${namespaces.length} namespaces` : namespaces.join(' and ')}`;
 }

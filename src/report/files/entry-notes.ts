@@ -1,4 +1,4 @@
-import { formatInteger } from '../../model/basics/format.ts';
+import { formatInteger, plural } from '../../model/basics/format.ts';
 import type { LogReach, SingleEntry } from '../../model/files/entry.ts';
 import { paragraph } from '../paragraph.ts';
 import { secondOf } from './entry-line.ts';
@@ -42,7 +42,7 @@ export function createEntryNotes() {
       for (const { isFor, text } of remarks) if (!due.has(text) && isFor(entry)) due.add(text);
     },
     text: (reach: LogReach, searched: Searched, withRemarks: boolean): string => {
-      const found = `${count === 0 ? 'No entry' : `${formatInteger(count)} ${count === 1 ? 'entry' : 'entries'}`}${periodText(searched)}.`;
+      const found = `${count === 0 ? 'No entry' : plural(count, '# entry', '# entries')}${periodText(searched)}.`;
       const shown = remarks.map(({ text }) => text).filter((text) => withRemarks && due.has(text));
       return [`${found} ${reachText(reach, searched)}`, ...unseenTexts(reach), ...shown]
         .map((text) => paragraph(text))

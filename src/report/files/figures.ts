@@ -1,4 +1,4 @@
-import { formatBytes, formatInteger } from '../../model/basics/format.ts';
+import { formatBytes, formatInteger, plural } from '../../model/basics/format.ts';
 import type { Checksum, Database, Outline } from '../../model/files/database.ts';
 import { type Inspected, partsOf } from '../../model/files/inspected.ts';
 import type { Log } from '../../model/files/log.ts';
@@ -111,11 +111,7 @@ function logRows(log: Log): Row[] {
   const { files, bytes, first, last, committed, elections, clusterId, memberId, replaced, kinds } = log;
   const newest = elections.at(-1);
   return [
-    [
-      'log',
-      `${formatBytes(bytes)} in ${files.length} ${files.length === 1 ? 'file' : 'files'}`,
-      `committed up to entry ${formatInteger(committed)}`,
-    ],
+    ['log', `${formatBytes(bytes)} in ${plural(files, '# file')}`, `committed up to entry ${formatInteger(committed)}`],
     [
       'entries',
       ...(first === undefined || last === undefined ? ['none'] : [`${formatInteger(first)} to ${formatInteger(last)}`]),

@@ -1,8 +1,8 @@
-import { formatDuration, howOften, joinNames, namesOf } from '../../model/basics/format.ts';
+import { formatDuration, howOften, joinNames, namesOf, plural } from '../../model/basics/format.ts';
 import { type Severity, worstFirst } from '../../model/basics/severity.ts';
 import type { MemberPeriod } from '../../model/summary/period/member-period.ts';
 import type { Period } from '../../model/summary/period/period.ts';
-import { counted, totalOf } from './words.ts';
+import { totalOf } from './words.ts';
 
 /** The whole period in one sentence. */
 export function answerOf(period: Period): string {
@@ -27,23 +27,34 @@ export function severityOf({ happenings, data, writes }: Period): Severity {
 
 function membersPart(period: Period): string {
   if (period.members.every(({ away }) => away === undefined)) return 'no member could be asked';
-  const groups = [...Map.groupBy(period.members, (member) => verbOf(period, member))];
-  const parts = groups.flatMap(([verb, members]) =>
-    verb === undefined ? [] : [`${namesOf(members)} ${members.length > 1 ? verb.replace('was', 'were') : verb}`],
+  const groups = [...Map.groupBy(period.members, (member) => classifyMember(period, member))];
+  const parts = groups.flatMap(([outcome, members]) =>
+    outcome === undefined ? [] : [`${namesOf(members)} ${plural(members, outcomes[outcome][0], outcomes[outcome][1])}`],
   );
   return joinNames(parts) || 'no member was away';
 }
 
-function verbOf({ nodeSteps, from }: Period, { id, away, restarts }: MemberPeriod): string | undefined {
-  if (away === undefined) return 'could not be asked';
-  if (away.goesOn) return 'was still away at the end';
+const outcomes = {
+  unknown: ['could not be asked', 'could not be asked'],
+  stillDown: ['was still away at the end', 'were still away at the end'],
+  planned: ['rebooted as planned', 'rebooted as planned'],
+  wasDown: ['was away for a time', 'were away for a time'],
+  restarted: ['restarted', 'restarted'],
+} as const satisfies Record<string, readonly [one: string, many: string]>;
+
+function classifyMember(
+  { nodeSteps, from }: Period,
+  { id, away, restarts }: MemberPeriod,
+): keyof typeof outcomes | undefined {
+  if (away === undefined) return 'unknown';
+  if (away.goesOn) return 'stillDown';
   const times = Math.max(away.count, restarts);
   if (times === 0) return undefined;
   const planned = nodeSteps.filter(
     ({ memberId, unplanned, backAt = 0 }) => memberId === id && !unplanned && backAt > from,
   );
-  if (planned.length >= times) return 'rebooted as planned';
-  return away.count > 0 ? 'was away for a time' : 'restarted';
+  if (planned.length >= times) return 'planned';
+  return away.count > 0 ? 'wasDown' : 'restarted';
 }
 
 function writesPart({ writes: { without, unknown, wasKnown }, gaps, leaderChanges }: Period): string {
@@ -57,7 +68,7 @@ function writesPart({ writes: { without, unknown, wasKnown }, gaps, leaderChange
 
 function failedPart({ members }: Period): string[] {
   const count = members.reduce((sum, { failures }) => sum + (failures.get('grpcFailedRatio') ?? 0), 0);
-  return count === 0 ? [] : [`etcd counted ${counted(count, 'failed request')}`];
+  return count === 0 ? [] : [`etcd counted ${plural(count, '# failed request')}`];
 }
 
 function troublePart({ happenings, leftOut }: Period): string[] {
@@ -67,7 +78,7 @@ function troublePart({ happenings, leftOut }: Period): string[] {
   const least = leftOut > 0 ? 'at least ' : '';
   if (problems.length === 1) return [`there was ${least}1 problem (${worst.short})`];
   const critical = problems.filter(({ severity }) => severity === 'critical').length;
-  return [`there were ${least}${counted(problems.length, 'problem')}, ${critical || 'none'} of them critical`];
+  return [`there were ${least}${plural(problems.length, '# problem')}, ${critical || 'none'} of them critical`];
 }
 
 function dataPart({ data }: Period): string {

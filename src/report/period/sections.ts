@@ -1,5 +1,5 @@
 import { clockTime } from '../../model/basics/clock.ts';
-import { formatDuration, formatSeconds, howOften, joinNames } from '../../model/basics/format.ts';
+import { formatDuration, formatSeconds, howOften, joinNames, plural } from '../../model/basics/format.ts';
 import { usualWindow } from '../../model/basics/screen-options.ts';
 import { lastedText } from '../../model/history/lasted.ts';
 import { registry } from '../../model/metrics/registry.ts';
@@ -9,7 +9,7 @@ import type { Availability, Period } from '../../model/summary/period/period.ts'
 import { answerOf, severityOf } from './answer.ts';
 import type { Content, Row, Section } from './content.ts';
 import { losses } from './losses.ts';
-import { counted, dayOf, lengthOf, listOf, timeIn, totalOf } from './words.ts';
+import { dayOf, lengthOf, listOf, timeIn, totalOf } from './words.ts';
 
 /** What a report says, in every format. `source` names where the samples are from. */
 export function contentOf(period: Period, source: string): Content {
@@ -133,14 +133,14 @@ function exactness(period: Period, source: string): Section {
   return {
     title: 'How exact this is',
     sentences: [
-      `${counted(samples, 'sample')}${clusterId === undefined ? '' : ` of cluster ${clusterId}`}, from ${source}.`,
+      `${plural(samples, '# sample')}${clusterId === undefined ? '' : ` of cluster ${clusterId}`}, from ${source}.`,
       `Times are UTC and exact to ${interval}, the interval of the samples: what was shorter, such as an election, may not be seen. A percentile is that of the ${usualWindow} seconds before its time. A member is away while it does not answer etcdoc.`,
       gaps.count === 0
         ? 'The samples have no gap.'
-        : `The samples have ${counted(gaps.count, 'gap')}: ${listOf(period, gaps)}. What happened then is not known.`,
+        : `The samples have ${plural(gaps.count, '# gap')}: ${listOf(period, gaps)}. What happened then is not known.`,
       ...(leftOut > 0
         ? [
-            `Left out: ${counted(leftOut, 'line')} of what happened, the least severe and oldest. A report on a shorter time has them.`,
+            `Left out: ${plural(leftOut, '# line')} of what happened, the least severe and oldest. A report on a shorter time has them.`,
           ]
         : []),
     ],

@@ -1,5 +1,5 @@
 import { clockTime, dayTime } from '../../model/basics/clock.ts';
-import { formatDuration, formatInteger } from '../../model/basics/format.ts';
+import { formatDuration } from '../../model/basics/format.ts';
 import type { Period } from '../../model/summary/period/period.ts';
 import { type Span, type Spans, secondsOf } from '../../model/summary/period/spans.ts';
 
@@ -11,10 +11,6 @@ export function timeIn({ from, to }: Period, at: number): string {
   const day = dayOf(at);
   return day === dayOf(from) && day === dayOf(to) ? clockTime(at) : `${day.slice(5)} ${clockTime(at)}`;
 }
-
-/** "1 node", "3 nodes". */
-export const counted = (count: number, noun: string): string =>
-  `${formatInteger(count)} ${noun}${count === 1 ? '' : 's'}`;
 
 const duration = (seconds: number, isCut: boolean): string =>
   isCut ? `at least ${seconds === 0 ? 'one sample' : formatDuration(seconds)}` : formatDuration(seconds);

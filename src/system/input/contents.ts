@@ -1,7 +1,6 @@
 import { statSync } from 'node:fs';
 import type { ArchiveEntry } from './archive-entry.ts';
-import { beginningBytes, type FileKind, kindOf, kindText } from './file-kinds.ts';
-import { InputError } from './input-error.ts';
+import { beginningBytes, type FileKind, kindOf, rejectKind } from './file-kinds.ts';
 import { bytesOf, type OpenOptions, standardInput } from './open-file.ts';
 
 /** What is in a file once it is unpacked; an archive has many. */
@@ -63,7 +62,7 @@ async function* unpack(
     const kind = kindOf(beginning);
     if (kind === undefined) return yield { ...origin, beginning, kind, bytes };
     const { id } = kind;
-    const refusal = kindText(kind, path);
+    const refusal = rejectKind(kind, path);
     const inner = { ...origin, packing: [...origin.packing, id], path: undefined };
     const opens = origin.packing.length < deepest;
     if (opens && (id === 'gzip' || programs.includes(id))) {
@@ -72,7 +71,7 @@ async function* unpack(
     } else if (opens && id === 'tar') yield* unpackEach((await import('./tar.ts')).tarEntries(bytes), inner, options);
     else if (id === 'zip' && path !== undefined)
       yield* unpackEach((await import('./zip.ts')).zipEntries(path, options), inner, options);
-    else yield { ...origin, beginning, kind, bytes: failing(new InputError('refused', refusal)) };
+    else yield { ...origin, beginning, kind, bytes: failing(refusal) };
   } finally {
     // Not waited for: a pipe may be in a read that nobody answers.
     pieces.return?.().catch(() => {});

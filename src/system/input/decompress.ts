@@ -26,12 +26,12 @@ export async function* gunzipped(bytes: Bytes): AsyncGenerator<Buffer, void> {
  * What the program of this host makes of a stream: `xz`, `bzip2`, `zstd`, `lz4`. Where it is not installed, `refusal` is the error. The zstd that
  * Node.js and Bun have is not used: one stops after the first frame, and the other takes a file that is cut off for whole.
  */
-export async function* unpackedBy(program: string, bytes: Bytes, refusal: string): AsyncGenerator<Buffer, void> {
+export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputError): AsyncGenerator<Buffer, void> {
   const child = spawn(program, ['-dc'], { stdio: 'pipe' });
   const ended = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
   });
-  const missing = new InputError('refused', `${refusal} (etcdoc does that itself where ${program} is installed)`);
+  const missing = addRemark(refusal, `etcdoc does that itself where ${program} is installed`);
   if (child.pid === undefined) throw missing;
   let said = '';
   child.stderr.on('data', (text: Buffer) => {
@@ -51,7 +51,7 @@ export async function* unpackedBy(program: string, bytes: Bytes, refusal: string
 }
 
 /** The programs tell by their words alone whether it is the file that is wrong. */
-function errorOf(program: string, said: string, code: number | null, refusal: string): InputError {
+function errorOf(program: string, said: string, code: number | null, refusal: InputError): InputError {
   const why = said.trim().split('\n', 1)[0]?.split(/ ?: /).at(-1)?.trim() || `code ${code}`;
   if (/unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i.test(said))
     return cutOff(program);
@@ -61,8 +61,11 @@ function errorOf(program: string, said: string, code: number | null, refusal: st
     )
   )
     return broken(program, why);
-  return new InputError('refused', `${refusal} (${program} failed here: ${why})`);
+  return addRemark(refusal, `${program} failed here: ${why}`);
 }
+
+const addRemark = ({ reason, fix }: InputError, remark: string): InputError =>
+  new InputError('refused', reason, fix && { ...fix, remark });
 
 /** Writes the bytes as fast as they are taken. A source that fails ends the input, and its error counts before that of the reader. */
 function feed(bytes: Bytes, input: Writable): { throwIfFailed(): void } {

@@ -1,3 +1,4 @@
+import { type FileFix, InputError } from './input-error.ts';
 /** A kind of file that its first bytes tell. */
 export type FileKind = {
   readonly id: string;
@@ -6,7 +7,7 @@ export type FileKind = {
   /** The bytes as Latin-1, from the beginning of the file on. */
   readonly begins: RegExp;
   /** What makes a file of it that can be read; FILE stands for its path. */
-  readonly cure?: string;
+  readonly cure?: FileFix | string;
   /** Whether something is inside that is not seen from outside: it is compressed, an archive, or encrypted. */
   readonly hasInside?: boolean;
 };
@@ -18,15 +19,15 @@ const packed = (id: string, name: string, begins: RegExp, command: string): File
   id,
   name,
   begins,
-  cure: `unpack it first: ${command}`,
+  cure: { where: 'unpack it first', command },
   hasInside: true,
 });
 
-const encrypted = (id: string, begins: RegExp, command: string): FileKind => ({
+const encrypted = (id: string, begins: RegExp, command: string, remark?: string): FileKind => ({
   id,
   name: `a file that ${id} has encrypted`,
   begins,
-  cure: `decrypt it first: ${command}`,
+  cure: { where: 'decrypt it first', command, remark },
   hasInside: true,
 });
 
@@ -48,19 +49,19 @@ const kinds: readonly FileKind[] = [
     'gpg --output PLAIN --decrypt FILE',
   ),
   encrypted('age', /^(?:age-encryption\.org\/|-----BEGIN AGE )/, 'age --decrypt -i KEY -o PLAIN FILE'),
-  encrypted('openssl', /^Salted__/, 'openssl enc -d -in FILE -out PLAIN, with the cipher that it was made with'),
+  encrypted('openssl', /^Salted__/, 'openssl enc -d -in FILE -out PLAIN', 'add the cipher that was used'),
   { id: 'sqlite', name: 'a database of SQLite', begins: /^SQLite format 3\0/ },
   {
     id: 'journal',
     name: "a file of systemd's journal",
     begins: /^LPKSHHRH/,
-    cure: 'write it as text first: journalctl --file FILE -o short-iso > PLAIN',
+    cure: { where: 'write it as text first', command: 'journalctl --file FILE -o short-iso > PLAIN' },
   },
   {
     id: 'utf-32',
     name: 'text in UTF-32',
     begins: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
-    cure: 'convert it first: iconv -f UTF-32 -t UTF-8 FILE > PLAIN',
+    cure: { where: 'convert it first', command: 'iconv -f UTF-32 -t UTF-8 FILE > PLAIN' },
   },
   { id: 'rtf', name: 'a document in RTF', begins: /^\{\\rtf/, cure: 'save it as plain text' },
   { id: 'pdf', name: 'a PDF document', begins: /^%PDF-/, cure: 'save it as plain text' },
@@ -74,10 +75,12 @@ export function kindOf(beginning: Buffer): FileKind | undefined {
   return kinds.find(({ begins }) => begins.test(bytes));
 }
 
-/** What a file is and what to do: `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`. The command has the path where one is given. */
-export function kindText({ name, cure }: FileKind, path?: string): string {
-  if (cure === undefined) return `it is ${name}`;
-  return `it is ${name}: ${path === undefined ? cure : cure.replace('FILE', () => shellWord(path))}`;
+/** The error for a file of this kind: `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`, with `path` in place of FILE. */
+export function rejectKind({ name, cure }: FileKind, path?: string): InputError {
+  if (typeof cure !== 'object')
+    return new InputError('refused', `it is ${name}${cure === undefined ? '' : `: ${cure}`}`);
+  const command = path === undefined ? cure.command : cure.command.replace('FILE', () => shellWord(path));
+  return new InputError('refused', `it is ${name}`, { ...cure, command });
 }
 
 /** A path as it is typed in a command. */

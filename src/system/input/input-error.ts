@@ -1,5 +1,8 @@
 import { fileWords } from '../regular-file.ts';
 
+/** The command that makes a file readable. `where` introduces it: "unpack it first". */
+export type FileFix = { readonly where: string; readonly command: string; readonly remark?: string | undefined };
+
 /**
  * Why the content of a file cannot be read, as it follows the name of the file: `NAME: MESSAGE`. `refused`: it is of a kind that is not opened
  * here, and may be sound. `cut`: it ends too early. `broken`: its bytes are not what its format demands.
@@ -7,8 +10,16 @@ import { fileWords } from '../regular-file.ts';
 export class InputError extends Error {
   readonly fault: 'refused' | 'cut' | 'broken';
 
-  constructor(fault: InputError['fault'], message: string) {
-    super(message);
+  /** The message without the fix. */
+  readonly reason: string;
+  readonly fix: FileFix | undefined;
+
+  constructor(fault: InputError['fault'], reason: string, fix?: FileFix) {
+    super(
+      fix === undefined ? reason : `${reason}: ${fix.where}: ${fix.command}${fix.remark ? ` (${fix.remark})` : ''}`,
+    );
+    this.reason = reason;
+    this.fix = fix;
     this.name = 'InputError';
     this.fault = fault;
   }

@@ -1,5 +1,5 @@
 import { readRegular } from '../regular-file.ts';
-import { kindOf, kindText } from './file-kinds.ts';
+import { kindOf, rejectKind } from './file-kinds.ts';
 import { InputError } from './input-error.ts';
 import { decodeText, isText } from './text.ts';
 
@@ -7,7 +7,7 @@ import { decodeText, isText } from './text.ts';
 export function readSmallText(path: string): string {
   const bytes = readRegular(path);
   const kind = kindOf(bytes);
-  if (kind !== undefined) throw new InputError('refused', kindText(kind, path));
+  if (kind !== undefined) throw rejectKind(kind, path);
   if (!isText(bytes)) throw new InputError('refused', 'it is no text file');
   return decodeText(bytes);
 }

@@ -1,3 +1,4 @@
+import { trimPeriod } from '../../model/basics/message.ts';
 import { changedStep, type Step, shortStep } from '../../model/basics/step.ts';
 import { withExports } from '../../model/commands/exports-command.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
@@ -49,11 +50,7 @@ export function briefStep({ do: [first] }: Diagnosis, look: Look, columns: numbe
   if (first === undefined) return undefined;
   const { where, command, remark } = partsOf(first, look);
   const whole = `${where}${where === '' ? '' : '  '}${command}`;
-  if (width(whole) + 4 > columns) {
-    // What is to be done without a command may be said in part, up to a semicolon.
-    const [part = ''] = whole.split('; ');
-    return command === '' && width(part) + 4 <= columns ? row(columns, [span('do  ', 'dim'), span(part)]) : undefined;
-  }
+  if (width(whole) + 4 > columns) return undefined;
   const room = columns - 4 - width(whole) - 2;
   return row(columns, [
     span('do  ', 'dim'),
@@ -137,7 +134,7 @@ const longHint = 'ENTER shows the command';
 
 function alsoLines({ others }: Diagnosis, look: Look): Said[] {
   if (others.length === 0) return [];
-  const text = others.map(({ headline }) => headline.replace(/\.$/, '')).join('; ');
+  const text = others.map(({ headline }) => trimPeriod(headline)).join('; ');
   return [{ rank: 2.5, group: 'also', spans: [span(foreign(text, look))] }];
 }
 

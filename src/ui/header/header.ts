@@ -1,3 +1,7 @@
+import { plural } from '../../model/basics/format.ts';
+import type { Message } from '../../model/basics/message.ts';
+import { listForms, trimPeriod } from '../../model/basics/message.ts';
+import { isGiven } from '../../model/basics/step.ts';
 import type { GoOn } from '../../model/maintenance/go-on.ts';
 import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
@@ -28,9 +32,8 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
     return row(columns, [span(`${left}${sentence(diagnosis, look, room)}${time.text} `, 'past')]);
   }
   const left = columns - width(badge.text) - 1;
-  // How long another reboot took matters less than the clock.
-  const least = diagnosis.headline.replace(diagnosis.goOn ? /;.* took .*|\.$/ : /\.$/, '');
-  const needed = width(foreign(least, look)) + 2;
+  // The details of the headline matter less than the clock.
+  const needed = width(foreign(trimPeriod(diagnosis.brief ?? diagnosis.headline), look)) + 2;
   // Where it is short the word before the clock goes: a clock that runs says the same. What is not the present says so, without the time.
   const isPresent = facts.mode === 'live' && !isStale(view, facts);
   const choices: readonly (readonly Span[])[] = isPresent ? [right, [time], []] : [right, right.slice(0, -1)];
@@ -40,17 +43,14 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
   return row(columns, [badge, span(' '), span(sentence(diagnosis, look, room), 'bold'), ...shown]);
 }
 
-/** The headline in exactly `room` cells; of two that are wrong both are named where they fit, and of one its first part where it does not. */
-function sentence({ headline, others }: Diagnosis, look: Frame['look'], room: number): string {
-  const both = others.reduce((text, other) => `${text.replace(/\.$/, '')}; ${other.headline}`, headline);
-  const parts = [...headline.matchAll(/[:,;] /g)].map(({ index }) => firstPart(headline, index)).reverse();
-  const fitting = [both, headline, headline.replace(/\.$/, ''), ...parts].map((text) => foreign(text, look));
+/** The longest form of the headline that fits, padded to `room` cells. It includes the other problems if there is room. */
+function sentence({ headline, brief, short, others }: Diagnosis, look: Frame['look'], room: number): string {
+  const all = [headline, ...others.map((other) => other.headline)].join(' ');
+  const forms = [all, headline, trimPeriod(headline), brief, short].filter(isGiven);
+  const fitting = forms.map((text) => foreign(text, look));
   const chosen = fitting.find((text) => width(text) < room) ?? fitting.at(-1) ?? '';
   return `${cell(chosen, Math.max(0, room - 1)).text} `;
 }
-
-/** What stands before a semicolon is a sentence of its own. */
-const firstPart = (text: string, end: number): string => `${text.slice(0, end)}${text[end] === ';' ? '.' : ''}`;
 
 /** During a maintenance: whether to go on, and below that what works. */
 function goOnLines({ diagnosis, facts, look, columns }: Frame, goOn: GoOn): Line[] {
@@ -61,21 +61,23 @@ function goOnLines({ diagnosis, facts, look, columns }: Frame, goOn: GoOn): Line
   const said = sentencesOf(diagnosis.effect).length > 1 ? diagnosis.effect : (note ?? diagnosis.effect);
   const below = fitSentences(foreign(said, look), room);
   return [
-    row(columns, [badge, span(` ${fitParts(foreign(goOn.text, look), room)}`, 'bold')]),
+    row(columns, [badge, span(` ${fitMessage(goOn, look, room)}`, 'bold')]),
     row(columns, [span(`${' '.repeat(columns - room)}${below}`)]),
   ];
 }
 
-/** A sentence without its reason or its command, where all of it does not fit. */
-const fitParts = (text: string, columns: number): string =>
-  width(text) <= columns ? text : text.replace(/(: | until ).*/, '.');
+/** The longest form that fits, or else the shortest. */
+function fitMessage(message: Message, look: Frame['look'], columns: number): string {
+  const forms = listForms(message).map((text) => foreign(text, look));
+  return forms.find((text) => width(text) <= columns) ?? forms.at(-1) ?? '';
+}
 
 function secondLine(frame: Frame, view: ClusterView): Line {
   const { diagnosis, look, columns, rows } = frame;
   if (diagnosis.badge.level === 'ok') {
     const [note] = diagnosis.notes;
     if (note !== undefined) return row(columns, [span(fitSentences(foreign(note, look), columns), 'accent')]);
-    const who = fitParts(fitSentences(foreign(whoMayGo(view), look), columns), columns);
+    const who = fitMessage(whoMayGo(view), look, columns);
     return factsLine([{ text: who, tone: 'plain', rank: 11 }, ...calmFacts(view, look)], columns);
   }
   const step = rows < 16 ? briefStep(diagnosis, look, columns) : undefined;
@@ -104,7 +106,7 @@ function factsLine(facts: readonly Fact[], columns: number): Line {
 }
 
 function calmFacts({ leader, versions }: ClusterView, look: Frame['look']): Fact[] {
-  const changes = `${leader.changes} leader ${leader.changes === 1 ? 'change' : 'changes'}`;
+  const changes = plural(leader.changes, '# leader change');
   return [
     { text: `etcd ${versions.map((version) => foreign(version, look)).join(', ') || '?'}`, tone: 'dim', rank: 9 },
     { text: changes, tone: 'dim', rank: 10 },

@@ -1,4 +1,5 @@
 import { clockTime } from '../../model/basics/clock.ts';
+import { plural } from '../../model/basics/format.ts';
 import type { Line } from '../pane.ts';
 import { happeningLine } from '../widgets/happening-line.ts';
 import { type LogRow, logRows } from '../widgets/happening-list.ts';
@@ -31,7 +32,7 @@ function titleLine(rows: readonly LogRow[], { view, state, look, columns }: Over
   const all = view.happenings?.length ?? 0;
   const found = rows.filter(({ event }) => event === undefined).length;
   const filtered = state.filter === '' ? '' : `   ${found} with ${foreign(state.filter, look)}`;
-  const title = `What happened, all of it   ${all} ${all === 1 ? 'thing' : 'things'}${filtered}`;
+  const title = `What happened, all of it   ${plural(all, '# thing')}${filtered}`;
   const right = columns < wide ? '' : 'how long';
   return row(columns, [cell(title, columns - right.length, 'bold'), span(right, 'dim')]);
 }

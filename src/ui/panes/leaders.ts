@@ -1,3 +1,4 @@
+import { plural } from '../../model/basics/format.ts';
 import { width } from '../../text/width.ts';
 import { columnSeconds } from '../charts/columns.ts';
 import { leaderColumns } from '../charts/timeline.ts';
@@ -16,7 +17,7 @@ export function leaderLines(props: PaneProps): Line[] {
   const drawn = look.glyphs !== 'ascii' && look.colors !== 'none';
   const { changes, spans } = view.leader;
   const none = spans.some(({ id }) => id !== undefined) ? 'no change' : '';
-  const counted = changes === 0 ? none : `${changes} ${changes === 1 ? 'change' : 'changes'}`;
+  const counted = changes === 0 ? none : plural(changes, '# change');
   const title = `leaders, last ${reach(columns * seconds)}   ${counted}`.trimEnd();
   return [
     row(columns, [span(title, 'dim')]),

@@ -48,7 +48,7 @@ export function mayRows(view: ClusterView, diagnosis: Diagnosis, state: UiState,
 
 /** Line 2 of the screen says who may go down, unless it has a note; the others speak when there is something to do. Asked for, all do. */
 function itemsOf(view: ClusterView, { notes, goOn }: Diagnosis, isAskedFor: boolean): Item[] {
-  const drain: Item = { sign: 'none', what: 'take down', text: whoMayGo(view), isDue: notes.length > 0 && !goOn };
+  const drain: Item = { sign: 'none', what: 'take down', text: whoMayGo(view).text, isDue: notes.length > 0 && !goOn };
   return [drain, spaceItem(view), defragItem(view)].flatMap((item) =>
     item && (item.isDue || isAskedFor) ? [item] : [],
   );

@@ -16,6 +16,7 @@ export type Entry = {
   readonly tone: Tone;
   readonly name: string;
   readonly text: string;
+  readonly shorter: readonly string[];
   /** What it comes from. */
   readonly cause: string;
   /** "23s, still"; '' for what is no state. */
@@ -51,6 +52,7 @@ export function eventEntries(props: PaneProps, subject: string): readonly (() =>
         tone,
         name: foreign(event.subjectName, look),
         text: foreign(event.text, look),
+        shorter: (event.shorter ?? []).map((form) => foreign(form, look)),
         cause: foreign(event.cause, look),
         lasts: '',
         worst: '',
@@ -97,7 +99,7 @@ function standsForActive(event: EventEntry, active: ReadonlyMap<string, Alert>):
 }
 
 function alertEntry(alert: Alert, { view, state, look, now }: PaneProps): Entry {
-  const { severity, text } = alert.finding;
+  const { severity, text, shorter = [] } = alert.finding;
   const holds = hasFinding(alert, view);
   const lasted = lastedText(duration(Math.round((now - alert.raisedAt) / 1000)), alert.wasFound);
   const quiet = state.acknowledged.includes(alert.key) || !holds;
@@ -107,6 +109,7 @@ function alertEntry(alert: Alert, { view, state, look, now }: PaneProps): Entry 
     tone: quiet || severity === 'info' ? 'dim' : severity,
     name: alert.subject === 'cluster' ? '' : foreign(alert.subjectName, look),
     text: foreign(text, look),
+    shorter: shorter.map((form) => foreign(form, look)),
     cause: holds ? foreign(causeNote(alert.finding, view.causes), look) : '',
     lasts: holds ? `${lasted}, still` : 'just over',
     worst: worstOf(alert),

@@ -1,5 +1,4 @@
 import { clockTime } from '../../model/basics/clock.ts';
-import { type MetricEntry, registry } from '../../model/metrics/registry.ts';
 import { width, wrapText } from '../../text/width.ts';
 import type { Line, Look, Span } from '../pane.ts';
 import type { Entry } from './event-entries.ts';
@@ -46,17 +45,7 @@ export function entryLines(entry: Entry, columns: number, look: Look): Line[] {
 }
 
 /** The same in fewer and fewer words. */
-function textsOf({ name, text, cause }: Entry): readonly string[] {
+function textsOf({ name, text, shorter, cause }: Entry): readonly string[] {
   const said = (words: string) => `${name}${name === '' ? '' : ' '}${words}`;
-  const brief = briefly(text);
-  const withoutBound = brief.replace(/ [<>]=? [^<>]*$/, '');
-  return [...(cause === '' ? [] : [said(`${brief} (${cause})`)]), said(text), said(brief), said(withoutBound)];
-}
-
-const abbreviated = Object.values<MetricEntry>(registry).filter(({ brief }) => brief !== undefined);
-
-/** A text that begins with the title of a metric, with its shorter name instead; any other as it is. */
-export function briefly(text: string): string {
-  const { title = '', brief = '' } = abbreviated.find((one) => text.startsWith(`${one.title} `)) ?? {};
-  return brief + text.slice(title.length);
+  return [...(cause === '' ? [] : [`${shorter[0] ?? text} (${cause})`]), text, ...shorter].map(said);
 }

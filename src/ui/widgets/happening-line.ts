@@ -3,7 +3,6 @@ import { lastedText } from '../../model/history/lasted.ts';
 import type { Happening } from '../../model/view/happening.ts';
 import { width } from '../../text/width.ts';
 import type { Line, PaneProps, Span, Tone } from '../pane.ts';
-import { briefly } from './event-lines.ts';
 import { duration } from './figure.ts';
 import { cell, foreign, row, signOfSeverity, signSpan, span, widthOf } from './row.ts';
 
@@ -43,16 +42,7 @@ function signOf({ kind, endedAt, severity }: Happening, tone: Tone, { look }: Pa
   return isCalm ? signSpan('planned', 'accent', look) : signSpan(signOfSeverity(severity), tone, look);
 }
 
-/** The same in fewer and fewer words: it loses whole clauses from its end, never a part of one. */
-function textsOf({ kind, text, medium = text, short }: Happening): readonly string[] {
-  if (kind === 'mark') return [`"${text}"`];
-  const brief = medium
-    .split(/(?<=[:;,?] )/)
-    .map(briefly)
-    .join('');
-  const shorter = [...brief.matchAll(/[:;,] | [(<>]/g)]
-    .filter(({ index }) => index > brief.indexOf(': '))
-    .map(({ index }) => brief.slice(0, index))
-    .filter((part) => part.length > short.length && !/\([^)]*$/.test(part));
-  return [text, medium, brief, ...shorter.reverse(), short];
+/** All forms of the entry, longest first. */
+function textsOf({ kind, text, shorter = [], short }: Happening): readonly string[] {
+  return kind === 'mark' ? [`"${text}"`] : [text, ...shorter.filter((form) => form.length > short.length), short];
 }

@@ -137,7 +137,7 @@ test('the exit code is that of the worst answer', () => {
 test('the summary names only the members that are safe to take down', () => {
   const listNamed = (cluster: Cluster) =>
     whoMayGo(buildView(cluster))
-      .split(':')[0]
+      .text.split(':')[0]
       ?.match(/\b[a-e]\b/g) ?? [];
   expect(listNamed({ c: 'slow' })).toEqual(['c']);
   expect(listNamed({ b: 'cordoned' })).toEqual(['b']);

@@ -72,9 +72,10 @@ test('of a gzip file that is cut off, all that it has is read', async () => {
 
 test('without the program the error says what to do', async () => {
   const none = (async function* () {})();
-  await expect(unpackedBy('no-such-xz', none, 'unpack it first').next()).rejects.toMatchObject({
+  const refusal = new InputError('refused', 'it is an xz file', { where: 'unpack it first', command: 'xz -dc FILE' });
+  await expect(unpackedBy('no-such-xz', none, refusal).next()).rejects.toMatchObject({
     fault: 'refused',
-    message: 'unpack it first (etcdoc does that itself where no-such-xz is installed)',
+    message: 'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that itself where no-such-xz is installed)',
   });
 });
 

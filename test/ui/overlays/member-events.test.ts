@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { PaneProps } from '../../../src/ui/pane.ts';
 import { eventEntries } from '../../../src/ui/widgets/event-entries.ts';
-import { briefly, entryLines } from '../../../src/ui/widgets/event-lines.ts';
+import { entryLines } from '../../../src/ui/widgets/event-lines.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { at } from '../../model/views.ts';
 import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from '../panes/stage.ts';
@@ -70,11 +70,5 @@ describe('a line', () => {
       events: [{ ...event('OK', at, undefined, text.trim()), subject: 'd2034aa1' }],
     });
     expect(seen({ view: shown, columns: 40 })).toEqual(expected);
-  });
-
-  test('begins with the metric in fewer letters where there is little room', () => {
-    expect(briefly('WAL fsync p99 23 ms > 10 ms')).toBe('fsync p99 23 ms > 10 ms');
-    expect(briefly('quota used 90% > 80%')).toBe('quota used 90% > 80%');
-    expect(briefly('a mark about WAL fsync p99 of late')).toBe('a mark about WAL fsync p99 of late');
   });
 });

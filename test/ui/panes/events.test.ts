@@ -68,7 +68,10 @@ describe('a line', () => {
     [70, medium],
     [90, text],
   ])('of %i columns says "%s"', (columns, said) => {
-    const [, line, more] = seen({ view: having({ kind: 'load', short, medium, text }), columns });
+    const [, line, more] = seen({
+      view: having({ kind: 'load', short, shorter: [medium, `${short}: 70 writes/s`], text }),
+      columns,
+    });
     expect(line?.replace(/ +/g, ' ')).toBe(`14:01 ${said} 50s`);
     expect(more).toBeUndefined();
   });
