@@ -1,8 +1,20 @@
-import { existsSync } from 'node:fs';
+import { accessSync, constants, statfsSync } from 'node:fs';
 
-const memory = '/dev/shm';
+const tmpfs = '/dev/shm';
+/** etcd preallocates 128 MB of WAL per member, which is more than the 64 MB that a container gets by default. */
+const minFreeBytes = 2 ** 30;
 
-/** Puts the data of lab clusters into memory: all members share this machine's disk, and only a disk that is slowed down on purpose shall be slow. */
+/** Puts lab clusters on tmpfs if there is room, so that only a deliberately slowed disk is slow. */
 export function keepDataInMemory(): void {
-  if (existsSync(memory)) process.env.TMPDIR ??= memory;
+  if (canKeepDataInMemory()) process.env.TMPDIR ??= tmpfs;
+}
+
+export function canKeepDataInMemory(): boolean {
+  try {
+    accessSync(tmpfs, constants.W_OK);
+    const { bavail, bsize } = statfsSync(tmpfs);
+    return bavail * bsize >= minFreeBytes;
+  } catch {
+    return false;
+  }
 }

@@ -1,5 +1,6 @@
 import { type EtcdBinary, type EtcdVersion, etcdBinary, etcdHere, isBuilt } from '../test/lab/binaries.ts';
 import type { LabCluster } from '../test/lab/lab-cluster.ts';
+import { canKeepDataInMemory } from './data-in-memory.ts';
 import type { DemoOptions } from './demo-options.ts';
 import { startFaultCluster } from './faults/fault.ts';
 import { say, step } from './steps.ts';
@@ -16,7 +17,10 @@ export async function clusterForDemo({
   if (found === undefined) return undefined;
   const [version, binary] = found;
   return step(`Starting three members of etcd ${binary.version} with mutual TLS on loopback`, () =>
-    startFaultCluster({ ...fault, cluster: { ...fault?.cluster, version, tls: 'mtls' } }),
+    startFaultCluster({
+      ...fault,
+      cluster: { ...fault?.cluster, version, tls: 'mtls', inMemory: canKeepDataInMemory() },
+    }),
   );
 }
 
@@ -33,7 +37,7 @@ async function etcdOnThisMachine(): Promise<Found | undefined> {
   const [first] = all;
   if (named === undefined || named === '' || first === undefined) return first;
   const wanted = all.find(([, { etcd }]) => etcd.startsWith(named));
-  if (wanted === undefined) say(`ETCD_BIN names no etcd that runs here (${named}): taking ${first[1].etcd} instead.`);
+  if (wanted === undefined) say(`ETCD_BIN (${named}) is not a working etcd. Using ${first[1].etcd} instead.`);
   return wanted ?? first;
 }
 
@@ -47,12 +51,12 @@ async function fetched(versions: readonly EtcdVersion[]): Promise<Found | undefi
   const failures: string[] = [];
   for (const version of versions) {
     try {
-      const what = `No etcd ${version} here: ${isBuilt(version) ? 'building it with Go' : "fetching Debian's etcd-server, unpacked beside the system"}`;
+      const what = `etcd ${version} is not installed. ${isBuilt(version) ? 'Building it with Go' : "Unpacking Debian's etcd-server into the cache"}`;
       return [version, await step(what, () => etcdBinary(version))];
     } catch (error) {
       failures.push(error instanceof Error ? error.message.replace(/^lab: |; set ETCD_BIN.*$/g, '') : String(error));
     }
   }
-  say(`No etcd: none in ETCD_BIN or PATH, and ${failures.at(0)}.`);
+  say(`etcd was not found in ETCD_BIN or PATH, and ${failures.at(0)}.`);
   return undefined;
 }

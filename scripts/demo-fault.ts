@@ -8,7 +8,7 @@ const lastsSeconds = 45;
 
 /** Injects a fault after a delay and recovers from it 45 seconds later. */
 export function scheduleFault(cluster: LabCluster, fault: Fault, afterSeconds: number): ScheduledFault {
-  say(`In ${afterSeconds} s ${fault.description}; ${lastsSeconds} s later all is well again.`);
+  say(`The fault starts in ${afterSeconds}s and lasts ${lastsSeconds}s: ${fault.description}.`);
   let failure: string | undefined;
   let timer: NodeJS.Timeout;
   const attempt = (body: () => Promise<void>) =>

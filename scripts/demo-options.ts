@@ -26,9 +26,9 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
   const named = own.get('fault');
   const fault = named === undefined ? undefined : findByName(demoFaults, named);
   const afterSeconds = Number(own.get('after') ?? 20);
-  if (!(afterSeconds >= 0)) throw new Error('--after is a number of seconds');
+  if (!(afterSeconds >= 0)) throw new Error('--after must be a number of seconds');
   const wanted = own.get('etcd');
   const etcd = releases.find((one) => one === wanted);
-  if (wanted !== undefined && etcd === undefined) throw new Error(`--etcd is one of ${releases.join(', ')}`);
+  if (wanted !== undefined && etcd === undefined) throw new Error(`--etcd must be one of ${releases.join(', ')}`);
   return { fault, afterSeconds, etcd, passedOn };
 }

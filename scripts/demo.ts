@@ -36,6 +36,6 @@ if (cluster === undefined) {
       await cluster.stop();
     });
   }
-  if (fault?.failure !== undefined) say(`The fault could not be made: ${fault.failure}`);
+  if (fault?.failure !== undefined) say(`Cannot inject the fault: ${fault.failure}`);
 }
 process.exit();
