@@ -14,12 +14,12 @@ const root = new URL('../', import.meta.url);
 export const pageTables: Readonly<Record<string, () => string>> = {
   keys: () =>
     table(
-      ['key', 'does'],
+      ['Key', 'Action'],
       keyRows().map(({ keys, help }) => [keys.split(' ').map(code).join(' '), help]),
     ),
   view: () =>
     table(
-      ['key', 'default', 'may be', 'does'],
+      ['Key', 'Default', 'Values', 'Description'],
       viewKeys.map((key) => {
         const { usual, holds, help } = viewOptions[key];
         return [code(key), typeof usual === 'object' ? '' : code(`${usual}`), viewValues(holds), help];
@@ -27,12 +27,12 @@ export const pageTables: Readonly<Record<string, () => string>> = {
     ),
   diagnostics: () =>
     table(
-      ['id', 'what it tells', 'what it asks'],
+      ['Diagnostic', 'Title', 'Description'],
       diagnosticEntries.map((entry) => [code(usageOf(entry)), entry.title, entry.help]),
     ),
   metrics: () =>
     table(
-      ['metric', 'warning', 'critical', 'what it is'],
+      ['Metric', 'Warning', 'Critical', 'Description'],
       metricIds.map((id) => {
         const { levels, unit, help, sinceVersion } = registry[id];
         const bound = (value: number | undefined) => (value === undefined ? '' : formatValue(value, unit));
@@ -42,17 +42,17 @@ export const pageTables: Readonly<Record<string, () => string>> = {
     ),
   checks: () =>
     table(
-      ['check', 'says', 'reads', 'must hold for'],
+      ['Check', 'Title', 'Based on', 'Fires after'],
       checks.map(({ id, title, reads, thresholdUnit, forSeconds = 0 }) => [
         code(id),
         title,
         thresholdUnit === undefined ? reads : `${reads}; thresholds in ${thresholdUnit}`,
-        forSeconds === 0 ? 'at once' : formatDuration(forSeconds),
+        forSeconds === 0 ? '0s' : formatDuration(forSeconds),
       ]),
     ),
   causes: () =>
     table(
-      ['cause', 'says', 'told by'],
+      ['Cause', 'Title', 'Evidence'],
       causes.map(({ id, title, reads }) => [code(id), title, reads]),
     ),
 };
@@ -80,7 +80,7 @@ function withTables(path: string, text: string): string {
 function viewValues(holds: (typeof viewOptions)['sort']['holds']): string {
   if (holds === 'seconds') return 'seconds, or `5m`';
   if (holds === 'switch') return '`true`, `false`';
-  if ('each' in holds) return `each true or false: ${holds.each.map(code).join(' ')}`;
+  if ('each' in holds) return `\`true\` or \`false\` for each of: ${holds.each.map(code).join(' ')}`;
   const columns: readonly string[] = columnIds;
   const words = holds.filter((word) => !columns.includes(word)).map(code);
   return [...words, ...(words.length < holds.length ? ['a column'] : [])].join(' ');

@@ -25,7 +25,7 @@ import { say, step } from './steps.ts';
 const look = { title: 'etcdoc top: the disk of a member becomes slow, and is well again', ground: 'dark' } as const;
 const filmSize: Size = { columns: 100, rows: 30 };
 const writersSize: Size = { columns: 100, rows: 30 };
-const writersLook = { title: 'etcdoc top: a client writes the same objects again and again', ground: 'dark' } as const;
+const writersLook = { title: 'etcdoc top: a client writes the same objects repeatedly', ground: 'dark' } as const;
 const maintenanceLook = { title: 'etcdoc top: a cordoned node reboots', ground: 'dark' } as const;
 const stillSizes: readonly Size[] = [
   { columns: 120, rows: 40 },

@@ -90,7 +90,7 @@ export function roomsOutOfOrder(sources: Sources): Violation[] {
     return importsOf(text).flatMap((specifier) => {
       const target = resolve(path, specifier);
       if (target === undefined || layerOf(target) !== layer || rank(roomOf(target)) <= rank(room)) return [];
-      return [{ path, problem: `${room} imports ${roomOf(target) ?? `what stands beside the rooms`}: ${specifier}` }];
+      return [{ path, problem: `${room} imports ${roomOf(target) ?? 'what stands beside the rooms'}: ${specifier}` }];
     });
   });
 }
@@ -105,6 +105,19 @@ export function impureModel(sources: Sources): Violation[] {
       ...foreign.map((specifier) => ({ path, problem: `the model imports ${specifier}` })),
       ...(clock === undefined ? [] : [{ path, problem: `the model asks the clock: ${clock}` }]),
     ];
+  });
+}
+
+const proseField = String.raw`\b(?:headline|brief|sentence|summary|title|advice|why)\??`;
+const proseSearch = new RegExp(
+  String.raw`${proseField}\.(?:includes|startsWith|endsWith|replace|replaceAll|match|split|indexOf)\(|\.(?:test|exec)\([\w.?]*${proseField}\)`,
+);
+
+/** Text is output only: no code searches or edits a field that holds one of etcdoc's own sentences. */
+export function findProseSearches(sources: Sources): Violation[] {
+  return Object.entries(sources).flatMap(([path, text]) => {
+    const found = proseSearch.exec(lex(text).code)?.[0];
+    return found === undefined ? [] : [{ path, problem: `searches or edits a message: ${found}` }];
   });
 }
 

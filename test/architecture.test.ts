@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import {
+  findProseSearches,
   findScriptCycles,
   forbiddenImports,
   importCycles,
@@ -39,6 +40,7 @@ describe('this project', () => {
     expect(problems(roomsOutOfOrder(sources))).toEqual([]));
   test('has a pure model', () => expect(problems(impureModel(sources))).toEqual([]));
   test('has no circles, not even of types', () => expect(problems(importCycles(sources))).toEqual([]));
+  test('never searches or edits its own messages', () => expect(problems(findProseSearches(sources))).toEqual([]));
   test('has small files', () => expect(problems(longFiles(sources))).toEqual([]));
   test('names a file that exists in each relative import', () => {
     const missing = Object.entries(sources).flatMap(([path, text]) =>
@@ -175,6 +177,16 @@ describe('the pure model', () => {
     'const entry = { performance: 1, at: view.performance };',
   ])('may: %s', (text) => expect(planted(text)).toEqual([]));
 });
+
+test.each([
+  ["finding.headline.includes('down')", 1],
+  ["cause.brief?.replace('a', 'b')", 1],
+  ['/quorum/.test(diagnosis.sentence)', 1],
+  ["finding.check.startsWith('limit-')", 0],
+  ["// headline.includes('down')", 0],
+])('the rule against searching messages: %s has %i violations', (text, count) =>
+  expect(findProseSearches({ 'src/ui/a.ts': text })).toHaveLength(count),
+);
 
 describe('circles', () => {
   test('of types are found, each once', () => {

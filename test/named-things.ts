@@ -86,7 +86,17 @@ const otherFlags = new Set([
   ...['--cluster-reset', '--cluster-reset-restore-path', '--kubeconfig'],
   // --etcd-s3 of k3s and rke2 is read up to its digit; kubeadm
   ...['--etcd-s', '--control-plane'],
-  ...['--physical', '--prefix', '--rev', '--since', '--name', '--tail', '--raw', '--skip-hash-check'],
+  ...[
+    '--physical',
+    '--prefix',
+    '--rev',
+    '--since',
+    '--name',
+    '--tail',
+    '--raw',
+    '--skip-hash-check',
+    '--ignore-daemonsets',
+  ],
 ]);
 
 /** Names in code spans of the docs that are no ids of a check, cause, diagnostic or command; those of headers and containers begin with etcdoc-. */
@@ -96,7 +106,10 @@ const otherIds = new Set([
 ]);
 
 /** Words after "etcdoc" in a sentence that is no call; `lab` is the issuer of the certificates in recordings. */
-const proseWords = new Set(['cannot', 'daemon', 'lab', 'saw', 'says', 'started']);
+const proseWords = new Set(
+  `alerts as can cannot connects daemon derived did does first if in is itself keeps lab never on or ran saw says searched
+  started version`.split(/\s+/),
+);
 
 /** What a text names of etcdoc and is not there: "command hotkeys", "flag --foo of check". `isCode` where each word is typed. */
 export function unknownNames(text: string, isCode = false): string[] {
@@ -108,10 +121,10 @@ export function unknownNames(text: string, isCode = false): string[] {
   for (const [name] of text.matchAll(/\bETCDOC_[A-Z][A-Z_]*[A-Z]/g)) expectIn(variables, name, 'variable');
   for (const [, id = ''] of text.matchAll(/(?:^|\betcdoc )diagnose ([a-z][\w-]*)/g))
     expectIn(new Set(diagnosticIds), id, 'diagnostic');
-  const calls = /(?<![\w./-])etcdoc ([a-z-][\w-]*)((?:(?!etcdoc )[^`|;()\n])*)/g;
+  const calls = /(?<![\w./-])etcdoc ([a-z-][\w-]*)((?:(?!etcdoc )[^`|;&()\n])*)/g;
   for (const [, first = '', rest = ''] of text.matchAll(calls)) {
     const isCommand = !first.startsWith('-');
-    if (proseWords.has(first)) continue;
+    if (proseWords.has(first) || first === 'help') continue;
     if (isCommand) expectIn(commandFlags, first, 'command');
     const flags = (isCommand && commandFlags.get(first)) || everyFlag;
     for (const [flag] of `${first}${rest}`.matchAll(/(?<![\w-])--[a-z][a-z-]*/g))

@@ -27,7 +27,7 @@ export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
 
   const flags = flagsFor(await lab.cluster(3));
   const answered = [];
-  for (let run = 0; run < runs; run += 1) answered.push(await framesAt(flags, /All 3 members answer/));
+  for (let run = 0; run < runs; run += 1) answered.push(await framesAt(flags, /3\/3 members up/));
   yield { what: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
   const data = answered.map((run) => run.data);
   yield ratio(

@@ -14,7 +14,7 @@ export async function* hang(lab: BenchLab): AsyncGenerator<Figure> {
   let frozen: ActiveFault | undefined;
   const probe = openProbe(['top', ...flagsFor(cluster)]);
   try {
-    await probe.saw(/All 3 members answer/);
+    await probe.saw(/3\/3 members up/);
     frozen = await injectFault(faults.hang, cluster);
     await sleep(7_000);
     const values: number[] = [];

@@ -31,7 +31,7 @@ export async function* memory(lab: BenchLab): AsyncGenerator<Figure> {
     const file = join(directory, 'hour.ndjson');
     writeHour(samples, file);
     const replay = openProbe(['top', '--replay', file, '--speed', '1000000']);
-    await replay.saw(/All 7 members answer/);
+    await replay.saw(/7\/7 members up/);
     await step('  an hour of samples', () => untilIdle(replay));
     const hour = replay.memory();
     await replay.close();

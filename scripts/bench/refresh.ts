@@ -50,7 +50,7 @@ function bytesBudget(columns: number, state: 'quiet' | 'busy'): number | undefin
 
 /** Reads both counters midway between refreshes. The CPU is a mean: its clock is too coarse for a single one. */
 async function watch(probe: Probe): Promise<{ cpu: number[]; bytes: number[] }> {
-  await probe.saw(/members answer/);
+  await probe.saw(/members up/);
   await sleep(4 * intervalMs);
   await probe.nextOutput();
   const start = performance.now() + intervalMs / 2;

@@ -15,7 +15,7 @@ export async function* requests(lab: BenchLab): AsyncGenerator<Figure> {
   const cluster = await lab.cluster(3);
   const probe = openProbe(['top', '-d', String(intervalSeconds), ...flagsFor(cluster)]);
   try {
-    await probe.saw(/All 3 members answer/);
+    await probe.saw(/3\/3 members up/);
     await sleep(5_000);
     const [before, after] = await step(`  watching an idle cluster for ${seconds} s`, async () => {
       const first = await countAll(cluster);

@@ -31,14 +31,14 @@ export const clientFaults = {
     description: 'a client takes a lease for each request and never revokes one',
     reports: ['apache/dolphinscheduler#14008', 'apache/apisix#5723'],
     inject: async (cluster) => ({ recover: leakLeases(cluster, 150).stop }),
-    headline: () => /DEGRADED.* leases granted and none ended/,
+    headline: () => /DEGRADED.* leaking leases/,
     expected: { cause: 'lease-leak' },
   },
   'refused-requests': {
     description: 'a client sends oversized values and transactions with too many operations',
     reports: ['milvus-io/milvus#31947', 'milvus-io/milvus#26748'],
     inject: async (cluster) => ({ recover: writeTooMuch(memberAt(cluster, 0)).stop }),
-    headline: () => /NOTICE.* refuses \d+ writes\/s: too large or too many operations/,
+    headline: () => /NOTICE.* rejects \d+ writes\/s: request too large or too many operations/,
     expected: { cause: 'requests-refused', allowsInfo: true },
   },
 } satisfies Faults;
@@ -46,7 +46,7 @@ export const clientFaults = {
 /** A busier cluster needs a higher rate for the writer to stand out. */
 export function createRunawayWriter(perSecond: number): Fault {
   return {
-    description: `a client writes the same ${runawayWriting.objects} objects ${perSecond} times a second`,
+    description: `a client writes the same ${runawayWriting.objects} objects ${perSecond} times per second`,
     inject: async (cluster) => ({ recover: startKubernetesLoad(cluster, [{ ...runawayWriting, perSecond }]).stop }),
     headline: () => /^DEGRADED label-sync writes configmaps in ci/,
   };

@@ -32,7 +32,7 @@ export const endpointFaults = {
       const { url, close } = await balance(cluster.endpoints);
       return { endpoints: [url], recover: () => advertiseOwnUrls(cluster), close };
     },
-    headline: () => /^NOTICE .* leads to .* in turn/,
+    headline: () => /^NOTICE .* alternates between .*/,
     expected: { cause: 'address-unknown', allowsInfo: true },
   },
   'foreign-endpoint': {
@@ -61,7 +61,7 @@ export const endpointFaults = {
       };
       return { recover };
     },
-    headline: ({ name }) => new RegExp(`DEGRADED.*${name} runs, but does not listen at its address`),
+    headline: ({ name }) => new RegExp(`DEGRADED.*${name} is running but not listening on its peer URL`),
     expected: { cause: 'partition' },
   },
   'proxy-in-environment': {

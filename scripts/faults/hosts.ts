@@ -36,7 +36,7 @@ export const hostFaults = {
       for (const member of members) limit.putOn(member);
       return { recover: () => limit.lift(), close: () => limit.remove() };
     },
-    headline: () => /(DEGRADED|UNHEALTHY|AT RISK|NO ANSWER) +All 3 members get too little CPU time/,
+    headline: () => /(DEGRADED|UNHEALTHY|AT RISK|NO ANSWER) +All 3 members are starved of CPU/,
     // etcd smooths peer RTT, and heartbeat failures are counted over a minute.
     expected: { cause: 'busy-host', settleSeconds: 65 },
   },

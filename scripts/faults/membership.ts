@@ -34,7 +34,7 @@ export const membershipFaults = {
       const learner = await addLearner(cluster, 'cp-4');
       return { recover: () => promote(cluster, learner) };
     },
-    headline: () => /NOTICE +The learner cp-4 has caught up/,
+    headline: () => /NOTICE +Learner cp-4 has caught up/,
     expected: { cause: 'learner-not-promoted', allowsInfo: true },
     recording: { name: 'learner', seconds: { before: 6, during: 12, after: 8 } },
   },
@@ -47,7 +47,7 @@ export const membershipFaults = {
       const learner = await addLearner(cluster, 'cp-4', { start: false });
       return { affected: [learner], endpoints, recover: () => removeMember(cluster, learner) };
     },
-    headline: ({ id }) => new RegExp(`DEGRADED +Learner ${id} was added, but has never started`),
+    headline: ({ id }) => new RegExp(`DEGRADED +Learner ${id} was added but never started`),
     expected: { cause: 'never-started' },
   },
   'uneven-timeouts': {
@@ -83,7 +83,7 @@ export const membershipFaults = {
       };
       return { endpoints: cluster.endpoints, recover };
     },
-    headline: () => /UNHEALTHY +\S+ is alone: 2 of 3 given endpoints lead to no member/,
+    headline: () => /UNHEALTHY +\S+ is the only member: 2 of 3 endpoints are not in the member list/,
     expected: { cause: 'endpoints-unlisted' },
   },
   'new-instead-of-existing': {
@@ -99,7 +99,7 @@ export const membershipFaults = {
       await untilReady([added]);
       return { endpoints: cluster.endpoints, recover: () => wipeMember(added).then(() => restart(cluster, added)) };
     },
-    headline: () => /cp-4 was added, but runs as a cluster of its own/,
+    headline: () => /cp-4 was added, but is running as a separate cluster/,
     expected: { cause: 'cluster-mismatch' },
   },
   'stray-endpoint-first': {

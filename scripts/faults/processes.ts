@@ -76,7 +76,7 @@ export const processFaults = {
       await startAlone(cluster, first);
       return { affected: [first], endpoints: cluster.endpoints, recover: () => startMembers(cluster, others) };
     },
-    headline: ({ name }) => new RegExp(`NO ANSWER.*${name} has started and waits for`),
+    headline: ({ name }) => new RegExp(`NO ANSWER.*${name} is waiting for`),
     expected: { cause: 'member-starting' },
   },
   'flapping-leader': {

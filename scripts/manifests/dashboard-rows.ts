@@ -33,20 +33,20 @@ export type Row = {
 /** The rows in reading order: what is wrong, then one for each group of the registry, then etcdoc itself. */
 export const rows = (): readonly Row[] => [
   {
-    title: 'What is wrong',
+    title: 'Problems',
     panels: overview,
     size: ({ type }) => (type === 'stat' ? { w: 4, h: 4 } : { w: 12, h: 7 }),
   },
-  { title: 'Who writes', panels: writers, size: () => ({ w: 12, h: 8 }) },
+  { title: 'Writers', panels: writers, size: () => ({ w: 12, h: 8 }) },
   metricsRow('Disk', diskMetrics, { w: 12, h: 8 }),
   metricsRow('Consensus', raftMetrics),
-  metricsRow('Between the members', networkMetrics, undefined, [pairs]),
+  metricsRow('Peer network', networkMetrics, undefined, [pairs]),
   metricsRow('Database', databaseMetrics),
   folded(metricsRow('Requests', requestMetrics)),
-  folded(metricsRow('The etcd process', processMetrics)),
-  folded(metricsRow('Measured from etcdoc', probeMetrics)),
-  folded(metricsRow('The host', hostMetrics)),
-  folded({ title: 'etcdoc itself', panels: itself, size: () => third }),
+  folded(metricsRow('etcd process', processMetrics)),
+  folded(metricsRow('Probes from etcdoc', probeMetrics)),
+  folded(metricsRow('Host', hostMetrics)),
+  folded({ title: 'etcdoc', panels: itself, size: () => third }),
 ];
 
 const third = { w: 8, h: 7 };
@@ -70,25 +70,25 @@ const alerts = (severity: string) =>
 const overview: readonly Panel[] = [
   statPanel({
     title: 'Critical alerts',
-    description: 'Alerts of etcdoc that fire and are critical.',
+    description: 'Firing etcdoc alerts with critical severity.',
     expr: alerts('critical'),
     steps: bad,
   }),
   statPanel({
     title: 'Warnings',
-    description: 'Alerts of etcdoc that fire and are warnings.',
+    description: 'Firing etcdoc alerts with warning severity.',
     expr: alerts('warning'),
     steps: doubtful,
   }),
   statPanel({
-    title: 'Members not answering',
-    description: 'Members that no etcdoc had an answer from at its last poll.',
+    title: 'Unreachable members',
+    description: 'Members that no etcdoc reached in its last poll.',
     expr: `count(max by (cluster, member_id) (etcdoc_up{${ofCluster}}) == 0) or vector(0)`,
     steps: bad,
   }),
   statPanel({
-    title: 'Voters that may still fail',
-    description: 'Before the quorum is lost; known where etcdoc has a client certificate.',
+    title: 'Tolerated failures',
+    description: 'Voter failures that the cluster can tolerate. Needs a client certificate.',
     expr: `min(etcdoc_quorum_can_lose_voters{${ofCluster}})`,
     steps: [
       { color: 'red', value: null },
@@ -97,13 +97,13 @@ const overview: readonly Panel[] = [
   }),
   statPanel({
     title: 'Leader',
-    description: 'Who leads.',
+    description: 'The current leader.',
     expr: `max by (member) (etcdoc_is_leader{${ofCluster}} == 1)`,
     legend: '{{member}}',
   }),
   statPanel({
-    title: 'Since the last sample',
-    description: 'Of the etcdoc that has been silent the longest.',
+    title: 'Sample age',
+    description: 'Time since the last sample of the slowest etcdoc instance.',
     expr: `max(etcdoc_silent_seconds{${ofCluster}})`,
     unit: 'seconds',
     steps: [
@@ -113,14 +113,14 @@ const overview: readonly Panel[] = [
     ],
   }),
   tablePanel({
-    title: 'Alerts that fire',
-    description: 'Of which check, about whom, how bad.',
+    title: 'Firing alerts',
+    description: 'By severity, check and member.',
     expr: `max by (severity, check, member) (etcdoc_alert_active{${ofCluster}})`,
     columns: ['severity', 'check', 'member'],
   }),
   tablePanel({
-    title: 'What they come from',
-    description: 'The causes that etcdoc concludes from what its checks find.',
+    title: 'Causes',
+    description: 'Causes that etcdoc derived from its findings.',
     expr: `max by (cause, confidence, member) (etcdoc_cause_active{${ofCluster}, cause!~"${Object.values(formerCauseNames).join('|')}"})`,
     columns: ['cause', 'confidence', 'member'],
   }),
@@ -134,13 +134,13 @@ const byResource = (metric: string) => [
 const writers: readonly Panel[] = [
   linesPanel({
     title: 'writes by resource',
-    description: 'Puts and deletes a second, from the log of etcd on the disk of a member.',
+    description: "Puts and deletes per second, read from a member's WAL.",
     unit: 'perSecond',
     lines: byResource('etcdoc_resource_writes_per_second'),
   }),
   linesPanel({
     title: 'bytes by resource',
-    description: 'What these writes take in the log, a second.',
+    description: 'WAL bytes per second for these writes.',
     unit: 'bytesPerSecond',
     lines: byResource('etcdoc_resource_written_bytes_per_second'),
   }),
@@ -148,7 +148,7 @@ const writers: readonly Panel[] = [
 
 const pairs = linesPanel({
   title: 'peer RTT, each pair',
-  description: 'Round trip from one member to another, as the prober of the first sees it.',
+  description: 'Round-trip time from one member to another, as measured by the first.',
   unit: 'seconds',
   lines: [
     {
@@ -162,8 +162,8 @@ const ours = ` and on (instance) etcdoc_build_info{${ofCluster}}`;
 
 const itself: readonly Panel[] = [
   linesPanel({
-    title: 'polls that failed',
-    description: 'By kind of error.',
+    title: 'failed polls',
+    description: 'By error kind.',
     unit: 'perSecond',
     lines: [
       {
@@ -173,25 +173,25 @@ const itself: readonly Panel[] = [
     ],
   }),
   linesPanel({
-    title: 'reading the metrics of a member',
-    description: 'How long the last read took.',
+    title: 'scrape duration',
+    description: 'Duration of the last scrape of each member.',
     unit: 'seconds',
     lines: [{ expr: `max by (cluster, member) (etcdoc_scrape_duration_seconds{${ofMembers}})`, legend: '{{member}}' }],
   }),
   linesPanel({
     title: 'event loop lag',
-    description: 'By how much timers of etcdoc were late, p99.',
+    description: 'Timer delay in etcdoc, p99.',
     unit: 'seconds',
     lines: [{ expr: `nodejs_eventloop_lag_p99_seconds${ours}`, legend: '{{instance}}' }],
   }),
   linesPanel({
-    title: 'memory of etcdoc',
+    title: 'etcdoc memory',
     description: 'Resident memory.',
     unit: 'bytes',
     lines: [{ expr: `process_resident_memory_bytes${ours}`, legend: '{{instance}}' }],
   }),
   linesPanel({
-    title: 'CPU of etcdoc',
+    title: 'etcdoc CPU',
     description: 'CPU seconds used per second.',
     unit: 'cores',
     lines: [{ expr: `rate(process_cpu_seconds_total[5m])${ours}`, legend: '{{instance}}' }],

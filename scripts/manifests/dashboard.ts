@@ -19,7 +19,7 @@ export function dashboard() {
   return {
     uid: 'etcdoc',
     title: 'etcd as etcdoc sees it',
-    description: 'Made from the metric registry of etcdoc.',
+    description: "Generated from etcdoc's metric registry.",
     tags: ['etcd', 'etcdoc'],
     editable: true,
     graphTooltip: 1,

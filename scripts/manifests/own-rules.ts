@@ -31,7 +31,7 @@ const limitRule: AlertingRule = {
   alert: 'EtcdLimit',
   expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${limitId('.+')}", severity=~"warning|critical"}) > 0`,
   annotations: {
-    summary: 'etcd, {{ $labels.member }}: a metric is beyond your limit ({{ $labels.check }}).',
+    summary: 'etcd, {{ $labels.member }}: a metric crossed your threshold ({{ $labels.check }}).',
     description: limitRemedy,
   },
 };
@@ -44,8 +44,8 @@ const itself: readonly AlertingRule[] = [
     // absent() has no series to take the namespace from.
     labels: { severity: 'critical', namespace: 'kube-system' },
     annotations: {
-      summary: 'No etcdoc is scraped: nobody watches etcd.',
-      description: 'Look at the pods of the DaemonSet etcdoc, and at whether Prometheus lists them among its targets.',
+      summary: 'No etcdoc instance is being scraped, so etcd is not monitored.',
+      description: 'Check the pods of the etcdoc DaemonSet, and that Prometheus lists them as targets.',
     },
   },
   {
@@ -54,8 +54,8 @@ const itself: readonly AlertingRule[] = [
     for: '10m',
     labels: { severity: 'warning' },
     annotations: {
-      summary: 'The etcdoc at {{ $labels.instance }} is no longer scraped.',
-      description: 'Look at its pod and at its node; where the node was removed, this ends within the hour by itself.',
+      summary: 'etcdoc at {{ $labels.instance }} is no longer being scraped.',
+      description: 'Check its pod and node. If the node was removed, this alert resolves within an hour.',
     },
   },
   {
@@ -64,8 +64,8 @@ const itself: readonly AlertingRule[] = [
     for: '2m',
     labels: { severity: 'critical' },
     annotations: {
-      summary: 'The etcdoc at {{ $labels.instance }} has had no answer from etcd for a while.',
-      description: 'Look at etcd on that host first, then at the log of the pod: it names what every poll failed by.',
+      summary: 'etcdoc at {{ $labels.instance }} cannot reach etcd.',
+      description: "Check etcd on that host, then the pod's log, which shows why each poll failed.",
     },
   },
   {
@@ -73,8 +73,8 @@ const itself: readonly AlertingRule[] = [
     expr: 'increase(etcdoc_loop_errors_total[15m]) > 0',
     labels: { severity: 'warning' },
     annotations: {
-      summary: 'Steps of the loop of the etcdoc at {{ $labels.instance }} failed.',
-      description: 'A fault of etcdoc itself: its log says which step, and why.',
+      summary: 'The polling loop of etcdoc at {{ $labels.instance }} has errors.',
+      description: 'This is a problem in etcdoc itself. Its log shows which step failed and why.',
     },
   },
   {
@@ -82,8 +82,8 @@ const itself: readonly AlertingRule[] = [
     expr: 'increase(etcdoc_reloads_total{result="failed"}[15m]) > 0',
     labels: { severity: 'warning' },
     annotations: {
-      summary: 'The etcdoc at {{ $labels.instance }} keeps its old configuration.',
-      description: 'The new one cannot be used; the log of the pod names the line.',
+      summary: 'etcdoc at {{ $labels.instance }} failed to reload its configuration.',
+      description: "The new configuration is invalid, and the old one stays in use. The pod's log names the line.",
     },
   },
   {
@@ -91,8 +91,8 @@ const itself: readonly AlertingRule[] = [
     expr: 'sum without (result) (increase(etcdoc_output_notices_total{result=~"failed|dropped"}[15m])) > 0',
     labels: { severity: 'warning' },
     annotations: {
-      summary: 'Alerts of the etcdoc at {{ $labels.instance }} do not reach {{ $labels.output }}.',
-      description: 'Look at that receiver and the way there; the log of the pod says what each attempt failed by.',
+      summary: 'Alerts from etcdoc at {{ $labels.instance }} are not reaching {{ $labels.output }}.',
+      description: "Check that receiver and the network. The pod's log shows why each attempt failed.",
     },
   },
   {
@@ -100,9 +100,8 @@ const itself: readonly AlertingRule[] = [
     expr: 'increase(etcdoc_lines_dropped_total[15m]) > 0 or etcdoc_lines_stuck_seconds > 60',
     labels: { severity: 'warning' },
     annotations: {
-      summary: 'Alert lines of the etcdoc at {{ $labels.instance }} wait or were dropped.',
-      description:
-        'Whatever reads the standard output of the pod is too slow or stands still, or the disk that it goes to is full.',
+      summary: 'Alert lines of etcdoc at {{ $labels.instance }} are delayed or dropped.',
+      description: "The reader of the pod's standard output is slow or stuck, or its disk is full.",
     },
   },
 ];

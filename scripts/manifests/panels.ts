@@ -43,7 +43,7 @@ export const ofCluster = 'cluster=~"$cluster"';
 
 /** A metric of the registry over time, a line per member, its bounds as lines across. */
 export function metricPanel(id: MetricId, { title, unit, help, levels, needs, sinceVersion }: MetricEntry): Panel {
-  const asides = [needs && `Needs ${needs}.`, sinceVersion && `From etcd ${sinceVersion} on.`].filter(Boolean);
+  const asides = [needs && `Needs ${needs}.`, sinceVersion && `Needs etcd ${sinceVersion} or later.`].filter(Boolean);
   return linesPanel({
     title,
     description: [help, ...asides].join(' '),

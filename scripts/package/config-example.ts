@@ -6,10 +6,10 @@ import { usualLines } from '../../src/ui/saved-view.ts';
 
 const groups = Map.groupBy(Object.values<SettingRow>(settings), ({ config }) => config.split('.')[0] ?? '');
 
-const head = `# The config file of etcdoc, with the keys that it may have. All of them are commented out: what is not set keeps its default.
-# To set a key, take the # away from its line and from that of its group. Flags and variables win over this file: see etcdoc(1).
+const head = `# The etcdoc config file. Every key is commented out, so the defaults apply.
+# To set a key, uncomment its line and the line of its section. Flags and environment variables take precedence: see etcdoc(1).
 #
-# Every user of this host, that of the service too, may read this file: write no password here.`;
+# This file is world-readable. Do not put passwords in it.`;
 
 /** /etc/etcdoc/config.yaml as it is installed: comments alone, which are a valid file once each leading # is gone. */
 export function configExample(): string {
@@ -30,15 +30,15 @@ export function configExample(): string {
     head,
     ...settingLines,
     '',
-    `# Alerts can also go to ${outputIds.join(', ')}: keys under serve:, see daemon.md in the documentation.`,
+    `# To send alerts to ${outputIds.join(', ')}, add keys under serve:. See daemon.md in the documentation.`,
     '',
-    '# When a number is a warning, and when it is critical: in seconds, bytes and parts of one.',
-    '# For limits on other metrics, waiting times and metrics of your own see limits.md in the documentation.',
+    '# Warning and critical thresholds, in seconds, bytes or ratios.',
+    '# For other metrics, alert delays and custom metrics, see limits.md in the documentation.',
     '#thresholds:',
     '#  metrics:',
     ...bounds,
     '',
-    '# The screen of etcdoc top: its key V prints these lines as the screen is at that moment.',
+    '# The layout of etcdoc top. Press V in top to print these lines for the current layout.',
     ...usualLines(),
   ].join('\n')}\n`;
 }

@@ -1,19 +1,13 @@
 import type { Command, Option } from 'commander';
 import { configCandidates } from '../../src/cli/options/config-file.ts';
+import { readHelp } from '../../src/cli/options/help.ts';
 import { variableNames } from '../../src/cli/options/read-settings.ts';
 import { type SettingKey, type SettingRow, settings } from '../../src/cli/options/settings.ts';
 import { bold, entry, italic, paragraph, plain, section, subsection } from './roff.ts';
 
-const headings = { exitCodes: 'Exit codes', examples: 'Examples' };
-
 /** The manual page etcdoc(1), made from the commands, their help and the table of settings. */
 export function manPage(program: Command, version: string, date: Date): string {
-  const commands = program.commands.map((command) => ({ command, blocks: blocksOf(textAfterHelp(command)) }));
-  const own = blocksOf(textAfterHelp(program));
-  const called = (wanted: string, blocks: readonly Block[]) => blocks.filter(({ heading }) => heading === wanted);
-  const known: readonly string[] = Object.values(headings);
-  const rest = (blocks: readonly Block[]) =>
-    blocks.filter(({ heading }) => heading === undefined || !known.includes(heading));
+  const { commands } = program;
   const lines = [
     `.TH ETCDOC 1 ${date.toISOString().slice(0, 10)} ${plain(`"etcdoc ${version}"`).replaceAll('\\(dq', '"')} "User Commands"`,
     section('Name'),
@@ -21,35 +15,37 @@ export function manPage(program: Command, version: string, date: Date): string {
     section('Synopsis'),
     `${bold('etcdoc')} [${italic('command')}] [${italic('options')}]`,
     section('Description'),
-    'Without a command it is the live monitor on a terminal, and its help elsewhere.',
-    ...rest(own).map(blockText),
+    'Without a command, etcdoc starts the live monitor on a terminal and prints its help elsewhere.',
     section('Options'),
     ...program.createHelp().visibleOptions(program).map(optionEntry),
     section('Commands'),
-    ...commands.flatMap(({ command, blocks }) => [...commandText(command), ...rest(blocks).map(blockText)]),
+    ...commands.flatMap((command) => [
+      ...commandText(command),
+      ...(readHelp(command).notes ?? []).map((note) => paragraph(plain(note))),
+    ]),
     ...[...sharedOptions(program)].flatMap(([heading, options]) => [
       section(groupName(heading)),
-      plain(heading),
       ...options.map(optionEntry),
     ]),
     section('Environment'),
-    'A flag is first, then its variable, then its key in the config file.',
+    'A flag overrides its variable, which overrides its key in the config file.',
     ...(Object.keys(settings) as SettingKey[]).map(settingEntry),
-    entry(bold('ETCDOC_CONFIG'), `as ${bold('--config')}`),
-    entry(bold('NO_COLOR'), 'no colour, if it is not empty'),
+    entry(bold('ETCDOC_CONFIG'), `same as ${bold('--config')}`),
+    entry(bold('NO_COLOR'), 'disables colour if it is not empty'),
     section('Files'),
     ...configCandidates(undefined, { HOME: '~' }).map(({ file }) =>
-      entry(italic(file), 'the config file; the first that exists is read'),
+      entry(italic(file), 'the config file; the first one that exists is read'),
     ),
     entry(italic('/etc/etcdoc/etcdoc.env'), `the variables of the service ${bold('etcdoc.service')}`),
     section('Exit status'),
-    ...commands.flatMap(({ command, blocks }) =>
-      called(headings.exitCodes, blocks).flatMap(({ lines }) => [subsection(`etcdoc ${command.name()}`), ...lines]),
-    ),
+    ...commands.flatMap((command) => {
+      const codes = (readHelp(command).exitCodes ?? []).map(([code, meaning]) => entry(bold(code), plain(meaning)));
+      return codes.length === 0 ? [] : [subsection(`etcdoc ${command.name()}`), ...codes];
+    }),
     section('Examples'),
-    ...[own, ...commands.map(({ blocks }) => blocks)].flatMap((blocks) =>
-      called(headings.examples, blocks).flatMap(({ lines }) => lines),
-    ),
+    ...[program, ...commands]
+      .flatMap((command) => readHelp(command).examples ?? [])
+      .map(([purpose, ...lines]) => entry(plain(purpose), lines.map((line) => bold(line.trim())).join('\n.br\n'))),
     section('See also'),
     `${bold('etcdctl')}(1), ${bold('etcd')}(1), ${bold('systemctl')}(1)`,
   ];
@@ -68,7 +64,7 @@ function commandText(command: Command): readonly string[] {
     plain(command.description()),
     ...words,
     ...options.filter(({ helpGroupHeading }) => helpGroupHeading === undefined).map(optionEntry),
-    ...[...groups].map((heading) => paragraph(`And the flags under ${bold(groupName(heading).toUpperCase())}.`)),
+    ...[...groups].map((heading) => paragraph(`See also the options under ${bold(groupName(heading).toUpperCase())}.`)),
   ];
 }
 
@@ -82,7 +78,7 @@ function sharedOptions(program: Command): ReadonlyMap<string, readonly Option[]>
   );
 }
 
-/** `Connection` of `Connection (each has ...):`. */
+/** `Connection` of `Connection options:`. */
 const groupName = (heading: string) => heading.replace(/[ :].*$/, '');
 
 function optionEntry(option: Option): string {
@@ -96,41 +92,6 @@ function optionEntry(option: Option): string {
 function settingEntry(key: SettingKey): string {
   const { flag, config, help }: SettingRow = settings[key];
   const names = variableNames(key);
-  if (flag === undefined) return entry(bold(config), `${plain(help)} (in the config file alone)`);
+  if (flag === undefined) return entry(bold(config), `${plain(help)} (config file only)`);
   return entry(names.map(bold).join(', '), `${bold(flag.split(' ')[0] ?? '')}; ${bold(config)} in the config file`);
-}
-
-/** A part of the text below a command's options: its lines as roff, and the words over them where there are some. */
-type Block = { readonly heading: string | undefined; readonly lines: readonly string[] };
-
-const blockText = ({ heading, lines }: Block): string =>
-  [...(heading === undefined ? [] : [paragraph(plain(`${heading}:`))]), ...lines].join('\n');
-
-/** Indented lines belong to the heading over them, and are words with their meaning or commands; others are sentences. */
-function blocksOf(text: string): readonly Block[] {
-  const blocks: { heading: string | undefined; lines: string[] }[] = [];
-  let isNewParagraph = true;
-  for (const line of text.split('\n')) {
-    const [, word, meaning] = /^ {2}(\S.*?) {2,}(\S.*)$/.exec(line) ?? [];
-    const heading = /^([^.]*):$/.exec(line)?.[1];
-    const isSentence = /^\S/.test(line) && heading === undefined;
-    isNewParagraph ||= blocks.at(-1)?.heading !== undefined;
-    if (heading !== undefined || (isSentence && isNewParagraph)) blocks.push({ heading, lines: [] });
-    const lines = blocks.at(-1)?.lines ?? [];
-    if (isSentence) lines.push(isNewParagraph ? paragraph(plain(line)) : plain(line));
-    else if (word !== undefined && meaning !== undefined) lines.push(entry(bold(word), plain(meaning)));
-    else if (/\S/.test(line) && heading === undefined) lines.push(paragraph(bold(line.trim())));
-    isNewParagraph = line === '';
-  }
-  return blocks;
-}
-
-/** What a command's help has below the list of options. */
-function textAfterHelp(command: Command): string {
-  let text = '';
-  const { writeOut } = command.configureOutput();
-  command.configureOutput({ writeOut: (part) => (text += part) });
-  command.outputHelp();
-  command.configureOutput({ ...(writeOut && { writeOut }) });
-  return text.slice(command.helpInformation().length);
 }

@@ -30,7 +30,7 @@ export async function* guardStep(
   const obstacle = yield* lock.acquire(step);
   // The ready step runs its own probe, immediately before its yes.
   if (obstacle !== undefined || !changesCluster(step)) return obstacle;
-  yield progress('looking whether all members store what is written');
+  yield progress('checking that all members store writes');
   return passEntry(watch, await look(), writer, deadlineMs);
 }
 
@@ -48,7 +48,7 @@ async function passEntry(
   try {
     await writer(view.leader.id).passEntry(deadlineMs);
   } catch (error) {
-    return `no write is committed: ${errorMessage(error)}`;
+    return `writes are not being committed: ${errorMessage(error)}`;
   }
   let wanted: number | undefined;
   const indexes = ({ members }: ClusterView) =>

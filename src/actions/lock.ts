@@ -111,7 +111,10 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     } catch (error) {
       if (isDenied(error) && drainStep?.kind === 'ready') throw new LockDenied(errorMessage(error), { cause: error });
       if (!isDenied(error) && !isAlarmRefusal(error))
-        return { text: `whether another run changes the cluster is not known: ${errorMessage(error)}`, isError: true };
+        return {
+          text: `cannot check whether another run is changing the cluster: ${errorMessage(error)}`,
+          isError: true,
+        };
       // A rescue has to work although no key can be written. Jitter keeps runs that start together apart.
       if (takesAway(step)) await pause(Math.random() * maxJitterMs);
       return undefined;
@@ -186,7 +189,7 @@ const isLeaderBusy = ({ members }: ClusterView): boolean =>
 async function callVoter<T>({ view }: LockContext, call: (memberId: string) => Promise<T>): Promise<T> {
   const voters = view().members.filter((member) => isVoter(member) && !isUnavailable(member));
   const [first, second] = voters.toSorted((a, b) => Number(b.role === 'leader') - Number(a.role === 'leader'));
-  if (first === undefined) throw new Error('no voter answers');
+  if (first === undefined) throw new Error('all voters are unreachable');
   try {
     return await call(first.id);
   } catch (error) {

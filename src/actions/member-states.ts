@@ -25,7 +25,7 @@ export async function memberStates(
     view.members.map(async (member) => {
       const { status, statusError } = member.sample;
       // Who has not answered a moment ago is not waited for a second time.
-      const silent = { error: statusError?.text ?? 'no answer', refused: refusesStatus(member.sample) };
+      const silent = { error: statusError?.text ?? 'no response', refused: refusesStatus(member.sample) };
       return stateOf(member, status ? await ask({ deadlineMs, signal }, () => read(member)) : silent, view);
     }),
   );

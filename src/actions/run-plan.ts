@@ -66,7 +66,7 @@ export const runPlan = (
     let left = plan.steps;
     try {
       for (let [first] = left; first !== undefined && !cancelled.aborted; [first] = left) {
-        yield progress('looking at the cluster');
+        yield progress('checking the cluster');
         const whyNot = yield* guardStep(first, { ...shared, watch, look: () => look(0), clusterId });
         const { view, value: next } = await lookUntil(
           watch,
@@ -108,7 +108,9 @@ const nextStep =
     if (step === undefined) throw new Error('the plan has no step left');
     // An address may lead to another cluster by now, for which nobody has agreed.
     const isOther = view.clusterId !== undefined && view.clusterId !== clusterId;
-    const verdict = isOther ? stop(`another cluster answers now: ${view.clusterId}`) : stepVerdict(step, view);
+    const verdict = isOther
+      ? stop(`a different cluster is responding now: ${view.clusterId}`)
+      : stepVerdict(step, view);
     return { step, rest, verdict };
   };
 
@@ -130,7 +132,7 @@ async function lastLook(
 /** Waits for as long as a person asked, or until the run is cancelled. */
 async function* takeBreak({ options: { pauseMs = 0 }, cancelled }: StepContext): AsyncGenerator<ActionEvent, void> {
   if (pauseMs === 0) return;
-  yield progress(`waiting for ${formatDuration(pauseMs / 1000)}, as asked`);
+  yield progress(`waiting ${formatDuration(pauseMs / 1000)} as requested`);
   await pause(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
 }
 

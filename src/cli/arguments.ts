@@ -14,7 +14,21 @@ const oneDashFlags = /^-(config|interval)(=|$)/;
  * The words with a command in front, which may stand behind flags, as etcdctl takes it. `--once` is check, as in the Go etcdoc; no command is
  * top on a terminal and help elsewhere; flags alone are top's.
  */
-export function chooseCommand(given: readonly string[], onTerminal: boolean): string[] {
+export const chooseCommand = (given: readonly string[], onTerminal: boolean): string[] =>
+  translateWriteOut(moveCommandFirst(given, onTerminal));
+
+/** Turns etcdctl's `-w json` into `-o json`, and drops its text formats. `defrag` accepts and ignores that flag itself. */
+function translateWriteOut(words: string[]): string[] {
+  const [name = ''] = words;
+  const at = words.findIndex((word) => /^(-w|--write-out(=|$))/.test(word));
+  if (at < 0 || name === 'defrag' || !commands[name]?.().options.some(({ long }) => long === '--output')) return words;
+  const inline = words[at]?.replace(/^(-w|--write-out)=?/, '');
+  const format = inline || words[at + 1];
+  if (format !== 'json' && format !== 'table' && format !== 'simple') return words;
+  return words.toSpliced(at, inline ? 1 : 2, ...(format === 'json' ? ['-o', 'json'] : []));
+}
+
+function moveCommandFirst(given: readonly string[], onTerminal: boolean): string[] {
   const words = given.map((word) => (oneDashFlags.test(word) ? `-${word}` : word));
   const [first] = words;
   const names = [...Object.keys(commands), 'help'];
@@ -24,7 +38,7 @@ export function chooseCommand(given: readonly string[], onTerminal: boolean): st
   }
   if (first === undefined) return onTerminal ? ['top'] : ['help'];
   if (ownFlags.has(first) || names.includes(first)) return words;
-  if (first === '-v' && words.length === 1) throw new UsageError('-v', 'use etcdoc --version');
+  if ((first === '-v' || first === 'version') && words.length === 1) return ['--version'];
   if (!first.startsWith('-')) throw unknownCommand(first, names);
   const at = words.findIndex((word, index) => Object.hasOwn(commands, word) && !isValue(words, index, word));
   const command = words[at];
@@ -54,7 +68,7 @@ function withoutInterval(words: readonly string[]): string[] {
   if (word === undefined) return [...words];
   const [, inside] = word.split('=');
   const value = inside ?? words[at + 1];
-  if (value === undefined) throw new UsageError('--interval', 'a number of seconds is missing');
+  if (value === undefined) throw new UsageError('--interval', 'it needs a number of seconds');
   seconds(0)('--interval')(value);
   return words.toSpliced(at, inside === undefined ? 2 : 1);
 }

@@ -22,4 +22,4 @@ export function createBootWait(
 
 /** What the heartbeat says meanwhile. */
 export const bootWaitText = ({ bootWaitSeconds }: BootSettings): string =>
-  `etcd does not answer yet; no alert until it does, or until this host has run for ${formatDuration(bootWaitSeconds)}`;
+  `etcd is not responding yet; alerts are held until it does, or until this host has been up for ${formatDuration(bootWaitSeconds)}`;

@@ -16,8 +16,8 @@ export const staleLoop = (at: number, seconds: number, thresholdSeconds: number)
       value: seconds,
       threshold: thresholdSeconds,
       unit: 'seconds',
-      text: `no sample was taken for ${formatDuration(seconds)}: the loop of this daemon is held up, what it says is that old`,
-      remedy: 'Look at the CPU and memory that this daemon gets; restart it if that lasts.',
+      text: `no sample was taken for ${formatDuration(seconds)}: the daemon's polling loop is stalled, so its data is stale`,
+      remedy: "Check the daemon's CPU and memory limits. Restart it if the problem persists.",
       source: 'three intervals without a sample',
     },
   };

@@ -12,10 +12,14 @@ export function reloading(read: () => Promise<Configuration>, assembly: Assembly
       const changes = await replaceConfiguration(read, assembly);
       daemon.counters.reload('ok');
       const level = changes.later.length > 0 ? 'warn' : 'info';
-      log.message(level, 'ETCD_CONFIG', `configuration read again (${why}): ${sentenceOf(changes)}`);
+      log.message(level, 'ETCD_CONFIG', `configuration reloaded (${why}): ${sentenceOf(changes)}`);
     } catch (error) {
       daemon.counters.reload('failed');
-      log.message('error', 'ETCD_CONFIG', `the old configuration stays in force (${why}): ${errorMessage(error)}`);
+      log.message(
+        'error',
+        'ETCD_CONFIG',
+        `reload failed, the old configuration stays in use (${why}): ${errorMessage(error)}`,
+      );
     }
   });
 }
@@ -44,8 +48,8 @@ async function replaceConfiguration(read: () => Promise<Configuration>, assembly
 }
 
 function sentenceOf({ now, later }: Changes): string {
-  const taken = now.length > 0 ? `in force now: ${now.join(', ')}` : 'nothing that can change at run time did';
-  return later.length > 0 ? `${taken}; only after a restart: ${later.join(', ')}` : taken;
+  const taken = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
+  return later.length > 0 ? `${taken}; needs a restart: ${later.join(', ')}` : taken;
 }
 
 /** Runs `work` for one call at a time. All calls that come meanwhile lead to one more run. */

@@ -58,7 +58,7 @@ function logStart(version: string, { inForce, log }: Assembly, { address }: List
   const where = hostPort(address.host, address.port);
   const asked = (plan.endpoints.length > 0 ? plan.endpoints : plan.metricsUrls).join(',');
   const start = { version, listen: where, scope: settings.scope, interval: settings.intervalSeconds, endpoints: asked };
-  log.message('info', 'ETCD_START', `etcdoc ${version} listens on ${where} and asks ${asked}`, start);
+  log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${where} and monitoring ${asked}`, start);
 }
 
 const everyMs = 500;

@@ -16,7 +16,7 @@ export async function* anyMember<T>(
         (access === 'full' || access === 'api-only' || refusesStatus(sample)) && order.includes(role),
     )
     .toSorted((a, b) => order.indexOf(a.role) - order.indexOf(b.role));
-  let failure: unknown = new Error('no member answers');
+  let failure: unknown = new Error('all members are unreachable');
   for (const member of members) {
     try {
       return yield* ask(member);

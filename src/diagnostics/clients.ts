@@ -33,17 +33,17 @@ import { createTally, requestIn, type SlowRequests } from './server-log/request.
 /** Who is connected to the etcd of this host, whose requests are slow or heavy by etcd's own log, and what is refused. */
 export const clients: Diagnostic = {
   id: 'clients',
-  title: 'Who is connected, what is slow or refused',
+  title: 'Connected clients, slow and rejected requests',
   effect: 'read',
   needs: 'host',
-  help: 'Reads the connections to the client port from the kernel of this host, and slow requests from the logs of etcd and of the API server. Shows what the members have refused; asks etcd nothing.',
+  help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. Sends no request to etcd.",
   async *run(context) {
     const { place, signal } = context;
-    yield progress(0, 1, 'looking who is connected');
+    yield progress(0, 1, 'listing connections');
     const all = await clientConnections(hostWithProcesses(place.root), place, signal);
     if (signal.aborted) return undefined;
     const connections = all?.filter((one) => !isGateway(one, place));
-    const nameAt = (one: ClientConnection) => (isGateway(one, place) ? '(by HTTP)' : one.process?.name);
+    const nameAt = (one: ClientConnection) => (isGateway(one, place) ? '(over HTTP)' : one.process?.name);
     const processes = new Map(all?.map((one) => [`${one.from.address} ${one.from.port}`, nameAt(one)]));
     const refused = createRefusalTally();
     const byClient = createTally();
@@ -79,7 +79,7 @@ export const clients: Diagnostic = {
     if (refused === undefined) return undefined;
     return {
       verdict: 'unknown',
-      summary: `${refused}; who is connected is not known: ${why}`,
+      summary: `${refused}; connections are unknown: ${why}`,
       notes: refusalNotes(refusals, view),
       data: { refused: refusals.counted },
     };
@@ -128,7 +128,7 @@ function conclude(
       ...[refusedSummary(refusals, view) ?? []].flat(),
       read.lines === 0 ? noLineText(read) : slowText(byClient, byResource),
       ...(missing === undefined || read.lines === 0 ? [] : [missing]),
-      ...apiServer.slow.slice(0, 1).map((most) => `slow in the API server is mostly ${nameOf(most)}`),
+      ...apiServer.slow.slice(0, 1).map((most) => `most slow API server requests are ${nameOf(most)}`),
     ].join('; '),
     table: {
       columns: ['CLIENT', 'CONNECTIONS', 'SLOW', 'LONGEST', 'ANSWERS', 'MOSTLY'],
@@ -147,10 +147,9 @@ function conclude(
       ...missingNotes(read),
       rows.length > mostRows && `${rows.length - mostRows} more clients are not shown.`,
       ...[...byResource].slice(0, mostResources).map(resourceText),
-      byClient.size === 0 && byResource.size > 0 && `Whose they are is not in this log: ${whyNoClient(view)}.`,
+      byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${whyNoClient(view)}.`,
       ...apiServerNotes(apiServer),
-      isSlowNow &&
-        `Slow requests stand in ${recentWords}. Large lists are made smaller by a limit, or by a watch in their place.`,
+      isSlowNow && `Slow requests are from ${recentWords}. Paginate large lists, or replace them with a watch.`,
       ...refusalNotes(refusals, view),
       ...readingNotes(
         read,
@@ -174,20 +173,20 @@ function conclude(
 function whyNoClient(view: ClusterView | undefined): string {
   const versions = view?.versions ?? [];
   const older = versions.filter((version) => compareVersions(version, '3.5.0') < 0);
-  if (older.length > 0 && older.length === versions.length) return 'etcd writes the address of the client since 3.5';
-  const when = 'etcd names the client only where it has itself served a request for more than 300 ms';
+  if (older.length > 0 && older.length === versions.length) return 'etcd logs the client address since 3.5';
+  const when = 'etcd names the client only for requests that it served for more than 300 ms';
   return older.length === 0 && versions.length > 0 ? when : `${when}, and only since 3.5`;
 }
 
 function connectedText(connections: readonly ClientConnection[] | undefined, clients: number, ports: string): string {
-  if (connections === undefined) return `nothing listens on port ${ports} here`;
-  if (connections.length === 0) return `nobody is connected to port ${ports}`;
+  if (connections === undefined) return `nothing is listening on port ${ports} on this host`;
+  if (connections.length === 0) return `no client is connected to port ${ports}`;
   return `${plural(connections, '# connection')} from ${plural(clients, '# client')}`;
 }
 
 function slowText(byClient: ReadonlyMap<string, SlowRequests>, byResource: ReadonlyMap<string, SlowRequests>): string {
   const count = [...byResource.values()].reduce((sum, slow) => sum + slow.count, 0);
-  if (count === 0) return 'no slow request in the log';
+  if (count === 0) return 'no slow requests in the log';
   const [client] = byClient.keys();
   const [resource] = byResource.keys();
   return `${plural(count, '# slow request')} in the log, most ${client === undefined ? '' : `from ${client}, most `}for ${resource}`;
@@ -195,7 +194,7 @@ function slowText(byClient: ReadonlyMap<string, SlowRequests>, byResource: Reado
 
 function resourceText([name, slow]: readonly [string, SlowRequests]): string {
   const { count, longestSeconds, longest, bytes, mostly } = slow;
-  const keys = longest?.keys ? ` with ${formatInteger(longest.keys)} keys in the answer` : '';
+  const keys = longest?.keys ? ` returning ${formatInteger(longest.keys)} keys` : '';
   const from = longest === undefined ? '' : ` from ${longest.key}${keys}`;
-  return `${name}: ${count} slow, the longest ${formatSeconds(longestSeconds)}${from}; ${formatBytes(bytes)} in all answers, mostly ${mostly}`;
+  return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${formatBytes(bytes)} returned in total, mostly ${mostly}`;
 }

@@ -5,10 +5,10 @@ import type { Conclusion, Diagnostic } from './diagnostic.ts';
 /** What a rolling defragmentation would return, member by member, and in which order. */
 export const defragPlan: Diagnostic = {
   id: 'defrag-plan',
-  title: 'What a defragmentation would do',
+  title: 'Defragmentation plan',
   effect: 'read',
   needs: 'members',
-  help: 'Works from the numbers at hand and asks etcd nothing.',
+  help: 'Uses the current sizes and sends no request to etcd.',
   run: async ({ view }) => conclude(planDefrag(view)),
 };
 
@@ -22,8 +22,8 @@ function conclude(plan: DefragPlan): Conclusion {
     verdict: !known ? 'unknown' : steps.length > 0 || warnings.length > 0 ? 'warning' : 'ok',
     summary:
       steps.length > 0
-        ? `${steps.length} of ${steps.length + skipped.length} members are worth it, ${formatBytes(returned)} would be returned`
-        : 'no member is worth a defragmentation',
+        ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(returned)}`
+        : 'no member needs defragmentation',
     table: {
       columns: ['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RETURNS', 'WHY'],
       rows: [
@@ -41,10 +41,10 @@ function conclude(plan: DefragPlan): Conclusion {
     notes: [
       ...warnings,
       steps.length > 0 &&
-        'One member at a time, each back and caught up before the next; the clients of a member wait while it defragments.',
+        "Defragment one member at a time, and wait until each has caught up. A member's clients are blocked meanwhile.",
       steps.length > 1 &&
         steps.at(-1)?.leader &&
-        'Move the leadership away before the last step: no lease is renewed while the leader defragments.',
+        'Move the leader before the last step: leases cannot be renewed while the leader is defragmenting.',
     ],
     data: plan,
   };

@@ -25,10 +25,10 @@ const watchedSeconds = 5;
 /** How busy the disk under etcd's data is, and who writes to it. */
 export const disk: Diagnostic = {
   id: 'disk',
-  title: 'The disk of etcd, and who writes to it',
+  title: 'Disk activity and competing writers',
   effect: 'read',
   needs: 'host',
-  help: `Watches the disk under the log of etcd on this host for ${watchedSeconds} seconds, and which processes write meanwhile. Writes nothing; asks etcd nothing.`,
+  help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchedSeconds} seconds. Writes nothing and sends no request to etcd.`,
   async *run({ place, view, signal }) {
     const host = hostWithProcesses(place.root);
     const found = findDevice(place);
@@ -81,7 +81,7 @@ function findDevice({ dataDir: data, walDir, why }: Omit<HostPlace, 'root' | 'cl
   }
   const device = mount && deviceOf(local, mounts, mount);
   if (device) return { dataDir, device, mounts };
-  return { why: `${dataDir} lies on no disk of this host, but on ${mount?.type ?? 'an unknown file system'}` };
+  return { why: `${dataDir} is not on a local disk, but on ${mount?.type ?? 'an unknown file system'}` };
 }
 
 /** What was seen of the disk of etcd. */
@@ -119,13 +119,13 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
   );
   const perSecond = (bytes: number) => formatValue(bytes / seconds, 'bytesPerSecond');
   const who = other && `${other.name} (pid ${other.pid}) writes ${perSecond(other.bytes)}`;
-  const wanted = levels?.warning === undefined ? '' : ` (etcd wants less than ${formatSeconds(levels.warning)})`;
+  const wanted = levels?.warning === undefined ? '' : ` (etcd needs less than ${formatSeconds(levels.warning)})`;
   return {
     verdict: level,
     summary:
       took === undefined
         ? `nothing was written to ${device.label} in ${Math.round(seconds)} s`
-        : `a write to ${device.label} takes ${formatSeconds(took)}${isSlow ? wanted : ''}; ${who ?? 'nobody else writes much there'}`,
+        : `a write to ${device.label} takes ${formatSeconds(took)}${isSlow ? wanted : ''}; ${who ?? 'no other process writes much to it'}`,
     table: {
       columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
       rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
@@ -139,15 +139,15 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion {
     notes: [
       apart === undefined
         ? `etcd's data is in ${dataDir}, on ${device.label}.`
-        : `etcd's log is in ${dataDir}, on ${device.label}.`,
+        : `etcd's WAL is in ${dataDir}, on ${device.label}.`,
       ...layers.map(layerText),
       apart?.note,
       ...(apart?.layers ?? []).map(layerText),
       waited &&
-        `Some process waited for a disk ${formatRatio(waited.some)} of the time, all at once ${formatRatio(waited.full)}.`,
+        `I/O pressure: some processes were stalled ${formatRatio(waited.some)} of the time, all of them ${formatRatio(waited.full)}.`,
       isSlow && adviceFor(other),
       unread > 0 &&
-        `What ${plural(unread, '# process writes', '# processes write')} could not be read; root may read most.`,
+        `The I/O of ${plural(unread, '# process', '# processes')} could not be read. Run as root to see most of it.`,
       nowLine(view),
     ],
     data: {
@@ -180,8 +180,8 @@ function layerText({
   busy,
 }: DiskEvidence['layers'][number]): string {
   const times = [
-    ...(writeSeconds === undefined ? [] : [`${formatSeconds(writeSeconds)} a write`]),
-    ...(flushSeconds === undefined ? [] : [`${formatSeconds(flushSeconds)} a flush`]),
+    ...(writeSeconds === undefined ? [] : [`${formatSeconds(writeSeconds)} per write`]),
+    ...(flushSeconds === undefined ? [] : [`${formatSeconds(flushSeconds)} per flush`]),
   ];
   const rates = [
     formatValue(writesPerSecond, 'perSecond').replace('/s', ' writes/s'),
@@ -192,5 +192,5 @@ function layerText({
 
 const adviceFor = (other: DiskWriter | undefined): string =>
   other === undefined
-    ? 'No other process here writes much: the disk itself is slow, or it is a virtual one that others share. Give etcd a local SSD.'
-    : `Move what ${other.name} writes to another disk, or limit it; best is a disk for etcd alone.`;
+    ? 'No other process writes much, so the disk itself is slow or is a shared virtual disk. Give etcd a local SSD.'
+    : `Move the writes of ${other.name} to another disk, or limit them. A dedicated disk for etcd is best.`;

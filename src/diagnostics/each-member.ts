@@ -38,7 +38,7 @@ export async function* eachMember<T>(
   const pending = new Map(
     members.map((member) => [member.id, ask(member).then((value): MemberAnswer<T> => ({ member, value }))]),
   );
-  yield progress(0, total, `asking ${plural(total, '# member')}`);
+  yield progress(0, total, `querying ${plural(total, '# member')}`);
   while (pending.size > 0 && !signal.aborted) {
     const answer = await Promise.race(pending.values());
     pending.delete(answer.member.id);

@@ -16,10 +16,10 @@ const hashDeadlineFactor = 12;
 /** Compares the hashes of all voters at the highest revision that every one of them has. */
 export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> = {
   id: 'hashkv',
-  title: 'Same data on all members',
+  title: 'Data consistency',
   effect: 'read',
   needs: 'members',
-  help: 'Compares the hash of the whole key space at one revision; each member reads its database once, which takes seconds per GiB.',
+  help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   async *run(context) {
     const voters = context.view.members.filter((member) => member.role !== 'learner' && member.role !== 'unstarted');
     const revisions = yield* eachMember(voters, context, (member) => ask(context, () => revisionOf(member, context)));
@@ -50,10 +50,10 @@ function withLastWrites(found: Conclusion, revisions: readonly MemberAnswer<Aske
   return {
     ...found,
     verdict: 'warning',
-    summary: `members are at different revisions, though the alarm CORRUPT stops all writes: ${sides.join(' against ')}`,
+    summary: `members are at different revisions although the CORRUPT alarm blocks all writes: ${sides.join(' vs ')}`,
     notes: [
       ...found.notes,
-      'A member that has just joined catches up: run it again. One that stays behind has lost writes.',
+      'If a member has just joined, run this again after it has caught up. A member that stays behind has lost writes.',
     ],
   };
 }
@@ -65,7 +65,7 @@ async function revisionOf(member: MemberView, { client, deadlineMs, signal }: Di
 function unreachable(answers: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
   return {
     verdict: 'unknown',
-    summary: 'no voting member told its revision',
+    summary: 'no voter reported its revision',
     notes: answers.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
     data: { revision: null, members: [] },
   };
@@ -103,12 +103,12 @@ function conclude(
     notes: [
       ...failed.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
       groups.length > 1 &&
-        'A compaction ran meanwhile: only hashes with the same compacted revision are compared; run it again.',
+        'A compaction ran meanwhile, and only hashes with the same compacted revision are comparable. Run this again.',
       mismatched.length > 0 &&
-        'Do not restart or compact members that differ. Find out first which data is right: that of the majority, as a rule. Take a snapshot of each of the others before it is removed.',
+        "Do not restart or compact members that differ. First find out which data is correct (usually the majority's). Take a snapshot of each differing member before you remove it.",
       ...view.members
         .filter(({ role }) => role === 'learner')
-        .map(({ label }) => `${label} is a learner: it refuses the call and is left out.`),
+        .map(({ label }) => `${label} is a learner, which rejects this request, and is skipped.`),
     ],
     data: { revision: String(revision), members: answers.map(dataOf) },
   };
@@ -128,13 +128,13 @@ function summaryOf(
 ): string {
   if (mismatched.length > 0) {
     const sides = mismatched.flatMap((group) => group.map((labels) => labels.join(', ')));
-    return `members hold different data at revision ${revision}: ${sides.join(' against ')}`;
+    return `members hold different data at revision ${revision}: ${sides.join(' vs ')}`;
   }
   const missing = failed.length > 0 ? `; not compared: ${failed.map(({ member }) => member.label).join(', ')}` : '';
-  if (groups.length === 0) return `no member gave a hash at revision ${revision}${missing}`;
+  if (groups.length === 0) return `no member returned a hash at revision ${revision}${missing}`;
   if (groups.length > 1) return `hashes could not all be compared at revision ${revision}${missing}`;
   const count = groups[0]?.[0]?.length ?? 0;
-  return `${plural(count, '# member has one hash', '# members have the same hash')} at revision ${revision}${missing}`;
+  return `${plural(count, '# member returned a hash', '# members have the same hash')} at revision ${revision}${missing}`;
 }
 
 function dataOf({ member, value }: MemberAnswer<Asked<Hash>>) {

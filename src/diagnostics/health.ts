@@ -18,10 +18,10 @@ type Health = {
 /** Asks each member for its status, a read from its own data and a read through the leader. */
 export const health: Diagnostic = {
   id: 'health',
-  title: 'Health of each member',
+  title: 'Member health',
   effect: 'read',
   needs: 'members',
-  help: 'Asks each member for Status, a local read and a read through the leader (one round of heartbeats each); no key is read. Where Status is refused it asks for the alarm list (one raft entry each).',
+  help: 'Sends each member a Status call, a serializable read and a linearizable read (one round of heartbeats each). No key is read. If Status is denied, it requests the alarm list (one raft entry each).',
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const answers = yield* eachMember(started, context, (member) => examine(member, context));
@@ -65,12 +65,11 @@ function conclude(answers: readonly MemberAnswer<Health>[], { view }: Diagnostic
       ...withProblems.flatMap(({ member, value }) =>
         problemsOf(value, view.members).map((text) => `${member.label}: ${text}`),
       ),
-      rejecting.some(({ value }) => value.status.refused && value.errors !== undefined) &&
-        'The alarm list says that no alarm is on.',
+      rejecting.some(({ value }) => value.status.refused && value.errors !== undefined) && 'The alarm list is empty.',
       ...answers
         .filter(({ value }) => !value.linearizable)
-        .map(({ member }) => `${member.label} is a learner: it serves local reads only.`),
-      ...unstarted.map((member) => `${member.label} was added and has never started.`),
+        .map(({ member }) => `${member.label} is a learner and serves only serializable reads.`),
+      ...unstarted.map((member) => `${member.label} was added but never started.`),
     ],
     data: answers.map(({ member, value }) => dataOf(member, value)),
   };
@@ -84,11 +83,11 @@ function problemsOf(
 ): string[] {
   const reported = errors.map((text) => `reports ${alarmWords(text, members)}`);
   if (status.error !== undefined && serializable.error !== undefined)
-    return [`${status.refused ? 'refuses our calls' : 'no answer'}: ${status.error}`, ...reported];
+    return [`${status.refused ? 'access denied' : 'no response'}: ${status.error}`, ...reported];
   return [
     status.error === undefined ? undefined : `Status failed: ${status.error}`,
-    serializable.error === undefined ? undefined : `local read failed: ${serializable.error}`,
-    linearizable?.error === undefined ? undefined : `read through the leader failed: ${linearizable.error}`,
+    serializable.error === undefined ? undefined : `serializable read failed: ${serializable.error}`,
+    linearizable?.error === undefined ? undefined : `linearizable read failed: ${linearizable.error}`,
     ...reported,
   ].filter((text) => text !== undefined);
 }
@@ -113,12 +112,12 @@ function summaryOf(
   unstarted: number,
 ): string {
   const labels = (answers: readonly MemberAnswer<Health>[]) => answers.map(({ member }) => member.label).join(', ');
-  if (asked === 0) return 'no member is known to ask';
-  if (troubled.length > 0) return reached === 0 ? 'no member has answered' : `${labels(troubled)}: not healthy`;
-  if (refusing.length > 0) return `${labels(refusing)}: health unknown, our calls are refused`;
+  if (asked === 0) return 'no member is known';
+  if (troubled.length > 0) return reached === 0 ? 'all members are unreachable' : `${labels(troubled)}: not healthy`;
+  if (refusing.length > 0) return `${labels(refusing)}: health unknown, access denied`;
   const others = unstarted > 0 ? `; ${unstarted} never started` : '';
-  const who = asked === 1 ? 'the only member answers' : `all ${asked} members answer`;
-  return `${who}, locally and through the leader${others}`;
+  const who = asked === 1 ? 'the only member serves' : `all ${asked} members serve`;
+  return `${who} serializable and linearizable reads${others}`;
 }
 
 function dataOf(member: MemberView, { status, serializable, linearizable, errors = [] }: Health) {

@@ -25,10 +25,10 @@ import { endOf, isOfCluster, missingNotes, readingData, readingNotes } from './s
 /** What etcd has written to its own log on this host, counted by kinds of messages; how it has ended; what was slow for the API server. */
 export const logs: Diagnostic = {
   id: 'logs',
-  title: "What etcd's own log says",
+  title: 'Server log analysis',
   effect: 'read',
   needs: 'host',
-  help: 'Reads the newest part of the log of the etcd of this host, by default of the last day; how its process has ended; and slow requests in the log of the API server. It works also when etcd does not answer.',
+  help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
   async *run(context) {
     const evidence = yield* readEvidence(context);
     return evidence && conclude(evidence, context);
@@ -69,7 +69,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       .slice(0, mostErrors)
       .map((one) => `error, ${timesText(one.count)}: ${exampleText(one.example, view)}`);
     return [
-      errors.length > mostErrors ? `${told} The ${mostErrors} most frequent follow, more in -o json.` : told,
+      errors.length > mostErrors ? `${told} The ${mostErrors} most frequent follow; -o json has more.` : told,
       ...each,
     ];
   };
@@ -90,7 +90,7 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       isOneDown &&
         endings.length === 0 &&
         log.files === undefined &&
-        'No end of the etcd of this host was found in what systemd, the container runtime and the kernel tell; most hosts let only root read that.',
+        'systemd, the container runtime and the kernel report no exit of the local etcd. Most hosts let only root read that.',
       ...readingNotes(
         read,
         members.map(({ label }) => label),
@@ -151,7 +151,7 @@ function runsNow({ id }: MemberEvidence, view: ClusterView | undefined, { log, p
 /** SIGKILL and a loss of power leave no line. */
 const unexplained = {
   verdict: 'unknown',
-  summary: 'etcd does not answer, and its log does not say why: it may have been killed without last words',
+  summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
 } as const;
 
 /** Whether the etcd of this log gives no answer, and is not seen to run. */
@@ -178,14 +178,14 @@ function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { pl
   const steps = rejoinSteps(view, commandsFor(place.distribution, {}, view), member);
   const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
   return [
-    ...(needsExports ? ['for etcdctl below: eval "$(etcdoc env)", with the flags that reach the cluster'] : []),
+    ...(needsExports ? ['for the etcdctl commands below, run eval "$(etcdoc env)" with your connection flags'] : []),
     ...steps.map(shortStep),
   ];
 }
 
 function lastEndText(ending: Ending | undefined): string {
   if (ending?.exitCode === undefined) return '';
-  return `; the process last ended with code ${ending.exitCode}${ending.at === undefined ? '' : ` at ${dayTime(ending.at)}`}`;
+  return `; the process last exited with code ${ending.exitCode}${ending.at === undefined ? '' : ` at ${dayTime(ending.at)}`}`;
 }
 
 const time = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));

@@ -24,10 +24,10 @@ const reads = 3;
 /** Measures round trips from here to each member, and shows those that the members measured between each other. */
 export const network: Diagnostic = {
   id: 'network',
-  title: 'Round trips',
+  title: 'Network latency',
   effect: 'read',
   needs: 'members',
-  help: `Asks each member for Status ${rounds} times and ${reads} times for a read through the leader (one round of heartbeats each; no key is read), and shows the peer round trips that the members' own probes have measured.`,
+  help: `Sends each member ${rounds} Status calls and ${reads} linearizable reads (one round of heartbeats each; no key is read), and shows the peer RTTs that the members measured.`,
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
     const inTurn = createTurns();
@@ -94,8 +94,8 @@ function conclude(answers: readonly MemberAnswer<RoundTrips>[], view: ClusterVie
       ]),
     },
     notes: [
-      `MIN, MEDIAN and MAX are ${rounds} Status calls from this host. LEADER is the round trip between the row's member and the leader now, and on the leader's own row that to the nearest members of a quorum.`,
-      ">NAME is the round trip that the row's member last wrote down for that peer, which it does every 30 seconds: --window 35 shows it.",
+      `MIN, MEDIAN and MAX are from ${rounds} Status calls from this host. LEADER is the current RTT between the member and the leader; for the leader, it is the RTT to the nearest quorum.`,
+      '>NAME is the RTT that the member last recorded for that peer. It records one every 30 seconds, so use --window 35 to see it.',
       ...failed.map(({ member, value }) => `${member.label}: ${value.error}`),
     ],
     data: answers.map(({ member, value }) => ({
@@ -175,13 +175,12 @@ function summaryOf(
   slowest?: Link,
 ): string {
   const names = failed.map(({ member }) => member.label).join(', ');
-  if (failed.length > 0 && failed.every(({ value }) => value.refused))
-    return `${names}: not known, our calls are refused`;
-  if (failed.length > 0) return `${names} did not answer every call`;
+  if (failed.length > 0 && failed.every(({ value }) => value.refused)) return `${names}: unknown, access denied`;
+  if (failed.length > 0) return `${names} did not respond to every call`;
   const medians = answers.map(({ value }) => minMedianMax(value.seconds)[1] ?? 0);
   const peers = slowest
     ? `slowest link ${slowest.from} to ${slowest.to}, ${formatSeconds(slowest.seconds)}`
-    : 'no round trip between members known';
-  const who = plural(answers, '# member answers', '# members answer');
+    : 'peer RTT unknown';
+  const who = plural(answers, '# member responds', '# members respond');
   return `${who} within ${formatSeconds(Math.max(0, ...medians))} (median); ${peers}`;
 }

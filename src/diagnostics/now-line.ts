@@ -4,7 +4,7 @@ import type { ClusterView } from '../model/view/view.ts';
 
 /** What the cluster itself says now, beside what its host tells of before. */
 export const nowLine = (view: ClusterView | undefined): string =>
-  view === undefined ? 'Now: no member answers.' : `Now: ${diagnosisOf(view).headline}`;
+  view === undefined ? 'Now: all members are unreachable.' : `Now: ${diagnosisOf(view).headline}`;
 
 /** A message of the log and what etcdoc saw belong together when they are no further apart. */
 const nearMs = 30_000;
@@ -16,7 +16,7 @@ export function seenThen(view: ClusterView | undefined, at: number | undefined):
   const [nearest] = near.toSorted((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
   if (nearest === undefined) return '';
   const who = nearest.subjectName === undefined ? '' : `${nearest.subjectName} `;
-  return ` etcdoc saw at that time: ${who}${nearest.text}.`;
+  return ` At that time etcdoc saw: ${who}${nearest.text}.`;
 }
 
 /** That etcdoc was started says nothing of that moment, nor does a finding that is only information: it may have stood for months. */

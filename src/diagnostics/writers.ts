@@ -30,16 +30,15 @@ const mostBytes = 200 * 2 ** 20;
 /** Who writes: from the log on this host where it can be read, else from a watch of all keys. */
 export const writers: Diagnostic = {
   id: 'writers',
-  title: 'Who writes',
+  title: 'Top writers',
   effect: 'read',
   needs: 'members',
-  help: `Reads etcd's log on this host for ${usualSeconds} s, or for a longer window, which costs etcd nothing. Where there is none it asks whether to watch all keys of one member for as long: that member sends every write with its value, 200M at most.`,
+  help: `Reads the WAL on this host for ${usualSeconds} s (or a longer --window), at no cost to etcd. Without a local WAL, it asks whether to watch all keys on one member, which then sends every write with its value (200M at most).`,
   async asks({ view, connection }) {
     const { place, why: whyNot } = await logBehind(connection, view.clusterId);
-    const why =
-      place === undefined ? (whyNot ?? 'no log of etcd was found on this host') : await problemOfLog(place, view);
+    const why = place === undefined ? (whyNot ?? 'no WAL was found on this host') : await problemOfLog(place, view);
     if (why === undefined) return undefined;
-    return `Who writes can only be seen by a watch of all keys (${why}): one member sends every write with its value for ${secondsOf(view)} s, ${formatBytes(mostBytes)} at most. Nothing is written, and no value is kept.`;
+    return `Writers can only be found by watching all keys (${why}). One member sends every write with its value for ${secondsOf(view)} s, ${formatBytes(mostBytes)} at most. Nothing is written, and no value is stored.`;
   },
   async *run(context) {
     const { view, agreed, signal } = context;
@@ -66,17 +65,17 @@ async function* fromLog(
   seconds: number,
 ): AsyncGenerator<Progress, Look> {
   const { place } = await logBehind(connection, view.clusterId);
-  if (place === undefined) throw new Error('no log of etcd is found on this host any more');
+  if (place === undefined) throw new Error('the WAL is no longer available on this host');
   using log = closing(createWriteLog(place));
   // The first call only opens it.
   await log.read(seconds, view.clusterId);
   for (let second = 0; second < seconds && !signal.aborted; second += 1) {
-    yield progress(second, seconds, 'reading the log');
+    yield progress(second, seconds, 'reading the WAL');
     await pause(1000, undefined, { signal }).catch(() => undefined);
   }
   const sample = await log.read(seconds, view.clusterId);
   if (sample.problem !== undefined) throw new Error(sample.problem);
-  return { sample, from: `etcd's log in ${place.walDir ?? place.dataDir}` };
+  return { sample, from: `the WAL in ${place.walDir ?? place.dataDir}` };
 }
 
 async function* fromWatch(
@@ -105,7 +104,7 @@ async function* fromWatch(
     progress(Math.min(second, seconds), seconds, `${member.label} has sent ${formatBytes(bytes)}`),
   );
   const sample = { seconds: (performance.now() - started) / 1000, ...counter.take() };
-  return { sample, from: `a watch of all keys: ${member.label} sent ${formatBytes(bytes)} for it` };
+  return { sample, from: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
 function conclude({ sample, from }: Look): Conclusion {
@@ -116,7 +115,7 @@ function conclude({ sample, from }: Look): Conclusion {
     verdict: seconds > 0 ? 'ok' : 'unknown',
     summary:
       first === undefined
-        ? `nobody has written for ${Math.round(seconds)} s`
+        ? `no writes in ${Math.round(seconds)} s`
         : `${formatPerSecond(total.writesPerSecond)} writes, ${formatRatio(first.share)} of them ${whatIsWritten(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
     table: {
       columns: ['WRITER', 'WRITES', 'A SECOND', 'OF ALL', 'A MINUTE'],
@@ -132,9 +131,9 @@ function conclude({ sample, from }: Look): Conclusion {
     },
     notes: [
       found.some(({ writer }) => writer === undefined) &&
-        'A dash means that the writer is not known: encrypted objects, Secrets, deletes and writes without a new time in managedFields name nobody.',
+        'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer.',
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
-      `Seen in ${Math.round(seconds)} s of ${from}.`,
+      `Observed for ${Math.round(seconds)} s in ${from}.`,
     ],
     data: { seconds, total, writers: found },
   };

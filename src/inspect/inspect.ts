@@ -53,7 +53,7 @@ async function inspectFile(path: string, progress: OnProgress | undefined): Prom
     return {
       path,
       kind: 'unread',
-      why: { broken: false, text: 'This is a snapshot of raft, without any keys: name its data directory.' },
+      why: { broken: false, text: 'This is a raft snapshot, which has no keys. Pass its data directory instead.' },
     };
   const found = await readSnapshot(path, { progress });
   if (found.kind !== 'none') return { path, ...found };
@@ -69,10 +69,10 @@ async function readMember(directory: string, { walDir, progress }: InspectOption
     database: await orUnread<Database>(join(snap, 'db'), 'The database', async (path) => {
       // etcd unpacks nothing: here all but a plain database keeps it from starting.
       const other = await otherProgramAt(path);
-      if (other !== undefined) return { broken: true, text: `snap/db is not etcd's: ${other.text}.` };
+      if (other !== undefined) return { broken: true, text: `snap/db is not an etcd database: ${other.text}.` };
       return (await readDatabase(path, progress)) ?? noDatabase(path);
     }),
-    log: await orUnread<Log>(wal, 'The log', async (path) => {
+    log: await orUnread<Log>(wal, 'The WAL', async (path) => {
       const files = logFilesIn(path);
       return files.length === 0 ? undefined : readLog(path, files, progress);
     }),
@@ -97,12 +97,12 @@ function noDatabase(path: string): Unread {
   const name = join(basename(dirname(path)), basename(path));
   return statSync(path).size === 0
     ? { broken: true, text: `The file is empty: ${name}.` }
-    : { broken: true, text: `This is no database of etcd, or its beginning is broken: ${name}.` };
+    : { broken: true, text: `This is not an etcd database, or its header is corrupt: ${name}.` };
 }
 
 function unreadBy(error: unknown, what: string): Unread {
   const { code = '' } = error as NodeJS.ErrnoException;
-  const advice = code === 'EACCES' ? ' Run it as a user who may read it, root on most hosts.' : '';
+  const advice = code === 'EACCES' ? ' Run as a user with read access (root on most hosts).' : '';
   return { broken: false, text: `${what} cannot be read: ${fileWords[code] ?? errorMessage(error)}.${advice}` };
 }
 

@@ -16,7 +16,7 @@ export function whatLiesIn(directory: string, command: string, takes: Takes = {}
   const typed = (paths: readonly string[]) => [command, ...paths.map(shellWord)].join(' ');
   const above = resolve(directory, '..');
   if (basename(resolve(directory)) === 'snap' && basename(above) === 'member')
-    return `it is a part of a data directory: ${typed([join(directory, '../..')])}`;
+    return `it is part of a data directory: ${typed([join(directory, '../..')])}`;
   const members: string[] = [];
   const files: Met[] = [];
   for (const met of walk(directory, (folder) => folder.depth < deepest && !isMember(folder))) {
@@ -25,12 +25,12 @@ export function whatLiesIn(directory: string, command: string, takes: Takes = {}
   }
   const [newest] = files.toSorted((one, other) => other.stat.mtimeMs - one.stat.mtimeMs);
   const named = members.toSorted().slice(0, several ? mostCompared : 1);
-  const some = named.length < members.length ? ', among them' : '';
+  const some = named.length < members.length ? ', including' : '';
   const found = [
     members.length > 0 &&
-      `${members.length === 1 ? 'a data directory lies' : `${members.length} data directories lie`} below it${some}: ${typed(named)}`,
+      `it contains ${plural(members, '# data directory', '# data directories')}${some}: ${typed(named)}`,
     newest !== undefined &&
-      `${plural(files, 'a file that may be a snapshot lies there', 'files that may be snapshots lie there, the newest')}: ${typed([newest.path])}`,
+      `${plural(files, 'it contains a possible snapshot', 'it contains possible snapshots, the newest is')}: ${typed([newest.path])}`,
   ];
   return found.filter((text) => text !== false).join(' ; ') || undefined;
 }

@@ -13,6 +13,8 @@ type MeasureOptions = MonitorOptions & {
   readonly more?: More | undefined;
   /** How long to wait for the samples in ms; undefined waits until the source ends. */
   readonly limitMs: number | undefined;
+  /** Whether waiting for the next sample is pointless. It is then taken early, to confirm this one. */
+  readonly isFutile?: ((view: ClusterView) => boolean) | undefined;
   /** For recordings: ignores samples after this time (ms since epoch). */
   readonly until?: number | undefined;
   /** Called after each sample with the number of samples so far, and whether the cluster is watched for longer than planned. */
@@ -29,6 +31,9 @@ export type More = {
   readonly everySeconds?: number | undefined;
 };
 
+/** Leaves time for the probes of the peer ports, which run between samples. */
+const confirmAfterMs = 500;
+
 /** Takes samples of a feed and returns the last view; undefined when none came in time. */
 export async function measure(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
   const { until = Number.POSITIVE_INFINITY } = options;
@@ -37,6 +42,7 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
   const failed = (what: string, error: unknown) =>
     process.stderr.write(errorLine(new Error(`${what}: ${String(error)}`)));
   let samples = 0;
+  let wasFutile = false;
   let latest: ClusterView | undefined;
   let tooLate: ClusterSample | undefined;
   let feed: Feed | undefined;
@@ -52,7 +58,11 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
       return;
     }
     const pushed = monitor.push(sample);
-    samples += 1;
+    const isFutile = options.isFutile?.(pushed) === true;
+    // If the cluster responds after all, the window starts now.
+    samples = wasFutile && !isFutile ? 1 : samples + 1;
+    wasFutile = isFutile;
+    if (isFutile && !isMeasured()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
     const view = (isMeasured() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
     latest = view;
     const more = isMeasured() && options.more?.needed(view) === true ? options.more : undefined;
@@ -75,8 +85,8 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
   if (samples === 0 && tooLate !== undefined)
     throw new UsageError(
       '--at',
-      `the recording begins at ${new Date(tooLate.at).toISOString()}`,
-      'name a later moment',
+      `the recording starts at ${new Date(tooLate.at).toISOString()}`,
+      'choose a later time',
     );
   return latest;
 }

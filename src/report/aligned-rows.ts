@@ -1,6 +1,6 @@
 import { clean } from '../text/clean.ts';
+import { reportWidth } from '../text/report-width.ts';
 import { fit, width } from '../text/width.ts';
-import { reportColumns } from './paragraph.ts';
 
 type Table = {
   readonly columns: readonly string[];
@@ -14,7 +14,7 @@ export function alignedRows({ columns, cut, ...table }: Table): string {
   const rows = table.rows.map((row) => row.map(clean));
   const all = [columns, ...rows];
   const widths = columns.map((_, column) => Math.max(...all.map((row) => width(row[column] ?? ''))));
-  const surplus = widths.reduce((sum, one) => sum + one + 2, -2) - reportColumns;
+  const surplus = widths.reduce((sum, one) => sum + one + 2, -2) - reportWidth();
   const numeric = columns.map(
     (_, column) =>
       rows.some((row) => startsAsNumber.test(row[column] ?? '')) &&

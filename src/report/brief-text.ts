@@ -3,8 +3,8 @@ import { withExports } from '../model/commands/exports-command.ts';
 import { type Diagnosis, diagnosisOf } from '../model/summary/diagnosis.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, withoutSecrets } from '../text/clean.ts';
-import { unjudgedText } from './check-text.ts';
-import type { Format } from './format.ts';
+import { advisoriesText, detailsHint, notCheckedText, notConfirmedText } from './check-text.ts';
+import type { Format, ReportOptions } from './format.ts';
 import { memberTable } from './member-table.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
 import { mainWriterText } from './writers-text.ts';
@@ -17,8 +17,8 @@ const mostMembers = 9;
 type Part = { readonly group: number; readonly rank: number; readonly text: string };
 
 /** The report of `check` on a terminal, in the words of the screen: the state, why, what to do and what not, and a line a member. */
-export const briefText: Format = (view) => {
-  const parts = partsOf(view, diagnosisOf(view)).filter(({ text }) => text !== '');
+export const briefText: Format = (view, { off }) => {
+  const parts = partsOf(view, diagnosisOf(view), off).filter(({ text }) => text !== '');
   let kept: readonly Part[] = [];
   for (const part of parts.toSorted((a, b) => a.rank - b.rank)) {
     const more = parts.filter((one) => one === part || kept.includes(one));
@@ -33,7 +33,7 @@ const linesOf = (parts: readonly Part[]): number =>
   new Set(parts.map(({ group }) => group)).size -
   1;
 
-function partsOf(view: ClusterView, diagnosis: Diagnosis): readonly Part[] {
+function partsOf(view: ClusterView, diagnosis: Diagnosis, off: ReportOptions['off']): readonly Part[] {
   const { badge, headline, effect, why, do: given, exports, dont, others, notes, goOn } = diagnosis;
   const { steps } = withExports(given, exports);
   const writes = mainWriterText(view.writes);
@@ -42,7 +42,8 @@ function partsOf(view: ClusterView, diagnosis: Diagnosis): readonly Part[] {
     { group: 1, rank: 0, text: paragraph(headline, `${badge.word}  `) },
     { group: 1, rank: 0.5, text: goOn ? paragraph(goOn.text, `${goOn.word.padEnd(badge.word.length)}  `) : '' },
     { group: 1, rank: 1, text: effect === '' ? '' : paragraph(effect) },
-    { group: 1, rank: 1.2, text: unjudgedText(view) },
+
+    { group: 1, rank: 1.2, text: notConfirmedText(view) },
     ...notes.map((note, at) => ({ group: 1, rank: 8 + at, text: paragraph(note) })),
     ...why.map((text, at) => ({ group: 2, rank: at === 0 ? 2 : 7, text: labelled(at === 0 ? 'why' : '', text) })),
     ...steps.map((step, at) => ({
@@ -58,7 +59,9 @@ function partsOf(view: ClusterView, diagnosis: Diagnosis): readonly Part[] {
       rank: 5.1 + at / 100,
       text: labelled(at === 0 ? 'also' : '', other.headline),
     })),
-    { group: 4, rank: 1.5, text: 'etcdoc check -v tells everything.\n' },
+    { group: 4, rank: 5.05, text: notCheckedText(view, off) },
+    { group: 4, rank: 9, text: advisoriesText(view) },
+    { group: 4, rank: 1.5, text: detailsHint() },
   ];
 }
 

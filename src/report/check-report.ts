@@ -62,7 +62,7 @@ function diagnosisReport(view: ClusterView): CheckV1['diagnosis'] {
     dont: dont ?? null,
     others: others.map((other) => other.headline),
     notes,
-    ...(goOn && { goOn }),
+    ...(goOn && { goOn: { word: goOn.word, text: goOn.text } }),
     unjudged: unjudgedOf(view),
   };
 }

@@ -52,7 +52,7 @@ function stateOf(check: CheckId, view: ClusterView, unmeasured: readonly Unmeasu
 }
 
 /** For a check that found nothing because no member answers: that is no pass. */
-const noAnswer = ({ id }: Check, text = 'no member answers'): UnmeasuredCheck => ({
+const noAnswer = ({ id }: Check, text = 'all members are unreachable'): UnmeasuredCheck => ({
   check: id,
   subject: 'cluster',
   subjectName: 'cluster',
@@ -67,7 +67,7 @@ function hasNoBound({ metric }: Check, view: ClusterView): boolean {
   return entry.check !== undefined && entry.levels === undefined && view.bounds?.[metric] === undefined;
 }
 
-const noBound = 'no bound is set';
+const noBound = 'no threshold is set';
 
 const words: Readonly<Record<CheckState, string>> = {
   ...severityWords,

@@ -13,9 +13,10 @@ import { type Cause, causeText, isExplained } from '../model/view/cause.ts';
 import type { Finding } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, withoutSecrets } from '../text/clean.ts';
+import { reportWidth } from '../text/report-width.ts';
 import { checkList, checkResults } from './check-results.ts';
 import { controlPlaneText } from './control-plane-report.ts';
-import type { Format } from './format.ts';
+import type { Format, ReportOptions } from './format.ts';
 import { addressLines, memberTable, statusColumns } from './member-table.ts';
 import { notMeasured } from './not-measured.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
@@ -25,31 +26,52 @@ import { writersText } from './writers-text.ts';
 
 /** The report of `check`: verdict, causes with what to do, cluster, members, findings, and what could not be measured. */
 export const checkText: Format = (view, { failOn, from, off, verbose }) => {
+  const isCalm = !verbose && badgeOf(view).word === 'HEALTHY' && view.rules === undefined;
   const results = checkResults(view, off);
-  const unseen = notMeasured(view, results, from?.samples, verbose);
-  const advice = view.findings.filter(isAdvice);
-  const parts = [
-    paragraph(headline(view, failOn)),
-    sentences(view),
-    unjudgedText(view),
-    section('CAUSES', view.causes.map(causeLines).join('')),
-    view.causes.length === 0 ? '' : '\n',
-    clusterLines(view),
-    section('FINDINGS', findingsText({ ...view, findings: view.findings.filter((one) => !isAdvice(one)) })),
-    section('MEMBERS', view.members.length === 0 ? '' : memberTable(view)),
-    section('ADDRESSES', addressLines(view)),
-    section('CONTROL PLANE', verbose ? controlPlaneText(view) : ''),
-    section('WHO WRITES', writersText(view.writes)),
-    section(
-      'NOT MEASURED',
-      endpointLines(withoutFoundEndpoints(view), '  ') + unseen.map((text) => paragraph(text, '  ')).join(''),
-    ),
-    section('THIS RELEASE OF ETCD', findingsText({ ...view, findings: advice })),
-    section('CHECKS', verbose ? checkList(view, results) : ''),
-    section('', from ? originText(from, view) : ''),
-  ];
+  const findings = findingsText({ ...view, findings: view.findings.filter((one) => !isAdvice(one)) }, verbose);
+  const table = view.members.length === 0 ? '' : memberTable(view);
+  const causes = section('CAUSES', view.causes.map(causeLines).join(''));
+  const summary = [paragraph(headline(view, failOn)), sentences(view), notConfirmedText(view)];
+  const footer = [notCheckedText(view, off), advisoriesText(view)].join('');
+  const parts = isCalm
+    ? [
+        ...summary,
+        section('', table),
+        causes,
+        section('', findings),
+        section('', endpointLines(view, '') + footer + detailsHint()),
+      ]
+    : [
+        ...summary,
+        notCheckedText(view, off),
+        clusterLines(view),
+        section('MEMBERS', table),
+        causes,
+        section('FINDINGS', findings),
+        section('ADDRESSES', addressLines(view)),
+        section('CONTROL PLANE', verbose ? controlPlaneText(view) : ''),
+        section('WRITERS', writersText(view.writes)),
+        section(
+          'NOT MEASURED',
+          endpointLines(withoutFoundEndpoints(view), '  ') +
+            notMeasured(view, results, from?.samples, verbose)
+              .map((text) => paragraph(text, '  '))
+              .join(''),
+        ),
+        section('ADVISORIES', findingsText({ ...view, findings: view.findings.filter(isAdvice) }, verbose)),
+        section('CHECKS', verbose ? checkList(view, results) : ''),
+        section('', from ? originText(from, view) : ''),
+      ];
   return withoutSecrets(cleanLines(parts.join('')));
 };
+
+export const detailsHint = (): string => paragraph('Run etcdoc check -v for details.');
+
+/** The known bugs of the running releases, in one line. */
+export function advisoriesText({ findings }: ClusterView): string {
+  const texts = findings.filter(isAdvice).map(({ text }) => text);
+  return texts.length === 0 ? '' : paragraph(`Advisories: ${texts.join('; ')}.`);
+}
 
 /** What is known of a release and raises no alarm is the same in each report: it stands behind what was measured. */
 const isAdvice = ({ check, severity }: Finding): boolean => check === 'version-advisory' && severity === 'info';
@@ -58,18 +80,18 @@ const isAdvice = ({ check, severity }: Finding): boolean => check === 'version-a
 function headline(
   view: ClusterView,
   failOn: FailOn,
-  seen = view.clusterId === undefined ? ', as far as metrics alone tell' : '',
+  seen = view.clusterId === undefined ? ' (metrics only)' : '',
 ): string {
   const { verdict } = judge(view, failOn);
   const count = (severity: Finding['severity']) =>
     view.findings.filter((finding) => finding.severity === severity).length;
   if (verdict === 'unknown') {
-    if (whyRefused(view) !== undefined) return 'UNKNOWN: etcd does not tell us enough to judge it';
+    if (whyRefused(view) !== undefined) return 'UNKNOWN: etcd denies access to its status';
     const anybody = view.members.some(({ access }) => access !== 'down');
-    const who = anybody ? 'too few voters could be asked' : 'no member answered';
+    const who = anybody ? 'too few voters could be queried' : 'all members are unreachable';
     return `UNKNOWN: ${who}, so quorum cannot be confirmed`;
   }
-  const by = view.rules === undefined ? '' : ` by the rules of ${view.rules}`;
+  const by = view.rules === undefined ? '' : ` by the ${view.rules} rules`;
   return `${verdictWord(view)}${by}${seen}: ${count('critical')} critical, ${count('warning')} warning, ${count('info')} info`;
 }
 
@@ -92,12 +114,12 @@ function causeLines(cause: Cause, index: number): string {
   const lead = `  ${index + 1}. ${severityWords[cause.severity].padEnd(4)} `;
   const indent = ' '.repeat(lead.length);
   const labelled = (word: string, text: Step = '') =>
-    text === '' ? '' : stepParagraph(text, `${indent}${word.padEnd(9)}`);
+    text === '' ? '' : stepParagraph(text, `${indent}${word.padEnd(7)}`);
   return [
-    paragraph(`${causeText(cause)} [${cause.cause}, confidence ${cause.confidence}]`, lead),
-    labelled('because:', cause.evidence.slice(0, 6).join('; ')),
-    labelled('against:', cause.against),
-    ...cause.next.map((text, at) => labelled(at === 0 ? 'next:' : 'then:', text)),
+    paragraph(`${causeText(cause)} [${cause.cause}, ${cause.confidence} confidence]`, lead),
+    labelled('why:', cause.evidence.slice(0, 6).join('; ')),
+    labelled('', cause.against),
+    ...cause.next.map((text, at) => labelled(at === 0 ? 'do:' : '-', text)),
     labelled("don't:", cause.dont),
   ].join('');
 }
@@ -109,7 +131,7 @@ function withoutFoundEndpoints(view: ClusterView): ClusterView {
 }
 
 /** Findings that differ only in the member share their lines; findings of one check share their remedy. */
-function findingsText(view: ClusterView): string {
+function findingsText(view: ClusterView, verbose = false): string {
   const { findings, causes } = view;
   const same = Map.groupBy(findings, ({ check, severity, text }) => `${check} ${severity} ${text}`);
   const groups = [...same.values()].flatMap(([first, ...others]) => (first ? [{ first, others }] : []));
@@ -120,7 +142,7 @@ function findingsText(view: ClusterView): string {
       const names = [first, ...others].map(({ subjectName }) => subjectName).join(', ');
       const seconds = waitOf(first, view);
       const text = seconds ? `${first.text}; ${waitText(seconds)}` : first.text;
-      return findingText({ ...first, text }, names, more || isExplained(first, causes), more);
+      return findingText({ ...first, text }, names, more || isExplained(first, causes), more || !verbose);
     })
     .join('');
 }
@@ -132,26 +154,30 @@ function findingText(finding: Finding, names: string, hasRemedy: boolean, hasSou
   return [
     paragraph(`${names}: ${finding.text} [${finding.check}]`, lead),
     finding.remedy === '' || hasRemedy ? '' : stepParagraph(finding.remedy, `${indent}do: `),
-    finding.source === '' || hasSource ? '' : paragraph(finding.source, `${indent}by: `),
+    finding.source === '' || hasSource ? '' : paragraph(finding.source, `${indent}source: `),
   ].join('');
 }
 
-/** For the first lines of a report: what looks bad and takes another window to judge, and what the look was too short for. */
-export function unjudgedText(view: ClusterView): string {
-  const suspicions = unjudgedOf(view).map(
-    ({ text, windowSeconds }) => `Not judged: ${text}; check --window ${windowSeconds} tells.`,
-  );
-  const young = tooYoungFor(view);
-  const rest = young.length === 0 ? [] : [`Not judged in this short time: ${firstFew(young, mostNamed)}.`];
-  return [...suspicions, ...rest].map((line) => paragraph(line)).join('');
-}
+/** Possible problems that need a longer window. */
+export const notConfirmedText = (view: ClusterView): string =>
+  unjudgedOf(view)
+    .map(({ text, windowSeconds }) => paragraph(`Not confirmed: ${text}. Use --window ${windowSeconds} to check it.`))
+    .join('');
 
-const mostNamed = 5;
+/** One line for all checks that could not run. */
+export function notCheckedText(view: ClusterView, off: ReportOptions['off']): string {
+  if (view.members.every(({ access }) => access === 'down')) return '';
+  const unknown = checkResults(view, off).flatMap(({ check, state }) => (state === 'unknown' ? check.title : []));
+  const titles = [...new Set([...tooYoungFor(view), ...unknown])];
+  const lines = [3, 2, 1].map((most) => `Not checked: ${firstFew(titles, most)}.`);
+  const line = lines.find(({ length }) => length <= reportWidth()) ?? lines.at(-1) ?? '';
+  return titles.length === 0 ? '' : paragraph(line);
+}
 
 /** The report of `check --quick`: the verdict, the cluster, a line per member, what is wrong, and what was not looked at. */
 export const quickText: Format = (view, { failOn, off, verbose }) => {
   const text = [
-    paragraph(headline(view, failOn, ', as far as one look tells')),
+    paragraph(headline(view, failOn, ' (quick check)')),
     sentences(view),
     clusterLines(view),
     view.members.length === 0 ? '' : memberTable(view, statusColumns),
@@ -163,5 +189,4 @@ export const quickText: Format = (view, { failOn, off, verbose }) => {
   return withoutSecrets(cleanLines(text.join('')));
 };
 
-const notInOneLook =
-  'Not measured: latencies, rates and whatever needs two samples; etcdoc check measures them, and says what to do.';
+const notInOneLook = 'Not checked: latencies and rates. Run etcdoc check without --quick for these and for advice.';

@@ -5,7 +5,7 @@ import { isGiven } from '../model/basics/step.ts';
 const healthWords: Readonly<Record<MemberHealth['health'], string>> = {
   healthy: 'is healthy',
   unhealthy: 'is NOT healthy',
-  unknown: 'does not tell its health',
+  unknown: 'has unknown health',
 };
 
 /** One member in one line, so that a search of the log for its name finds all of it. */

@@ -5,6 +5,7 @@ import { type MetricId, registry } from '../model/metrics/registry.ts';
 import { withShortNames } from '../model/view/short-view.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean } from '../text/clean.ts';
+import { reportWidth } from '../text/report-width.ts';
 import { fit } from '../text/width.ts';
 import { paragraph } from './paragraph.ts';
 
@@ -27,6 +28,8 @@ const role: Column = { header: 'ROLE', width: 9, align: 'left', text: (member) =
 const version: Column = { header: 'VERSION', width: 7, align: 'left', text: ({ version }) => clean(version ?? '-') };
 const sizes = [metric('dbSizeBytes', 6), metric('quotaUsedRatio', 6)];
 const lag = metric('raftIndexLag', 6);
+const fsync = metric('walFsyncP99', 8);
+const commit = metric('backendCommitP99', 8);
 
 const usualColumns: readonly Column[] = [
   name,
@@ -35,8 +38,8 @@ const usualColumns: readonly Column[] = [
   { header: 'HEALTH', width: 9, align: 'left', text: ({ health }) => (health === 'RESTARTED' ? 'ok' : health) },
   version,
   ...sizes,
-  metric('walFsyncP99', 8),
-  metric('backendCommitP99', 8),
+  fsync,
+  commit,
   lag,
 ];
 
@@ -48,7 +51,7 @@ export const statusColumns: readonly Column[] = [
     header: 'STATE',
     width: 9,
     align: 'left',
-    text: ({ health }) => (health === 'NOMETRICS' ? 'answers' : health),
+    text: ({ health }) => (health === 'NOMETRICS' ? 'up' : health),
   },
   version,
   ...sizes,
@@ -56,11 +59,22 @@ export const statusColumns: readonly Column[] = [
 ];
 
 /** The members, one line each, at most 80 columns; a breached value carries ! or !!, what needs more history is `...`. */
-export function memberTable(view: ClusterView, columns = usualColumns): string {
+export function memberTable(view: ClusterView, wanted = usualColumns): string {
+  const columns = dropToFit(wanted);
   const header = columns.map(({ header, width, align }) => fit(header, width, align));
   const { members } = withShortNames(view);
   const rows = members.map((member) => columns.map(({ text, width, align }) => fit(text(member), width, align)));
   return [header, ...rows].map((row) => `${row.join(' ').trimEnd()}\n`).join('');
+}
+
+/** Drops the least important columns until the table fits a narrow terminal. */
+function dropToFit(wanted: readonly Column[]): readonly Column[] {
+  let columns = wanted;
+  for (const expendable of [version, ...sizes, lag, commit, fsync]) {
+    if (columns.reduce((sum, { width }) => sum + width + 1, -1) <= reportWidth()) break;
+    columns = columns.filter((column) => column !== expendable);
+  }
+  return columns;
 }
 
 /** Where each member is reached, as the member list has it; '' without that list. */

@@ -30,5 +30,5 @@ export function noSampleText({ at, windowSeconds, from }: NoSample): PrintableTe
 
 function reasonOf({ asked, recorded }: ReportOrigin): string {
   const names = asked.join(', ');
-  return recorded ? `${names} holds no sample` : `no sample came in time from ${names}`;
+  return recorded ? `${names} contains no sample` : `timed out waiting for a sample from ${names}`;
 }

@@ -22,7 +22,7 @@ export function notMeasured(
 ): readonly string[] {
   const lines: string[] = [];
   const refused = view.members.length === 0 ? whyRefused(view) : undefined;
-  if (refused !== undefined) lines.push(`Nothing: ${refused}.`);
+  if (refused !== undefined) lines.push(`Nothing was measured: ${refused}.`);
   else if (view.members.length === 0) lines.push(noMember);
   // With a member list each member has its line below.
   else if (view.clusterId === undefined && !view.members.some(hasApi)) lines.push(withoutApi);
@@ -33,11 +33,11 @@ export function notMeasured(
 }
 
 const noMember =
-  'No member was found. --endpoints of one that answers finds the others; etcdoc discover on a node of the cluster says where etcd is.';
+  'No member was found. Pass a reachable member with --endpoints, or run etcdoc discover on a cluster node.';
 const withoutApi =
-  'No endpoint answers the API: who the other members are, alarms, revision and lag are not known. --endpoints of a member, with --cacert, --cert and --key where it asks for them, shows them.';
+  'The API is unreachable, so other members, alarms, revision and lag are unknown. Pass a member with --endpoints, and --cacert, --cert and --key if it needs them.';
 const oneSample =
-  'Only one sample: no rates and no percentiles. A longer --window or --command-timeout leaves time for two.';
+  'There was only one sample, so rates and percentiles are unknown. Use a longer --window or --command-timeout.';
 
 const hasApi = ({ access }: MemberView): boolean => access === 'full' || access === 'api-only';
 
@@ -51,9 +51,9 @@ function troubleOf(view: ClusterView, { id, label, access, trouble, sample }: Me
 
 const missingOf: Readonly<Record<Access, string>> = {
   full: 'nothing',
-  'api-only': 'no disk latency, RTT and rates',
-  'metrics-only': 'no Status: revision, indexes, alarms',
-  down: 'not measured at all',
+  'api-only': 'no disk latency, RTT or rates',
+  'metrics-only': 'no Status (revision, indexes, alarms)',
+  down: 'not measured',
 };
 const absenceChecks = new Set<CheckId>(['member-down', 'member-unstarted', 'metrics-unavailable']);
 
@@ -80,14 +80,14 @@ function reasonsOf(view: ClusterView, results: readonly CheckResult[]): string[]
   });
   const left = groups.slice(mostReasons).flatMap(([, group]) => group).length;
   if (left === 0) return shown;
-  return [...shown, `${plural(left, '# more check')} for other reasons: -v names them`];
+  return [...shown, `${plural(left, '# more check')} for other reasons (use -v to list them)`];
 }
 
 /** The longest wait of the group. */
 function howLong(group: readonly { readonly secondsLeft: number }[]): string {
   const waits = group.map(({ secondsLeft }) => secondsLeft);
   const most = Math.max(...waits);
-  return ` ${Math.min(...waits) < most ? 'up to ' : ''}${formatDuration(most)} more of history (etcdoc top, or check --replay of a recording)`;
+  return ` ${Math.min(...waits) < most ? 'up to ' : ''}${formatDuration(most)} more history (use etcdoc top, or check --replay)`;
 }
 
 /** Without the version that came first with it. */

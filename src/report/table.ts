@@ -1,3 +1,4 @@
+import { plural } from '../model/basics/format.ts';
 import { severityWords } from '../model/basics/severity-words.ts';
 import { causeNote } from '../model/causes/cause-words.ts';
 import { hasNoLeader, isQuorumHidden } from '../model/view/quorum.ts';
@@ -36,8 +37,8 @@ export function clusterLines(view: ClusterView): string {
       ? ['member list unknown']
       : isQuorumHidden(view)
         ? [`quorum ?/${quorum.voters} unknown`]
-        : [`quorum ${quorum.healthy}/${quorum.voters} ${quorum.state}`, marginOf(quorum)]),
-    `leader ${leader.name ?? leader.id ?? (hasNoLeader(view) ? 'none' : 'not known')}`,
+        : [`quorum ${quorum.healthy}/${quorum.voters} ${quorum.state}`, ...describeMargin(quorum)]),
+    `leader ${leader.name ?? leader.id ?? (hasNoLeader(view) ? 'none' : 'unknown')}`,
     `term ${view.term ?? '-'}`,
     `revision ${view.revision ?? '-'}`,
     `etcd ${view.versions.join(', ') || '-'}`,
@@ -53,5 +54,7 @@ export function stamp(at: number): string {
   return new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-const marginOf = ({ unknown, canLose }: ClusterView['quorum']): string =>
-  unknown === undefined ? `can lose ${canLose}` : `${unknown} not known`;
+function describeMargin({ state, unknown, canLose }: ClusterView['quorum']): string[] {
+  if (unknown !== undefined) return [`${unknown} unknown`];
+  return state === 'unknown' ? [] : [`tolerates ${plural(canLose, '# failure')}`];
+}

@@ -13,7 +13,7 @@ export function writersText(writes: WritesView | undefined): string {
     const figures = [
       formatPerSecond(writesPerSecond).padStart(7),
       formatRatio(share).padStart(6),
-      `${formatBytes(bytesPerSecond * 60).padStart(6)} a minute`,
+      `${formatBytes(bytesPerSecond * 60).padStart(6)}/min`,
     ];
     const who = clean(writer.writer ?? '-');
     return `  ${figures.join(' ')}  ${who}: ${clean(whatIsWritten(writer))}\n`;

@@ -24,7 +24,7 @@ export async function endsWithin(work: Promise<unknown>, ms: number): Promise<bo
 /** Settles with the call. Rejects when it has not answered within `ms`, or when `stop` fires, even if the call itself ignores both. */
 export async function answerWithin<T>(call: Promise<T>, ms: number, stop?: AbortSignal): Promise<T> {
   const { deadline, done } = startDeadline(ms, stop, {
-    late: () => new Error(`no answer within ${ms} ms`),
+    late: () => new Error(`no response within ${ms} ms`),
     stopped: () => new Error('cancelled'),
   });
   try {

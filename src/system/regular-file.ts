@@ -22,7 +22,7 @@ export function openRegular(path: string): Disposable & { readonly handle: numbe
   closeSync(handle);
   throw stat.isDirectory()
     ? refusal('EISDIR', `${path} is a directory`)
-    : refusal('EFTYPE', `${path} is no regular file`);
+    : refusal('EFTYPE', `${path} is not a regular file`);
 }
 
 function refusal(code: string, message: string): NodeJS.ErrnoException {
@@ -33,9 +33,9 @@ function refusal(code: string, message: string): NodeJS.ErrnoException {
 export const fileWords: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   EACCES: 'permission denied',
-  EFTYPE: 'it is no regular file',
+  EFTYPE: 'it is not a regular file',
   EFBIG: 'it is larger than 16 MiB',
-  ENXIO: 'it is no regular file',
+  ENXIO: 'it is not a regular file',
   EISDIR: 'it is a directory',
 };
 

@@ -28,15 +28,15 @@ export function errorMessage(error: unknown): string {
 }
 
 const words: Readonly<Record<string, string>> = {
-  EEXIST: 'the file exists already, and is not overwritten',
+  EEXIST: 'the file already exists and will not be overwritten',
   ENOENT: 'its directory does not exist',
   EACCES: 'permission denied',
   EROFS: 'the file system is read-only',
-  ENOSPC: 'no space is left on the device',
-  EDQUOT: 'the disk quota is used up',
+  ENOSPC: 'no space left on device',
+  EDQUOT: 'disk quota exceeded',
   EFBIG: 'the file would become too large',
   EISDIR: 'it is a directory',
-  EFTYPE: 'it is no regular file',
+  EFTYPE: 'it is not a regular file',
 };
 
 /** Why something could not be written, in words. */

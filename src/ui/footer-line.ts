@@ -52,13 +52,13 @@ function mentioned({ state, host, diagnosis, view }: Frame): readonly Mention[] 
     ...(host.whyNoActions === undefined ? [['X', 'act'] as const] : []),
     ...(focus === 'writers'
       ? ([
-          ['ENTER', 'its keys'],
+          ['ENTER', 'keys'],
           ['s', 'sort'],
         ] as const)
       : []),
     ['D', 'tests'],
     ['m', 'mark'],
-    ['l', 'all that happened'],
+    ['l', 'event log'],
     ['q', 'quit'],
     ['/', 'filter'],
     ['y', 'copy'],
@@ -68,7 +68,7 @@ function mentioned({ state, host, diagnosis, view }: Frame): readonly Mention[] 
     pace,
   ];
   if (state.zoomed) return [['?', 'help'], ['Esc', 'back'], ...others];
-  const past = host.mode === 'replay' ? 'go on' : 'back to now';
+  const past = host.mode === 'replay' ? 'resume' : 'back to live';
   const undone = filter !== '' ? 'clear filter' : paused !== undefined ? past : undefined;
   const back: readonly Mention[] = undone === undefined ? [] : [['Esc', undone]];
   if (paused !== undefined)
@@ -77,7 +77,7 @@ function mentioned({ state, host, diagnosis, view }: Frame): readonly Mention[] 
       ...back,
       ['[ ]', 'one sample'],
       ['{ }', 'ten'],
-      ['b', 'to a time'],
+      ['b', 'jump to time'],
       ['ENTER', opens],
       ...others,
     ];
@@ -98,8 +98,8 @@ const agreeing: readonly Mention[] = [
 ];
 
 const typing: readonly Mention[] = [
-  ['ENTER', 'do it'],
-  ['Esc', 'leave it'],
+  ['ENTER', 'run'],
+  ['Esc', 'cancel'],
 ];
 
 /** In a list; the last key does something with the row at the cursor. */
@@ -111,13 +111,13 @@ const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Me
   help: scrolling,
   detail: scrolling,
   advice: [...scrolling, ['y', 'copy']],
-  log: [...choosing('ENTER', 'open, close'), ['b', 'go there'], ['/', 'filter'], ['y', 'copy']],
+  log: [...choosing('ENTER', 'open, close'), ['b', 'jump'], ['/', 'filter'], ['y', 'copy']],
   metrics: [...choosing('ENTER', 'series'), ['/', 'filter'], ['y', 'copy for config']],
   writer: scrolling,
   columns: choosing('SPC', 'on, off, by width'),
   diagnostics: choosing('ENTER', 'run'),
   diagnostic: scrolling,
-  actions: choosing('ENTER', 'show its plan'),
+  actions: choosing('ENTER', 'show plan'),
   actionRun: scrolling,
   view: [['Esc', 'back'], ['y', 'copy these lines'], ...scrolling.slice(1)],
   prompt: [],
@@ -137,9 +137,9 @@ function keySpans(mentions: readonly Mention[], columns: number): Span[] {
 }
 
 const asks: Readonly<Record<Prompt['ask'], string>> = {
-  mark: 'name of the mark (may be empty): ',
+  mark: 'mark name (optional): ',
   filter: 'filter: ',
-  family: 'words in its name or help: ',
+  family: 'filter by name or help: ',
   jump: 'jump to (14:01, -5m): ',
   interval: 'interval in seconds: ',
 };

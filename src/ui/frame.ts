@@ -60,14 +60,16 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
 function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = diagnosisOf(view);
   if (!isStale(view, facts)) return diagnosis;
-  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is too old to tell.' } as const);
+  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is stale.' } as const);
   if (diagnosis.badge.level !== 'ok' && diagnosis.badge.word !== 'NOTICE') return { ...diagnosis, goOn };
-  const headline = 'All was well in the last sample; how it is now is not known.';
+  const headline = 'The last sample was healthy. The current state is unknown.';
   return {
     ...diagnosis,
     badge: { word: 'UNKNOWN', level: 'unknown' },
     headline,
-    effect: 'No new samples come.',
+    brief: 'The current state is unknown',
+    short: undefined,
+    effect: 'No new samples are arriving.',
     notes: [],
     goOn,
   };

@@ -95,7 +95,7 @@ export function createScreen(host: Host, options: ScreenOptions) {
     /** Takes pasted text: into a prompt, and never as keys. */
     paste(text: string) {
       if (promptOf(state)) dispatch({ kind: 'type', text: pastedLine(text) });
-      else tools.notify('pasted text is ignored: only a prompt takes it, such as that of /', 'warning');
+      else tools.notify('pasted text is ignored outside a prompt such as /', 'warning');
     },
     dispatch,
     /** Another number whenever everything must be drawn anew. */

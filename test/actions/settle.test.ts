@@ -5,7 +5,7 @@ import { clusterView, downMember, memberView } from '../model/views.ts';
 
 const leader = memberView('m1', { role: 'leader' });
 const well = memberView('m2');
-const error = { kind: 'timeout', text: 'no answer within 1500 ms' } as const;
+const error = { kind: 'timeout', text: 'no response within 1500 ms' } as const;
 const withoutPage: MemberView = { ...well, sample: { ...well.sample, metrics: undefined, metricsError: error } };
 
 /** How many looks are taken, and what the last one says of m2, when the looks find it so. The last one stays. */

@@ -36,7 +36,7 @@ describe('check --can-drain', () => {
     const { code, stdout } = await ask('all', well);
     expect(code).toBe(0);
     expect(stdout.match(/: YES, /g)).toHaveLength(2);
-    expect(stdout).toMatch(/\(leader\): NOT YET, it leads/);
+    expect(stdout).toMatch(/\(leader\): NOT YET, it is the leader/);
     const follower = /^(\S+): YES/m.exec(stdout)?.[1] ?? '';
     expect((await ask(follower, well)).code).toBe(0);
     const leader = /^(\S+) \(leader\)/m.exec(stdout)?.[1] ?? '';
@@ -46,7 +46,7 @@ describe('check --can-drain', () => {
   test('says no beside a member that does not answer', async () => {
     const { code, stdout } = await ask('all', gone);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/: NO, 1 sound voter of 3 would be left, 2 needed: \S+ does not answer/);
+    expect(stdout).toMatch(/: NO, 1 healthy voter of 3 would remain, 2 needed: \S+ is unreachable/);
   });
 
   test('lists the names when there is none such', async () => {
@@ -54,7 +54,7 @@ describe('check --can-drain', () => {
     expect({ code, stdout, stderr }).toEqual({
       code: 2,
       stdout: '',
-      stderr: 'etcdoc: --can-drain: no member cp-9; there are cp-1, cp-2, cp-3\n',
+      stderr: 'etcdoc: --can-drain: unknown member cp-9; the members are cp-1, cp-2, cp-3\n',
     });
   });
 
@@ -81,7 +81,7 @@ describe('check --can-drain', () => {
     ]);
     expect(code).toBe(3);
     expect(stdout.replaceAll(/\n +/g, ' ')).toMatch(
-      /^UNKNOWN: no member was found\. The one endpoint asked does not answer, .*\n? *first: \S/,
+      /^UNKNOWN: no member was found\. The endpoint is unreachable, .*\n? *first: \S/,
     );
     expect(Math.max(...stdout.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(80);
   });

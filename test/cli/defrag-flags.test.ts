@@ -3,22 +3,19 @@ import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
 import { runProgram } from './program.ts';
 
 test.each([
-  [
-    ['--defrag-rule', 'dbSize > 1 && dbFoo > 2'],
-    /--defrag-rule: dbSize > 1 && >>> dbFoo > 2: there is no variable dbFoo/,
-  ],
+  [['--defrag-rule', 'dbSize > 1 && dbFoo > 2'], /--defrag-rule: dbSize > 1 && >>> dbFoo > 2: unknown variable dbFoo/],
   [['--defrag-rule', 'dbSize + 1'], /--defrag-rule: >>> dbSize \+ 1: the rule is a number: compare it/],
   [['--defrag-rule', '(dbSize > 1'], /--defrag-rule: >>> \(dbSize > 1: this \( is not closed/],
   [
     ['--cluster', '--skip-healthcheck-cluster-endpoints'],
-    /--skip-healthcheck-cluster-endpoints: with --cluster all members are looked at/,
+    /--skip-healthcheck-cluster-endpoints: --cluster checks all members/,
   ],
-  [['--skip-healthcheck-cluster-endpoints'], /no endpoints are given: add --endpoints/],
-  [['--data-dir', '/tmp'], /--data-dir: files are not defragmented here: use etcdutl/],
-  [['--auto-disalarm', '--disalarm-threshold', '1'], /--disalarm-threshold: 1 is no share of the quota/],
-  [['--etcd-storage-quota-bytes', '0'], /--etcd-storage-quota-bytes: 0 is no number of bytes/],
-  [['--wait-between-defrags', '10'], /--wait-between-defrags: 10 is no duration/],
-  [['--compaction=maybe'], /--compaction: maybe is neither true nor false/],
+  [['--skip-healthcheck-cluster-endpoints'], /no endpoints were given: add --endpoints/],
+  [['--data-dir', '/tmp'], /--data-dir: offline defragmentation is not supported: stop etcd and use etcdutl/],
+  [['--auto-disalarm', '--disalarm-threshold', '1'], /--disalarm-threshold: invalid ratio "1"/],
+  [['--etcd-storage-quota-bytes', '0'], /--etcd-storage-quota-bytes: invalid size "0"/],
+  [['--wait-between-defrags', '10'], /--wait-between-defrags: invalid duration "10"/],
+  [['--compaction=maybe'], /--compaction: invalid boolean "maybe"/],
 ])('defrag %j is refused in one line, before anything is asked', async (flags, says) => {
   const { code, stdout, stderr } = await runProgram(['defrag', ...flags]);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });

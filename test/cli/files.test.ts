@@ -83,7 +83,7 @@ describe('the screen', () => {
     expect(await host.writeSample(0, 'screen')).toBe('there is no sample to write yet');
     monitor.push(sampleOf({ seconds: 0, members: { a: {} } }));
     const said = await host.writeSample(0, 'screen');
-    const [, text = ''] = /^wrote (etcdoc-\S+\.txt) and the same as \.ndjson$/.exec(said) ?? [];
+    const [, text = ''] = /^wrote (etcdoc-\S+\.txt) and a matching \.ndjson$/.exec(said) ?? [];
     const samples = text.replace(/txt$/, 'ndjson');
     try {
       expect(readFileSync(text, 'utf8')).toBe('screen\n');

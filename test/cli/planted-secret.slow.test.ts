@@ -21,7 +21,7 @@ let writing: NodeJS.Timeout;
 const flags = () => ['--endpoints', cluster.endpoints[0] ?? '', '--data-dir', cluster.members[0]?.dataDir ?? ''];
 
 beforeAll(async () => {
-  cluster = await startCluster({ members: 1 });
+  cluster = await startCluster({ members: 1, inMemory: true });
   directory = mkdtempSync(join(tmpdir(), 'etcdoc-planted-'));
   let turn = 0;
   const object = (kind: string, value: string) =>
@@ -72,7 +72,7 @@ test('nor on the screen, nor in what it writes to files', async () => {
     env: { HOME: directory },
   });
   try {
-    await program.until((screen) => /who writes .*\n.*secrets|who writes .*\n.*\n.*secrets/.test(screen), 'who writes');
+    await program.until((screen) => /writers.*\n(?:.*\n)?.*secrets/.test(screen), 'the writers pane');
     program.send('W');
     await program.until((screen) => /secrets in default/.test(screen), 'who writes, alone');
     clean(program.screen());

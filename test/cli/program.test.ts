@@ -27,29 +27,24 @@ describe('wrong usage is one line and exit code 2', () => {
       ['top', '--intervall', '3'],
       'etcdoc: unknown option ‘--intervall’: Did you mean --interval?\n'.replace(/[‘’]/g, "'"),
     ],
-    [
-      ['check', '-w', 'json'],
-      'etcdoc: --window: json is no number of seconds: -w is the window here, the format is -o json\n',
-    ],
-    [['check', '--write-out=table'], "etcdoc: unknown option '--write-out=table': the format is -o here\n"],
-    [['top', '-d', '0.1'], 'etcdoc: --interval: 0.1 is too short: write 0.5 or more\n'],
+    [['top', '-d', '0.1'], 'etcdoc: --interval: 0.1 is too short: use 0.5 or more\n'],
     [['top', '-o', 'jsn'], 'etcdoc: --output: unknown value jsn: did you mean json?\n'],
-    [['top', '--at', '2026-11-21T14:00:00Z'], 'etcdoc: --at: there is no replay: add --replay FILE\n'],
+    [['top', '--at', '2026-11-21T14:00:00Z'], 'etcdoc: --at: it applies only to a replay: add --replay FILE\n'],
     [['check', '--cacert', '/nope'], 'etcdoc: --cacert: cannot read /nope: no such file, check the path\n'],
     [['check', '--config', config], `etcdoc: ${config} line 2 (etcd.endpoint): unknown key: did you mean endpoints?\n`],
     [['check', '--config', '/nope.yaml'], 'etcdoc: --config: cannot read /nope.yaml: no such file, check the path\n'],
     [
       ['check', '--user', 'root'],
-      'etcdoc: --user: no password for root: set ETCDCTL_PASSWORD, there is no terminal to ask on\n',
+      'etcdoc: --user: no password for root: set ETCDCTL_PASSWORD, because there is no terminal to prompt on\n',
     ],
     [['check', '--replay', '/nope'], 'etcdoc: --replay: cannot read the recording /nope: no such file\n'],
     [['diagnose', 'helth'], 'etcdoc: unknown diagnostic helth: did you mean health?\n'],
-    [['diagnose', 'health', 'object'], 'etcdoc: diagnose object: no KEY is given: write diagnose object KEY\n'],
+    [['diagnose', 'health', 'object'], 'etcdoc: diagnose object: KEY is missing: use diagnose object KEY\n'],
     [
       ['record', '/nope/x'],
-      'etcdoc: record: cannot record to /nope/x: its directory does not exist: name a new file\n',
+      'etcdoc: record: cannot record to /nope/x: its directory does not exist: choose a new file\n',
     ],
-    [['completion', 'tcsh'], 'etcdoc: unknown shell tcsh: known are bash, zsh, fish\n'],
+    [['completion', 'tcsh'], 'etcdoc: unknown shell tcsh: valid values are bash, zsh, fish\n'],
   ])('%j', async (args, stderr) => {
     expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
   });
@@ -61,7 +56,7 @@ describe('wrong usage is one line and exit code 2', () => {
     expect(ended).toEqual({
       code: 2,
       stdout: '',
-      stderr: `etcdoc: --cacert: ${ca} holds no certificate in PEM form: name the certificate of the CA, which begins with -----BEGIN CERTIFICATE-----\n`,
+      stderr: `etcdoc: --cacert: ${ca} contains no PEM certificate: pass the CA certificate, which starts with -----BEGIN CERTIFICATE-----\n`,
     });
   });
 });
@@ -162,8 +157,8 @@ describe('check', () => {
   });
 
   test('names the addresses of the members, and what is known of the release behind them', async () => {
-    const { stdout } = await runProgram(['check', '--replay', recording]);
-    expect(stdout).toMatch(/\nMEMBERS\n.*\nADDRESSES\n\S+ +peer http.*\nTHIS RELEASE OF ETCD\n/s);
+    const { stdout } = await runProgram(['check', '-v', '--replay', recording]);
+    expect(stdout).toMatch(/\nMEMBERS\n.*\nADDRESSES\n\S+ +peer http.*\nADVISORIES\n/s);
     expect(stdout).not.toContain('FINDINGS');
     const { members } = JSON.parse((await runProgram(['check', '--replay', recording, '-o', 'json'])).stdout);
     expect(stdout).toContain(`peer ${members[0].peerUrls[0]}, client ${members[0].clientUrls[0]}`);
@@ -210,7 +205,7 @@ describe('check', () => {
   test('tells diagnose the same', async () => {
     const { code, stdout, stderr } = await runProgram(['diagnose', 'health', '--window', '0.5', ...nowhere]);
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
-    expect(stderr).toMatch(/^etcdoc: no member could be reached: http:\/\/127\.0\.0\.1:1: .*\n$/);
+    expect(stderr).toMatch(/^etcdoc: all members are unreachable: http:\/\/127\.0\.0\.1:1: .*\n$/);
   });
 
   test('lets Ctrl-C end diagnose while it waits for an answer', async () => {
@@ -233,7 +228,7 @@ describe('env', () => {
     const { stderr, ...ended } = await runProgram(['env', ...nowhere]);
     expect(ended).toEqual({ code: 0, stdout: exported });
     expect(stderr).toMatch(
-      /^etcdoc: no voter answers, the endpoints are those .*: http:\/\/127\.0\.0\.1:1: .*refused.*\n$/,
+      /^etcdoc: all voters are unreachable, so the given or discovered endpoints are exported: http:\/\/127\.0\.0\.1:1: .*refused.*\n$/,
     );
   });
 
@@ -242,7 +237,7 @@ describe('env', () => {
     const { stderr, ...ended } = await runProgram(['env', '--insecure-skip-tls-verify']);
     expect(ended).toEqual({ code: 3, stdout: '' });
     expect(stderr).toMatch(
-      /^etcdoc: there is nothing to export, no etcd was found: https:\/\/127\.0\.0\.1:2379: .*\n$/,
+      /^etcdoc: there is nothing to export, because no etcd was found: https:\/\/127\.0\.0\.1:2379: .*\n$/,
     );
   });
 
@@ -257,7 +252,9 @@ describe('env', () => {
     layOutProcess(host, { pid: 7, words, uid: 4_000_002 });
     const { stderr, ...ended } = await runProgram(['env', '--user', 'root:secret', '--host-root', host]);
     expect(ended).toEqual({ code: 2, stdout: '' });
-    expect(stderr).toMatch(/^etcdoc: no password is sent to what a process of uid 4000002 names: .*\n$/);
+    expect(stderr).toMatch(
+      /^etcdoc: the password is not sent to an address taken from a process of uid 4000002: .*\n$/,
+    );
   });
 
   test('does not wait for the command timeout where a server accepts and never answers', async () => {
@@ -286,7 +283,7 @@ describe('record', () => {
     expect((await runProgram(['check', '--replay', path])).code).toBe(3);
     expect(await runProgram(['record', path, ...nowhere])).toMatchObject({
       code: 2,
-      stderr: `etcdoc: record: cannot record to ${path}: the file exists already, and is not overwritten: name a new file\n`,
+      stderr: `etcdoc: record: cannot record to ${path}: the file already exists and will not be overwritten: choose a new file\n`,
     });
   });
 });

@@ -50,7 +50,7 @@ describe('check --rules', () => {
       code: 0,
       findings: [
         { check: 'version-advisory', severity: 'info', text: expect.stringContaining('3.5.26') },
-        { check: 'version-advisory', severity: 'info', text: expect.stringMatching(/^known of 3\.5\.16: /) },
+        { check: 'version-advisory', severity: 'info', text: expect.stringMatching(/^3\.5\.16 has \d+ known bugs\. /) },
       ],
     });
   });

@@ -13,7 +13,7 @@ test('a password is asked for on the terminal and never shown', async () => {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
     terminal.send('hunteq\x7f2\r');
     expect((await terminal.exited).code).toBe(3);
-    expect(wordsOn(terminal.screen())).toMatch(/^Password for root: NO ANSWER The one endpoint asked does not answer/);
+    expect(wordsOn(terminal.screen())).toMatch(/^Password for root: NO ANSWER The endpoint is unreachable/);
     expect(terminal.takeOutput()).not.toMatch(/hunte/);
   } finally {
     await terminal.close();
@@ -36,7 +36,7 @@ test('a configuration that cannot work closes the screen and is told on the plai
   const args = ['top', '--discovery-srv', 'etcd.invalid', '--dial-timeout', '500ms'];
   const terminal = await openProgram(args);
   try {
-    await terminal.until((screen) => screen.includes('no SRV records of etcd under etcd.invalid'), 'the reason');
+    await terminal.until((screen) => screen.includes('no etcd SRV records under etcd.invalid'), 'the reason');
     expect((await terminal.exited).code).toBe(2);
     expect(terminal.alternateScreen).toBe(false);
     expect(terminal.cursorHidden).toBe(false);
@@ -75,16 +75,18 @@ test('a report stays on a terminal of 24 lines from its first word on, and a pip
     'check',
     '--replay',
     fileURLToPath(new URL('../fixtures/recordings/nospace.ndjson.gz', import.meta.url)),
+    '--at',
+    '2026-11-21T04:20:08Z',
   ];
-  const terminal = await openProgram([...args, '--at', '2026-11-21T04:20:08Z']);
+  const terminal = await openProgram(args);
   try {
     expect((await terminal.exited).code).toBe(1);
     expect(terminal.lines()[0]).toMatch(/^NO WRITES {2}The database is full/);
-    expect(terminal.screen()).toContain('etcdoc check -v tells everything.');
+    expect(terminal.screen()).toContain('Run etcdoc check -v for details.');
   } finally {
     await terminal.close();
   }
   const { stdout } = await runProgram(args);
-  expect(stdout).toMatch(/^THIS RELEASE OF ETCD$/m);
-  expect(stdout).not.toContain('check -v tells everything');
+  expect(stdout).toMatch(/^ADVISORIES$/m);
+  expect(stdout).not.toContain('check -v for details');
 });

@@ -20,7 +20,7 @@ const path = `/metrics?token=${secret}`;
 const answers = {
   'is read': (response) => response.end('etcd_server_id{server_id="a1"} 1\netcd_server_has_leader 1\n'),
   'is of no member': (response) => response.end('up 1\n'),
-  'is refused': (response) => response.writeHead(403).end(),
+  'all writes are rejected': (response) => response.writeHead(403).end(),
   'is elsewhere': (response) => response.writeHead(302, { location: `/login?next=${path}` }).end(),
   'is cut off': (response) => response.destroy(),
 } as const satisfies Record<string, (response: ServerResponse) => void>;
@@ -73,7 +73,7 @@ test.each(Object.entries(answers))('no sample holds the query of a metrics URL w
 
 describe.each([
   ['beside a member', 'is read', (): string => `${member.url}/?token=${secret}`],
-  ['alone', 'is refused', (): string => ''],
+  ['alone', 'all writes are rejected', (): string => ''],
 ] as const)('nobody is told the query of a metrics URL, %s, whose page %s', (_, how, endpoint) => {
   let flags: readonly string[] = [];
   beforeAll(() => {

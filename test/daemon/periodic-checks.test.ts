@@ -31,14 +31,17 @@ test('each file that cannot be used is reported once, and again when it has been
   const stop = startPeriodicChecks(assembly as unknown as Assembly, listener as unknown as Listener);
   vi.advanceTimersByTime(2000);
   expect(said).toEqual([]);
-  now.notices = ['client.crt holds no certificate'];
+  now.notices = ['client.crt contains no certificate'];
   now.ofListener = ['s.key is not the key of s.crt'];
   vi.advanceTimersByTime(5000);
-  const both = ['error ETCD_CONFIG s.key is not the key of s.crt', 'error ETCD_CONFIG client.crt holds no certificate'];
+  const both = [
+    'error ETCD_CONFIG s.key is not the key of s.crt',
+    'error ETCD_CONFIG client.crt contains no certificate',
+  ];
   expect(said).toEqual(both);
   now.notices = undefined;
   vi.advanceTimersByTime(1000);
-  now.notices = ['client.crt holds no certificate'];
+  now.notices = ['client.crt contains no certificate'];
   vi.advanceTimersByTime(1000);
   expect(said).toEqual([...both, both[1]]);
   now.ofPeers = 'no such name';

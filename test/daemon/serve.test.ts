@@ -85,9 +85,9 @@ describe('a configuration that cannot be used ends in one line and exit code 2',
     [['--config', unknown], `etcdoc: ${unknown} line 2 (serve.heartbeet): unknown key: did you mean heartbeat?`],
     [['--key', '/nope', '--cert', '/nope'], 'etcdoc: --cert: cannot read /nope: no such file'],
     [['--tls-cert-file', '/nope', '--tls-key-file', none], 'etcdoc: --tls-cert-file: cannot read /nope: no such file'],
-    [['--token-file', none], `etcdoc: --token-file: ${none} holds no token`],
-    [['--cacert', none], `etcdoc: --cacert: ${none} holds no certificate in PEM form`],
-    [['--listen', 'nonsense'], 'etcdoc: --listen: nonsense is no address to listen on'],
+    [['--token-file', none], `etcdoc: --token-file: ${none} contains no token`],
+    [['--cacert', none], `etcdoc: --cacert: ${none} contains no PEM certificate`],
+    [['--listen', 'nonsense'], 'etcdoc: --listen: invalid listen address "nonsense"'],
   ])('%j', async (args, stderr) => {
     const ended = await runProgram(['serve', '--listen', '127.0.0.1:0', ...nowhere, ...args]);
     expect(ended).toMatchObject({ code: 2, stdout: '' });
@@ -100,7 +100,7 @@ describe('a configuration that cannot be used ends in one line and exit code 2',
     const ended = await runProgram(['serve', ...nowhere, '--listen', `127.0.0.1:${holder.port}`]);
     await holder.close();
     expect(ended).toMatchObject({ code: 2, stdout: '' });
-    expect(ended.stderr).toMatch(/^etcdoc: cannot listen on 127\.0\.0\.1:\d+: the port is taken[^\n]*\n$/);
+    expect(ended.stderr).toMatch(/^etcdoc: cannot listen on 127\.0\.0\.1:\d+: the port is in use[^\n]*\n$/);
   });
 });
 
@@ -139,7 +139,7 @@ describe('the configuration', () => {
     await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
 
     file('reloaded.yaml', 'serve: { repeat: 5m, heartbeat: often }\n');
-    expect(await news('the old configuration stays in force')).toMatchObject({
+    expect(await news('reload failed, the old configuration stays in use')).toMatchObject({
       level: 'error',
       message: expect.stringContaining('line 1 (serve.heartbeat)'),
     });
@@ -150,12 +150,12 @@ describe('the configuration', () => {
     );
     renameSync(join(directory, 'next.yaml'), config);
     // The flag goes before the file: where it listens did not change.
-    expect(await news('in force now: thresholds, repeat')).toMatchObject({ level: 'info' });
+    expect(await news('applied: thresholds, repeat')).toMatchObject({ level: 'info' });
     await daemon.until('a repeat', ({ occasion }) => occasion === 'repeated');
     expect(daemon.lines.some(({ state }) => state === 'resolved')).toBe(false);
 
     daemon.signal('SIGHUP');
-    await news('(SIGHUP): nothing that can change at run time did');
+    await news('(SIGHUP): no reloadable setting changed');
     const metrics = await (await fetch(`${daemon.url}/metrics`)).text();
     expect(metrics).toMatch(/^etcdoc_reloads_total\{result="ok"\} 2$/m);
     expect(metrics).toMatch(/^etcdoc_reloads_total\{result="failed"\} 1$/m);
@@ -165,10 +165,12 @@ describe('the configuration', () => {
   test('may name another cluster: the daemon connects to it', async () => {
     const config = file('moved.yaml', 'etcd: { endpoints: "http://127.0.0.1:1" }\n');
     const daemon = await start(['--interval', '0.5', '--config', config]);
-    await daemon.until('the alert', ({ message }) => message.includes('no endpoint answers: http://127.0.0.1:1:'));
+    await daemon.until('the alert', ({ message }) =>
+      message.includes('all endpoints are unreachable: http://127.0.0.1:1:'),
+    );
     file('moved.yaml', 'etcd: { endpoints: "http://127.0.0.2:1" }\nserve: { repeat: 1s }\n');
     await daemon.until('the new endpoint', ({ message }) =>
-      message.includes('no endpoint answers: http://127.0.0.2:1:'),
+      message.includes('all endpoints are unreachable: http://127.0.0.2:1:'),
     );
   });
 });

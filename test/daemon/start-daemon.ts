@@ -80,7 +80,7 @@ export async function startDaemon(
         .join('\n')})`,
       timeoutMs,
       unless: () => {
-        if (child.exitCode !== null) throw new Error(`the daemon ended with ${child.exitCode}: ${stderr}`);
+        if (child.exitCode !== null) throw new Error(`the daemon exited with ${child.exitCode}: ${stderr}`);
       },
     });
   const started = await until('the first line', ({ msg }) => msg === 'ETCD_START');

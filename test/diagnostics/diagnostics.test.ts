@@ -48,8 +48,8 @@ test('a member of which only the metrics page is known is not asked there', asyn
   const { result } = await runPrepared(health, fakeContext({ ...view, members: [known] }));
   expect(result).toMatchObject({
     verdict: 'unknown',
-    summary: 'no member has answered',
-    notes: [`${only.label}: no answer: only its metrics page is known: give its endpoint with --endpoints`],
+    summary: 'all members are unreachable',
+    notes: [`${only.label}: no response: only its metrics URL is known: pass its endpoint with --endpoints`],
   });
 });
 
@@ -72,8 +72,8 @@ describe('health', () => {
     expect(result?.verdict).toBe('critical');
     expect(result?.notes).toEqual([
       'a: reports alarm NOSPACE of b',
-      'b: read through the leader failed: no quorum',
-      'c: no answer: refused',
+      'b: linearizable read failed: no quorum',
+      'c: no response: refused',
     ]);
   });
 
@@ -81,8 +81,8 @@ describe('health', () => {
     const refused = fakeContext(view, { b: { locked: true } });
     expect((await runAll(health, refused)).result).toMatchObject({
       verdict: 'unknown',
-      summary: 'b: health unknown, our calls are refused',
-      notes: ['b: refuses our calls: user name is empty'],
+      summary: 'b: health unknown, access denied',
+      notes: ['b: access denied: user name is empty'],
     });
     const alsoSick = fakeContext(view, { b: { locked: true }, c: { linearizableError: 'no quorum' } });
     expect((await runAll(health, alsoSick)).result).toMatchObject({ verdict: 'critical', summary: 'c: not healthy' });
@@ -90,7 +90,7 @@ describe('health', () => {
 
   test('does not ask a learner through the leader', async () => {
     const { result } = await runAll(health, fakeContext(withLearner, { d: { linearizableError: 'not for learners' } }));
-    expect(result).toMatchObject({ verdict: 'ok', notes: ['d is a learner: it serves local reads only.'] });
+    expect(result).toMatchObject({ verdict: 'ok', notes: ['d is a learner and serves only serializable reads.'] });
   });
 
   test('knows nothing when nobody answers', async () => {
@@ -112,7 +112,7 @@ describe('hashkv', () => {
     const { result } = await runAll(hashKv, fakeContext(view, { c: { hash: 8 } }));
     expect(result).toMatchObject({
       verdict: 'critical',
-      summary: 'members hold different data at revision 100: a, b against c',
+      summary: 'members hold different data at revision 100: a, b vs c',
     });
   });
 
@@ -127,9 +127,9 @@ describe('hashkv', () => {
     const { result } = await runAll(hashKv, context);
     expect(result).toMatchObject({
       verdict: 'warning',
-      summary: '1 member has one hash at revision 100; not compared: b',
+      summary: '1 member returned a hash at revision 100; not compared: b',
     });
-    expect(result?.notes).toContain('d is a learner: it refuses the call and is left out.');
+    expect(result?.notes).toContain('d is a learner, which rejects this request, and is skipped.');
     expect(context.asked).toHaveLength(1);
   });
 
@@ -176,7 +176,7 @@ describe('network', () => {
 
   test('is critical when a member does not answer', async () => {
     const { result } = await runAll(network, fakeContext(view, { c: { never: true } }));
-    expect(result).toMatchObject({ verdict: 'critical', summary: 'c did not answer every call' });
+    expect(result).toMatchObject({ verdict: 'critical', summary: 'c did not respond to every call' });
   });
 });
 

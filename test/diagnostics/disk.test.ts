@@ -38,21 +38,21 @@ const conclude = (change: Partial<DiskEvidence>) =>
 test('a slow disk ends with the name of who writes to it', () => {
   expect(conclude({})).toMatchObject({
     verdict: 'warning',
-    summary: 'a write to sda2 takes 30 ms (etcd wants less than 10 ms); backup (pid 11) writes 60M/s',
+    summary: 'a write to sda2 takes 30 ms (etcd needs less than 10 ms); backup (pid 11) writes 60M/s',
   });
 });
 
 test('who writes to another disk is not to blame', () => {
   const { summary, notes } = conclude({ writers: [{ ...backup, onSameDisk: false }, etcd] });
-  expect(summary).toMatch(/; nobody else writes much there$/);
-  expect(notes).toContainEqual(expect.stringMatching(/^No other process here writes much: the disk itself is slow/));
+  expect(summary).toMatch(/; no other process writes much to it$/);
+  expect(notes).toContainEqual(expect.stringMatching(/^No other process writes much, so the disk itself is slow/));
 });
 
 test('a log on a disk of its own is what counts, and the disk of the data is told beside it', () => {
-  const apart = { note: 'etcd waits for the disk of its log.', layers: [{ label: 'sdb', ...busy }] };
+  const apart = { note: 'This is the disk of the WAL.', layers: [{ label: 'sdb', ...busy }] };
   const { summary, notes } = conclude({ dataDir: '/fast/wal', apart });
   expect(summary).toMatch(/^a write to sda2 takes 30 ms/);
-  expect(notes[0]).toBe("etcd's log is in /fast/wal, on sda2.");
+  expect(notes[0]).toBe("etcd's WAL is in /fast/wal, on sda2.");
   expect(notes).toContain(apart.note);
   expect(notes).toContainEqual(expect.stringMatching(/^sdb: 300 writes\/s/));
 });
@@ -93,6 +93,6 @@ test('the counters of the kernel become times and rates', () => {
 test('without a data directory nothing is watched, and it says so', async () => {
   expect((await runAll(disk, fakeContext(healthyView()))).result).toMatchObject({
     verdict: 'unknown',
-    summary: expect.stringContaining('data directory of etcd was not found'),
+    summary: expect.stringContaining('data directory was not found'),
   });
 });

@@ -64,7 +64,7 @@ describe('how etcd has ended', () => {
     write(join(root, file), text);
     expect(await run()).toMatchObject({
       verdict: 'critical',
-      summary: expect.stringMatching(/^killed for memory once; the process last ended with code 137 at /),
+      summary: expect.stringMatching(/^OOM killed once; the process last exited with code 137 at /),
     });
   });
 
@@ -87,7 +87,7 @@ describe('how etcd has ended', () => {
     expect((await run())?.summary).toMatch(/^killed once; /);
     write(join(root, '/var/log/kern.log'), `${killedByKernel(61)}\n${killedByKernel(30, 'java')}\n`);
     const result = await run();
-    expect(result?.summary).toMatch(/^killed for memory once; /);
+    expect(result?.summary).toMatch(/^OOM killed once; /);
     expect(result?.notes[0]).toContain('the kernel: out of memory, killed process 911 (etcd), which held 2.0G;');
   });
 
@@ -156,7 +156,7 @@ describe('slow requests of the API server', () => {
   test('are read from a file that has no line of etcd', async () => {
     expect(await run(lines)).toMatchObject({
       verdict: 'warning',
-      summary: 'slow in the API server 2 times, the longest 2.5 s',
+      summary: 'slow API server request 2 times, longest 2.5 s',
       data: { apiServer },
     });
   });
@@ -165,6 +165,6 @@ describe('slow requests of the API server', () => {
     const log = join(root, '/var/log/pods/kube-system_kube-apiserver-cp-1_0b/kube-apiserver/0.log');
     write(log, `${[trace(48 * 3600, list, 9000), ...lines].join('\n')}\n`);
     expect(await run()).toMatchObject({ verdict: 'warning', data: { apiServer } });
-    expect((await run(undefined, clients))?.summary).toMatch(/mostly List pods by shop-operator$/);
+    expect((await run(undefined, clients))?.summary).toMatch(/requests are List pods by shop-operator$/);
   });
 });

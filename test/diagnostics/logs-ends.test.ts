@@ -16,7 +16,7 @@ describe('what systemd says', () => {
   test.each([
     [
       ['A process of this unit has been killed by the OOM killer.', exited('9/KILL', 'killed'), result('oom-kill')],
-      'killed for memory',
+      'OOM killed',
     ],
     [
       [
@@ -24,10 +24,10 @@ describe('what systemd says', () => {
         exited('203/EXEC'),
         result('exit-code'),
       ],
-      'could not be started',
+      'failed to start',
     ],
     [['start operation timed out. Terminating.', result('timeout')], 'service timed out'],
-    [['Watchdog timeout (limit 30s)!', exited('6/ABRT', 'dumped'), result('watchdog')], 'ended by the watchdog'],
+    [['Watchdog timeout (limit 30s)!', exited('6/ABRT', 'dumped'), result('watchdog')], 'killed by the watchdog'],
     [['Start request repeated too quickly.', result('exit-code')], 'systemd gave up'],
     [[exited('9/KILL', 'killed'), result('signal')], 'killed'],
     [failed, 'service failed'],
@@ -51,7 +51,7 @@ describe('what systemd says', () => {
   });
 
   test('is read without anything around it', async () => {
-    expect(await rows(`${quiet(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['killed for memory 1']);
+    expect(await rows(`${quiet(0)}etcd.service: ${result('oom-kill')}\n`)).toEqual(['OOM killed 1']);
   });
 
   test('of its restart counter is a warning when that is high', async () => {
@@ -68,7 +68,7 @@ describe('what systemd says', () => {
       await diagnosed(etcd(0) + dropped(43_000, 'etcd') + dropped(5, 'nginx') + dropped(120, 'etcd')),
     ).toMatchObject({
       verdict: 'unknown',
-      summary: 'journald dropped 43,120 lines; no trouble in the rest',
+      summary: 'journald dropped 43,120 lines; no problems in the rest',
       data: { droppedLines: 43_120, isComplete: false },
     });
   });
@@ -82,7 +82,7 @@ describe('one end counts once', () => {
 
   test('when etcd, Go and systemd tell of it', async () => {
     expect(await diagnosed(crash(0))).toMatchObject({
-      table: { rows: [['etcd ended', '1', '2025-03-04 10:00', '2025-03-04 10:00', '-']] },
+      table: { rows: [['etcd exited', '1', '2025-03-04 10:00', '2025-03-04 10:00', '-']] },
       data: { endings: [{ id: 'fatal', exitCode: 2 }], endsDown: true },
     });
   });
@@ -94,17 +94,17 @@ describe('one end counts once', () => {
   });
 
   test('when it stands in two files', async () => {
-    expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd ended 1']);
+    expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd exited 1']);
   });
 
   test('when systemd gives up after it', async () => {
     const log = crash(0) + crash(1) + unit(1, ['Start request repeated too quickly.', result('exit-code')]);
-    expect(await rows(log)).toEqual(['etcd ended 2', 'systemd gave up 1']);
+    expect(await rows(log)).toEqual(['etcd exited 2', 'systemd gave up 1']);
   });
 
   test('among more than are kept', async () => {
     const log = Array.from({ length: 3000 }, (_, index) => crash(index * 2)).join('');
-    expect(await rows(log)).toEqual(['etcd ended 3000']);
+    expect(await rows(log)).toEqual(['etcd exited 3000']);
   });
 });
 
@@ -136,7 +136,7 @@ describe('starts', () => {
     const log = [0, day, day + 300, day + 600, day + 900, 9 * day].map((seconds) => start(seconds)).join('');
     expect(await diagnosed(log)).toMatchObject({
       verdict: 'warning',
-      summary: expect.stringMatching(/before that: etcd started 4 times within 15m00s, until 2025-03-05 10:15$/),
+      summary: expect.stringMatching(/earlier: etcd started 4 times within 15m00s, until 2025-03-05 10:15$/),
     });
     expect((await diagnosed([0, 700, 1400, 2100, 2800].map((seconds) => start(seconds)).join(''))).verdict).toBe('ok');
   });
@@ -166,14 +166,14 @@ describe('a log of several members', () => {
       'b.log': start(0, 'm2') + slow(1) + slow(2),
       'c.log': start(0, 'm3'),
     };
-    expect((await diagnosed(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, the longest 2 s');
+    expect((await diagnosed(files)).summary).toBe('slow fdatasync 3 times on m1 and m2, longest 2 s');
     expect((await rows(files))?.slice(0, 3)).toEqual(['slow fdatasync 3', '  on m2 2', '  on m1 1']);
   });
 
   test('does not guess where they are merged without names', async () => {
     const log = Array.from({ length: 60 }, (_, index) => said(index, 'tick', { 'local-member-id': `a${index % 3}` }));
     const { summary, notes } = await diagnosed(log.join('') + slow(60));
-    expect(summary).toBe('slow fdatasync once, the longest 2 s');
-    expect(notes).toContainEqual(expect.stringContaining('Most do not say whose they are'));
+    expect(summary).toBe('slow fdatasync once, longest 2 s');
+    expect(notes).toContainEqual(expect.stringContaining('Most lines do not'));
   });
 });

@@ -31,10 +31,10 @@ describe('a bundle', () => {
     ['a zip', { 'etcd.zip': archived('zip', files) }],
   ])('as %s has the lines of etcd read, and the rest passed over', async (_, bundle) => {
     const { summary, notes } = await diagnosed(bundle);
-    expect(summary).toBe('slow fdatasync 2 times, the longest 2 s');
+    expect(summary).toBe('slow fdatasync 2 times, longest 2 s');
     expect(notes.slice(-3)).toEqual([
-      expect.stringMatching(/^Read: pods\/kube-system_etcd.*0\.log\.20250304-100000\.gz.*: 2 lines of etcd/),
-      'Passed over: 3 files without a line of etcd.',
+      expect.stringMatching(/^Read: pods\/kube-system_etcd.*0\.log\.20250304-100000\.gz.*: 2 lines from etcd/),
+      'Skipped: 3 files without etcd log lines.',
       expect.stringMatching(/^Nothing shows that etcd wrote pods\/shop_api-1_0b\/api\/0\.log/),
     ]);
   });
@@ -42,12 +42,12 @@ describe('a bundle', () => {
   test('with a file that cannot be opened is not called free of trouble', async () => {
     const { verdict, notes } = await diagnosed({ 'etcd.log': quiet(0), 'system.journal': 'LPKSHHRH\0\0' });
     expect(verdict).toBe('unknown');
-    expect(notes[0]).toMatch(/^system\.journal: it is a file of systemd's journal: .*journalctl --file /);
+    expect(notes[0]).toMatch(/^system\.journal: it is a systemd journal file: .*journalctl --file /);
   });
 
   test('has the last words of etcd read, whatever their file is called', async () => {
     const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
-    expect((await diagnosed(files)).summary).toMatch(/^flag not known once on m2\.log; /);
+    expect((await diagnosed(files)).summary).toMatch(/^unknown flag once on m2\.log; /);
   });
 
   test('has each file read once, by whatever links', async () => {
@@ -59,13 +59,13 @@ describe('a bundle', () => {
 });
 
 test.each([
-  [snapshot, 'a is no log: it is a database or a snapshot: etcdoc inspect a'],
+  [snapshot, 'a is not a log: it is a database or a snapshot: etcdoc inspect a'],
   [
     readFileSync(new URL('../../recordings/demo.ndjson.gz', import.meta.url)),
-    'a is no log: it is a recording: etcdoc top --replay a',
+    'a is not a log: it is a recording: etcdoc top --replay a',
   ],
-  [picture, 'a is no log: it is a picture'],
-  [Buffer.from([1, 0, 2, 3, 0, 0]), 'a is no log: it is no text file'],
+  [picture, 'a is not a log: it is an image'],
+  [Buffer.from([1, 0, 2, 3, 0, 0]), 'a is not a log: it is not a text file'],
 ])('a file that is no log is told as what it is: %#', async (a, summary) => {
   expect(await diagnosed({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
 });
@@ -76,7 +76,7 @@ describe.each([logs, clients])('silence is no health for $id', (diagnostic) => {
   test('where lines were not understood', async () => {
     const { verdict, notes, data } = await diagnosed(quiet(0) + cut + quiet(2) + cut + quiet(3), {}, diagnostic);
     expect(verdict).toBe('unknown');
-    expect(notes[0]).toMatch(/^Not counted: 2 lines of etcd, from line 2 of a\.log on, cut off: /);
+    expect(notes[0]).toMatch(/^Not counted: 2 lines from etcd, starting at line 2 of a\.log, truncated: /);
     expect(data).toMatchObject({
       isComplete: false,
       unreadLines: [{ why: 'cut', count: 2, file: 'a.log', firstLine: 2 }],
@@ -87,7 +87,7 @@ describe.each([logs, clients])('silence is no health for $id', (diagnostic) => {
     const files = { 'a.gz': compressed('gzip', quiet(0).repeat(9)).subarray(0, -4) };
     expect(await diagnosed(files, {}, diagnostic)).toMatchObject({
       verdict: 'unknown',
-      data: { notRead: [expect.stringMatching(/^a\.gz: its gzip data ends too early/)] },
+      data: { notRead: [expect.stringMatching(/^a\.gz: its gzip data is truncated, or/)] },
     });
   });
 
@@ -111,14 +111,14 @@ describe('--since', () => {
     const { data, notes } = await diagnosed({ 'a.log': slow(0), 'b.log': log }, { since: { seconds: 3600 } });
     expect(data).toMatchObject({ lines: 2, since: at(5400) });
     expect(notes).toContain(
-      '--since counts back from the end of the log, 2025-03-04 12:30: 2 older lines are left out.',
+      '--since counts back from the end of the log, 2025-03-04 12:30: 2 older lines are ignored.',
     );
   });
 
   test('says so when all lines are older than its moment', async () => {
     expect(await diagnosed(log, { since: { at: Date.parse(at(9001)) } })).toMatchObject({
       verdict: 'unknown',
-      notes: expect.arrayContaining([expect.stringContaining('All 3 lines of etcd in it are from before that time')]),
+      notes: expect.arrayContaining([expect.stringContaining('All 3 lines from etcd are older than that (')]),
     });
   });
 

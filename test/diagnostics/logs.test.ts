@@ -40,7 +40,7 @@ describe('the log of a pod', () => {
   test('is found below the root of the host, and counted by kinds', async () => {
     write(`${pod}/0.log`, linesOf([fsync('1.3s'), '"msg":"something else"', fsync('2.5s'), fsync('1.1s')]));
     const result = await run({}, 'rke2');
-    expect(result).toMatchObject({ verdict: 'warning', summary: 'slow fdatasync 3 times, the longest 2.5 s' });
+    expect(result).toMatchObject({ verdict: 'warning', summary: 'slow fdatasync 3 times, longest 2.5 s' });
     expect(result?.table?.rows).toEqual([['slow fdatasync', '3', expect.any(String), expect.any(String), '2.5 s']]);
     expect(result?.notes[0]).toContain('Example: slow fdatasync, took 2.5s');
     expect(result?.notes.at(-1)).toMatch(/^Now: /);
@@ -58,7 +58,7 @@ describe('the log of a pod', () => {
   test('is read with the files that kubelet has compressed', async () => {
     write(`${pod}/0.log`, linesOf([fsync('1.3s')]));
     write(`${pod}/0.log.20260101-000000.gz`, gzipSync(linesOf([fsync('9s')], Date.now() - 60_000)));
-    expect(await run({}, 'rke2')).toMatchObject({ summary: 'slow fdatasync 2 times, the longest 9 s' });
+    expect(await run({}, 'rke2')).toMatchObject({ summary: 'slow fdatasync 2 times, longest 9 s' });
   });
 
   describe('that is longer than what is read', () => {
@@ -68,7 +68,7 @@ describe('the log of a pod', () => {
       write(`${pod}/0.log`, linesOf([fsync('9s')]) + filler + linesOf(['"msg":"quiet"']));
       const result = await run({}, 'rke2');
       expect(result?.verdict).toBe('unknown');
-      expect(result?.notes[0]).toMatch(/^Only the newest 64M of 65M were read\. All of it: .* --log-file /);
+      expect(result?.notes[0]).toMatch(/^Only the newest 64M of 65M were read\. To read all of it: .* --log-file /);
     });
 
     test('is whole where the part that was read reaches back far enough', async () => {
@@ -86,7 +86,7 @@ describe('the log of a pod', () => {
 
   test('without a line of etcd tells nothing', async () => {
     write(`${pod}/0.log`, 'hello\n');
-    expect(await run()).toMatchObject({ verdict: 'unknown', summary: "no line of etcd's log was found" });
+    expect(await run()).toMatchObject({ verdict: 'unknown', summary: 'no etcd log line was found' });
   });
 });
 
@@ -98,7 +98,7 @@ test('what is over is told, and no worse than a warning', async () => {
   );
   expect(await run({ files: [file] })).toMatchObject({
     verdict: 'warning',
-    summary: 'no trouble in the last 15 minutes of the log; before that: quota exceeded',
+    summary: 'no problems in the last 15 minutes of the log; earlier: quota exceeded',
   });
   const now = write('b.log', linesOf(['"msg":"alarm raised","alarm":"NOSPACE"']));
   expect(await run({ files: [now] })).toMatchObject({ verdict: 'critical', summary: 'quota exceeded once' });

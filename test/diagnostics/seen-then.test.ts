@@ -12,15 +12,15 @@ const view = {
   events: [
     event(25, 'OK', 'fsync p99 is well again', 'cp-1'),
     event(20, 'INFO', 'leader changed: cp-1 -> cp-2'),
-    { ...event(1, 'INFO', 'no member is known on the node cp-4'), alertKey: 'node-roles cluster' },
+    { ...event(1, 'INFO', 'no member was found on the node cp-4'), alertKey: 'node-roles cluster' },
     event(-10, 'WARN', 'fsync p99 93 ms > 10 ms', 'cp-1'),
     event(-12, 'INFO', 'etcdoc started: 3 members'),
   ],
 };
 
 test.each([
-  [0, ' etcdoc saw at that time: cp-1 fsync p99 93 ms > 10 ms.'],
-  [18, ' etcdoc saw at that time: leader changed: cp-1 -> cp-2.'],
+  [0, ' At that time etcdoc saw: cp-1 fsync p99 93 ms > 10 ms.'],
+  [18, ' At that time etcdoc saw: leader changed: cp-1 -> cp-2.'],
   [90, ''],
 ])('beside a message %d s after the hour stands what was seen then', (seconds, said) =>
   expect(seenThen(view, at + seconds * 1000)).toBe(said),

@@ -90,7 +90,7 @@ describe('a database', () => {
     expect(found?.alarms).toEqual(['NOSPACE']);
     expect(found && judgeDatabase(found)).toMatchObject({
       level: 'warning',
-      notes: [{ steps: [{ where: 'after the start', command: 'etcdoc disarm' }] }],
+      notes: [{ steps: [{ where: 'after it has started', command: 'etcdoc disarm' }] }],
     });
   });
 

@@ -15,7 +15,7 @@ const device = `${hex((dev >>> 8) & 0xfff)}:${hex((dev & 0xff) | ((dev >>> 12) &
 test.each([
   ['the lock of a database', `1: FLOCK  ADVISORY  WRITE 412 ${device}:${ino} 0 EOF`, { process: 412 }],
   ['the lock of a log', `2: OFDLCK ADVISORY  WRITE -1 ${device}:${ino} 0 EOF`, {}],
-  ['one who reads', `3: FLOCK  ADVISORY  READ 412 ${device}:${ino} 0 EOF`, undefined],
+  ['a reader', `3: FLOCK  ADVISORY  READ 412 ${device}:${ino} 0 EOF`, undefined],
   ['the lock of another file', `4: FLOCK  ADVISORY  WRITE 412 ${device}:${ino + 1} 0 EOF`, undefined],
   ['no lock', '', undefined],
 ])('%s', (_, line, lock) => {

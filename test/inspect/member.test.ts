@@ -27,13 +27,13 @@ describe('a member that can start', () => {
   test('has all that is committed', async () => {
     expect(await verdict({ applied: 20 })).toEqual([
       'ok',
-      'This member can start: its database has all that its log says is committed, up to revision 20.',
+      'This member can start: its database has every committed WAL entry, up to revision 20.',
     ]);
   });
 
   test('has a database behind its log', async () => {
     expect((await verdict({ applied: 15 }))[1]).toBe(
-      'This member can start: its database is at revision 15, and it will apply 5 more entries from its log.',
+      'This member can start: its database is at revision 15, and it will apply 5 more entries from its WAL.',
     );
   });
 
@@ -48,7 +48,7 @@ describe('a member that can start', () => {
     expect(await verdict({ applied: 20, files })).toEqual([
       'critical',
       'This member cannot start from these files.',
-      'The log goes on with entry 11, and no snapshot of raft for what was before it can be used. etcd 3.6 and earlier need its file in snap/.',
+      'The WAL continues at entry 11, and there is no usable raft snapshot for the earlier entries. etcd 3.6 and earlier need its file in snap/.',
     ]);
   });
 });
@@ -64,7 +64,7 @@ describe('a log with a gap that a snapshot covers', () => {
   ])('%s', async (_, change) => {
     const [level, , ...notes] = await verdict({ ...shape, ...change });
     expect(level).toBe('critical');
-    expect(notes.join('\n')).toContain('The log goes on with entry 51, and no snapshot of raft');
+    expect(notes.join('\n')).toContain('The WAL continues at entry 51, and there is no usable raft snapshot');
   });
 
   test.each<[string, Shape]>([
@@ -79,24 +79,20 @@ describe('a log with a gap that a snapshot covers', () => {
   test('and a database from before that snapshot does not fit', async () => {
     const [level, , ...notes] = await verdict({ ...shape, applied: 9, storageVersion: '3.7.0' });
     expect(level).toBe('critical');
-    expect(notes.join('\n')).toMatch(/too old: it ends at entry 9, and the log goes on from 50/);
+    expect(notes.join('\n')).toMatch(/too old: it ends at entry 9, and the WAL continues from 50/);
   });
 });
 
 describe('a member that cannot start', () => {
   test.each<[string, Shape, RegExp]>([
     ['its database is missing', {}, /database is missing/],
-    ['its database is ahead of its log', { applied: 25 }, /ahead of the log: .* up to 25, and the log ends at 20/],
-    [
-      'it would answer nobody',
-      { applied: 25, storageVersion: '3.6.0' },
-      /would start, and answer no client and leave out/,
-    ],
+    ['its database is ahead of its log', { applied: 25 }, /ahead of the WAL: .* up to 25, and the WAL ends at 20/],
+    ['it would answer nobody', { applied: 25, storageVersion: '3.6.0' }, /would start, and serve no clients and skip/],
     ['a file of its log is missing', { applied: 20, files: [entries(1, 5), entries(11, 20)] }, /missing: 6 to 10/],
     [
       'its database is older than its snapshot',
       { applied: 4, files: [[{ snapshot: 10 }, ...entries(11, 20), { committed: 20 }]], snapshots: [10] },
-      /too old: it ends at entry 4, and the log goes on from 10/,
+      /too old: it ends at entry 4, and the WAL continues from 10/,
     ],
   ])('%s', async (_, shape, reason) => {
     const [level, , ...notes] = await verdict(shape);
@@ -115,7 +111,7 @@ describe('a log', () => {
     );
     writeFileSync(path, change(readFileSync(path)));
     const { inspected, judgement } = await judged(wal);
-    if (inspected.kind !== 'log') throw new Error(`${inspected.kind} is no log`);
+    if (inspected.kind !== 'log') throw new Error(`${inspected.kind} is not a log`);
     return { ...inspected.log, level: judgement.level };
   };
   const withoutEnd = (bytes: Buffer) => bytes.subarray(0, bytes.length - 2048);
@@ -217,14 +213,14 @@ describe('several directories', () => {
   test('one that is damaged is not recovered from', async () => {
     const { headline, positions } = await compared(upTo(9), { ...upTo(12), applied: 30 });
     expect(headline).toContain(`${positions[1]?.path} has the newest data`);
-    expect(headline).toContain(`${positions[0]?.path} goes further, but is damaged.`);
+    expect(headline).toContain(`${positions[0]?.path} is newer, but damaged.`);
   });
 
   test('that have only their logs tell who is ahead, and that this is not enough', async () => {
     const logs = [upTo(9), upTo(12)].map(async (shape) => judged(join(dataDirectory(shape), 'member/wal')));
     const { headline, level, positions } = compareFiles(await Promise.all(logs));
     expect(level).toBe('warning');
-    expect(headline).toContain(`The log in ${positions[0]?.path} goes furthest, up to entry 12.`);
+    expect(headline).toContain(`The WAL in ${positions[0]?.path} is the newest, up to entry 12.`);
   });
 
   test('snapshots without a common member are not compared', async () => {
@@ -249,7 +245,10 @@ test('one file of a log is read by itself, a snapshot of raft is named as what i
   const file = join(member, 'wal/0000000000000001-000000000000000b.wal');
   expect(await inspect(file)).toMatchObject({ kind: 'log', log: { first: 11, last: 20, gaps: [] } });
   const snapshot = join(member, 'snap/0000000000000001-000000000000000a.snap');
-  expect(await inspect(snapshot)).toMatchObject({ kind: 'unread', why: { text: expect.stringContaining('of raft') } });
+  expect(await inspect(snapshot)).toMatchObject({
+    kind: 'unread',
+    why: { text: expect.stringContaining('raft snapshot') },
+  });
 });
 
 test('a log that is elsewhere is read from there', async () => {

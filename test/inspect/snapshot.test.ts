@@ -51,7 +51,7 @@ const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
 test('the snapshot that was called damaged for being compressed is whole', async () => {
   const { level, headline } = await judgedAt('test/fixtures/files/07-snapshot.db.gz');
   expect(level).toBe('ok');
-  expect(headline).toMatch(/^This snapshot is whole: \d+ keys at revision \d+, with the right checksum\.$/);
+  expect(headline).toMatch(/^This snapshot is intact: \d+ keys at revision \d+, checksum verified\.$/);
 });
 
 describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
@@ -98,7 +98,7 @@ describe('a snapshot that is too large to be held', () => {
       const { level, inspected } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
       expect({ level, kind: inspected.kind }).toEqual({ level: 'ok', kind: 'outline' });
       const command = inspected.packed?.unpack ?? '';
-      await expect(find('/k/7')).rejects.toThrow(`too much to be held in memory: unpack it first: ${command}`);
+      await expect(find('/k/7')).rejects.toThrow(`too large to hold in memory: unpack it first: ${command}`);
       execFileSync('sh', ['-c', command], { cwd: folder });
       expect(readFileSync(join(folder, 'unpacked.db')).equals(large)).toBe(true);
     },
@@ -119,7 +119,7 @@ describe('a snapshot that is too large to be held', () => {
 
   test('is not passed over where the newest data is looked for', async () => {
     const both = [await judgedLarge(gzipSync(large)), await judged(snapshot, join(folder, 'small'))];
-    expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is not known') });
+    expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is unknown') });
   });
 
   test('is read no further after the signal', async () => {
@@ -133,8 +133,8 @@ describe('a snapshot that is too large to be held', () => {
 describe('an archive', () => {
   test('with several snapshots says which was looked at, and gives keys of none', async () => {
     const { said } = await judged(archived('tar', { 'a.db': snapshot, 'b.db': snapshot }));
-    expect(said).toBe('Of 2 snapshots in the archive only b.db was looked at, not a.db.');
-    await expect(find('/k/7')).rejects.toThrow('several snapshots are in it (b.db and a.db)');
+    expect(said).toBe('The archive has 2 snapshots. Only b.db was verified, not a.db.');
+    await expect(find('/k/7')).rejects.toThrow('it contains several snapshots (b.db and a.db)');
   });
 
   test('is not judged by an empty file beside its snapshot', async () => {
@@ -145,22 +145,22 @@ describe('an archive', () => {
   test('of a data directory says that the log was not looked at', async () => {
     const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
     const { headline, said } = await judged(execFileSync('tar', ['-cz', '.'], { cwd }));
-    expect(headline).toBe('This database is whole: 20 keys at revision 20.');
-    expect(said).toContain('whether a member can start from it is not known');
+    expect(headline).toBe('This database is intact: 20 keys at revision 20.');
+    expect(said).toContain('verified. Whether a member can start from it is unknown');
   });
 });
 
 test.each<[string, Buffer | string]>([
-  ['It is a text, and', 'buy milk\n'],
-  ['a text in YAML', '# etcd\nname: cp-1\ndata-dir: /var/lib/etcd\n'],
+  ['It is a text file, not', 'buy milk\n'],
+  ['a YAML document', '# etcd\nname: cp-1\ndata-dir: /var/lib/etcd\n'],
   ['a log', readFileSync('test/fixtures/files/04-json-utf16.log')],
   ['a log', readFileSync('test/fixtures/files/04-json.log.gz').subarray(0, -20)],
-  ['a recording', readFileSync('recordings/demo.ndjson.gz')],
-  ['a page in HTML', '<!DOCTYPE html>\n<title>403</title>'],
+  ['an etcdoc recording', readFileSync('recordings/demo.ndjson.gz')],
+  ['an HTML page', '<!DOCTYPE html>\n<title>403</title>'],
   ['a certificate', '-----BEGIN CERTIFICATE-----\nMIIB\n'],
   ['SQLite', 'SQLite format 3\0'],
-  ['age has encrypted', 'age-encryption.org/v1\n'],
-  ['of no kind that etcdoc knows', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
+  ['encrypted with age', 'age-encryption.org/v1\n'],
+  ['nor a file type that etcdoc knows', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
   ['another program (buckets: v1)', boltBytes({ v1: [] })],
   ['another program (buckets: v1)', gzipSync(boltBytes({ v1: [] }))],
   ['an archive of a.txt', archived('zip', { 'a.txt': 'a' })],
@@ -173,8 +173,8 @@ test.each<[string, Buffer | string]>([
 test.each<[string, Buffer]>([
   ['empty', Buffer.alloc(0)],
   ['only zeros', Buffer.alloc(9000)],
-  ['beginning is broken', Buffer.from(snapshot).fill('text', 0, 8192)],
-  ['beginning is broken', snapshot.subarray(0, 40)],
+  ['corrupt or truncated header', Buffer.from(snapshot).fill('text', 0, 8192)],
+  ['corrupt or truncated header', snapshot.subarray(0, 40)],
 ])('what was to be a snapshot is damaged: %s', async (words, bytes) => {
   for (const one of [bytes, gzipSync(bytes)])
     expect(await judged(one)).toMatchObject({ level: 'critical', headline: expect.stringContaining(words) });

@@ -83,7 +83,7 @@ async function fetchBinary(version: EtcdVersion, root: string): Promise<EtcdBina
     }
   }
   throw new Error(
-    `lab: no etcd ${version} here and none to be had (${failures.join('; ')}); set ${versionVariable(version)} to its path`,
+    `lab: etcd ${version} is not installed and cannot be fetched (${failures.join('; ')}); set ${versionVariable(version)} to its path`,
   );
 }
 

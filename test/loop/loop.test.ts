@@ -52,11 +52,11 @@ describe('the loop', () => {
     const wrong: Source = {
       // biome-ignore lint/correctness/useYield: a source that fails before its first sample
       async *[Symbol.asyncIterator]() {
-        throw new UsageError('--replay', 'no recording');
+        throw new UsageError('--replay', ', not a recording');
       },
     };
     await expect(runLoop(wrong, { steps: [], failed: () => {}, signal: forever, retryMs: 1 })).rejects.toThrow(
-      'no recording',
+      ', not a recording',
     );
   });
 

@@ -25,7 +25,7 @@ async function flagsIn(words: readonly string[]): Promise<DefragCommandFlags> {
   program.commands[0]?.action((flags) => void given.push(flags));
   await program.parseAsync(chooseCommand(words, false), { from: 'user' });
   const [flags] = given;
-  if (flags === undefined) throw new Error(`${words[0]} is not asked for`);
+  if (flags === undefined) throw new Error(`${words[0]} is not queried for`);
   return flags;
 }
 

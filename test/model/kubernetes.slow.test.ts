@@ -24,7 +24,7 @@ const moments: readonly (readonly [utc: string, what: string, Verdict, CauseId |
   ['06:46:40', 'cp-2 is down while cordoned', 'degraded', 'planned-reboot', ['planned-reboot']],
   ['06:47:10', 'cp-2 is back', 'healthy', 'restart', []],
   ['06:49:30', 'one client writes the same 50 objects', 'degraded', 'runaway-writer', []],
-  ['06:51:30', 'all pods are listed 8 times a second', 'healthy', 'read-burst', []],
+  ['06:51:30', 'all pods are listed 8 times per second', 'healthy', 'read-burst', []],
   ['06:54:50', 'the writer again', 'degraded', 'runaway-writer', []],
   ['06:55:55', 'five drains at once', 'healthy', 'write-burst', []],
   ['06:56:30', 'twelve rollouts', 'healthy', 'write-burst', []],
@@ -47,13 +47,13 @@ const moments: readonly (readonly [utc: string, what: string, Verdict, CauseId |
 
 /** ★ What was done then, and how it is told by what it writes. */
 const doings: readonly (readonly [utc: string, said: RegExp])[] = [
-  ['06:43:20', /^A drain of w-01: writes \d+\/s, /],
-  ['06:43:40', /^A drain of w-01 and w-02: writes \d+\/s, /],
-  ['06:49:30', /^label-sync writes configmaps in \w+ and \w+ 50\/s: \d\d% of all writes, \d+M a minute\.$/],
-  ['06:54:50', /^label-sync writes configmaps in \w+ and \w+ \d+\/s: /],
-  ['06:55:55', /^A drain of 5 nodes: writes /],
-  ['06:56:30', /^A rollout of deployments in \d namespaces: writes /],
-  ['07:27:45', /^A drain of w-01, w-02 and w-03: writes /],
+  ['06:43:20', /^Drain of w-01: writes at \d+\/s /],
+  ['06:43:40', /^Drain of w-01 and w-02: writes at \d+\/s /],
+  ['06:49:30', /^label-sync writes configmaps in \w+ and \w+ at 50\/s: \d\d% of all writes, \d+M\/min\.$/],
+  ['06:54:50', /^label-sync writes configmaps in \w+ and \w+ at \d+\/s: /],
+  ['06:55:55', /^Drain of 5 nodes: writes /],
+  ['06:56:30', /^Rollout of deployments in \d namespaces: writes /],
+  ['07:27:45', /^Drain of w-01, w-02 and w-03: writes /],
 ];
 
 /** From when to when nothing was wrong: nothing above info is said of it in any way. */
@@ -161,16 +161,16 @@ describe('the timeline', () => {
     ['06:26', '06:35', ['3 members: slow disk']],
     ['06:35', '06:36', ['clients gone: no watchers, no writes']],
     ['06:39', '06:43', []],
-    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: 98 writes/s, 44 times the usual; etcd took it']],
-    ['06:45', '06:48', ['cp-2 rebooted as planned: away 52s, writes went on']],
+    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: 98 writes/s, 44x the usual rate; no impact']],
+    ['06:45', '06:48', ['cp-2 rebooted as planned: down 52s, writes continued']],
     ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
-    ['06:51', '06:52', ['a heavy reader: 7.8MB/s']],
+    ['06:51', '06:52', ['read burst: 7.8MB/s']],
     ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],
     ['06:55:40', '06:57', ['5 nodes drained: 134 writes/s', 'deployments rolled out in 4 namespaces']],
     ['06:57', '07:03', []],
     ['07:13', '07:15', ['quorum was lost: cp-2 and cp-3 down']],
     ['07:15', '07:25', ['quorum was lost: cp-2 and cp-3 down, no writes for 5']],
-    ['07:25', '07:27', ['all 3 members restarted at once: away 24s']],
+    ['07:25', '07:27', ['all 3 members restarted at once: down 24s']],
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
   ])('of an hour on a real Kubernetes, %s to %s is told as %j', (from, to, texts) => {
@@ -180,7 +180,7 @@ describe('the timeline', () => {
 
   test('without watchers and writes it asks for the API server', () => {
     const view = seen.monitor.viewAt(seen.monitor.numberAt(Date.parse('2026-12-17T06:36:22Z')));
-    expect(view?.causes[0]?.headline).toBe('etcd is well, but nobody uses it: is the API server down?');
+    expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
   });
 
   test('without the log a drain is one burst of writes, and its reads are no second line', async () => {
@@ -189,7 +189,7 @@ describe('the timeline', () => {
       const { latest } = (await watch(samples, 'screen')).monitor;
       return told(latest).flatMap(({ at, short }) => (clock(at) >= from ? [short] : []));
     };
-    expect(await timelineAt('07:17', '07:27:30', '07:29')).toEqual(['a burst of writes']);
-    expect(await timelineAt('06:39', '06:51', '06:52')).toEqual(['a heavy reader']);
+    expect(await timelineAt('07:17', '07:27:30', '07:29')).toEqual(['write burst']);
+    expect(await timelineAt('06:39', '06:51', '06:52')).toEqual(['read burst']);
   });
 });

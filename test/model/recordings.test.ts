@@ -60,7 +60,7 @@ describe('a real cluster', () => {
     expect(states).toEqual(['ok', 'lost', 'ok']);
     const events = views.at(-1)?.events ?? [];
     const lost = events.find(({ text }) => text.startsWith('quorum lost'))?.at ?? Number.NaN;
-    const regained = events.find(({ text }) => text.startsWith('quorum regained'))?.at ?? Number.NaN;
+    const regained = events.find(({ text }) => text.startsWith('quorum restored'))?.at ?? Number.NaN;
     expect(regained).toBeGreaterThan(lost);
     expect(events.filter(({ kind, at }) => kind === 'OK' && at >= lost && at < regained)).toEqual([]);
   });

@@ -32,7 +32,7 @@ test('the configuration in every earlier ConfigMap is still valid', () => {
 });
 
 test('serve has every flag that earlier units and drop-ins give it', async () => {
-  const help = (await runProgram(['serve', '--help'])).stdout;
+  const help = (await runProgram(['serve', '--help'])).stdout + (await runProgram(['help', 'connection'])).stdout;
   const started = files
     .filter(({ path }) => /\.(service|conf)$/.test(path))
     .flatMap(({ text }) => text().match(/^ExecStart=\S*etcdoc .*(?:\\\n.*)*/gm) ?? []);

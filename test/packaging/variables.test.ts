@@ -12,7 +12,7 @@ test.each([
   ]),
   ['docker-compose.yml', /^ +(ETCDOC_\w+):/gm],
 ])('%s names only variables that the daemon has a flag for', async (file, pattern) => {
-  const help = (await runProgram(['serve', '--help'])).stdout;
+  const help = (await runProgram(['serve', '--help'])).stdout + (await runProgram(['help', 'connection'])).stdout;
   const flags = new Set(help.match(/--[\w-]+/g));
   const named = [...readFileSync(file, 'utf8').matchAll(pattern)].map(([, name = '']) => name);
   expect(named.length).toBeGreaterThan(2);

@@ -83,7 +83,7 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
         writeFileSync(path, bytes);
       },
     });
-    expect(await diagnose()).toMatchObject({ code: 1, verdict: 'critical', summary: 'no snapshot is whole' });
+    expect(await diagnose()).toMatchObject({ code: 1, verdict: 'critical', summary: 'no snapshot is intact' });
     put('older.db', { ageHours: 5 });
     expect(await diagnose()).toMatchObject({
       code: 0,
@@ -133,9 +133,9 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
 
   test('an old one and one of another cluster are told', async () => {
     put('old.db', { ageHours: 50 });
-    expect(await diagnose()).toMatchObject({ verdict: 'warning', summary: 'the newest whole snapshot is 2d02h old' });
+    expect(await diagnose()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 2d02h old' });
     put('other.db', { of: 1 });
-    expect((await diagnose()).summary).toMatch(/^the newest whole snapshot is of another cluster/);
+    expect((await diagnose()).summary).toMatch(/^the newest intact snapshot is from another cluster/);
   });
 
   test('the command that takes one works as it is printed', async () => {

@@ -25,7 +25,7 @@ test.for(['before', 'after'])(
     await until('its host', ({ members }) => members.length === 3 && members.every(({ host }) => host !== undefined));
     limit.putOn(follower);
     const monitor = createMonitor({ windowSeconds: 10 });
-    const headline = `${follower.name} gets too little CPU time: the CPU limit is too low.`;
+    const headline = `${follower.name} is starved of CPU: its CPU limit is too low.`;
     const isSaid = (sample: ClusterSample) => monitor.push(sample).causes.some((one) => one.headline === headline);
     await until('the limit as the reason', isSaid, 60_000);
   },

@@ -45,16 +45,16 @@ describe('a server that speaks TLS 1.2 at most', () => {
 
   test.each<[string, () => Promise<Partial<TlsFiles>>, RegExp | undefined]>([
     ['the right certificate', async () => ({ ...cluster.tls }), undefined],
-    ['none', async () => ({ ca: cluster.tls?.ca }), /wants a client certificate: give one with --cert and --key/],
+    ['none', async () => ({ ca: cluster.tls?.ca }), /requires a client certificate: pass one with --cert and --key/],
     [
       'one of another CA',
       async () => pairOf('foreign', await clientCertificate(await createAuthority('another CA'))),
-      /does not accept our client certificate .*foreign\.crt, issued by CN=another CA/,
+      /rejects the client certificate .*foreign\.crt, issued by CN=another CA/,
     ],
     [
       'one that is over',
       async () => pairOf('over', await clientCertificate(cluster.authority ?? (await createAuthority()), expired(3))),
-      /our client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
+      /the client certificate .*over\.crt expired on \d{4}-\d\d-\d\d/,
     ],
   ])('takes a certificate or we say what is wrong with ours: %s', async (_, files, text) => {
     const { scraper, client } = open(await files());
@@ -99,7 +99,7 @@ describe('between us and a real etcd', () => {
         response.on('close', () => clearInterval(timer));
       },
       'timeout',
-      /gave no whole metrics page within 600 ms/,
+      /did not send a complete metrics page within 600 ms/,
     ],
     [
       'a page cut short of its length is none',

@@ -84,7 +84,7 @@ test('a new connection is asked again who answers, and the error says what to do
   await writer(first.id).compact(1n, 5_000, keepAlive);
   await client(first.id).status(5_000);
   balancer.leadTo(second.clientUrl);
-  const refused = `no known address leads to ${first.name} (${balancer.url} leads to ${second.name}): give its own address with --endpoints`;
+  const refused = `no known address reaches ${first.name} (${balancer.url} is served by ${second.name}): pass its own address with --endpoints`;
   const eventually = { timeout: 30_000 };
   // The call that finds the old connection closed may fail with it.
   await expect.poll(() => client(first.id).status(5_000).catch(String), eventually).toContain(refused);
@@ -100,7 +100,7 @@ test('another cluster behind the address gets no call, not even one that any mem
   if (!first) throw new Error('there are three members');
   const { writer } = await behindBalancer(first, []);
   balancer.leadTo(other.endpoints[0] ?? '');
-  const refused = new RegExp(`${balancer.url} leads to another cluster \\(`);
+  const refused = new RegExp(`${balancer.url} is served by another cluster \\(`);
   await expect(writer(first.id).grantLease(60, 5_000)).rejects.toThrow(refused);
   await expect(writer(first.id).defragment(5_000, keepAlive)).rejects.toThrow(refused);
 });

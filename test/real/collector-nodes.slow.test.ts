@@ -84,7 +84,7 @@ test.each(['3.4', '3.5'] as const)(
     await addUser(cluster, 'monitor', 'secret');
     const connection = connectionTo(cluster, { user: { name: 'monitor', password: 'secret' } });
     const samples = sampling(connection, seldom);
-    expect((await samples.next()).members[0]?.nodeProblem).toBe('etcd does not let this user read nodes');
+    expect((await samples.next()).members[0]?.nodeProblem).toBe('this user is not allowed to read nodes');
     expect(await rangesIn(9, cluster, samples)).toBe(0);
     const { api } = await currentLeader(cluster);
     await api.roleAdd('nodes');
@@ -137,9 +137,9 @@ test('a node is found by an address that is one member’s and one node’s alon
     'z4',
     'z6',
     'z.example',
-    'it has no address of its own to look for',
+    'it has no unique address to search for',
     '240 nodes have its address',
-    'none has its address',
+    'no node has its address',
   ];
   expect(await found(0)).toEqual(expected);
   const before = await readsOf(cluster);
@@ -148,5 +148,5 @@ test('a node is found by an address that is one member’s and one node’s alon
   await kubernetes.putNode('late', 'ready', { address: '192.0.2.7' });
   expect((await found(70_000)).at(-1)).toBe('late');
   await Promise.all([3, 4, 5, 6, 7, 8, 9].map(addNodes));
-  expect((await found(140_000))[4]).toBe('more than 1000 nodes are not searched by address');
+  expect((await found(140_000))[4]).toBe('clusters with more than 1000 nodes are not searched by address');
 });

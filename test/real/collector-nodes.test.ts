@@ -51,9 +51,7 @@ test('an unchanged node stays, and a deleted one is said to be gone', async () =
   expect(nodeIn(await now(), 'cp-1')).toBe(node);
   await kubernetes.deleteNode('cp-1');
   const { members } = await until((sample) => nodeIn(sample, 'cp-1') === undefined);
-  expect(members[0]?.nodeProblem).toBe(
-    'no node has the name of this member, and it has no address of its own to look for',
-  );
+  expect(members[0]?.nodeProblem).toBe("no node has this member's name, and it has no unique address to search for");
 });
 
 test('the log shows how far a drain is, unless nodes are turned off', async () => {

@@ -21,7 +21,7 @@ test('a member that freezes during a compaction is noticed by its pings, and a p
     await client.grantLease(60, 5_000);
     pause(member);
     const waiting = client.compact(1n, longestMs, keepAlive);
-    await expect(waiting).rejects.toThrow('the member has not answered a ping for 500 ms');
+    await expect(waiting).rejects.toThrow('the member has not responded to a ping for 500 ms');
   } finally {
     resume(member);
     client.close();

@@ -45,7 +45,10 @@ describe('a healthy cluster', () => {
         endpoint: foreign,
         error: { kind: 'cluster-mismatch', text: expect.stringContaining('belongs to another cluster') },
       },
-      { endpoint: 'http://127.0.0.1:9', error: { kind: 'refused', text: expect.stringContaining('nothing listens') } },
+      {
+        endpoint: 'http://127.0.0.1:9',
+        error: { kind: 'refused', text: expect.stringContaining('nothing is listening') },
+      },
     ]);
   });
 

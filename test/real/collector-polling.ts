@@ -45,7 +45,8 @@ export function startPolling(connection: Connection, options: PollerOptions = { 
       for (let seen = samples.length; ; seen += 1) {
         while (samples.length <= seen) {
           const left = deadline - performance.now();
-          if (left <= 0) throw new Error(`${what}: not within ${timeoutMs} ms; last sample: ${show(samples.at(-1))}`);
+          if (left <= 0)
+            throw new Error(`${what}: timed out after ${timeoutMs} ms; last sample: ${show(samples.at(-1))}`);
           await new Promise<void>((resolve) => {
             const timer = setTimeout(resolve, left);
             arrived = () => {

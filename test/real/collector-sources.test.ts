@@ -17,11 +17,9 @@ describe('where the metrics come from', () => {
     );
     for (const { metrics, metricsError, endpoint } of sample.members) {
       expect(metrics).toBeUndefined();
-      expect(metricsError?.text).toMatch(
-        /(speaks gRPC only, no HTTP\/1|a port for gRPC alone does): .* port 2381 or 2382/,
-      );
+      expect(metricsError?.text).toMatch(/(speaks only gRPC, not HTTP\/1|a gRPC-only port): .* port 2381 or 2382/);
       expect(metricsError?.text).toContain(`${endpoint}/metrics: `);
-      expect(metricsError?.text).toContain('http://127.0.0.1:2381/metrics: connection refused (nothing listens');
+      expect(metricsError?.text).toContain('http://127.0.0.1:2381/metrics: connection refused (nothing is listening');
     }
   });
 
@@ -96,21 +94,21 @@ describe('user and password', () => {
 
   test('a wrong password is said as such, without the password', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
-    const one = polling(connectionTo(cluster, { user: { name: 'root', password: 'the wrong one' } }));
+    const one = polling(connectionTo(cluster, { user: { name: 'root', password: 'the wrong member' } }));
     const sample = await one.until('the refusal', ({ endpoints }) => endpoints.length > 0);
     expect(sample.endpoints[0]?.error).toEqual({
       kind: 'auth',
       code: 'wrong-password',
       text: expect.stringContaining('authentication failed'),
     });
-    expect(sample.endpoints[0]?.error.text).not.toContain('the wrong one');
+    expect(sample.endpoints[0]?.error.text).not.toContain('the wrong member');
   });
 
   test('without a user, a server that wants one says so', async () => {
     const cluster = await clusterOf({ members: 1, version: '3.5', auth: { password } });
     await addUser(cluster, 'nobody', 'x');
     const one = polling(connectionTo(cluster));
-    const sample = await one.until('an answer', ({ members, endpoints }) => members.length + endpoints.length > 0);
+    const sample = await one.until('a response', ({ members, endpoints }) => members.length + endpoints.length > 0);
     const [member] = sample.members;
     // Newer releases do not even tell who the members are.
     if (member === undefined) expect(sample.endpoints[0]?.error.kind).toBe('auth');

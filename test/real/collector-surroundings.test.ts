@@ -50,13 +50,13 @@ test('the control plane is read without a write, unless nodes are turned off', a
   const sample = await sampling(connectionTo(cluster)).until(({ controlPlane }) => controlPlane?.roleNodes);
   const view = createMonitor({ windowSeconds: 10 }).push(sample);
   expect(controlPlaneText(view).split('\n')).toEqual([
-    '  API servers         10.0.0.11 lives',
-    '  scheduler           cp-2 leads since 2026-09-21 14:13',
+    '  API servers         10.0.0.11 is alive',
+    '  scheduler           cp-2 has been the leader since 2026-09-21 14:13',
     '  controller manager  no lease in etcd',
     '',
   ]);
   expect(view.findings.map(({ text }) => text)).toContain(
-    'no member is known on the node cp-2 with the role control-plane',
+    'no member was found on node cp-2 with the control-plane role',
   );
   expect((await api.status()).raftIndex).toBe(raftIndex);
   expect((await sampling(connectionTo(cluster, { withoutNodes: true })).next()).controlPlane).toBeUndefined();

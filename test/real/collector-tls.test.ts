@@ -89,14 +89,14 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     const ca = writeAuthority(cluster.directory, await createAuthority('another CA'), 'wrong-ca');
     expectBoth(
       await failures(endpoint, { ...good, ca }),
-      /is not signed by .*wrong-ca\.crt; it was issued by CN=etcdoc lab CA: give that CA with --cacert$/,
+      /is not signed by .*wrong-ca\.crt; it was issued by CN=etcdoc lab CA: pass that CA with --cacert$/,
     );
   });
 
   test('no CA at all', async () => {
     expectBoth(
       await failures(endpoint, { ...good, ca: undefined }),
-      /is not signed by any authority known here; it was issued by CN=etcdoc lab CA: give that CA with --cacert$/,
+      /is not signed by any trusted CA; it was issued by CN=etcdoc lab CA: pass that CA with --cacert$/,
     );
   });
 
@@ -106,14 +106,17 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
   });
 
   test('no client certificate', async () => {
-    expectBoth(await failures(endpoint, { ca: good.ca }), /wants a client certificate: give one with --cert and --key/);
+    expectBoth(
+      await failures(endpoint, { ca: good.ca }),
+      /requires a client certificate: pass one with --cert and --key/,
+    );
   });
 
   test('a client certificate of another CA', async () => {
     const pem = await clientCertificate(await createAuthority('another CA'));
     expectBoth(
       await failures(endpoint, client('foreign', pem)),
-      /does not accept our client certificate .*foreign\.crt, issued by CN=another CA \(.*\): give one of the CA that it trusts$/,
+      /rejects the client certificate .*foreign\.crt, issued by CN=another CA \(.*\): use one signed by a CA that it trusts$/,
     );
   });
 
@@ -122,7 +125,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
     const day = new Date(Date.now() - 3 * 86_400_000).toISOString().slice(0, 10);
     expectBoth(
       await failures(endpoint, client('old', pem)),
-      new RegExp(`our client certificate .*old\\.crt expired on ${day}: renew it$`),
+      new RegExp(`the client certificate .*old\\.crt expired on ${day}: renew it$`),
     );
   });
 
@@ -146,7 +149,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
       writePem(join(cluster.directory, 'pki'), 'server', await wrongNameCertificate(authority));
       expectBoth(
         await failures(endpoint, good),
-        /is not for that name: it names elsewhere\.invalid, 192\.0\.2\.1: use one of these/,
+        /is not valid for that name, only for elsewhere\.invalid, 192\.0\.2\.1: use one of these/,
       );
     } finally {
       writeFileSync(serverFile('server.crt'), cert);
@@ -179,9 +182,7 @@ describe.each(['3.4', '3.5'] as const)('against etcd %s with mutual TLS', (versi
       const second = await generation('second', { untilDays: 90 });
       writeFileSync(join(cluster.directory, 'first', 'client.crt'), readFileSync(join(second, 'client.crt')));
       const half = await one.until('it is said', ({ notices }) => notices !== undefined);
-      expect(half.notices?.[0]).toMatch(
-        /the last good ones stay in use: .*client\.key is not the key of .*client\.crt/,
-      );
+      expect(half.notices?.[0]).toMatch(/the previous ones stay in use: .*client\.key is not the key of .*client\.crt/);
       expect(full(half)).toBe(true);
       symlinkSync(second, `${link}.new`);
       renameSync(`${link}.new`, link);
@@ -220,7 +221,7 @@ test('files that cannot be used are named before anything is dialled', async () 
   const rsa = join(directory, 'rsa.key');
   writeFileSync(rsa, privateKey.export({ type: 'pkcs8', format: 'pem' }));
   expect(store({ cert: one.cert, key: rsa })).toThrow(`${rsa} is not the key of ${one.cert}`);
-  expect(store({ cert: one.cert })).toThrow('--cert and --key go together');
+  expect(store({ cert: one.cert })).toThrow('--cert and --key');
   expect(store({ ca: join(directory, 'none') })).toThrow(`cannot read ${join(directory, 'none')}: no such file`);
-  expect(store({ ca: join(directory, 'text') })).toThrow('holds no certificate in PEM form');
+  expect(store({ ca: join(directory, 'text') })).toThrow('contains no PEM certificate');
 });

@@ -23,22 +23,22 @@ test('without a terminal it is refused in one line that names --yes, and runs wi
   const { code, stdout, stderr } = await runProgram(writers());
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(
-    /^etcdoc: there is no terminal to ask on: add --yes to agree to this: .*watch of all keys .*for 10 s.*\n$/,
+    /^etcdoc: there is no terminal to prompt on: add --yes to confirm: .*watching all keys .*for 10 s.*\n$/,
   );
   const agreed = await runProgram([...writers(), '--yes']);
   expect(agreed.code).toBe(0);
-  expect(agreed.stderr).toMatch(/watch of all keys.*by --yes\.\n$/);
+  expect(agreed.stderr).toMatch(/watching all keys.*by --yes\.\n$/);
   expect(agreed.stdout).toMatch(/^OK writers: \d+.*writes/);
 });
 
 test.each([
   ['y\r', 0, /OK writers: /],
-  ['\r', 3, /writers: could not be run: its question was not answered with yes/],
+  ['\r', 3, /writers: could not run: not confirmed/],
 ])('on a terminal %j ends with %i', async (keys, code, says) => {
   const env = { ETCDOC_HOST_ROOT: '/nonexistent', HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };
   const terminal = await openProgram(writers(), { columns: 120, env });
   try {
-    await terminal.until((screen) => screen.includes('Go on? [y/N]'), 'the question');
+    await terminal.until((screen) => screen.includes('Continue? [y/N]'), 'the question');
     terminal.send(keys);
     expect((await terminal.exited).code).toBe(code);
     expect(terminal.screen().replace(/\s+/g, ' ')).toMatch(says);

@@ -70,7 +70,7 @@ test('who deleted this key at 14:02?', async () => {
   expect(stdout).toMatch(/^TIME.*\n2025-03-04 14:02:10 +3s +\d+ delete +\d+B root +\/registry\/pods\/shop\/web-1\n$/);
   const notes = stderr.replace(/\s+/g, ' ');
   expect(notes).toContain('from about 2025-03-04 14:00:00 to 2025-03-04 14:02:12 UTC');
-  expect(notes).toContain('The log has no clock');
+  expect(notes).toContain('The WAL has no timestamps');
   expect(notes).toContain('A delete has no field manager');
 });
 
@@ -102,9 +102,9 @@ test('a key is found in a range, in a transaction that fails, and at the end of 
   await member.api.put('/commits', 'the entry before');
   const { stdout } = await entries('--key', '/locks/a', '--kind', 'delete');
   expect(whatIn(stdout.replace(' (not yet known to be committed)', ''))).toEqual([
-    'delete root all keys that begin with /locks/',
+    'delete root all keys with the prefix /locks/',
     'delete? root /locks/a (if the comparison failed)',
-    `delete root /locks/a (its lease ${ended} ended)`,
+    `delete root /locks/a (lease ${ended} expired or was revoked)`,
   ]);
 });
 
@@ -122,7 +122,7 @@ test.each(['entries', 'inspect'])('%s --follow finds the end of a lease from bef
     await eventually(async () => (await member.api.put(`/${command}/b`, 'x')) && printed.includes(`/${command}/b`));
     await member.api.put('/elsewhere', 'x');
     await etcdctl(['lease', 'revoke', lease]);
-    await eventually(() => printed.includes(`/${command}/a (its lease ${lease} ended)`));
+    await eventually(() => printed.includes(`/${command}/a (lease ${lease} expired or was revoked)`));
   } finally {
     stop.abort();
     await followed;

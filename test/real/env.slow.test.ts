@@ -64,7 +64,9 @@ test('a learner and a member that hangs are left out', async () => {
     resume(hung);
   }
   const alone = await run('sh', `etcdoc env ${flags.replace(/--endpoints \S+/, `--endpoints ${learner.clientUrl}`)}`);
-  expect(alone.stderr).toMatch(/^etcdoc: no voter answers, .*: a learner does not tell who they are: name a voter\n$/);
+  expect(alone.stderr).toMatch(
+    /^etcdoc: all voters are unreachable, .*: a learner does not list the members: pass a voter\n$/,
+  );
   await removeMember(cluster, learner);
 });
 

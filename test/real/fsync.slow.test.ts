@@ -28,10 +28,10 @@ test('the disk of a running etcd is measured beside its data, and the file is re
   const run = runPrepared(fsync, { view: monitor.latest, connection });
   await eventually(() => readdirSync(beside).includes(probeName), { what: 'the file of the probe' });
   const { question, result } = await run;
-  expect(question).toContain(`to a file in ${beside}, `);
+  expect(question).toContain(`to a file in ${beside} (`);
   expect(question).toContain('competes with etcd for the disk');
   expect(readdirSync(beside)).not.toContain(probeName);
-  expect(result?.summary).toMatch(/makes a write durable in \S+ m?s \(p99\); etcd wants less than 10 ms$/);
+  expect(result?.summary).toMatch(/takes \S+ m?s \(p99\); etcd needs less than 10 ms$/);
   expect(result?.table?.rows.map(([who]) => who)).toEqual(['this probe', `etcd (${member.name})`]);
   expect(result?.data).toMatchObject({ etcdP99Seconds: expect.any(Number) });
 });

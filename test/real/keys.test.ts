@@ -74,13 +74,13 @@ test.each(sources)('the list of %s is whole, and a word means a resource', async
     '\\xff\\xff',
   ]);
   expect((await keys('namespaces')).stdout).toBe('/registry/namespaces/shop\n');
-  expect(await keys('/none')).toEqual({ code: 0, stdout: '', stderr: 'There is no key that begins with /none.\n' });
+  expect(await keys('/none')).toEqual({ code: 0, stdout: '', stderr: 'No keys found with the prefix /none.\n' });
 });
 
 test.each(sources)('of %s the next page goes on after a key, in any order', async (_, keys) => {
   const page = await keys('pods', '--limit', '2', '--after', pods[9] ?? '');
   expect(linesOf(page.stdout)).toEqual(pods.slice(10, 12));
-  expect(page.stderr).toBe(`To go on: --after ${pods[11]}\n`);
+  expect(page.stderr).toBe(`To continue: --after ${pods[11]}\n`);
   expect(await keys('--after', '\\xff\\x1b', '--limit', '1')).toEqual({ code: 0, stdout: '\\xff\\xff\n', stderr: '' });
   const large = (at: number) => ({ key: `/registry/secrets/shop/large-${at}`, size: 1_200_000 + 6 * at });
   const { stdout } = await keys('--sort', 'size', '--after', large(4).key, '--limit', '2', '-o', 'json');
@@ -99,7 +99,7 @@ test('versions are told of a file, and not guessed of a cluster', async () => {
     ' SIZE    WRITES    REVISION  KEY',
     '   3B         3          57  /registry/deployments/shop/web',
   ]);
-  expect(running.stderr).toContain('A running etcd does not tell how many versions');
+  expect(running.stderr).toContain("A running etcd does not report the number or size of a key's versions");
   expect(linesOf(stored.stdout)).toEqual([
     ' SIZE    WRITES    REVISION  VERSIONS  TOTAL  KEY',
     '    -         -          59         1     4B  /registry/deployments/shop/gone (deleted)',
@@ -146,7 +146,7 @@ test('a user gets the keys that the role allows, and is told of the others', asy
   const user = ['--user', 'reader:reader-password'];
   const allowed = await live('deployments', ...user);
   expect([allowed.code, allowed.stdout]).toEqual([0, '/registry/deployments/shop/web\n']);
-  expect(allowed.stderr).toContain('This user may not read /kubernetes.io/deployments/');
+  expect(allowed.stderr).toContain('This user is not allowed to read /kubernetes.io/deployments/');
   const refused = await live('/registry/', ...user);
   expect([refused.code, refused.stdout]).toEqual([3, '']);
   expect(refused.stderr).toMatch(/^etcdoc: .*permission denied.*\n$/);

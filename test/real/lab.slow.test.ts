@@ -101,7 +101,7 @@ describe.each(['3.4', '3.5'] as const)('a cluster of three with mutual TLS, etcd
         const status = await rest[0]?.api.status(1_000);
         return status?.leader !== undefined && status.leader !== old.id ? status : undefined;
       },
-      { what: 'another leader' },
+      { what: 'could start an election' },
     );
     await eventually(async () => (await old.api.status(1_000)).leader === undefined, {
       what: 'the old leader without a leader',

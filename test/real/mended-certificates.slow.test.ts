@@ -85,26 +85,26 @@ const has = (program: string) => spawnSync('sh', ['-c', `command -v ${program}`]
 const jks = `${p12} > all.p12; keytool -importkeystore -srckeystore all.p12 -srcstorepass secret1 -destkeystore all.jks -deststoretype jks -deststorepass secret1 >&2; cat all.jks`;
 
 const mendable: readonly (readonly [cause: string, roles: readonly Role[], make: string])[] = [
-  ['a certificate in DER form', ['ca', 'cert'], 'openssl x509 -in FILE -outform der'],
-  ['a private key in DER form', ['key'], 'openssl pkey -in key -outform der'],
-  ['a private key in DER form', ['key'], 'openssl pkcs8 -topk8 -nocrypt -in key -outform der'],
+  ['a DER certificate', ['ca', 'cert'], 'openssl x509 -in FILE -outform der'],
+  ['a DER private key', ['key'], 'openssl pkey -in key -outform der'],
+  ['a DER private key', ['key'], 'openssl pkcs8 -topk8 -nocrypt -in key -outform der'],
   ['a PKCS#12 file (.p12, .pfx), not', roles, p12],
   ['with an old cipher', roles, `${p12} -legacy`],
   ['PKCS#7', ['ca', 'cert'], pkcs7],
   ['PKCS#7', ['ca'], `${pkcs7} -outform der`],
-  ['a key store of Java', has('keytool') ? ['ca', 'key'] : [], jks],
+  ['a Java keystore', has('keytool') ? ['ca', 'key'] : [], jks],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked}`],
   ['an encrypted key', ['key'], `openssl pkcs8 -topk8 ${locked} -outform der`],
   ['an encrypted key', ['key'], `openssl ec -aes128 ${locked}`],
-  ['PEM in base64', ['ca', 'key'], 'base64 FILE'],
-  ['PEM in base64', ['key'], 'base64 -w0 FILE | iconv -t UTF-16'],
-  ['the base64 of a certificate', ['ca'], 'grep -v -e ----- FILE'],
-  ['the base64 of a private key', ['key'], 'grep -v -e ----- FILE'],
-  ['a Secret of Kubernetes', roles, secret],
-  ['a Secret of Kubernetes', ['key'], `${secret} | sed 's/$/\\r/' | iconv -t UTF-16`],
+  ['base64', ['ca', 'key'], 'base64 FILE'],
+  ['base64', ['key'], 'base64 -w0 FILE | iconv -t UTF-16'],
+  ['the base64 encoding of a DER certificate', ['ca'], 'grep -v -e ----- FILE'],
+  ['the base64 encoding of a DER private key', ['key'], 'grep -v -e ----- FILE'],
+  ['a Kubernetes Secret', roles, secret],
+  ['a Kubernetes Secret', ['key'], `${secret} | sed 's/$/\\r/' | iconv -t UTF-16`],
   ['a kubeconfig', roles, kubeconfig],
-  ['written out as \\n', ['ca', 'key'], `awk '{ printf "%s\\\\n", $0 }' FILE`],
-  ['written out as \\n', ['cert'], `printf '{"pem":"'; awk '{ printf "%s\\\\r\\\\n", $0 }' FILE; echo '"}'`],
+  ['breaks', ['ca', 'key'], `awk '{ printf "%s\\\\n", $0 }' FILE`],
+  ['breaks', ['cert'], `printf '{"pem":"'; awk '{ printf "%s\\\\r\\\\n", $0 }' FILE; echo '"}'`],
   ['a gzip file', ['ca', 'key'], 'gzip -c FILE'],
   ['a tar archive', ['key'], 'chmod 644 key; tar -c ca cert key'],
   ['a zip archive', has('unzip') ? ['key'] : [], 'zip -q - ca cert key'],
@@ -121,13 +121,13 @@ test.each(mendable.flatMap(([cause, some, make]) => some.map((role) => [cause, r
 );
 
 test.each<[string, Role, string]>([
-  ['it is a request for a certificate (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a'],
-  ['it is a request for a certificate (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a -outform der'],
+  ['it is a certificate signing request (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a'],
+  ['it is a certificate signing request (CSR)', 'cert', 'openssl req -new -key key -subj /CN=a -outform der'],
   ['it is a public key', 'key', 'openssl pkey -in key -pubout -outform der'],
-  ['it is a private key in DER form', 'ca', 'openssl genrsa 2048 | openssl rsa -traditional -outform der'],
-  ['it is a certificate in DER form', 'key', 'openssl x509 -in cert -outform der'],
+  ['it is a DER private key', 'ca', 'openssl genrsa 2048 | openssl rsa -traditional -outform der'],
+  ['it is a DER certificate', 'key', 'openssl x509 -in cert -outform der'],
   ['is not the key of cert', 'key', 'openssl genrsa 2048'],
-  ['has no END line', 'key', 'head -2 key'],
+  ['is truncated (no END line', 'key', 'head -2 key'],
 ])('%s, as %s, cannot be converted', (cause, role, make) => {
   const said = refusalOf(place(), role, make);
   expect(said).toContain(cause);
@@ -142,7 +142,7 @@ test.each(
   const here = place();
   writeFileSync(join(here.cwd, wrong), save(readFileSync(join(here.cwd, role), 'utf8')));
   const { status, stdout, stderr } = here.etcdoc('env', role, wrong);
-  expect(stderr).not.toContain('no voter answers');
+  expect(stderr).not.toContain('all voters are unreachable');
   if (here.etcdctl(role, wrong) === 0) return expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   expect({ status, stdout }).toEqual({ status: 2, stdout: '' });
   expect(stderr).toContain(`etcdoc: ${flagOf[role]}: etcdctl cannot read ${wrong}`);

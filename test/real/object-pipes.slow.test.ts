@@ -77,17 +77,17 @@ test('what is printed of a Secret is not encoded', async () => {
   const line = `etcdctl get ${secretKey} | etcdoc diagnose object - --show-value | etcdoc diagnose object - --encode`;
   const { code, text, stderr } = await typed(line);
   expect({ code, text }).toEqual({ code: 2, text: '' });
-  expect(stderr).toMatch(/^etcdoc: standard input: it describes a value, and is not the whole object: .*\n$/);
+  expect(stderr).toMatch(/^etcdoc: standard input: it is a summary, not the whole object: .*\n$/);
 });
 
 test.each([
   [['object', 'nowhere.yaml', '--encode'], '--encode: cannot read nowhere.yaml: no such file, check the path'],
   [['object', '-', '--encode'], '--encode: standard input is empty'],
-  [['object', '-', '--encoding', 'cbor'], '--encoding: it is for --encode: leave it out, or add --encode'],
-  [['health', '--encode'], '--encode: it is for diagnose object: leave it out, or name object'],
+  [['object', '-', '--encoding', 'cbor'], '--encoding: it applies only with --encode: remove it, or add --encode'],
+  [['health', '--encode'], '--encode: it applies only to diagnose object: remove it, or run object'],
   [
     ['health', 'object', '-', '--encode'],
-    '--encode: it takes one file and prints no report: write diagnose object FILE --encode',
+    '--encode: it takes one file and prints no report: use diagnose object FILE --encode',
   ],
 ])('diagnose %j is one line', async (words, line) =>
   expect(await runProgram(['diagnose', ...words])).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line}\n` }),
@@ -98,7 +98,7 @@ test('the stored form never goes to a terminal', async () => {
   const terminal = await openProgram(words, { columns: 160 });
   try {
     expect((await terminal.exited).code).toBe(2);
-    expect(terminal.screen()).toContain('etcdoc: --encode: standard output is a terminal: send it to a file');
+    expect(terminal.screen()).toContain('etcdoc: --encode: standard output is a terminal: redirect it to a file');
   } finally {
     await terminal.close();
   }

@@ -54,7 +54,7 @@ test('a key that is not there is said to be', async () => {
   const { code, stdout } = await show('pods/shop/web');
   expect(code).toBe(3);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'there is no key pods/shop/web; keys of Kubernetes begin with /registry/',
+    'key pods/shop/web does not exist; Kubernetes keys start with /registry/',
   );
 });
 
@@ -86,7 +86,7 @@ test('from a database file the newest revision is shown, and nothing of a Secret
   const ofSecret = await show(secretKey, '--file', file, '--show-value');
   expect(ofSecret.stdout).toContain('shop');
   expect(ofSecret.stdout).not.toContain(planted);
-  expect((await show('/registry/pods/shop/gone', '--file', file)).stdout).toContain('there is no key');
+  expect((await show('/registry/pods/shop/gone', '--file', file)).stdout).toContain('does not exist');
   expect((await show(podKey, '--file', member.dataDir)).stdout).toContain('kind: Pod');
 
   // Only its first two pages are left, which say where all others are.

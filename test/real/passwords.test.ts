@@ -39,15 +39,15 @@ test('and refuses another one', async () =>
 test('and then says what may be wrong with how it was written', async () => {
   const said = async (...given: Parameters<typeof checkWith>) =>
     (await checkWith(...given)).stdout.replace(/\s+/g, ' ');
-  expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER has quotes in it: remove the quotes');
-  expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) may have lost a part to YAML');
+  expect(await said('', { ETCDCTL_USER: '"000:0123"' })).toContain('ETCDCTL_USER contains quotes: remove the quotes');
+  expect(await said('user: 000\npassword: 01 #23')).toContain('line 2 (etcd.password) was possibly truncated by YAML');
 });
 
 test('null is no password, which is said where no other one is given', async () => {
   const config = 'etcd:\n  user: 000\n  password: null\n';
   expect(await checkWith(config)).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('line 3 (etcd.password): is a word that YAML takes for nothing'),
+    stderr: expect.stringContaining('line 3 (etcd.password): is read as null by YAML'),
   });
   expect(await checkWith(config, { ETCDCTL_PASSWORD: '0123' })).toMatchObject({ code: 0 });
 });
@@ -56,5 +56,5 @@ test('the variables of etcdctl 2 are named', async () =>
   expect(await checkWith('user: 000:0123', { ETCDCTL_CA_FILE: '/a', ETCDCTL_KEY_FILE: '/b' })).toMatchObject({
     code: 0,
     stderr:
-      'etcdoc: ETCDCTL_CA_FILE, ETCDCTL_KEY_FILE: not read, only etcdctl 2 had that: set ETCDCTL_CACERT, ETCDCTL_KEY\n',
+      'etcdoc: ETCDCTL_CA_FILE, ETCDCTL_KEY_FILE is ignored, because only etcdctl 2 used it: set ETCDCTL_CACERT, ETCDCTL_KEY\n',
   }));

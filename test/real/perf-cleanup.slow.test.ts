@@ -51,9 +51,9 @@ test('a load is written and judged, and no key is left', async () => {
   const run = runProgram([...perfOn(on), '--duration', '4', '--yes', '-o', 'json']);
   await eventually(async () => (await keysOn(member)) > 0, { what: 'keys of the load' });
   const { stdout, stderr } = await run;
-  expect(stderr).toMatch(/^Writes 150 times a second for 4 s to keys under etcdoc\/perf\/, \S+ in all/);
+  expect(stderr).toMatch(/^Writes 150 times per second for 4 s to keys under etcdoc\/perf\/, \S+ in total\. This/);
   const [{ summary, data, table }] = JSON.parse(stdout).results;
-  expect(summary).toMatch(/^(PASS|FAIL) for load s: \d+ of 150 writes a second, p50 .*, p99 /);
+  expect(summary).toMatch(/^(PASS|FAIL) for load s: \d+ of 150 writes\/s, p50 .*, p99 /);
   expect(data.errors).toEqual({});
   expect(data.left).toBeNull();
   expect(data.writesPerSecond).toBeGreaterThan(10);
@@ -84,7 +84,7 @@ test('a member that is killed half way ends the load, and no key is left', async
   await kill9(killed);
   const { result } = await run;
   expect(result).toMatchObject({ verdict: 'critical', data: { passes: false, left: null } });
-  expect(result?.summary).toContain(`stopped early, ${killed.name} does not answer`);
+  expect(result?.summary).toContain(`stopped early, ${killed.name} is unreachable`);
   expect(await keysOn(member)).toBe(0);
 });
 
@@ -101,7 +101,7 @@ test('what cannot be removed is told with the command for it, and is gone once t
   const { result } = await run;
   for (const other of others) resume(other);
   expect(result?.summary).toMatch(
-    /keys are left under (etcdoc\/perf\/\w+\/): .* etcdctl del --prefix \1; etcd does it/,
+    /keys are left under (etcdoc\/perf\/\w+\/), .* etcdctl del --prefix \1, or etcd deletes them/,
   );
   await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, what: 'no key' });
 });
@@ -141,7 +141,9 @@ test('it is refused without a question while an alarm is on, and where the quota
   // Two minutes of this load are more than 70% of the quota.
   const tooLong = await runProgram(perfOn(on, '--duration', '2m'));
   expect(tooLong).toMatchObject({ code: 3, stderr: '' });
-  expect(tooLong.stdout.replace(/\s+/g, ' ')).toMatch(/no load was written: with \S+ more the database would use \d+%/);
+  expect(tooLong.stdout.replace(/\s+/g, ' ')).toMatch(
+    /no load was written: with \S+ more, the database would use \d+%/,
+  );
   await fillQuota(on);
   const full = await runProgram(perfOn(on));
   expect(full).toMatchObject({ code: 3, stderr: '' });

@@ -38,11 +38,14 @@ const endings: readonly (readonly [words: string, ending: Partial<Ended>])[] = [
   // Printed for after a restore; here the member is still there. test/real/scenarios/lost-for-good.slow.test.ts adds it.
   [' member add a --learner', { stderr: expect.stringContaining('Peer URLs already exists') }],
   // To be run on the host of a member; here it stands without the connection, and nothing is on the host root of this test.
-  ['^etcdoc diagnose clients', { code: 3, stdout: expect.stringContaining('nothing listens on port 2379 here') }],
-  ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining('the data directory of etcd was not found') }],
-  ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining("no line of etcd's log was found") }],
-  ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('no member could be reached') }],
-  ['etcdoc discover', { code: 1, stdout: expect.stringContaining('nothing on this host looks like etcd') }],
+  [
+    '^etcdoc diagnose clients',
+    { code: 3, stdout: expect.stringContaining('nothing is listening on port 2379 on this host') },
+  ],
+  ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
+  ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line was found') }],
+  ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('all members are unreachable') }],
+  ['etcdoc discover', { code: 1, stdout: expect.stringContaining('no etcd was found on this host') }],
 ];
 
 /** Only the commands that call etcdctl run again with the second release. */

@@ -95,7 +95,7 @@ describe.each([
     const onProgress = halfWay(() => pause(member));
     try {
       expect(await failure({ silenceMs: 1_000, onProgress })).toMatch(
-        /^HOST sent nothing for 1s after \S+M of the \S+M of its snapshot$/,
+        /^HOST sent nothing for 1s after \S+M of its \S+M snapshot$/,
       );
     } finally {
       resume(member);
@@ -104,9 +104,7 @@ describe.each([
 
   test('is not kept when the member is killed half way', async () => {
     const onProgress = halfWay(() => void kill9(member));
-    expect(await failure({ onProgress })).toMatch(
-      /^HOST closed the connection after \S+M of the \S+M of its snapshot$/,
-    );
+    expect(await failure({ onProgress })).toMatch(/^HOST closed the connection after \S+M of its \S+M snapshot$/);
     await restart(cluster, member);
   });
 
@@ -115,7 +113,7 @@ describe.each([
     await enableAuth(cluster, password);
     await addUser(cluster, 'ann', password);
     expect(await failure({}, { name: 'ann', password })).toMatch(
-      /^only a user with the role root gets a snapshot \(.*permission denied\)$/,
+      /^a snapshot requires the root role \(.*permission denied\)$/,
     );
     expect(await failure({})).toMatch(/user name is empty|user (name )?not found/);
     expect(await save({}, { name: 'root', password })).toMatchObject({ memberId: member.id });

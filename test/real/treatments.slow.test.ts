@@ -79,7 +79,7 @@ function check(...flags: string[]): Promise<Ended> {
 /** The steps of a cause in a report for people, with the line breaks they were printed with. */
 function stepsOf(report: string, cause: string): string[] {
   const [, text = ''] = new RegExp(String.raw`\[${cause},[^]*?\n([^]*?)\n(?:  \d+\. |\n)`).exec(report) ?? [];
-  return text.split(/^ +(?:next|then): +/m).slice(1);
+  return text.split(/^ +(?:do:|-) +/m).slice(1);
 }
 
 /** What of a printed step is for the shell, as it was printed. */
@@ -241,7 +241,7 @@ test('the way out of a full database, followed word for word, frees it', async (
   expect(rescue.replaceAll(/ \\\n +/g, ' ')).toMatch(/ etcdoc rescue nospace$/);
   expect(others.filter((command) => command.includes('etcdctl'))).toHaveLength(3);
   // What is in it is wanted: first of all it has to go.
-  expect(await paste(`etcdctl del etcdoc-lab/fill --prefix`)).toMatchObject({ code: 0 });
+  expect(await paste('etcdctl del etcdoc-lab/fill --prefix')).toMatchObject({ code: 0 });
   expect(await paste(`${rescue} --yes`)).toMatchObject({ code: 0 });
 
   for (const member of cluster.members) {

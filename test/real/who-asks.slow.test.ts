@@ -13,13 +13,13 @@ type Audience = 'all' | 'users' | 'root';
 /** ★ Who asks, what etcd takes him for, and the reason that is given where he gets no Status. */
 const askers: readonly { readonly who: string; readonly is: Audience | 'nobody'; readonly why: string }[] = [
   // A certificate without a name passes for a user whom nobody knows.
-  { who: 'nobody', is: 'users', why: 'a user is needed here, and none was given' },
+  { who: 'nobody', is: 'users', why: 'authentication is required, but no user was given' },
   { who: 'root', is: 'root', why: '' },
-  { who: 'a user without a role', is: 'users', why: 'Status needs the role root here' },
-  { who: 'a user with some keys', is: 'users', why: 'Status needs the role root here' },
-  { who: 'a wrong password', is: 'nobody', why: 'the user or the password is wrong' },
+  { who: 'a user without a role', is: 'users', why: 'Status requires the root role' },
+  { who: 'a user with some keys', is: 'users', why: 'Status requires the root role' },
+  { who: 'a wrong password', is: 'nobody', why: 'the user or password is wrong' },
   { who: 'a certificate of root', is: 'root', why: '' },
-  { who: 'a certificate of a user with some keys', is: 'users', why: 'Status needs the role root here' },
+  { who: 'a certificate of a user with some keys', is: 'users', why: 'Status requires the root role' },
 ];
 
 const flags: Readonly<Record<string, readonly string[]>> = {
@@ -30,7 +30,7 @@ const flags: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** What must not be said of a cluster that is well, to whoever may not see it: neither that it is down, nor that it is well. */
-const lies = /(?<!-)\bdown\b|unreachable|not answer|no answer|no leader|HEALTHY|writes work|all is well/i;
+const lies = /(?<!-)\bdown\b|unreachable|not respond|no response|no leader|HEALTHY|writes work|all is well/i;
 
 /** By minor version, the first and the last release that tell their Status to the role root alone. */
 const faulty = new Map([
@@ -139,7 +139,7 @@ describe.each(testedHere('3.4', '3.5', '3.6.11', '3.6', '3.7'))('etcd %s with us
   test('asked by nobody, without TLS', async () => {
     const plain = await startCluster({ version, auth: { password: 'secret' } });
     try {
-      const why = audience === 'all' ? undefined : 'a user is needed here, and none was given';
+      const why = audience === 'all' ? undefined : 'authentication is required, but no user was given';
       await expectChecked(['--endpoints', plain.endpoints.join()], why);
     } finally {
       await plain.stop();

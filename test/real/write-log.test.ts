@@ -137,5 +137,5 @@ test('a poller puts it into its samples, and goes on when the log is gone', asyn
   expect(sample?.writes?.memberId).toBe(sample?.members[0]?.id);
   rmSync(only.dataDir, { recursive: true });
   const after = await polling.until('the log is gone', ({ writes: found }) => found?.problem !== undefined);
-  expect(after.writes?.problem).toMatch(/^there is no log of etcd in /);
+  expect(after.writes?.problem).toMatch(/^there is no WAL in /);
 });

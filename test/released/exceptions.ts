@@ -13,6 +13,12 @@ export type Exception = {
 /** ★ One row for each decision. Who adds one breaks what somebody has built: first look for a way to keep both. */
 export const exceptions: readonly Exception[] = [
   {
+    releases: ['0e779bd', 'aae1fea'],
+    part: 'command line',
+    what: /^commands \/ rescue \/ arguments \/ <from>$/,
+    why: 'Only the placeholder in the help changed, to <problem>. The argument is still nospace.',
+  },
+  {
     releases: ['0e779bd'],
     part: 'printed',
     what: /^top -o csv \/ (?:4[1-9]|5\d) /,

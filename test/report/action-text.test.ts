@@ -2,19 +2,19 @@ import { expect, test } from 'vitest';
 import { actionJson, noPlanText } from '../../src/report/action-report.ts';
 
 test('what to do first stands in the JSON of a refusal, too', () => {
-  const planned = { kind: 'refused', because: 'm3 does not answer', first: 'see etcdoc check' } as const;
+  const planned = { kind: 'refused', because: 'm3 is unreachable', first: 'run etcdoc check' } as const;
   const json = actionJson({ action: 'defrag', at: 0, how: 'refused', exitCode: 1, planned });
-  expect(JSON.parse(json)).toMatchObject({ summary: 'm3 does not answer', next: 'see etcdoc check', plan: [] });
+  expect(JSON.parse(json)).toMatchObject({ summary: 'm3 is unreachable', next: 'run etcdoc check', plan: [] });
 });
 
 test('a command that is told can be pasted', () => {
   const endpoints = 'https://10.0.0.11:2379,https://10.0.0.12:2379,https://10.0.0.13:2379';
   const first = {
-    where: 'it can be done without',
+    where: 'you can run it without',
     command: `etcdoc rescue nospace --endpoints ${endpoints} --without m3`,
   };
-  expect(noPlanText('rescue', { kind: 'refused', because: 'm3 does not answer', first })).toBe(
-    `REFUSED rescue: nothing was changed: m3 does not answer; it can be done without:
+  expect(noPlanText('rescue', { kind: 'refused', because: 'm3 is unreachable', first })).toBe(
+    `REFUSED rescue: nothing was changed: m3 is unreachable; you can run it without:
   etcdoc rescue nospace --endpoints \\
   ${endpoints} \\
   --without m3

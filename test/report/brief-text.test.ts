@@ -12,8 +12,8 @@ const linesOf = (view: ClusterView) => briefText(view, { failOn: 'critical' }).s
 describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
   test.each([
     ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    on cp-2: etcdoc diagnose disk'],
-    ['member-killed', 16, /^AT RISK {2}cp-1 does not answer/, 'do    on cp-1: ps -fC etcd'],
-    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    cp-3 still has all its data'],
+    ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    Start etcd on cp-1'],
+    ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    Start etcd on cp-1 or cp-2'],
     ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    etcdoc rescue nospace'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));
@@ -21,7 +21,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     expect(lines.some((line) => line.startsWith(step))).toBe(true);
     expect(lines.some((line) => line.startsWith("don't "))).toBe(true);
     expect(lines.filter((line) => /^cp-\d /.test(line))).toHaveLength(3);
-    expect(lines.at(-1)).toBe('etcdoc check -v tells everything.');
+    expect(lines.at(-1)).toBe('Run etcdoc check -v for details.');
     expect(lines.length).toBeLessThanOrEqual(23);
     expect(lines.filter((line) => width(line) > 80)).toEqual([]);
   });

@@ -23,33 +23,32 @@ describe('the report', () => {
   test('begins with the verdict and has what is worst first', () => {
     const report = text(troubledView(), { from });
     expect(report).toMatch(/^UNHEALTHY: 1 critical, 2 warning, 0 info\n/);
-    expect(sections(report)).toEqual(['CAUSES', 'FINDINGS', 'MEMBERS', 'ADDRESSES', 'NOT MEASURED']);
-    expect(report.indexOf('CRIT c hangs')).toBeLessThan(report.indexOf('WARN b'));
+    expect(sections(report)).toEqual(['MEMBERS', 'CAUSES', 'FINDINGS', 'ADDRESSES', 'NOT MEASURED']);
+    expect(report.indexOf('CRIT c is hung')).toBeLessThan(report.indexOf('WARN b'));
   });
 
   test('ends with who asked whom, when and for how long', () => {
-    expect(text(healthyView(), { from }).split('\n').slice(-2)).toEqual([
+    expect(text(troubledView(), { from }).split('\n').slice(-2)).toEqual([
       'etcdoc 1.2.3 on cp-1: asked http://a:2379, 2 samples, window 60 s',
       '',
     ]);
     const recorded = { ...from, asked: ['night.ndjson'], recorded: true, samples: 1 };
-    expect(text(healthyView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
-    expect(text(healthyView(), { from: { ...from, rules: 'mixin' } })).toContain('window 60 s, rules mixin\n');
+    expect(text(troubledView(), { from: recorded })).toContain('recording night.ndjson, 1 sample, window');
+    expect(text(troubledView(), { from: { ...from, rules: 'mixin' } })).toContain('window 60 s, rules mixin\n');
     const found = { ...from, origin: 'discovery: rke2, /var/lib/rancher' };
-    expect(text(healthyView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
+    expect(text(troubledView(), { from: found })).toContain('asked http://a:2379 (discovery: rke2,');
   });
 
   test('does not bury a healthy cluster under what it cannot know', () => {
     const report = text(healthyView());
-    const unknown = report.split('NOT MEASURED\n')[1]?.split('\n').filter(Boolean) ?? [];
-    expect(unknown.length).toBeGreaterThan(0);
-    expect(unknown.length).toBeLessThanOrEqual(6);
+    expect(report.match(/^Not checked: /gm)).toHaveLength(1);
+    expect(report.trimEnd().split('\n').length).toBeLessThanOrEqual(12);
     expect(text(healthyView(), { verbose: true }).length).toBeGreaterThan(report.length * 2);
   });
 
   test('says that one sample has no rates', () => {
-    expect(text(healthyView(), { from: { ...from, samples: 1 } })).toContain('Only one sample: no rates');
-    expect(text(healthyView(), { from })).not.toContain('Only one sample');
+    expect(text(troubledView(), { from: { ...from, samples: 1 } })).toContain('There was only one sample, so rates');
+    expect(text(troubledView(), { from })).not.toContain('There was only one sample');
   });
 });
 
@@ -63,9 +62,9 @@ describe('-v', () => {
     ['what passed, with the numbers', /^ {2}PASS alarm-nospace; read Status\.errors$/m],
     ['what passed where it could look', /^ {2}PART backend-commit-p99; backend commit p99 a 4 ms,/m],
     ['what was found', /^ {2}CRIT member-down; read /m],
-    ['what could not be judged, and why', /^ {2}\? {4}growth-forecast; .*needs \S+ more of history/m],
-    ['what has nothing to compare with', /^ {2}OFF {2}db-size; no bound is set$/m],
-    ['what is switched off', /^ {2}OFF {2}write-load; the rule set mixin has no such rule$/m],
+    ['what could not be judged, and why', /^ {2}\? {4}growth-forecast; .*needs \S+ more history/m],
+    ['what has nothing to compare with', /^ {2}OFF {2}db-size; no threshold is set$/m],
+    ['what is disabled', /^ {2}OFF {2}write-load; the rule set mixin has no such rule$/m],
   ])('tells %s', (_, line) => expect(report).toMatch(line));
 
   test('shows how long certificates last, and clocks with their error', () => {
@@ -74,7 +73,7 @@ describe('-v', () => {
     const view = lastView(() => ({ a: { ...seen, servingCertNotAfter: beginning + 90 * day }, b: seen }));
     const report = text(view, { verbose: true }).replaceAll(/\n {7}/g, ' ');
     expect(report).toMatch(/PART cert-expiry; certificate expiry a \d\dd\S* left; not b: its certificate was not seen/);
-    expect(report).toMatch(/clock-skew; clock skew a 200 ms from ours, give or take 500 ms, b 200 ms/);
+    expect(report).toMatch(/clock-skew; clock skew a 200 ms offset from this host \(\+\/- 500 ms\), b 200 ms/);
   });
 
   test('does not pass certificates where there is no TLS', () => {
@@ -84,7 +83,7 @@ describe('-v', () => {
       sample: { ...member.sample, endpoint: 'http://a:2379' },
     }));
     const plain = text({ ...view, members, unmeasured: [] }, { verbose: true });
-    expect(plain).toMatch(/^ {2}OFF {2}cert-expiry; no member is asked over TLS$/m);
+    expect(plain).toMatch(/^ {2}OFF {2}cert-expiry; no member is queried over TLS$/m);
     expect(text({ ...view, unmeasured: [] }, { verbose: true })).toMatch(/^ {2}PASS cert-expiry; /m);
   });
 
@@ -107,30 +106,30 @@ describe('what a check could not look at has not passed', () => {
     const view = { ...answering(true, false), clusterId: undefined };
     expect(state(view, 'alarm-nospace')).toBe('unknown');
     const report = text(view);
-    expect(report).toMatch(/, as far as metrics alone tell:/);
+    expect(report).toMatch(/ \(metrics only\):/);
     expect(report).toContain('member list unknown');
-    expect(report).toContain('No endpoint answers the API');
+    expect(report).toContain('The API');
     const { cluster } = JSON.parse(json(view, { failOn: 'critical' }));
     expect(cluster).toMatchObject({ members: 1, voters: null, quorum: null, canLose: null });
   });
 
   test('with nobody', () => {
     const report = text(answering(false, false));
-    expect(report).toMatch(/^UNKNOWN: no member answered, so quorum cannot be confirmed\n/);
+    expect(report).toMatch(/^UNKNOWN: all members are unreachable, so quorum cannot be confirmed\n/);
     const passed = checkResults(answering(false, false)).filter(({ state }) => state === 'pass' || state === 'part');
     expect(passed).toEqual([]);
   });
 
   test('with nobody of those who are known, or no endpoint, each reason once', () => {
     const known = text(createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: 'down', b: 'down', c: 'down' })));
-    expect(known).toContain('leader not known');
-    expect(known).not.toContain('No endpoint answers the API');
+    expect(known.replace(/\s+/g, ' ')).toContain('quorum 0/3 unknown, leader unknown');
+    expect(known).not.toContain('The API');
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const endpoints = ['https://a:2379', 'https://b:2379'].map((endpoint) => ({ endpoint, error }));
     const sample = { ...sampleOf({ seconds: 0, members: {}, endpoints }), clusterId: undefined };
     const none = text(createMonitor({ windowSeconds: 60 }).push(sample));
     expect(none.match(/https:\/\/b:2379: connection/g)).toHaveLength(1);
-    expect(none).toContain('1. CRIT None of the 2 endpoints answers.');
+    expect(none).toContain('1. CRIT All 2 endpoints are unreachable.');
   });
 });
 
@@ -163,7 +162,7 @@ test('members of which the same is to be said share a line', () => {
   const report = text(view);
   expect(report).toMatch(/^ {2}INFO a, b, c: no metrics/m);
   expect(report.match(/^ {7}do: /gm)).toHaveLength(1);
-  expect(report).toContain('a, b, c: no disk latency, RTT and rates (see FINDINGS)');
+  expect(text(view, { verbose: true })).toContain('a, b, c: no disk latency, RTT or rates (see FINDINGS)');
 });
 
 test('colours repeat what the words say', () => {

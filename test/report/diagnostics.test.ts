@@ -41,7 +41,7 @@ describe('a result', () => {
     for (const { id } of diagnosticEntries)
       expect(
         diagnosticList(diagnosticEntries)
-          .split(`\n`)
+          .split('\n')
           .filter((line) => line.startsWith(`${id} `)),
       ).toHaveLength(1);
   });
@@ -76,8 +76,8 @@ test('a check without a sample still keeps the schema', () => {
   const from = { etcdoc: '1.2.3', host: 'h', asked: ['http://a:2379'], recorded: false, samples: 0, rules: 'etcdoc' };
   expect(checkReportShape(JSON.parse(noSampleJson({ at: 0, windowSeconds: 5, from })))).toEqual([]);
   expect(noSampleText({ at: 0, windowSeconds: 5, from })).toBe(
-    'UNKNOWN: no sample came in time from http://a:2379\n1970-01-01T00:00:00Z  etcdoc 1.2.3 on h: asked http://a:2379, 0 samples, window 5 s\n',
+    'UNKNOWN: timed out waiting for a sample from http://a:2379\n1970-01-01T00:00:00Z  etcdoc 1.2.3 on h: asked http://a:2379, 0 samples, window 5 s\n',
   );
   const recorded = { ...from, asked: ['x.ndjson'], recorded: true };
-  expect(noSampleText({ at: 0, windowSeconds: 5, from: recorded })).toMatch(/^UNKNOWN: x.ndjson holds no sample\n/);
+  expect(noSampleText({ at: 0, windowSeconds: 5, from: recorded })).toMatch(/^UNKNOWN: x.ndjson contains no sample\n/);
 });

@@ -35,7 +35,7 @@ export function openMetricsFaults(text: string): string[] {
     } else if (word === 'TYPE') {
       if (named !== family) faults.push(`type of ${named} without its help`);
       if (rest !== 'gauge' && rest !== 'counter') faults.push(`${named} is of the type ${rest}`);
-      if (reserved.test(named)) faults.push(`${named} ends in a word that is reserved`);
+      if (reserved.test(named)) faults.push(`${named} expires in a word that is reserved`);
       [type, typed] = [rest, true];
     } else {
       const [, metric = '', labels = ''] = sample.exec(line) ?? [];

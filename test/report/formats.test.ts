@@ -13,7 +13,7 @@ import { checkReportShape } from './check-shape.ts';
 
 const print = (id: string) => {
   const format = Object.entries({ ...formats, text: checkText }).find(([one]) => one === id)?.[1];
-  if (!format) throw new Error(`no format ${id}`);
+  if (!format) throw new Error(`has an unknown extension ${id}`);
   return (view: ClusterView, isFirst?: boolean) => format(view, { failOn: 'critical' }, isFirst);
 };
 

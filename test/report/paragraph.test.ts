@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { commandsFor } from '../../src/model/commands/commands.ts';
 import type { MemberView } from '../../src/model/view/view.ts';
-import { reportColumns, stepParagraph } from '../../src/report/paragraph.ts';
+import { stepParagraph } from '../../src/report/paragraph.ts';
 
 test('a command that takes several lines is for the shell what it was in one', () => {
   const words = [...Array.from({ length: 40 }, (_, at) => `word${at}`), "'( sport = :2379 )'", '$(echo "a b")', 'end'];
   const lines = stepParagraph({ where: 'on cp-1', command: `ps ${words.join(' ')}` }, '          then:    ');
   expect(lines.split('\n').length).toBeGreaterThan(4);
-  for (const line of lines.split('\n')) expect(line.length).toBeLessThanOrEqual(reportColumns);
+  for (const line of lines.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
   const pasted = lines.slice(lines.indexOf('ps '));
   const seen = execFileSync('sh', ['-c', `ps() { printf '%s|' "$@"; }; ${pasted}`], { encoding: 'utf8' });
   expect(seen).toBe(`${words.slice(0, 40).join('|')}|( sport = :2379 )|a|b|end|`);

@@ -56,14 +56,14 @@ describe('time', () => {
     const samples = [0, 2, 4, 6, 8].map((at) => threeAt(at, at === 2 || at === 4 ? { b: 'down' } : {}));
     expect(await said(samples)).toContain('| b | 4s | 0 | 4s from 14:00:02 |');
     expect(await said(samples, beginning + 4000)).toContain('| b | at least 2s |');
-    expect(await said(samples.slice(0, 3))).toContain('b was still away at the end');
+    expect(await said(samples.slice(0, 3))).toContain('b was still down at the end');
   });
 
   test('in a gap counts for nothing, and no line crosses it', async () => {
     const samples = [0, 2, 4, 104, 106].map((at) => threeAt(at, { b: 'down' }));
     const text = await said(samples);
     expect(text).toContain('of which 1m40s were not recorded');
-    expect(text).toContain('writes were not seen to stop');
+    expect(text).toContain('no write outage was seen');
     expect(text).toContain('| b | at least 6s |');
     const page = periodReport(await periodOf(samples), 'html', 'a test');
     expect(page).toContain('<rect class="gap" x=');
@@ -88,20 +88,20 @@ describe('time', () => {
 
   test('in which nobody answers tells nothing of leader, writes and data', async () => {
     const text = await said(alone([{ status: false }, { status: false }]));
-    for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: not known`);
-    expect(text).toContain('it is not known whether data was lost');
+    for (const what of ['a leader', 'writes', 'proposals']) expect(text).toContain(`${what}: unknown`);
+    expect(text).toContain('it is unknown whether data was lost');
   });
 });
 
 describe('what was lost', () => {
   test.each([
-    ['rose from 100 to 120 and never went back', revisions(100n, 110n, 120n)],
-    ['at 14:00:02 the revision went back from 100 to 50', revisions(100n, 50n, 51n, 200n)],
+    ['rose from 100 to 120 and never decreased', revisions(100n, 110n, 120n)],
+    ['at 14:00:02 the revision dropped from 100 to 50', revisions(100n, 50n, 51n, 200n)],
     ['no sign of lost data', revisions(100n, 99n, 101n)],
-    ['Not known: the revision had reached 100', revisions(100n, 99n)],
-    ['Not known: that takes', revisions(100n)],
-    ['CORRUPT was on', alone([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
-    ['the id of the cluster changed', [threeAt(0), threeAt(2, {}, { clusterId: 'ab' })]],
+    ['Data loss is unknown: the revision had reached 100', revisions(100n, 99n)],
+    ['Data loss is unknown: that needs', revisions(100n)],
+    ['CORRUPT alarm was active', alone([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
+    ['the cluster id changed', [threeAt(0), threeAt(2, {}, { clusterId: 'ab' })]],
   ])('%s', async (words, samples) => expect(await said(samples)).toContain(words));
 
   test('failed proposals are counted over a restart', async () => {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { json } from '../../src/report/json.ts';
 import { checkV1JsonSchema } from '../../src/report/schema/check-v1.ts';
+import { played } from '../model/happenings/told.ts';
 import { troubledView } from '../model/views.ts';
 import { checkReportShape, published, publishedProblems } from './check-shape.ts';
 
@@ -18,6 +19,14 @@ describe('the published schema', () => {
   });
 
   test('holds of a report', () => expect(checkReportShape(report)).toEqual([]));
+
+  test('describes every field during node maintenance, with writers', async () => {
+    const monitor = await played('kubernetes/node-maintenance');
+    const view = monitor.latest ?? expect.fail('no view');
+    const report = JSON.parse(json(view, { failOn: 'critical', from }));
+    expect(report).toMatchObject({ diagnosis: { goOn: { word: 'WAIT' } }, writes: { writers: expect.any(Array) } });
+    expect(checkReportShape(report)).toEqual([]);
+  });
 
   test.each([
     ['an id that is a number', { cluster: { ...report.cluster, id: 9 } }, 'cluster.id'],

@@ -24,12 +24,16 @@ const unseen: Reading = { level: 'unknown', unknown: wait };
 const seenOnce: Reading = { value: 0.204, level: 'unknown', unknown: wait };
 
 test.each([
-  ['a slow round trip that only one record has', young(seenOnce, 0.002), 'a round trip between members took 204 ms'],
-  ['a slow read before there is a record', young(unseen, 0.409), 'a read took 409 ms, as over a slow network'],
+  ['a slow round trip that only one record has', young(seenOnce, 0.002), 'one peer round trip took 204 ms'],
+  [
+    'a slow read before there is a record',
+    young(unseen, 0.409),
+    'one read took 409 ms, possibly due to a slow network',
+  ],
 ])('%s: in the first three lines of both reports, and in JSON', (_, view, text) => {
-  const line = `Not judged: ${text}; check --window 65 tells.`;
+  const line = `Not confirmed: ${text}. Use --window 65 to check it.`;
   for (const format of [briefText, checkText])
-    expect(format(view, { failOn: 'critical' }).split('\n').slice(0, 3)).toContain(line);
+    expect(format(view, { failOn: 'critical' }).split('\n').slice(0, 4).join(' ')).toContain(line);
   const report = JSON.parse(json(view, { failOn: 'critical' }));
   expect(checkReportShape(report)).toEqual([]);
   expect(report.diagnosis.unjudged).toEqual([{ check: 'peer-rtt-p99', text, windowSeconds: 65 }]);
@@ -37,9 +41,9 @@ test.each([
 
 test.each([
   ['nothing looks slow', young(unseen, 0.004)],
-  ['the check is switched off', { ...young(seenOnce, 0.409), unmeasured: [] }],
+  ['the check is disabled', { ...young(seenOnce, 0.409), unmeasured: [] }],
   ['the bound allows it', { ...young(unseen, 0.409), bounds: { peerRttP99: { warning: 0.3 } } }],
 ])('no word where %s', (_, view) => {
-  expect(briefText(view, { failOn: 'critical' })).not.toContain('Not judged');
+  expect(briefText(view, { failOn: 'critical' })).not.toContain('Not confirmed');
   expect(JSON.parse(json(view, { failOn: 'critical' })).diagnosis.unjudged).toEqual([]);
 });

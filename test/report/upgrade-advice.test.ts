@@ -23,7 +23,7 @@ const versions = [
 /** ★ Clusters of which more or less is known. */
 const clusters: Readonly<Record<string, { page: ReturnType<typeof pageAfter>; by?: DistributionId }>> = {
   'of which little is known': { page: pageAfter(0) },
-  'with users and leases': {
+  'with authentication and leases': {
     page: pageAfter(0, {
       etcd_debugging_auth_revision: 9,
       etcd_debugging_lease_granted_total: 1,

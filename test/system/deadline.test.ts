@@ -9,7 +9,7 @@ test('a call that answers in time is passed on, its error too', async () => {
 });
 
 test('a call that never answers holds nobody up', async () => {
-  await expect(answerWithin(never, 10)).rejects.toThrow('no answer within 10 ms');
+  await expect(answerWithin(never, 10)).rejects.toThrow('no response within 10 ms');
 });
 
 test('a signal ends the wait, also one that fired before', async () => {

@@ -24,7 +24,7 @@ test('only regular files up to 16 MiB are read', () => {
   expect(readRegular('/dev/null')).toHaveLength(0);
   truncateSync(file, 1 << 30);
   expect(() => readRegular(file)).toThrow(`${file} is larger than 16 MiB`);
-  for (const other of [pipe, '/dev/zero']) expect(() => readRegular(other)).toThrow(`${other} is no regular file`);
+  for (const other of [pipe, '/dev/zero']) expect(() => readRegular(other)).toThrow(`${other} is not a regular file`);
 });
 
 test('when a pipe replaces a watched key, the last good key stays in use', () => {
@@ -33,18 +33,18 @@ test('when a pipe replaces a watched key, the last good key stays in use', () =>
   const watched = watchFiles([key], () => String(bytesIn({ path: key })));
   renameSync(pipe, key);
   expect([watched.refresh(), watched.current()]).toEqual([false, 'good']);
-  expect(watched.problem()).toBe(`cannot read ${key}: it is no regular file`);
+  expect(watched.problem()).toBe(`cannot read ${key}: it is not a regular file`);
 });
 
 test.each([
-  [['check', '--cacert', 'PIPE'], '--cacert: cannot read PIPE: it is no regular file, name one'],
-  [['check', '--cert', 'PIPE', '--key', 'PIPE'], '--cert: cannot read PIPE: it is no regular file, name one'],
-  [['check', '--config', 'PIPE'], '--config: cannot read PIPE: it is no regular file, name one'],
+  [['check', '--cacert', 'PIPE'], '--cacert: cannot read PIPE: it is not a regular file'],
+  [['check', '--cert', 'PIPE', '--key', 'PIPE'], '--cert: cannot read PIPE: it is not a regular file'],
+  [['check', '--config', 'PIPE'], '--config: cannot read PIPE: it is not a regular file'],
   [
     ['serve', '--tls-cert-file', 'PIPE', '--tls-key-file', 'PIPE'],
-    '--tls-cert-file: cannot read PIPE: it is no regular file',
+    '--tls-cert-file: cannot read PIPE: it is not a regular file',
   ],
-  [['serve', '--token-file', 'PIPE'], '--token-file: cannot read PIPE: it is no regular file'],
+  [['serve', '--token-file', 'PIPE'], '--token-file: cannot read PIPE: it is not a regular file'],
 ])('%j is refused in one line', async (args, line) => {
   const given = args.map((word) => (word === 'PIPE' ? pipe : word));
   // Ended from here should it hang.

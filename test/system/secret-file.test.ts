@@ -20,14 +20,14 @@ test.each(Object.entries(savedTexts))('a token and a password are read from %s',
 });
 
 test.each<[Buffer | string, string]>([
-  ['\ufeff\r\n', 'holds no token: it is empty'],
-  ['hidden\r\n\r\nhidden\r\n', 'holds no token: it has 2 lines'],
-  ['hidden\0\x01\x02', 'holds no token: it is no text'],
-  ['hidden\x1b', 'holds no token: it is no text'],
-  ['hidden\u200bhidden', 'holds no token: its character 7 is no printable ASCII'],
-  ['Bearer hidden', 'holds no token: it begins with the word Bearer'],
-  ['token: hidden', 'holds no token: it has several words'],
-  ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'holds no token: it is a certificate or a key'],
+  ['\ufeff\r\n', 'contains no token: it is empty'],
+  ['hidden\r\n\r\nhidden\r\n', 'contains no token: it has 2 lines'],
+  ['hidden\0\x01\x02', 'contains no token: it is not text'],
+  ['hidden\x1b', 'contains no token: it is not text'],
+  ['hidden\u200bhidden', 'contains no token: character 7 is not printable ASCII'],
+  ['Bearer hidden', 'contains no token: it starts with the word Bearer'],
+  ['token: hidden', 'contains no token: it has several words'],
+  ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'contains no token: it is a certificate or a key'],
   [gzipSync('hidden'), 'is a gzip file: unpack it first: (umask 077; gzip -dc '],
 ])('%j is refused with its cause, and not repeated', (content, cause) => {
   const given = file(content);

@@ -115,11 +115,11 @@ test('--no-alt-screen leaves the last screen on the terminal', async () => {
 async function visitEverything(terminal: Terminal): Promise<void> {
   const pages: readonly (readonly [keys: string, title: string])[] = [
     ['?', 'Help'],
-    ['l', 'What happened, all'],
-    ['\r', 'What is wrong'],
+    ['l', 'Event log'],
+    ['\r', 'Problems'],
     ['j\r', 'Member cp'],
     ['f', 'Columns'],
-    ['V', 'The view as it is now'],
+    ['V', 'Current view settings'],
   ];
   for (const [keys, title] of pages) {
     terminal.send(keys);
@@ -131,7 +131,7 @@ async function visitEverything(terminal: Terminal): Promise<void> {
     // Where there is no room for a pane its digit alone shows it alone.
     const hasRoom = !'568'.includes(digit);
     await pressAll(terminal, [
-      hasRoom ? [digit, /Esc back/, 'e'] : [digit, /alone: it has no place/],
+      hasRoom ? [digit, /Esc back/, 'e'] : [digit, /zoomed because it does not fit next to/],
       ['e', /SPC freeze/],
     ]);
   }

@@ -88,9 +88,9 @@ test('where no file can be written y copies all the same, and o says why it cann
   onTestFinished(() => terminal.close());
   await terminal.until(showsEnd, 'the end of the recording');
   terminal.takeOutput();
-  await pressAll(terminal, [['y', /copied if the terminal allows it, not saved: no file can be written/]]);
+  await pressAll(terminal, [['y', /copied if the terminal allows it, not saved: cannot write/]]);
   expect(terminal.takeOutput()).toContain('\x1b]52;c;');
-  await pressAll(terminal, [['o', (screen) => /no file can be written/.test(screen) && !/copied/.test(screen)]]);
+  await pressAll(terminal, [['o', (screen) => /cannot write/.test(screen) && !/copied/.test(screen)]]);
 });
 
 test('keys of a live session act while the endpoint refuses', async () => {
@@ -102,7 +102,7 @@ test('keys of a live session act while the endpoint refuses', async () => {
     ['=', /interval 10 s/],
     ['-', /interval 5 s/],
     ['d', /interval 3 s/, '3\r'],
-    ['d', /an interval is a number of seconds/, '0.1\r'],
+    ['d', /the interval must be/, '0.1\r'],
     ['d', /interval in seconds: _/],
     ['esc', without(/interval in seconds/)],
     ['m', /marked: start drain cp-3/, 'start drain cp-3\r'],
@@ -110,9 +110,9 @@ test('keys of a live session act while the endpoint refuses', async () => {
     ['R', /recording to .*\.ndjson/],
     ['r', without(/recording to/)],
     ['R', /recording stopped: .*\.ndjson, \d+ bytes/],
-    ['D', /^Diagnostics: [\s\S]* health[\s\S]*hashkv/m],
+    ['D', /^Diagnostics\n[\s\S]* health[\s\S]*hashkv/m],
     ['down', /^> [a-z]/m],
-    ['esc', without(/^Diagnostics: /m)],
+    ['esc', without(/^Diagnostics$/m)],
   ]);
   const files = readdirSync(cwd);
   expect(files).toHaveLength(1);
@@ -130,7 +130,10 @@ test('keys answer and q leaves while an endpoint accepts and never answers', asy
     ['?', showsHelp],
     ['esc', (screen) => !showsHelp(screen)],
     ['+', /interval 5 s/],
-    ['[', (screen) => /\[: there is no sample yet|no older sample/.test(screen) || heldOn(screen) !== undefined],
+    [
+      '[',
+      (screen) => /\[: there is no sample yet|this is the oldest sample/.test(screen) || heldOn(screen) !== undefined,
+    ],
   ]);
   terminal.send('q');
   expect(await terminal.exited).toMatchObject({ code: 0 });

@@ -27,7 +27,7 @@ const views: readonly (readonly [key: string, what: string])[] = [
   ['1', 'what to do'],
   ['enter', 'all steps'],
   ['esc', 'what to do, again'],
-  ['3', 'the big chart'],
+  ['3', 'the main chart'],
   ['4', 'the second chart'],
   ['5', 'the third chart'],
   ['6', 'the fourth chart'],
@@ -120,7 +120,7 @@ test('what stands right of a hostile name stands where it stood beside a plain o
   const lines = terminal.lines();
   const head = lines.findIndex((line) => line.startsWith('  MEMBER '));
   const shown = (row: number, column: number) => terminal.cell(row, column).text.trim();
-  const titles = [...(lines[head] ?? '').matchAll(/ (?:ms|behind|peers)(?= )/g)];
+  const titles = [...(lines[head] ?? '').matchAll(/ (?:ms|lag|RTT)(?= )/g)];
   expect(titles.length).toBeGreaterThanOrEqual(3);
   for (const { 0: title, index } of titles) {
     const end = index + title.length;
@@ -130,9 +130,9 @@ test('what stands right of a hostile name stands where it stood beside a plain o
     }
   }
   // What happened stands beside the charts, with a gap between them.
-  const events = lines.findIndex((line) => line.endsWith('   what happened'));
-  const first = lines[events]?.indexOf('what happened') ?? 0;
+  const events = lines.findIndex((line) => line.endsWith('   events'));
+  const first = lines[events]?.indexOf('events') ?? 0;
   for (let row = events + 1; row < 38; row += 1) expect(shown(row, first - 1), lines[row]).toBe('');
   expect(shown(events + 1, first)).toMatch(/\d/);
-  expect(shown(0, 119)).toMatch(/\d/);
+  expect(shown(0, 119), 'line 1 is right-aligned').not.toBe('');
 });

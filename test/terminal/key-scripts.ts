@@ -12,7 +12,7 @@ const titles: Readonly<Record<string, string>> = {
   1: 'why ',
   3: 'fsync p99   cp-2',
   4: 'reads ',
-  7: 'what happened',
+  7: 'events',
   9: 'leaders, last',
 };
 const brightOn = (terminal: Terminal) => Object.keys(titles).filter((digit) => isBright(terminal, titles[digit] ?? ''));
@@ -31,10 +31,10 @@ const held =
   (age: string): Shown =>
   (screen) =>
     heldOn(screen) === age;
-const noRoom = /alone: it has no place beside the others/;
-const whole = /MEMBER[\s\S]*what happened/;
-const paced = /: a replay keeps the interval of its recording/;
-const playedOut = /: the recording is at its end/;
+const noRoom = /zoomed because it does not fit next to the other panes/;
+const whole = /MEMBER[\s\S]*events/;
+const paced = /: not available in replay/;
+const playedOut = /: the recording has ended/;
 
 /** ★ What each key does on a recording that has come to its end; the screen is the same again after each list. */
 export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
@@ -48,8 +48,8 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['v', /layout: wide/],
     ['v', /layout: compact/],
     ['v', /layout: normal/],
-    ['D', /D: a recording cannot be asked/],
-    ['X', /X: there is no cluster behind a recording/],
+    ['D', /D: not available in replay/],
+    ['X', /X: not available in replay/],
     ['esc', showsFrame],
   ],
   'pausing and stepping': [
@@ -66,7 +66,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['{', held('10s')],
     ['}', held('STOPPED')],
     ['L', showsEnd],
-    ['L', /L: this is live already/],
+    ['L', /L: already live/],
     [']', /\]: this is the newest sample/],
     ['[', held('1s')],
     ['end', showsEnd],
@@ -77,7 +77,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['b', /jump to .*_/],
     ['esc', without(/jump to/)],
     ['b', held('10s'), '-10s\r'],
-    ['b', /"x" is no time; 14:01 or -5m/, 'x\r'],
+    ['b', /invalid time "x"; use 14:01 or -5m/, 'x\r'],
     ['b', (screen) => heldOn(screen) === 'STOPPED' && screen.includes(end), `${end}\r`],
     ['L', showsEnd],
     ['+', new RegExp(`\\+${playedOut.source}`)],
@@ -85,9 +85,9 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['-', new RegExp(`-${playedOut.source}`)],
     ['d', new RegExp(`d${paced.source}`)],
     ['r', new RegExp(`r${paced.source}`)],
-    ['m', /m: a replay takes no new marks/],
-    ['R', /R: a replay is a recording already/],
-    ['esc', without(/a replay is/)],
+    ['m', /m: not available in replay/],
+    ['R', /R: not available in replay/],
+    ['esc', without(/not available in replay/)],
   ],
   'focus, hiding and the zoom': [
     ['tab', focused('3')],
@@ -106,13 +106,13 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['e', whole],
     ['6', noRoom],
     ['esc', whole],
-    ['8', /take down[\s\S]*alone: it has no place beside the others/],
+    ['8', /drain[\s\S]*zoomed because it does not fit next to the other panes/],
     ['esc', whole],
-    ['0', /who writes[\s\S]*alone: it has no place beside the others/],
+    ['0', /writers[\s\S]*zoomed because it does not fit next to the other panes/],
     ['esc', whole],
-    ['W', /who writes\nThis is read from the log of etcd/],
+    ['W', /writers\nWriters are read from etcd's WAL/],
     ['W', whole],
-    ['e', without(/what happened/)],
+    ['e', without(/events/)],
     ['e', whole],
     ['3', focused('3')],
     ['e', without(/MEMBER/)],
@@ -133,7 +133,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['home', selected('cp-1')],
   ],
   'what the cursor is on, sort and columns': [
-    ['enter', /^What is wrong, why, and all steps$/m],
+    ['enter', /^Problems, evidence and steps$/m],
     ['esc', showsFrame],
     ['g', selected('cp-1')],
     ['enter', /^Member cp-1$/m],
@@ -147,7 +147,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['f', /^Columns /m],
     ['down', /^> \[~\] commit/m],
     ['space', /^> \[ \] commit/m],
-    ['f', /MEMBER .* ms {2}behind/],
+    ['f', /MEMBER .* ms +lag/],
     ['f', /^Columns /m],
     ['down', /^> \[ \] commit/m],
     ['enter', /^> \[x\] commit/m],
@@ -161,16 +161,16 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['w', /^. cp-2 .* 254! [\s\S]*window 30 s/m],
     ['w', /^. cp-2 .* 253! [\s\S]*window 60 s/m],
     ['c', /^reads [\s\S]*^fsync p99 [\s\S]*chart: reads and writes/m],
-    ['A', /scale by what is visible/],
-    ['A', /scale fixed by the bounds/],
+    ['A', /scale by visible values/],
+    ['A', /scale by thresholds/],
   ],
   'all metrics': [
-    ['M', /^Metrics of etcd {3}\d+ families[\s\S]*^Only the families that are in the samples/m],
+    ['M', /^etcd metrics {3}\d+ families[\s\S]*^Only the families in the samples/m],
     ['M', /^ *MEMBER /m],
   ],
   'events and what leaves the screen': [
-    ['n', /n: no filter is set; \/ sets one/],
-    ['N', /N: no filter is set; \/ sets one/],
+    ['n', /n: no filter is set; press \/ to set one/],
+    ['N', /N: no filter is set; press \/ to set one/],
     ['/', /1 with cp-2\n[\s\S]*filter: cp-2_/, 'cp-2'],
     ['enter', /1 with cp-2\n[\s\S]*Esc clear filter/],
     ['esc', without(/with cp-2/)],
@@ -178,11 +178,11 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['ctrl-u', /filter: _/],
     ['esc', without(/filter: _/)],
     ['a', (_, terminal) => !isBright(terminal, '▲ cp-2: slow') && isBright(terminal, '▲ cp-2   ')],
-    ['a', /a: no active alert waits for it/],
-    ['l', /^What happened, all of it {3}2 things /m],
+    ['a', /a: no alert needs acknowledging/],
+    ['l', /^Event log {3}2 events /m],
     ['enter', /^ +[\d:]+ {2}cp-2 WAL fsync/m],
     ['l', showsFrame],
-    ['V', /^The view as it is now, for the config file$/m],
+    ['V', /^Current view settings$/m],
     ['esc', showsFrame],
     ['x', without(/started: 3 members/)],
     ['x', /started: 3 members/],

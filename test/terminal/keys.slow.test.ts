@@ -45,7 +45,7 @@ test('the bottom of a long page is one key from the line above it', async () => 
   terminal.send('j');
   await terminal.until((screen) => screen === bottom, 'the end again');
   terminal.send('g');
-  await terminal.until((screen) => screen === top, 'the beginning');
+  await terminal.until((screen) => screen === top, 'the start');
 });
 
 test('Ctrl-L paints everything again over whatever else has written there', async () => {
@@ -85,7 +85,7 @@ test('keys that mean nothing change nothing; Esc never quits', async () => {
   const before = terminal.screen();
   for (const [index, keys] of meaningless.entries()) {
     // An answer to another key shows that the last ones were read; Esc takes it away.
-    await pressAll(terminal, [index % 2 === 0 ? ['t', /t: this is the newest/] : ['L', /L: this is live/]]);
+    await pressAll(terminal, [index % 2 === 0 ? ['t', /t: this is the newest/] : ['L', /L: already live/]]);
     terminal.send(keys);
     if (keys.endsWith('\x1b')) await terminal.until(showsFrame, 'the keys in the last line');
   }

@@ -31,7 +31,7 @@ async function started(command: string): Promise<Terminal> {
 
 /** Waits for the shell's last words, asserts that the terminal is as it was, and returns what stands on it. */
 async function restored(terminal: Terminal): Promise<string> {
-  const screen = await terminal.until((seen) => seen.includes('\ndone'), 'the shell after the program');
+  const screen = await terminal.until((seen) => seen.includes('\ndone'), 'the shell after the reader');
   expect(terminal.alternateScreen).toBe(false);
   expect(terminal.cursorHidden).toBe(false);
   expect(terminal.autowrap).toBe(true);

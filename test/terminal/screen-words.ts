@@ -41,7 +41,7 @@ export function showsFrame(screen: string): boolean {
 export const showsHelp = (screen: string): boolean => /^Help$/m.test(screen);
 
 /** Whether the log of all that happened lies over the screen. */
-export const showsLog = (screen: string): boolean => /^What happened, all of it /m.test(screen);
+export const showsLog = (screen: string): boolean => /^Event log /m.test(screen);
 
 /** How many members of the table answer: well or not, neither down nor unknown. */
 export function answeringOn(screen: string): number {

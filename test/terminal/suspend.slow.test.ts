@@ -31,7 +31,7 @@ test.each([
       expect(shell).toMatch(/^isig icanon iexten echo /m);
 
       terminal.send('fg\r');
-      await terminal.until((screen) => terminal.alternateScreen && screen === before, 'the whole screen again');
+      await terminal.until((screen) => terminal.alternateScreen && screen === before, 'the screen');
       await terminal.until(() => terminal.cursorHidden && !terminal.autowrap, 'no cursor, no autowrap');
     }
 

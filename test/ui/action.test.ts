@@ -117,7 +117,7 @@ test('the key does what the first step says that etcdoc can do', () => {
   const [, other] = members;
   if (other === undefined) throw new Error('there is another member');
   expect(ownActionOf(['look at the disk', moveLeader(other)])).toEqual({ id: 'move-leader', member: other.id });
-  expect(ownActionOf([rescue('makes room'), moveLeader(other)])).toEqual({ id: 'rescue' });
+  expect(ownActionOf([rescue('frees space on'), moveLeader(other)])).toEqual({ id: 'rescue' });
   expect(ownActionOf(['look at the disk', etcdctl(other, 'member remove', '8e9e')])).toBeUndefined();
 });
 

@@ -48,7 +48,7 @@ describe('D', () => {
   test('opens on the diagnostic that fits the trouble, runs nothing, and closes again', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('D')).toMatch(/^> disk /m);
-    expect(seenAfter('D')).not.toContain('Diagnostics:');
+    expect(seenAfter('D')).not.toMatch(/^Diagnostics$/m);
     expect(started).toEqual([]);
   });
 
@@ -61,7 +61,7 @@ describe('ENTER on a breach', () => {
   test('runs the diagnostic that the footer names, which says whose host it looks at', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
     expect(seenAfter('7')).toContain('ENTER test: disk');
-    expect(seenAfter('enter')).toContain('If cp-2 runs on another one, run it there: etcdoc diagnose disk');
+    expect(seenAfter('enter')).toContain('If cp-2 runs elsewhere, run it there: etcdoc diagnose disk');
     expect(started).toEqual(['disk']);
   });
 
@@ -84,7 +84,7 @@ describe('ENTER on a breach', () => {
     ['where nothing can be asked', 'slow-disk', 34, []],
   ])('%s opens the log', async (_, recording, seconds, offered) => {
     const { seenAfter, started } = await live(recording, seconds, offered);
-    expect(seenAfter('7', 'enter')).toContain('What happened, all of it');
+    expect(seenAfter('7', 'enter')).toContain('Event log');
     expect(started).toEqual([]);
   });
 });

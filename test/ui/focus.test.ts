@@ -13,7 +13,7 @@ test.each<[PaneId, string]>([
   ['advice', 'why'],
   ['chart', 'fsync p99'],
   ['chart-2', 'reads'],
-  ['events', 'what happened'],
+  ['events', 'events'],
   ['leaders', 'leaders, last 1h   no change'],
 ])('the pane that keys go to begins with a bright word: %s', (focus, word) => {
   expect(bright(focus)).toEqual([word]);

@@ -32,7 +32,7 @@ test.each<[string, Partial<UiState>, string]>([
   ['a pane alone on the screen', { zoomed: true, filter: 'cp', paused: 0 }, 'Esc back'],
   ['a filter', { filter: 'cp', paused: 0 }, 'Esc clear filter'],
   ['a filter while it is live', { filter: 'cp' }, 'Esc clear filter'],
-  ['the past', { paused: 0 }, 'Esc back to now'],
+  ['the past', { paused: 0 }, 'Esc back to live'],
 ])('the last line tells what Esc does next: it undoes %s', (_, state, expected) => {
   const text = footerOf(state).map(({ text }) => text);
   expect(text.join('')).toMatch(new RegExp(`^\\? help   ${expected}(   |$)`));

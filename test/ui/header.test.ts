@@ -27,12 +27,12 @@ describe('the right end of line 1', () => {
   test.each([
     ['live  14:02:11', healthy, {}],
     ['live  14:02:11', healthy, { now: at + 6000 }],
-    ['no answer for 6s  14:02:11', healthy, { now: at + 6001 }],
+    ['no response for 6s  14:02:11', healthy, { now: at + 6001 }],
     ['live  14:02:11', healthy, { now: at + 6001, intervalSeconds: 10 }],
-    ['no answer for 20s  14:02:11', silent, {}],
+    ['no response for 20s  14:02:11', silent, {}],
     ['replay  14:02:11', healthy, { mode: 'replay', now: at + 900_000 }],
     ['replay x5  14:02:11', healthy, { mode: 'replay', replay: { speed: 5, ended: false } }],
-    ['replay held  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: false } }],
+    ['replay paused  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: false } }],
     ['replay ended  14:02:11', healthy, { mode: 'replay', replay: { speed: 0, ended: true } }],
     ['recording 41M  live  14:02:11', healthy, { recordingBytes: 41 * 2 ** 20 }],
   ] as const)('%s', (expected, view, facts) => {
@@ -54,9 +54,9 @@ describe('the past', () => {
 
 describe.each([40, 60, 80, 120, 200])('at %d columns', (columns) => {
   test.each([
-    ['healthy-3', ' HEALTHY ', /reads|writes|All|all/],
+    ['healthy-3', ' HEALTHY ', /3\/3 members up/],
     ['slow-disk', ' DEGRADED ', /cp-3 has a slow disk/],
-    ['down', ' AT RISK ', /cp-3/],
+    ['down', ' AT RISK ', /cp-3|Member down/],
     ['quorum-lost', ' NO WRITES ', /\w/],
     ['nospace', ' NO WRITES ', /NOSPACE/],
   ] as const)('%s has the state first and the sentence behind it', (name, badge, sentence) => {
@@ -71,7 +71,7 @@ test('the clock gives way to a sentence that needs its room, and that this is no
   const sick = scenario('slow-disk');
   expect(textOf(header(sick, 60)[0])).toMatch(/ 14:02:11$/);
   expect(textOf(header(sick, 40)[0]).trimEnd()).toBe(' DEGRADED  cp-3 has a slow disk.');
-  expect(textOf(header(sick, 48, { now: at + 60_000 })[0])).toMatch(/no answer for 1m00s$/);
+  expect(textOf(header(sick, 48, { now: at + 60_000 })[0])).toMatch(/no response for 1m00s$/);
   expect(textOf(header(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
 });
 
@@ -81,8 +81,8 @@ describe('line 2', () => {
   });
 
   test('tells of a healthy cluster who may go down, its version and how often the leader changed', () => {
-    expect(textOf(header(healthy, 80)[1]).trim()).toBe(
-      'Any one may go down now. cp-2 leads: move that.   etcd 3.6.4   0 leader changes',
+    expect(textOf(header(healthy, 100)[1]).trim()).toBe(
+      'Safe to take down one member. Move the leader off cp-2 first.   etcd 3.6.4   0 leader changes',
     );
   });
 
@@ -119,7 +119,7 @@ describe('before any member is known', () => {
 
 test('a cluster that was well is not called well when no samples come any more', () => {
   const late = frameAt(scenario('healthy-3'), { host: { now: () => at + 300_000 } });
-  expect(textOf(linesOf(late)[0])).toMatch(/^ UNKNOWN {2}All was well in the last sample.* no answer for 5m00s/);
+  expect(textOf(linesOf(late)[0])).toMatch(/^ UNKNOWN {2}The current state is unknown.* no response for 5m00s/);
   const sick = frameAt(scenario('slow-disk'), { host: { now: () => at + 300_000 } });
   expect(textOf(linesOf(sick)[0])).toMatch(/^ DEGRADED /);
 });

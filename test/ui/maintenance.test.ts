@@ -42,21 +42,21 @@ test('WAIT is there at every size, and each line is as wide as the screen', () =
 });
 
 test('line 1 stays a whole sentence where the other reboot has no room', () => {
-  expect(plainText(rebooting(72, 24))).toMatch(/^ MAINTENANCE +c is rebooting, as planned, for 40s\. +live/);
+  expect(plainText(rebooting(72, 24))).toMatch(/^ MAINTENANCE +c is rebooting as planned, down for 40s +live/);
 });
 
 test('a member whose node was not found says so, without a cut', () => {
-  const nodeProblem = 'no node has the name of this member, and it has no address of its own to look for';
+  const nodeProblem = "no node has this member's name, and it has no unique address to search for";
   const samples = hourUntil(60).map((sample) => ({
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodeProblem } : one)),
   }));
-  expect(plainText(framesOf(samples)(80, 24))).toMatch(/^● c +next; its node is not known *$/m);
+  expect(plainText(framesOf(samples)(80, 24))).toMatch(/^● c +next; its node is unknown *$/m);
 });
 
 test('GO ends when no samples come any more', () => {
   expect(plainText(framesOf(hourUntil(180))(80, 24))).toMatch(/^ GO +c is next/m);
-  expect(plainText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is too old to tell/m);
+  expect(plainText(framesOf(hourUntil(180), 60_000)(80, 24))).toMatch(/^ WAIT +The last sample is stale/m);
 });
 
 test('steps and the words of a person are marks on the chart', () => {

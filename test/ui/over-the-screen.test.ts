@@ -31,8 +31,8 @@ describe('over the screen', () => {
   });
 
   test.each([
-    ['the trouble while no member is chosen', [], 'advice'],
-    ['the chosen member', ['j'], 'detail'],
+    ['the current problem while no member is selected', [], 'advice'],
+    ['the selected member', ['j'], 'detail'],
     ['what to do', ['1'], 'advice'],
     ['the whole log', ['7'], 'log'],
   ])('Enter opens %s, and Esc goes back to it', (_, keys, kind) => {
@@ -83,7 +83,7 @@ describe('over the screen', () => {
   test('alerts are acknowledged once', () => {
     const { press } = screenOf();
     expect(press('a').acknowledged).toEqual(healthy.alerts.map(({ key }) => key));
-    expect(press('a').message?.text).toBe('a: no active alert waits for it');
+    expect(press('a').message?.text).toBe('a: no alert needs acknowledging');
   });
 });
 

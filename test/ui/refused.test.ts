@@ -6,7 +6,7 @@ import { clusterView } from '../model/views.ts';
 import { plainLook, seen } from './drawn.ts';
 import { textOf } from './panes/stage.ts';
 
-const lies = /\bdown\b|unreachable|not answer|no answer|HEALTHY/i;
+const lies = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
 const denied = { status: false, page: false, error: 'auth' } as const;
 const metricsOnly = (at: number) => ({ ...denied, page: pageAfter(at) });
 
@@ -18,7 +18,7 @@ test.each([60, 80, 120])(
     for (const view of [nothing, pages]) {
       const text = seen(view, { columns, rows: 40, host: { now: () => view.at } });
       expect(text).toContain('UNKNOWN');
-      expect(text.replaceAll(/\s+/g, ' ')).toContain('Status needs the role root');
+      expect(text.replaceAll(/\s+/g, ' ')).toContain('Status requires the root');
       expect(text).not.toMatch(lies);
     }
   },
@@ -30,7 +30,7 @@ test('before any member is known the missing user is named, and the flag', () =>
   const view = clusterView([], { clusterId: undefined, endpoints: [{ endpoint, error }] });
   const lines = askedLines({ endpoints: [endpoint], mode: 'live' }, view, plainLook, 100, 12);
   const text = textOf(lines).join('\n');
-  expect(text).toContain('a user is needed here, and none was given');
+  expect(text).toContain('authentication is required, but no user was given');
   expect(text).toContain('--user root');
   expect(text).not.toMatch(lies);
 });

@@ -85,7 +85,7 @@ export const scenarios: Readonly<Record<string, ClusterView>> = {
   }),
   down: clusterView(
     [first, second, downMember('cp-3')],
-    trouble('member-down', 'critical', 'cp-3 does not answer: connect ECONNREFUSED 10.0.0.13:2379', 'Start it again.'),
+    trouble('member-down', 'critical', 'cp-3 is unreachable: connect ECONNREFUSED 10.0.0.13:2379', 'Start it again.'),
   ),
   'quorum-lost': clusterView(
     [

@@ -18,7 +18,7 @@ describe('time', () => {
     expect(screen.frame().view?.at).toBe(at - 4000);
     expect(press('}').paused).toBe(29);
     expect(press('{', '{', '{', '{').paused).toBe(0);
-    expect(press('[').message?.text).toBe('[: no older sample is held');
+    expect(press('[').message?.text).toBe('[: this is the oldest sample');
     expect(press('end').paused).toBeUndefined();
     expect(press(']').message?.text).toBe(']: this is the newest sample');
   });
@@ -28,7 +28,7 @@ describe('time', () => {
     expect(press('b', ...'-20s', 'enter').paused).toBe(19);
     expect(press('b', ...'14:02', 'enter').paused).toBe(23);
     const state = press('b', ...'noon', 'enter');
-    expect(state.message?.text).toBe('"noon" is no time; 14:01 or -5m');
+    expect(state.message?.text).toBe('invalid time "noon"; use 14:01 or -5m');
     expect(state.paused).toBe(23);
     expect(press('L').paused).toBeUndefined();
   });
@@ -50,7 +50,7 @@ describe('time', () => {
     const { press, asked } = screenOf();
     press('+', '-', 'd', '0', '.', '7', 'enter', 'd', '0', '.', '1', 'enter');
     expect(asked).toEqual(['interval 5', 'interval 1', 'interval 0.7']);
-    expect(press().message?.text).toBe('an interval is a number of seconds, 0.5 at least');
+    expect(press().message?.text).toBe('the interval must be at least 0.5 seconds');
   });
 
   test('a replay says why live keys do nothing', () => {
@@ -74,11 +74,11 @@ describe('time', () => {
     expect(asked).toEqual(['speed 10', 'speed 2', 'hold', 'go on']);
     replay.speed = 0;
     press('x');
-    expect(word()).toBe('replay held');
+    expect(word()).toBe('replay paused');
     replay.ended = true;
     press('x');
     expect(word()).toBe('replay ended');
-    expect(press('+').message?.text).toContain('at its end');
+    expect(press('+').message?.text).toContain('has ended');
     expect(press('[').paused).toBeDefined();
   });
 });
@@ -122,7 +122,7 @@ describe('moving', () => {
   test('a pane without room is shown alone', () => {
     const { press } = screenOf({ columns: 80, rows: 24 });
     expect(press('4')).toMatchObject({ focus: 'chart-2', zoomed: true });
-    expect(press().message?.text).toContain('second chart, alone');
+    expect(press().message?.text).toContain('second chart, zoomed');
   });
 });
 

@@ -18,8 +18,8 @@ export async function whyNoRoom(
   const free = bavail * bsize;
   const missing = bytes + (isShared ? neededByEtcd : 0) - free;
   if (missing <= 0) return undefined;
-  const forEtcd = isShared ? `, of which etcd needs ${formatBytes(neededByEtcd)} for itself` : '';
-  return `${what} takes ${formatBytes(bytes)}, and ${directory} has ${formatBytes(free)} free${forEtcd}: ${formatBytes(missing)} are missing`;
+  const forEtcd = isShared ? `, of which etcd needs ${formatBytes(neededByEtcd)}` : '';
+  return `${what} needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${forEtcd}: ${formatBytes(missing)} short`;
 }
 
 /** What a copy may take of the disk of the etcd on this host; undefined without one, and when its disk does not tell. */

@@ -49,11 +49,11 @@ export async function saveSnapshot(
   };
   const inTime = async (work: Promise<void>): Promise<void> => {
     const isDone = await endsWithin(work, writeMs).catch(inWords);
-    if (!isDone) throw failed(`the disk has taken nothing for ${formatDuration(writeMs / 1000)}`);
+    if (!isDone) throw failed(`the disk has accepted no data for ${formatDuration(writeMs / 1000)}`);
   };
   try {
     for (const other of file.others)
-      onNote?.(`${other} may be left by a run that was killed: remove it unless etcdoc is writing it now`);
+      onNote?.(`${other} was possibly left by a killed run; remove it unless etcdoc is writing it now`);
     const received = await receiveSnapshot(client, {
       makeRoom: async (bytes) => {
         const why = await whyNoRoom(dirname(resolve(path)), bytes, etcd);
@@ -101,7 +101,7 @@ export async function sendSnapshot(
       problem = why;
     });
     if (!(await endsWithin(untilAborted(signal, writing), writeMs)))
-      problem = `nobody has read it for ${formatDuration(writeMs / 1000)}`;
+      problem = `the reader has been blocked for ${formatDuration(writeMs / 1000)}`;
     if (problem !== undefined) throw new EtcdError('local', `cannot write to standard output: ${problem}`);
   };
   try {
@@ -116,6 +116,6 @@ export async function sendSnapshot(
     return { ...received, seconds: (performance.now() - started) / 1000 };
   } catch (error) {
     const why = signal.aborted ? '' : `${errorMessage(error)}; `;
-    throw new Error(`${why}what was written to standard output is no whole snapshot`, { cause: error });
+    throw new Error(`${why}the snapshot on standard output is incomplete`, { cause: error });
   }
 }

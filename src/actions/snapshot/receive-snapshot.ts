@@ -50,14 +50,14 @@ export async function receiveSnapshot(client: EtcdClient, receiver: Receiver): P
   };
 
   const brokenOff = (what: string, cause?: EtcdError) => {
-    const text = `${host} ${what} after ${formatBytes(bytes)} of the ${formatBytes(total)} of its snapshot`;
+    const text = `${host} ${what} after ${formatBytes(bytes)} of its ${formatBytes(total)} snapshot`;
     return new EtcdError(cause?.kind ?? 'rpc', text, { cause });
   };
   const explain = (error: unknown) => {
     if (!(error instanceof EtcdError)) return error;
     const { kind, message } = error;
     if (error.errorCode === 'permission-denied')
-      return new EtcdError(kind, `only a user with the role root gets a snapshot (${message})`, { cause: error });
+      return new EtcdError(kind, `a snapshot requires the root role (${message})`, { cause: error });
     if (bytes === 0) return error;
     if (kind === 'reset') return brokenOff('closed the connection', error);
     if (kind === 'timeout') return brokenOff(`sent nothing for ${formatDuration(silenceMs / 1000)}`, error);
@@ -74,11 +74,11 @@ export async function receiveSnapshot(client: EtcdClient, receiver: Receiver): P
   const { memberId } = await receive().catch((error) => {
     throw explain(error);
   });
-  if (bytes === 0 || remaining > 0) throw brokenOff('sent no more');
+  if (bytes === 0 || remaining > 0) throw brokenOff('stopped sending');
   const { isRight, sha256 } = checksum.sums();
   if (!hasChecksum(bytes)) throw new EtcdError('rpc', `${host} sent its snapshot without a checksum: ${again}`);
   if (!isRight) throw new EtcdError('rpc', `the snapshot of ${host} does not match its checksum: ${again}`);
   return { bytes, sha256, memberId };
 }
 
-const again = 'try again, or take that of another member';
+const again = 'try again, or use another member';

@@ -13,7 +13,7 @@ export const compare: RunStep<CompareStep> = async function* (_, context) {
   const { view, client, deadlineMs } = context;
   const { members } = await client(view.members.find(isVoter)?.id ?? '').memberList(deadlineMs);
   if (members.some(({ id, learner }) => !learner && !view.members.some((asked) => asked.id === id)))
-    throw new EndOfRun('not all voters are asked, so their data cannot be compared: leave out --no-expand');
+    throw new EndOfRun('the data cannot be compared, because not all voters are queried: remove --no-expand');
   const run = hashKv.run({ ...context, signal: context.cancelled, agreed: false, load: {} });
   for await (const event of withResult(hashKv, run)) {
     if (event.kind === 'progress') yield progress(`comparing the data: ${event.text}`);
@@ -28,7 +28,7 @@ const longestMs = 15_000;
 /** Ends these alarms of each member that has raised one, and waits until no member has any. What they say counts, and not how a call ended. */
 export const disarm: RunStep<DisarmStep> = async function* ({ alarms }, { writer, view, look, deadlineMs, cancelled }) {
   const started = performance.now();
-  yield progress(`ending ${alarmsNamed(alarms)}`);
+  yield progress(`disarming ${alarmsNamed(alarms)}`);
   let now = view;
   let teller = '';
   let left = alarms;
@@ -46,11 +46,11 @@ export const disarm: RunStep<DisarmStep> = async function* ({ alarms }, { writer
     left = left.filter((type) => isOn(now, type));
     const [first] = left;
     if (first === undefined) break;
-    if (cancelled.aborted) throw new EndedByPerson(`the alarm ${first} is still on`);
+    if (cancelled.aborted) throw new EndedByPerson(`the ${first} alarm is still active`);
     if (performance.now() - started > longestMs)
-      throw new Error(problem ?? `the alarm ${first} is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
+      throw new Error(problem ?? `the ${first} alarm is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
   }
-  const text = `${alarmsNamed(alarms)} ${plural(alarms, 'is', 'are')} over`;
+  const text = `${alarmsNamed(alarms)} ${plural(alarms, 'is', 'are')} disarmed`;
   return { text, seconds: (performance.now() - started) / 1000 };
 };
 
@@ -64,7 +64,7 @@ export const tryWrite: RunStep<TryWriteStep> = async function* (_, { writer, vie
   const lease = await grantLease(leaseSeconds, deadlineMs);
   try {
     const seconds = await put({ key, value: new Uint8Array(), lease }, deadlineMs);
-    return { text: `writes work: one took ${formatSeconds(seconds)}`, seconds };
+    return { text: `writes work: a test write took ${formatSeconds(seconds)}`, seconds };
   } finally {
     await revokeLease(lease, deadlineMs);
   }

@@ -45,7 +45,7 @@ export const compact: RunStep<CompactStep> = async function* (step, context) {
   }
   const seconds = (performance.now() - started) / 1000;
   const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
-  const late = silent.length === 0 ? '' : `; ${namesOf(silent)} may still remove old revisions`;
+  const late = silent.length === 0 ? '' : `; ${namesOf(silent)} could still be removing old revisions`;
   return { text: text + late, seconds, cutShort: cancelled.aborted && silent.length > 0 };
 };
 
@@ -66,7 +66,7 @@ async function untilTaken(revision: bigint, call: Promise<void> | undefined, { l
   while (((await look()).compactRevision ?? -1) < revision) {
     if (call !== undefined && (await endsWithin(call, 0))) return;
     if (performance.now() > until)
-      throw new EndedByPerson(`etcd was told to compact to revision ${formatInteger(revision)}, and may still do it`);
+      throw new EndedByPerson(`compaction to revision ${formatInteger(revision)} was requested and can still complete`);
   }
 }
 
@@ -94,7 +94,7 @@ export const defragment: RunStep<DefragmentStep> = async function* (step, contex
     );
   };
   do {
-    const note = cancelled.aborted ? '; it cannot be stopped, the run ends after it' : '';
+    const note = cancelled.aborted ? '; it cannot be interrupted, so the run stops afterwards' : '';
     yield progress(`defragmenting ${label}: ${formatDuration(Math.round(elapsed()))}${about}${note}`);
   } while (!(await endsWithin(call, 1000).catch(failed)));
   const seconds = elapsed();
@@ -118,16 +118,16 @@ async function* untilInStep({ member }: DefragmentStep, { look }: StepContext) {
   let lastProgress = performance.now();
   while (true) {
     const now = (await look()).members.find(({ id }) => id === member.id);
-    if (now === undefined) throw new Error(`${member.label} is defragmented, but no member any more`);
+    if (now === undefined) throw new Error(`${member.label} is defragmented but is no longer a member`);
     if (whyUnfit(now) === undefined && isInStep(now)) return;
     const behind = entriesBehind(now);
     if (behind !== undefined && behind < least) {
       least = behind;
       lastProgress = performance.now();
     }
-    const state = whyUnfit(now) ?? `${member.label} is ${formatInteger(behind ?? 0)} entries behind`;
+    const state = whyUnfit(now) ?? `${member.label} lags by ${formatInteger(behind ?? 0)} entries`;
     if (performance.now() - lastProgress > longestWithoutProgressMs)
-      throw new Error(`${member.label} is defragmented, but does not come back in step: ${state}`);
-    yield progress(`waiting until ${member.label} is in step: ${state}`);
+      throw new Error(`${member.label} is defragmented but has not caught up: ${state}`);
+    yield progress(`waiting for ${member.label} to catch up: ${state}`);
   }
 }

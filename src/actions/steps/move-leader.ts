@@ -12,7 +12,7 @@ const longestAfterFailureMs = 5000;
 export const moveLeader: RunStep<MoveLeaderStep> = async function* ({ from, to }, context) {
   const { writer, view, look, deadlineMs, cancelled } = context;
   const target = to ?? pickSuccessor(view);
-  if (target === undefined) throw new Error('no other voter is in step');
+  if (target === undefined) throw new Error('no other voter is caught up');
   yield progress(`moving the leader from ${from.label} to ${target.label}`);
   const started = performance.now();
   const call = writer(from.id).moveLeader(target.id, deadlineMs);
@@ -22,16 +22,16 @@ export const moveLeader: RunStep<MoveLeaderStep> = async function* ({ from, to }
     to === undefined ? id !== undefined && id !== from.id : id === to.id;
   let seen = await look();
   while (!hasMoved(seen)) {
-    if (cancelled.aborted) throw new EndedByPerson(`${target.label} does not lead yet, but may take over still`);
+    if (cancelled.aborted) throw new EndedByPerson(`${target.label} is not the leader yet, but can still take over`);
     if (performance.now() > until)
       throw new Error(
         problem === undefined
-          ? `${target.label} has not taken the leadership`
-          : `${from.label} has not handed over to ${target.label}: ${problem}`,
+          ? `${target.label} did not become the leader`
+          : `${from.label} did not transfer leadership to ${target.label}: ${problem}`,
       );
     seen = await look();
   }
   const seconds = (performance.now() - started) / 1000;
   const leader = seen.members.find(({ id }) => id === seen.leader.id) ?? target;
-  return { text: `${leader.label} leads now, ${from.label} did before`, seconds };
+  return { text: `the leader moved from ${from.label} to ${leader.label}`, seconds };
 };

@@ -30,16 +30,18 @@ export const growth: RunStep<GrowthStep> = async function* ({ seconds }, context
   let last = first;
   let full = isFull(first) ? first : undefined;
   while (last.at < until && !context.cancelled.aborted) {
-    yield progress(`watching what is written, ${Math.ceil((until - last.at) / 1000)} s left`);
+    yield progress(`watching writes, ${Math.ceil((until - last.at) / 1000)} s left`);
     last = await context.look(1000);
     full ??= isFull(last) ? last : undefined;
   }
   const { writer, text } = await writing;
-  if (context.cancelled.aborted) throw new Error('what is written was not watched to the end');
+  if (context.cancelled.aborted) throw new Error('watching the writes was interrupted');
   if (full === undefined) return { text: `${growthText(first, last)}; ${text}`, seconds: (last.at - first.at) / 1000 };
   const after = full === first ? 'already' : `after ${formatDuration((full.at - first.at) / 1000)}`;
-  const who = writer === undefined ? 'who writes cannot be seen while every write is refused' : text;
-  throw new EndOfRun(`it is full again ${after}: stop ${writer ?? 'what writes'} first, then do this again; ${who}`);
+  const who = writer === undefined ? 'writers cannot be identified while all writes are rejected' : text;
+  throw new EndOfRun(
+    `the database is full again ${after}: stop ${writer ?? 'the writer'} first, then try again; ${who}`,
+  );
 };
 
 const isFull = (view: ClusterView): boolean => isOn(view, 'NOSPACE');
@@ -61,10 +63,10 @@ async function whoWrites({ view, connection, client, deadlineMs, cancelled }: St
       if (event.kind !== 'result') continue;
       const { summary, table } = event.result;
       const [who, what] = table?.rows[0] ?? [];
-      return { text: summary, writer: who === '-' ? what && `what writes ${what}` : who };
+      return { text: summary, writer: who === '-' ? what && `the writer of ${what}` : who };
     }
-    return { text: 'who writes was not seen to the end' };
+    return { text: 'the search for writers was interrupted' };
   } catch (error) {
-    return { text: `who writes could not be seen: ${errorMessage(error)}` };
+    return { text: `writers could not be identified: ${errorMessage(error)}` };
   }
 }

@@ -8,7 +8,7 @@ import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from
 export const snapshot: RunStep<SnapshotStep> = async function* (step, context) {
   const { member } = step;
   const place = step.file ?? 'standard output';
-  let state = `asking ${member.label}`;
+  let state = `requesting it from ${member.label}`;
   const notes: string[] = [];
   const saving = save(step, context, {
     onProgress: (done, total) => {
@@ -20,7 +20,7 @@ export const snapshot: RunStep<SnapshotStep> = async function* (step, context) {
   while (!(await endsWithin(saving, 300)));
   const { bytes, revision, sha256, seconds } = await saving;
   const upTo = revision === undefined ? '' : `, up to revision ${revision}`;
-  const what = step.file === undefined ? 'standard output has' : `${step.file} is`;
+  const what = step.file === undefined ? 'standard output received' : `${step.file} is`;
   const saved = `${what} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
   return { text: [saved, ...notes].join('; '), seconds };
 };
@@ -34,7 +34,7 @@ function save(
   const how = { ...told, signal: cancelled };
   if (file !== undefined)
     return saveSnapshot(client(member.id), file, { ...how, replace, etcd: placeIn(connection) }).catch((error) => {
-      throw cancelled.aborted ? new Error(`nothing is left of ${file}`) : error;
+      throw cancelled.aborted ? new Error(`${file} was not written`) : error;
     });
   if (options.output === undefined) throw new Error('a snapshot without a file needs an output');
   return sendSnapshot(client(member.id), options.output, how).then((sent) => ({ ...sent, revision: undefined }));

@@ -35,20 +35,21 @@ export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: tim
       const probe = await probeWrites(view, context);
       const fresh = applyProbe(await look(0), probe);
       [drain, probeError] = [ask(fresh), probe.error];
-      if (isClear(drain) && mayLead) return { text: `the others can do without ${member.label}`, seconds: elapsed() };
+      if (isClear(drain) && mayLead)
+        return { text: `the other members keep quorum without ${member.label}`, seconds: elapsed() };
       if (isClear(drain) && !cancelled.aborted && (await lock.prepare(findMember(fresh, member))))
-        return { text: `${member.label} can be taken down now: ${drain.reasons.join('; ')}`, seconds: elapsed() };
+        return { text: `${member.label} is safe to take down now: ${drain.reasons.join('; ')}`, seconds: elapsed() };
     }
     const why = probeError ?? (isClear(drain) && !isListening ? 'the lock is not confirmed' : describeRefusal(drain));
     if (cancelled.aborted) throw new Error(why);
     lastingSince = drain.isTransient || isClear(drain) ? undefined : (lastingSince ?? elapsed());
     if (lastingSince !== undefined && elapsed() - lastingSince > timings.drainBlockerGraceSeconds) throw new Error(why);
     if (isClear(drain) && isListening) {
-      yield progress(`looking whether the others reach each other without ${member.label}`);
+      yield progress(`checking that the others can reach each other without ${member.label}`);
       continue;
     }
-    if (elapsed() > timeout) throw new Error(`not within ${formatDuration(timeout)}: ${why}`);
-    yield progress(`${member.label} cannot be taken down yet: ${why}`);
+    if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${why}`);
+    yield progress(`${member.label} is not safe to take down yet: ${why}`);
   }
 };
 
@@ -71,17 +72,17 @@ export const back: RunStep<BackStep> = async function* ({ member, seconds: timeo
       // `--since` can name a restart before the yes, and such a restart must not end the lock.
       if (prepared && (sawRestart || isLockSpent(decodeLock(prepared), view)))
         await lock.release(prepared).catch(() => undefined);
-      return { text: `${member.label} is back and in step`, seconds: elapsed() };
+      return { text: `${member.label} is back and caught up`, seconds: elapsed() };
     }
     const state = missing ?? `${member.label} has not gone down yet`;
     if (cancelled.aborted) throw new Error(state);
     if (missing === undefined && elapsed() > timings.rebootSeconds) {
-      const caveat = now.sample.metrics ? '' : ' since, and without its metrics an earlier restart is not seen';
+      const caveat = now.sample.metrics ? '' : ' since then, and an earlier restart cannot be seen without its metrics';
       throw new Error(
-        `${member.label} was not down in ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`,
+        `${member.label} did not go down within ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`,
       );
     }
-    if (elapsed() > timeout) throw new Error(`not within ${formatDuration(timeout)}: ${state}`);
+    if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${state}`);
     yield progress(`waiting for ${member.label}: ${state}`);
   }
 };
@@ -90,13 +91,13 @@ export const back: RunStep<BackStep> = async function* ({ member, seconds: timeo
 export const release: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
   yield progress('reading the lock');
   const held = await lock.readFor(member.id);
-  if (held === undefined) return { text: `nothing was reserved for ${member.label}` };
+  if (held === undefined) return { text: `${member.label} holds no maintenance lock` };
   await lock.release(held);
-  return { text: `${member.label} stays up: others may be treated now` };
+  return { text: `${member.label} stays up: the maintenance lock is released` };
 };
 
 function findMember({ members }: ClusterView, { id, label }: ReadyStep['member']): MemberView {
   const member = members.find((one) => one.id === id);
-  if (member === undefined) throw new Error(`${label} is no member any more`);
+  if (member === undefined) throw new Error(`${label} is no longer a member`);
   return member;
 }

@@ -2,36 +2,36 @@ import { Command, Option } from 'commander';
 import { rulesOptions } from '../../model/basics/rules-option.ts';
 import { colorChoices } from '../../model/basics/screen-options.ts';
 import { addConnectionFlags } from '../options/connection-flags.ts';
+import { addHelp, type HelpSections } from '../options/help.ts';
 import { moment, oneOf, seconds } from '../options/parsers.ts';
 import { runBy } from './run-by.ts';
 
-const exitCodes = `
-Exit codes:
-  0  healthy (warnings and a planned reboot allowed unless --fail-on warning)
-  1  a finding at or above --fail-on
-  2  wrong usage or configuration, nothing was asked of etcd
-  3  no member could be measured, or the result could not be written
-With --once it is 1, too, when no member could be measured.
-
-With --can-drain:
-  0  yes, it can be taken down now; with "all": each can, the leader after it hands over
-  1  no, or not before what the answer names first
-  2  there is no such member; the names there are are listed
-  3  not known
-With --wait the code is that of the last answer. The leader gets its yes when it has handed over: etcdoc move-leader.
-A member whose disk hangs shows it only when something is written: without two writes within 15 seconds the answer is "not known".
---write-test writes, a few times: it removes a key that does not exist.
-Members whose metrics cannot be read do not tell how long they have run: they are watched for a minute first.
-
-A voter that sees no leader while others have one is watched for a few seconds more: it may be an election.`;
+const help: HelpSections = {
+  examples: [
+    ['Check the cluster of this node', 'etcdoc check'],
+    ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
+    ['Wait until cp-2 is safe to take down', 'etcdoc check --can-drain cp-2 --wait 10m'],
+  ],
+  notes: [
+    'A voter that sees no leader while others do is watched for a few more seconds, because it could be an election.',
+    'With --can-drain, the leader gets a yes only after etcdoc move-leader. With --wait, interim answers go to stderr and the last one sets the exit code.',
+    'A hung disk shows only when something is written. Without two writes in 15 seconds, --can-drain answers UNKNOWN. --write-test then deletes a nonexistent key a few times. Members without metrics report no uptime and are watched for a minute first.',
+  ],
+  exitCodes: [
+    ['0', 'healthy (including warnings and a planned reboot, unless --fail-on warning); with --can-drain, yes'],
+    ['1', 'a finding at or above --fail-on; with --can-drain, no or not yet'],
+    ['2', 'invalid usage or configuration, or an unknown member'],
+    ['3', 'unknown, or the result could not be written; 1 with --once'],
+  ],
+};
 
 export function checkCommand(): Command {
   const command = new Command('check')
-    .description('one evaluation of the whole cluster, a report, an exit code')
+    .description('check the cluster once and print a report')
     .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
     .option('-w, --window <seconds>', 'time between the first and the last sample', seconds(0.5)('--window'), 5)
     .addOption(
-      new Option('--quick', 'one look without a window: state, quorum, leader, alarms, sizes; no rates').conflicts([
+      new Option('--quick', 'take a single sample: quorum, leader, alarms and sizes, but no rates').conflicts([
         'window',
         'canDrain',
         'writeTest',
@@ -39,26 +39,22 @@ export function checkCommand(): Command {
         'replay',
       ]),
     )
-    .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
-    .option('--once', 'for scripts that know two exit codes: 0 healthy, 1 all else, also an etcd that is gone')
-    .option('--rules <set>', `whose rules judge: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
-    .option('--can-drain <member>', 'can this member (name, node, id or all) be taken down now? 0 yes, 1 no')
     .option(
-      '--wait <time>',
-      'with --can-drain: wait so long for yes, as 10m; each other answer goes to stderr',
-      seconds(1)('--wait'),
+      '--fail-on <severity>',
+      'lowest severity that exits with 1: warning or critical',
+      oneOf(['warning', 'critical'])('--fail-on'),
+      'critical',
     )
-    .option(
-      '--write-test',
-      'with --can-drain: pass entries that change nothing through the log, to see who stores them',
-    )
-    .option(
-      '-v, --verbose',
-      'all that is known, and every check: what passed, what it read, or why it could not be judged',
-    )
+    .option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise')
+    .option('--rules <set>', `alert rule set: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
+    .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
+    .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', seconds(1)('--wait'))
+    .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
+    .option('-v, --verbose', 'show all details and the result of every check')
+    .addOption(new Option('--brief', 'print at most 23 lines (the default on a terminal)').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), oneOf(colorChoices)('--color'), 'auto')
-    .option('--replay <file>', 'evaluate the end of a recording')
-    .option('--at <time>', 'evaluate the recording as it was at this moment', moment('--at'))
-    .addHelpText('after', exitCodes);
+    .option('--replay <file>', 'check the end of a recording')
+    .option('--at <time>', 'check the recording at this time', moment('--at'));
+  addHelp(command, help);
   return runBy(addConnectionFlags(command), async () => (await import('../run/check.ts')).check);
 }

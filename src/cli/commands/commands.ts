@@ -22,30 +22,28 @@ import {
 } from './single-actions.ts';
 import { topCommand } from './top.ts';
 
-/** ★ The commands by name, in the order of the help text. What a command needs to run it loads when it runs. */
-const rows: Readonly<Record<string, () => Command>> = {
-  top: topCommand,
-  check: checkCommand,
-  serve: serveCommand,
-  diagnose: diagnoseCommand,
-  defrag: defragCommand,
-  rescue: rescueCommand,
-  compact: compactCommand,
-  disarm: disarmCommand,
-  'move-leader': moveLeaderCommand,
-  'drain-ready': drainReadyCommand,
-  snapshot: snapshotCommand,
-  record: recordCommand,
-  report: reportCommand,
-  inspect: inspectCommand,
-  keys: keysCommand,
-  entries: entriesCommand,
-  discover: discoverCommand,
-  env: envCommand,
-  completion: completionCommand,
+type Commands = Readonly<Record<string, () => Command>>;
+
+/** ★ The commands by task, in the order of the help. Each one loads its implementation only when it runs. */
+const groups: Readonly<Record<string, Commands>> = {
+  Monitor: { top: topCommand, check: checkCommand, serve: serveCommand },
+  Investigate: { diagnose: diagnoseCommand, keys: keysCommand, entries: entriesCommand, inspect: inspectCommand },
+  Maintain: {
+    'drain-ready': drainReadyCommand,
+    'move-leader': moveLeaderCommand,
+    defrag: defragCommand,
+    compact: compactCommand,
+    disarm: disarmCommand,
+    rescue: rescueCommand,
+    snapshot: snapshotCommand,
+  },
+  Record: { record: recordCommand, report: reportCommand },
+  'Set up': { discover: discoverCommand, env: envCommand, completion: completionCommand },
 };
 
-/** The commands by name, each with the rules for typed text on its flags. */
-export const commands: typeof rows = Object.fromEntries(
-  Object.entries(rows).map(([name, create]) => [name, () => withTypedFlags(create())]),
+/** The commands by name, each with its help group and the rules for typed text on its flags. */
+export const commands: Commands = Object.fromEntries(
+  Object.entries(groups).flatMap(([group, rows]) =>
+    Object.entries(rows).map(([name, create]) => [name, () => withTypedFlags(create()).helpGroup(`${group}:`)]),
+  ),
 );

@@ -13,40 +13,54 @@ import {
 import { suggestion } from '../../model/basics/did-you-mean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { addConnectionFlags } from '../options/connection-flags.ts';
+import { addHelp } from '../options/help.ts';
 import { oneOf, seconds } from '../options/parsers.ts';
 import { since } from '../options/since.ts';
 import type { DiagnoseFlags } from '../run/diagnose.ts';
 
 export function diagnoseCommand(): Command {
   const command = new Command('diagnose')
-    .description('run diagnostics by id; without one, list them')
+    .description('run a diagnostic, or list them all')
     .argument('[id...]', diagnosticIds.map((id) => usageOf({ id, argument: diagnosticArguments[id] })).join(', '))
     .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
-    .option('--fail-on <severity>', 'warning or critical', oneOf(['warning', 'critical'])('--fail-on'), 'critical')
-    .option('-w, --window <seconds>', 'time to watch before, for rates', seconds(0.5)('--window'), 1)
-    .option('--file <file>', 'object is read from this snapshot, database or data directory, and not from etcd')
-    .option('--show-value', 'object shows all of it, as kubectl does; a Secret never')
-    .option('--encode', 'object takes a file of YAML or JSON, or -, and writes its stored form to standard output')
+    .option(
+      '--fail-on <severity>',
+      'lowest severity that exits with 1: warning or critical',
+      oneOf(['warning', 'critical'])('--fail-on'),
+      'critical',
+    )
+    .option('-w, --window <seconds>', 'how long to measure rates first', seconds(0.5)('--window'), 1)
+    .option('--file <file>', 'object: read from this snapshot, database or data directory')
+    .option('--show-value', 'object: print the whole object, except for Secrets')
+    .option('--encode', 'object: convert a YAML or JSON file (or -) to its stored form')
     .option(
       '--encoding <name>',
-      `what --encode writes: ${objectEncodings.join(', ')}`,
+      `object: format for --encode: ${objectEncodings.join(', ')}`,
       oneOf(objectEncodings)('--encoding'),
     )
-    .option('--load <size>', `what perf writes: ${loadSizes.join(', ')}`, oneOf(loadSizes)('--load'), 's')
-    .option('--duration <time>', 'how long perf writes, as 30s (60s)', seconds(1)('--duration'))
-    .option('--yes', 'agree to what a diagnostic asks before it runs')
+    .option('--load <size>', `perf: load size: ${loadSizes.join(', ')}`, oneOf(loadSizes)('--load'), 's')
+    .option('--duration <time>', 'perf: how long to write, such as 30s (60s)', seconds(1)('--duration'))
+    .option('--yes', 'skip the confirmation')
     .option(
       '--log-file <file>',
-      "etcd's own log: files, directories, archives, - for standard input; otherwise it is looked for on this host",
+      'logs: server log files, directories, archives or -; discovered by default',
       (file: string, before: readonly string[] = []) => [...before, file],
     )
     .option(
       '--since <time>',
-      'how far back the log is read, as 2h, 7d or 2026-12-01 (a day; named files: all, and 2h counts from their end)',
+      'logs: how far back to read, such as 2h or 2026-12-01 (one day; with --log-file everything, and 2h counts from the end of the log)',
       since('--since'),
     )
-    .option('--compare <file>', 'an earlier keyspace -o json, or a recording: what has changed since')
-    .option('--backups <dir>', 'where the snapshots are; otherwise they are looked for on this host');
+    .option('--compare <file>', 'keyspace: compare with an earlier -o json result or a recording')
+    .option('--backups <dir>', 'backup: snapshot directory; discovered by default');
+  addHelp(command, {
+    examples: [
+      ['List the diagnostics', 'etcdoc diagnose'],
+      ['Find what fills the database', 'etcdoc diagnose keyspace'],
+      ['Check that all members hold the same data', 'etcdoc diagnose hashkv'],
+      ['Analyze a server log', 'etcdoc diagnose logs --log-file etcd.log'],
+    ],
+  });
   return addConnectionFlags(command).action(async (words: readonly string[], flags: DiagnoseFlags & EncodeFlags) => {
     const { wanted, files } = wantedIn(words, flags.logFile !== undefined);
     refuseUnused(command, wanted);
@@ -65,10 +79,10 @@ type EncodeFlags = { readonly encode?: boolean | undefined; readonly encoding?: 
 
 /** Bytes go to standard output, so that nothing else may be asked for. */
 function fileToEncode(wanted: readonly WantedDiagnostic[], flags: DiagnoseFlags & EncodeFlags): string {
-  if (!flags.encode) throw new UsageError('--encoding', 'it is for --encode', 'leave it out, or add --encode');
+  if (!flags.encode) throw new UsageError('--encoding', 'it applies only with --encode', 'remove it, or add --encode');
   const file = wanted[0]?.argument;
   if (file === undefined || wanted.length > 1 || flags.file !== undefined || flags.showValue || flags.output !== 'text')
-    throw new UsageError('--encode', 'it takes one file and prints no report', 'write diagnose object FILE --encode');
+    throw new UsageError('--encode', 'it takes one file and prints no report', 'use diagnose object FILE --encode');
   return file;
 }
 
@@ -93,8 +107,8 @@ function refuseUnused(command: Command, wanted: readonly WantedDiagnostic[]): vo
     const option = command.options.find((one) => one.attributeName() === name)?.long ?? name;
     throw new UsageError(
       option,
-      `it is for diagnose ${ids.join(' and ')}`,
-      `leave it out, or name ${ids.join(' or ')}`,
+      `it applies only to diagnose ${ids.join(' and ')}`,
+      `remove it, or run ${ids.join(' or ')}`,
     );
   }
 }
@@ -110,7 +124,7 @@ function wantedIn(words: readonly string[], takesFiles: boolean) {
     else if (name === undefined) wanted.push({ id });
     else {
       const argument = rest.next().value;
-      if (!argument) throw new UsageError(`diagnose ${id}`, `no ${name} is given`, `write diagnose ${id} ${name}`);
+      if (!argument) throw new UsageError(`diagnose ${id}`, `${name} is missing`, `use diagnose ${id} ${name}`);
       wanted.push({ id, argument });
     }
   }
@@ -121,6 +135,6 @@ function unknown(id: string): never {
   const isFile = /[/.]/.test(id) && existsSync(id);
   throw new UsageError(
     `unknown diagnostic ${id}`,
-    isFile ? 'name a log with --log-file' : suggestion(id, diagnosticIds),
+    isFile ? 'pass a log with --log-file' : suggestion(id, diagnosticIds),
   );
 }

@@ -3,34 +3,36 @@ import { rulesOptions } from '../../model/basics/rules-option.ts';
 import { colorChoices, glyphChoices, usualInterval, usualWindow } from '../../model/basics/screen-options.ts';
 import { formatIds } from '../../report/format-id.ts';
 import { addConnectionFlags } from '../options/connection-flags.ts';
+import { addHelp, type HelpSections } from '../options/help.ts';
 import { count, moment, oneOf, seconds, speed } from '../options/parsers.ts';
 import { runBy } from './run-by.ts';
 
-const examples = `
-Examples:
-  etcdoc top -d 5 -w 5m                 every five seconds, rates over five minutes
-  etcdoc top -b -n 3 -o csv > cp.csv    three samples as a table of numbers
-  etcdoc top --replay night.ndjson --at 2026-11-21T03:00:00Z --speed 10
-
-Keys are on the screen: ? shows them all.`;
+const help: HelpSections = {
+  examples: [
+    ['Monitor the cluster of this node; press ? for keys', 'sudo etcdoc top'],
+    ['Sample every five seconds, with rates over five minutes', 'etcdoc top -d 5 -w 5m'],
+    ['Export three samples as CSV', 'etcdoc top -b -n 3 -o csv > cp.csv'],
+    ['Replay a recording', 'etcdoc top --replay night.ndjson --speed 10'],
+  ],
+};
 
 export function topCommand(): Command {
   const command = new Command('top')
-    .description('the live monitor; plain text blocks when the output is no terminal')
+    .description('monitor the cluster live')
     .option(
       '-d, --interval <seconds>',
-      `time between samples, 0.5 at least (default: ${usualInterval})`,
+      `time between samples, at least 0.5 (default: ${usualInterval})`,
       seconds(0.5)('--interval'),
     )
     .option('-n, --count <count>', 'exit after this many samples', count('--count'))
-    .option('-b, --batch', 'plain text, one block per sample')
+    .option('-b, --batch', 'print one text block per sample (the default without a terminal)')
     .option(
       '-w, --window <seconds>',
-      `history behind rates and percentiles (default: ${usualWindow})`,
+      `window for rates and percentiles (default: ${usualWindow})`,
       seconds(1)('--window'),
     )
     .addOption(
-      new Option('--quick', 'one line at once, from one look: no rates, and no quota before etcd 3.6').conflicts([
+      new Option('--quick', 'print one line from a single sample; no rates, and no quota before etcd 3.6').conflicts([
         'interval',
         'window',
         'rules',
@@ -39,22 +41,24 @@ export function topCommand(): Command {
         'replay',
       ]),
     )
-    .option('--rules <set>', `whose rules judge: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
+    .option('--rules <set>', `alert rule set: ${rulesOptions.join(', ')}`, oneOf(rulesOptions)('--rules'), 'etcdoc')
     .option('-o, --output <format>', `batch format: ${formatIds.join(', ')}`, oneOf(formatIds)('--output'))
-    .option('--record <file>', 'write the raw samples to a file as well; past 64 MiB in several, as `record` does')
-    .option('--report <file>', 'write a report (.html, .md or .txt) after each maintenance, and when top ends')
-    .option('--replay <file>', 'play a recording instead of asking a cluster')
-    .option('--at <time>', 'replay from this moment', moment('--at'))
-    .option('--speed <factor>', 'replay this much faster', speed('--speed'), 1)
-    .addOption(choice('--color', 'colours', colorChoices))
-    .addOption(choice('--glyphs', 'what to draw charts with', glyphChoices))
-    .option('--allow-actions', 'let the key X act on the cluster; it shows its plan and asks')
-    .option('--no-alt-screen', 'leave the last screen on the terminal')
-    .addHelpText('after', examples);
+    .option('--record <file>', 'also record the samples to a file, like etcdoc record')
+    .option('--report <file>', 'write a report (.html, .md or .txt) after each maintenance and on exit')
+    .option('--replay <file>', 'play a recording instead of polling a cluster')
+    .option('--at <time>', 'start the replay at this time', moment('--at'))
+    .option('--speed <factor>', 'replay speed', speed('--speed'), 1)
+    .addOption(choice('--color', 'when', 'use color', colorChoices))
+    .addOption(choice('--glyphs', 'style', 'chart characters', glyphChoices))
+    .option('--allow-actions', 'enable the X key, which runs actions after confirmation')
+    .option('--no-alt-screen', 'keep the last screen on the terminal after exit');
+  addHelp(command, help);
   return runBy(addConnectionFlags(command), async () => (await import('../run/top.ts')).top);
 }
 
 /** A flag whose default is `auto`, unless the config file says otherwise. */
-function choice(flag: string, help: string, words: readonly string[]): Option {
-  return new Option(`${flag} <when>`, `${help}: ${words.join(', ')} (default: auto)`).argParser(oneOf(words)(flag));
+function choice(flag: string, value: string, meaning: string, words: readonly string[]): Option {
+  return new Option(`${flag} <${value}>`, `${meaning}: ${words.join(', ')} (default: auto)`).argParser(
+    oneOf(words)(flag),
+  );
 }

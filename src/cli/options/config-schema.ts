@@ -19,7 +19,7 @@ const levels = (below: boolean) =>
     .strictObject({ warning: bound.optional(), critical: bound.optional(), ...waiting })
     .refine(
       ({ warning, critical }) => warning === undefined || critical === undefined || inOrder(warning, critical, below),
-      `has a critical bound that is reached before the warning: write it ${below ? 'below' : 'above'} that`,
+      `has a critical threshold that triggers before the warning: set it ${below ? 'below' : 'above'} the warning`,
     );
 type Levels = ReturnType<typeof levels>;
 const inOrder = (warning: number, critical: number, below: boolean) =>

@@ -50,8 +50,8 @@ export function parseConfig(text: string, file: string, env: Environment = proce
 function doubtOfYaml(entry: YamlEntry | undefined): string | undefined {
   if (entry === undefined || !('text' in entry.node)) return undefined;
   const { text, isNull, isCut } = entry.node;
-  if (isNull) return text === '' ? undefined : `is a word that YAML takes for nothing: leave it out, or ${inQuotes}`;
-  return isCut ? `may have lost a part to YAML, such as a # and what follows: ${inQuotes}` : undefined;
+  if (isNull) return text === '' ? undefined : `is read as null by YAML: remove it, or ${inQuotes}`;
+  return isCut ? `was possibly truncated by YAML, for example at a #: ${inQuotes}` : undefined;
 }
 
 /** The metrics under `metrics:`, whose names thresholds and view may use. */
@@ -77,23 +77,23 @@ function explain(
   const path = issue?.path.map(String) ?? [];
   const dotted = path.join('.');
   if (path.length === 3 && path[1] === 'checks' && !boundedChecks.some((id) => id === path[2]))
-    return new UsageError(where(dotted), 'has no bounds', 'write false to switch it off, or { for: 5m }');
+    return new UsageError(where(dotted), 'has no thresholds', 'set false to disable it, or { for: 5m }');
   if (issue?.code === 'unrecognized_keys') {
     const key = issue.keys[0] ?? '';
     if (path[0] === 'metrics' && ['warning', 'critical', 'for'].includes(key))
-      return new UsageError(where(`${dotted}.${key}`), 'unknown key', `its limits stand under thresholds.${dotted}`);
+      return new UsageError(where(`${dotted}.${key}`), 'unknown key', `set its thresholds under thresholds.${dotted}`);
     return unknownKey(key, path, where, schema);
   }
   if (issue?.code === 'invalid_union' && path[1] === 'checks')
     return new UsageError(
       where(dotted),
-      'is neither false nor bounds',
-      'write false, { for: 5m } or { warning: 1, critical: 2 }',
+      'must be false or a mapping of thresholds',
+      'use false, { for: 5m } or { warning: 1, critical: 2 }',
     );
   return new UsageError(dotted === '' ? where('the whole file') : where(dotted), expectation(issue));
 }
 
-const plainSpace = 'it has a non-breaking space, type a plain one in its place';
+const plainSpace = 'it contains a non-breaking space, replace it with a plain one';
 
 function unknownKey(key: string, path: readonly string[], where: Config['where'], schema: ConfigSchema): UsageError {
   const refusal = (cure: string) => new UsageError(where([...path, key].join('.')), 'unknown key', cure);
@@ -103,33 +103,33 @@ function unknownKey(key: string, path: readonly string[], where: Config['where']
   if (name !== key)
     return new UsageError(
       where([...path, key].join('.')).replace(key, () => name),
-      'write it as KEY: VALUE, with the space',
+      'use KEY: VALUE, with a space after the colon',
     );
   const homes = keysUnder([], schema).filter((group) => path.length < 2 && keysUnder([group], schema).includes(key));
-  if (homes.length > 0) return refusal(`write it under ${homes.map((group) => `${group}:`).join(' or ')}`);
+  if (homes.length > 0) return refusal(`move it under ${homes.map((group) => `${group}:`).join(' or ')}`);
   return refusal(suggestion(key.split('.', 1).join(), keysUnder(path, schema)));
 }
 
 function expectation(issue: z.core.$ZodIssue | undefined): string {
-  if (issue === undefined) return 'is not understood';
+  if (issue === undefined) return 'is invalid';
   if (issue.code === 'invalid_type') {
     if (/received undefined$/.test(issue.message)) return 'is missing';
-    if (issue.expected === 'number') return `is no number: ${numberCure(String(issue.input))}`;
-    if (issue.expected === 'boolean') return 'is neither true nor false: write true or false';
-    if (issue.expected === 'string') return 'is no text: write one, in quotes where it begins with [ or {';
-    if (issue.expected === 'array') return 'is no list: write it as [A, B]';
+    if (issue.expected === 'number') return `is not a number: ${numberCure(String(issue.input))}`;
+    if (issue.expected === 'boolean') return 'must be true or false';
+    if (issue.expected === 'string') return 'is not a string: quote it if it starts with [ or {';
+    if (issue.expected === 'array') return 'is not a list: use [A, B]';
     const isMapping = ['object', 'record'].includes(issue.expected);
-    if (isMapping && String(issue.input).includes('\u00a0')) return `is no mapping: ${plainSpace}`;
-    return isMapping ? 'is no mapping: write keys and values below it' : `is no ${issue.expected}`;
+    if (isMapping && String(issue.input).includes('\u00a0')) return `is not a mapping: ${plainSpace}`;
+    return isMapping ? 'is not a mapping: put keys and values below it' : `must be of type ${issue.expected}`;
   }
   if (issue.code === 'custom') return issue.message;
-  if (issue.code === 'too_small') return `is below ${issue.minimum}: write a number from there on`;
-  if (issue.code === 'too_big') return `is above ${issue.maximum}: write a number up to that`;
+  if (issue.code === 'too_small') return `must be at least ${issue.minimum}`;
+  if (issue.code === 'too_big') return `must be at most ${issue.maximum}`;
   if (issue.code === 'invalid_value') {
     const words = issue.values.map(String);
     // Of many words the one that was meant helps more than all of them.
     const meant = words.length > 12 ? nearest(String(issue.input), words) : undefined;
-    return `has an unknown value: ${meant === undefined ? `write ${words.join(', ')}` : `did you mean ${meant}?`}`;
+    return `has an unknown value: ${meant === undefined ? `use ${words.join(', ')}` : `did you mean ${meant}?`}`;
   }
-  return 'has a value that is not understood: write one text, or a list of texts';
+  return 'has an invalid value: use a string or a list of strings';
 }

@@ -30,7 +30,7 @@ export function configValues(root: YamlNode, whole: z.ZodType, file: string, env
     const own = given.filter(({ entry }) => !entry.isMerged);
     const [one = given[0], other] = own;
     if (one && other)
-      throw new UsageError(place(other.entry, path), `is given in line ${one.entry.line} too`, 'remove one of the two');
+      throw new UsageError(place(other.entry, path), `is also set on line ${one.entry.line}`, 'remove one of the two');
     if (one && path.length > 0) written.set(path.join('.'), one.entry);
     // Thresholds and view may name an own metric: one that says nothing is refused for its missing recipe.
     return one?.value ?? (path.length === 2 && path[0] === 'metrics' ? {} : undefined);
@@ -78,7 +78,7 @@ export function configValues(root: YamlNode, whole: z.ZodType, file: string, env
 /** Refuses a password of which YAML has made a list, a mapping or nothing. */
 function refuseEaten(node: YamlNode, from: string): void {
   if (!('text' in node) || (node.text === '' && node.isCut))
-    throw new UsageError(from, 'begins with a sign that YAML has for itself', inQuotes);
+    throw new UsageError(from, 'starts with a YAML special character', inQuotes);
 }
 
 function kindAt(path: readonly string[]): TextKind {

@@ -70,7 +70,7 @@ export function planConnection(
 function endpointsOf(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
   if (settings.endpoints?.value === '') {
     if (settings.metricsUrls) return [];
-    throw new UsageError(settings.endpoints.from, 'there is nothing to ask', 'name an endpoint, or metrics_urls');
+    throw new UsageError(settings.endpoints.from, 'there is nothing to query', 'set an endpoint or metrics_urls');
   }
   const { cacert, cert, key } = settings;
   const secure = (cacert ?? cert ?? key) !== undefined || settingValue(settings, 'insecureSkipTlsVerify');
@@ -135,8 +135,8 @@ function placeOf(
 ): Pick<ConnectionHere, 'dataDir' | 'walDir'> {
   const found = dataDir === undefined && endpoints === undefined ? discovered?.found : undefined;
   return {
-    dataDir: dataDir === undefined ? found?.dataDir : checkedDirectory(dataDir, 'the data directory of etcd'),
-    walDir: walDir === undefined ? found?.walDir : checkedDirectory(walDir, 'the directory of the log of etcd'),
+    dataDir: dataDir === undefined ? found?.dataDir : checkedDirectory(dataDir, "etcd's data directory"),
+    walDir: walDir === undefined ? found?.walDir : checkedDirectory(walDir, "etcd's WAL directory"),
   };
 }
 

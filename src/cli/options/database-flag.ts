@@ -15,7 +15,7 @@ export function databaseOf(path: string): string {
     throw new UsageError(
       '--file',
       `there is no database in ${path}`,
-      whatLiesIn(path, '--file') ?? 'name a snapshot, a database or a data directory',
+      whatLiesIn(path, '--file') ?? 'pass a snapshot, a database or a data directory',
     );
   checkReadable({ value: file, from: '--file' });
   return file;

@@ -10,13 +10,13 @@ export const defragVariables = 'ETCD_DEFRAG_';
 
 const wholeBytes: Parser<number> = (from) => (text) => {
   if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
-  throw new UsageError(from, `${text} is no number of bytes`, 'write it as 8589934592');
+  throw new UsageError(from, `invalid size "${text}"`, 'use bytes, such as 8589934592');
 };
 
 const share: Parser<number> = (from) => (text) => {
   const value = Number(text);
   if (text.trim() !== '' && value > 0 && value < 1) return value;
-  throw new UsageError(from, `${text} is no share of the quota`, 'write a number between 0 and 1, as 0.9');
+  throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9');
 };
 
 const pause: Parser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : milliseconds(from)(text));
@@ -26,73 +26,73 @@ const on = { read: onOrOff, default: 'true' } as const;
 
 /** ★ What can be said of a defragmentation, by the names that etcdctl and etcd-defrag have for it. Switches take =false, too. */
 const rows = {
-  cluster: { flag: '--cluster [yes]', help: 'all members, not only the given endpoints', ...off },
+  cluster: { flag: '--cluster [bool]', help: 'defragment all members, not only the given endpoints', ...off },
   defragRule: {
     flag: '--defrag-rule <rule>',
-    help: 'only members for which it is true, as "dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024"; also dbSize, dbSizeInUse, dbQuota',
+    help: 'defragment only members that match, such as "dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024"; other variables: dbSize, dbSizeInUse, dbQuota',
     default: '',
   },
-  compaction: { flag: '--compaction [yes]', help: 'remove old revisions before (true)', ...on },
+  compaction: { flag: '--compaction [bool]', help: 'compact old revisions first (true)', ...on },
   moveLeader: {
-    flag: '--move-leader [yes]',
-    help: 'move the leader to another voter before its turn, so that leases are renewed meanwhile',
+    flag: '--move-leader [bool]',
+    help: 'move the leader before defragmenting it, so that leases keep being renewed',
     ...off,
   },
   continueOnError: {
-    flag: '--continue-on-error [yes]',
-    help: 'go on with the next member after one was left as it is, as for want of room on its disk. A voter that is missing, or that etcd fails to defragment, ends the run all the same (true)',
+    flag: '--continue-on-error [bool]',
+    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (true)',
     ...on,
   },
   waitBetweenDefrags: {
     flag: '--wait-between-defrags <duration>',
-    help: 'pause after each member and after the leader was moved (0s)',
+    help: 'pause after each member and after moving the leader (0s)',
     read: pause,
     default: '0s',
   },
   autoDisalarm: {
-    flag: '--auto-disalarm [yes]',
-    help: 'end the alarm NOSPACE at the end, if there is room again',
+    flag: '--auto-disalarm [bool]',
+    help: 'disarm the NOSPACE alarm at the end if there is space',
     ...off,
   },
   disalarmThreshold: {
-    flag: '--disalarm-threshold <share>',
-    help: 'share of the quota up to which there is room (0.9)',
+    flag: '--disalarm-threshold <ratio>',
+    help: 'highest quota usage at which to disarm (0.9)',
     read: share,
     default: '0.9',
   },
   etcdStorageQuotaBytes: {
     flag: '--etcd-storage-quota-bytes <bytes>',
-    help: 'the quota to take for the rule; without it that of the members',
+    help: 'quota for the rule; by default that of the members',
     read: wholeBytes,
   },
   excludeLocalhost: {
-    flag: '--exclude-localhost [yes]',
-    help: 'with --cluster, leave out members that only name a loopback address',
+    flag: '--exclude-localhost [bool]',
+    help: 'with --cluster, skip members that advertise only a loopback address',
     ...off,
   },
   skipHealthcheckClusterEndpoints: {
-    flag: '--skip-healthcheck-cluster-endpoints [yes]',
-    help: 'look only at the given endpoints, not at the other members',
+    flag: '--skip-healthcheck-cluster-endpoints [bool]',
+    help: 'check only the given endpoints, not the other members',
     ...off,
   },
   keepaliveTime: {
     flag: '--keepalive-time <duration>',
-    help: 'how often a member is pinged while it defragments, 10s at least',
+    help: 'ping interval during defragmentation, at least 10s',
     read: milliseconds,
     default: '10s',
   },
   keepaliveTimeout: {
     flag: '--keepalive-timeout <duration>',
-    help: 'how long it may take to answer that (6s)',
+    help: 'timeout for each ping (6s)',
     read: milliseconds,
     default: '6s',
   },
   insecureTransport: {
-    flag: '--insecure-transport [yes]',
-    help: 'false: endpoints without a scheme are asked by TLS',
+    flag: '--insecure-transport [bool]',
+    help: 'false uses TLS for endpoints without a scheme',
     ...on,
   },
-  insecureDiscovery: { flag: '--insecure-discovery [yes]', help: 'false: SRV records without TLS are left out', ...on },
+  insecureDiscovery: { flag: '--insecure-discovery [bool]', help: 'false ignores SRV records without TLS', ...on },
 } as const satisfies Record<string, DefragRow>;
 
 type DefragRow = GivenRow & { readonly flag: string };

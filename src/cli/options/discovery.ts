@@ -32,7 +32,7 @@ export async function discoverUnlessGiven(settings: GivenConnection): Promise<Di
   // The directory that a person names may belong to an etcd that nothing on the host describes.
   const { chosen, candidates } = named?.chosen ? named : discover({ hostRoot });
   if (chosen === undefined)
-    return { found: undefined, origin: `the default, discovery found no etcd: ${whatToDo(candidates)}` };
+    return { found: undefined, origin: `the default, because discovery found no etcd: ${whatToDo(candidates)}` };
   const { found, id: distribution, path } = chosen;
   return { found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
 }
@@ -48,5 +48,5 @@ const isExported =
 
 /** The directory that is the host's `/`; one that is none is an error of usage. */
 export function checkedHostRoot({ hostRoot }: GivenConnection): string {
-  return hostRoot === undefined ? '/' : checkedDirectory(hostRoot, 'the directory where the host’s / is mounted');
+  return hostRoot === undefined ? '/' : checkedDirectory(hostRoot, "the directory where the host's / is mounted");
 }

@@ -7,30 +7,30 @@ const defaultPort = '2379';
 export function normaliseEndpoint(text: string, secure: boolean, from: string): string {
   const written = text.trim();
   if (/^[^?]*["'\u201c\u201d\u2018\u2019]/.test(written))
-    throw new UsageError(from, 'an endpoint has quotes in it', removeQuotes);
+    throw new UsageError(from, 'an endpoint contains quotes', removeQuotes);
   const [member] = /^[\w.-]+=(?=[^@]*$)/.exec(written) ?? [];
   if (member !== undefined)
     throw new UsageError(
       from,
-      `${shown(written)} is written as in --initial-cluster, which names the ports for peers`,
-      `leave out ${member} and give the port for clients, 2379 on most hosts`,
+      `${shown(written)} is in --initial-cluster format, which lists peer ports`,
+      `remove ${member} and use the client port, usually 2379`,
     );
   if (/^unixs?:/.test(written))
     throw new UsageError(
       from,
       `${shown(written)} is a unix socket`,
-      'give an http or https endpoint, unix sockets are not supported',
+      'use an http or https endpoint, because unix sockets are not supported',
     );
   const withScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(written) ? written : `${secure ? 'https' : 'http'}://${written}`;
   const url = URL.parse(withScheme);
   if (withScheme.includes('@')) {
-    throw new UsageError(from, 'an endpoint holds a user name or password', 'use --user or ETCDCTL_USER instead');
+    throw new UsageError(from, 'an endpoint contains a user name or password', 'use --user or ETCDCTL_USER instead');
   }
   if (url === null || url.hostname === '')
     throw new UsageError(
       from,
-      `${shown(written)} is no endpoint`,
-      'write HOST:PORT or https://HOST:PORT, IPv6 as [::1]:2379',
+      `invalid endpoint ${shown(written)}`,
+      'use HOST:PORT or https://HOST:PORT, and [::1]:2379 for IPv6',
     );
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     throw new UsageError(from, `${shown(written)} has the unknown scheme ${url.protocol}//`, 'use http:// or https://');
@@ -39,14 +39,14 @@ export function normaliseEndpoint(text: string, secure: boolean, from: string): 
 
 /** A metrics URL as given, once it is seen to be http or https without a user name. */
 export function normaliseMetricsUrl(text: string, from: string): string {
-  if (text.includes('@')) throw new UsageError(from, 'a metrics URL holds a user name or password', 'remove it');
-  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL has quotes in it', removeQuotes);
+  if (text.includes('@')) throw new UsageError(from, 'a metrics URL contains a user name or password', 'remove it');
+  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL contains quotes', removeQuotes);
   const url = URL.parse(text.trim());
   if (url === null || !/^https?:$/.test(url.protocol))
     throw new UsageError(
       from,
-      `${shown(text.trim())} is no http or https URL`,
-      'write it as http://127.0.0.1:2381/metrics',
+      `${shown(text.trim())} is not an http or https URL`,
+      'use a URL such as http://127.0.0.1:2381/metrics',
     );
   if (url.pathname === '/') url.pathname = '/metrics';
   return url.href;

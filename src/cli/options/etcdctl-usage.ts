@@ -5,26 +5,26 @@ const commands: Readonly<Record<string, string>> = {
   health: 'etcdoc check',
   endpoint: 'etcdoc check',
   member: 'etcdoc check',
-  alarm: 'etcdoc check, and etcdoc disarm to end alarms',
-  get: 'etcdoc keys PREFIX for the names of keys, and etcdoc diagnose object KEY for one of them',
+  alarm: 'etcdoc check to list alarms, and etcdoc disarm to disarm them',
+  get: 'etcdoc keys PREFIX to list keys, and etcdoc diagnose object KEY to show one',
   ls: 'etcdoc keys PREFIX',
-  watch: 'etcdoc entries --follow --prefix PREFIX DATA-DIRECTORY, on the host of a member',
+  watch: 'etcdoc entries --follow --prefix PREFIX DATA-DIRECTORY on the host of a member',
 };
 
 const leftToEtcdctl = ['put', 'del', 'txn', 'lease', 'lock', 'elect', 'user', 'role', 'auth'];
 
-const notNeeded = 'leave it out';
+const notNeeded = 'remove it';
 
 /** ★ Flags of etcdctl that etcdoc does not take, and what to do instead. */
 const flags: Readonly<Record<string, string>> = {
-  '--write-out': 'the format is -o here',
-  '-w': 'the format is -o here',
-  '--keys-only': 'leave it out, etcdoc keys PREFIX prints names only',
-  '--prefix': 'leave it out, etcdoc keys PREFIX lists all keys that begin so',
+  '--write-out': 'choose the format with -o',
+  '-w': 'choose the format with -o',
+  '--keys-only': 'remove it, etcdoc keys PREFIX prints only names',
+  '--prefix': 'remove it, etcdoc keys PREFIX already lists all keys with that prefix',
   '--from-key': 'use etcdoc keys --after KEY',
   '--sort-by': 'use etcdoc keys --sort',
-  '--cluster': 'leave it out, one endpoint is enough to find all members',
-  '--insecure-transport': 'leave it out, http:// or https:// in the endpoint says it',
+  '--cluster': 'remove it, one endpoint is enough to find all members',
+  '--insecure-transport': "remove it, the endpoint's http:// or https:// decides that",
   '--insecure-discovery': notNeeded,
   '--keepalive-time': notNeeded,
   '--keepalive-timeout': notNeeded,
@@ -35,7 +35,7 @@ const formats = ['simple', 'table', 'fields', 'json', 'protobuf'];
 
 /** The command to use for a word that is none. */
 export function commandInstead(word: string): string | undefined {
-  if (leftToEtcdctl.includes(word)) return `etcdoc changes no data and no rights, use etcdctl ${word}`;
+  if (leftToEtcdctl.includes(word)) return `etcdoc does not change data or permissions, use etcdctl ${word}`;
   return Object.hasOwn(commands, word) ? `use ${commands[word]}` : undefined;
 }
 
@@ -44,9 +44,8 @@ export const flagInstead = (flag: string): string | undefined => (Object.hasOwn(
 
 /** What to write where a short flag was given a value that it has in etcdctl. */
 export function valueInstead(flag: string, value: string): string | undefined {
-  if (flag === '--window' && formats.includes(value))
-    return `-w is the window here, the format is ${value === 'json' ? '-o json' : '-o'}`;
+  if (flag === '--window' && formats.includes(value)) return '-w sets the window, choose the format with -o';
   if (flag === '--interval' && /^[a-z][\w-]*(\.[\w-]+)+$/i.test(value))
-    return `-d is the interval here, use --discovery-srv ${value}`;
+    return `-d sets the interval, use --discovery-srv ${value}`;
   return undefined;
 }

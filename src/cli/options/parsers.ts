@@ -19,25 +19,25 @@ export const seconds =
   (text) => {
     const value = parseSeconds(text);
     if (value === undefined) {
-      const what = valueInstead(from, text) ?? numberCure(text, 'write it as 5, 0.5 or 1m');
-      throw new UsageError(from, `${text} is no number of seconds`, what);
+      const what = valueInstead(from, text) ?? numberCure(text, 'use 5, 0.5 or 1m');
+      throw new UsageError(from, `invalid duration "${text}"`, what);
     }
-    if (value < least) throw new UsageError(from, `${text} is too short`, `write ${least} or more`);
-    if (value * 1000 > longestMs) throw new UsageError(from, `${text} is too long`, 'write 288h or less');
+    if (value < least) throw new UsageError(from, `${text} is too short`, `use ${least} or more`);
+    if (value * 1000 > longestMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
     return value;
   };
 
 /** A parser of durations with a unit, as etcdctl has them, to ms. */
 export const milliseconds: Parser<number> = (from) => (text) => {
   const ms = parseDuration(text);
-  if (ms === undefined) throw new UsageError(from, `${text} is no duration`, 'write it with a unit, as 5s or 500ms');
-  if (ms < 1) throw new UsageError(from, `${text} is too short`, 'write 1ms or more');
-  if (ms > longestMs) throw new UsageError(from, `${text} is too long`, 'write 288h or less');
+  if (ms === undefined) throw new UsageError(from, `invalid duration "${text}"`, 'add a unit, such as 5s or 500ms');
+  if (ms < 1) throw new UsageError(from, `${text} is too short`, 'use 1ms or more');
+  if (ms > longestMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
   return ms;
 };
 
 export const count: Parser<number> = (from) => (text) => {
-  if (!/^[1-9]\d{0,8}$/.test(text)) throw new UsageError(from, `${text} is no count`, 'write a whole number from 1');
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new UsageError(from, `invalid count "${text}"`, 'use a positive integer');
   return Number(text);
 };
 
@@ -56,29 +56,28 @@ export const commaList =
   (from) =>
   (text) => {
     const parts = listOf(text);
-    if (parts.length === 0)
-      throw new UsageError(from, 'the list has only commas', 'write what it names, or leave it out');
+    if (parts.length === 0) throw new UsageError(from, 'the list is empty', 'add a value, or remove the flag');
     return [...new Set(parts.map(read(from)))];
   };
 
 export const onOrOff: Parser<boolean> = (from) => (text) => {
   const isOn = switchOf(text.trim());
   if (isOn !== undefined) return isOn;
-  throw new UsageError(from, `${text} is neither true nor false`, 'write true or false');
+  throw new UsageError(from, `invalid boolean "${text}"`, 'use true or false');
 };
 
 /** A parser of speeds: 0 holds, 1 is the recording's own pace. */
 export const speed: Parser<number> = (from) => (text) => {
   const value = Number(text.replace(/x$/, ''));
   if (text === '' || !(value >= 0) || !Number.isFinite(value))
-    throw new UsageError(from, `${text} is no speed`, 'write a factor such as 1, 10 or 0.5');
+    throw new UsageError(from, `invalid speed "${text}"`, 'use a factor such as 1, 10 or 0.5');
   return value;
 };
 
 /** A parser of moments, RFC 3339 or seconds since 1970, to wall ms. */
 export const moment: Parser<number> = (from) => (text) => {
   const at = /^\d{9,11}(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text);
-  if (Number.isNaN(at)) throw new UsageError(from, `${text} is no time`, 'write it as 2026-11-21T14:02:11Z');
+  if (Number.isNaN(at)) throw new UsageError(from, `invalid time "${text}"`, 'use the format 2026-11-21T14:02:11Z');
   return at;
 };
 
@@ -93,7 +92,7 @@ export const momentOrClock: Parser<MomentOrClock> = (from) => (text) => {
   const msOfDay = timeOfDay(text.replace(/Z$/, ''));
   if (msOfDay !== undefined) return { msOfDay };
   if (looksLikeMoment.test(text)) return moment(from)(text);
-  throw new UsageError(from, `${text} is no time`, 'write it as 14:02 (UTC), or as 2026-11-21T14:02:11Z');
+  throw new UsageError(from, `invalid time "${text}"`, 'use 14:02 (UTC) or 2026-11-21T14:02:11Z');
 };
 
 /** A parser of moments in the past to wall ms: RFC 3339, seconds since 1970, or an age with its unit, as 10m. */
@@ -101,14 +100,14 @@ export const momentOrAge: Parser<number> = (from) => (text) => {
   const age = parseDuration(text);
   const at = age === undefined && looksLikeMoment.test(text) ? moment(from)(text) : undefined;
   if (at === undefined && age === undefined)
-    throw new UsageError(from, `${text} is no time`, 'write it as 10m, or as 2026-11-21T14:02:11Z');
+    throw new UsageError(from, `invalid time "${text}"`, 'use 10m or 2026-11-21T14:02:11Z');
   return at ?? Date.now() - (age ?? 0);
 };
 
 export const daemonPort: Parser<number> = (from) => (text) => {
   const port = numberOf(text) ?? -1;
   if (!Number.isInteger(port) || port < 0 || port > 65_535)
-    throw new UsageError(from, `${text} is no port`, 'write 8080, or 0 to ask no daemon');
+    throw new UsageError(from, `invalid port "${text}"`, 'use a port such as 8080, or 0 to query no daemon');
   return port;
 };
 
@@ -117,13 +116,13 @@ export const listenAddress: Parser<ListenAddress> = (from) => (text) => {
   const [, bracketed, plain, port] =
     /^(?:(?:\[([0-9a-fA-F:.%\w]+)\]|([^\s:[\]/]*)):)?(\d{1,5})$/.exec(text.trim()) ?? [];
   if (port === undefined || Number(port) > 65_535)
-    throw new UsageError(from, `${text} is no address to listen on`, 'write ADDR:PORT, :PORT or [::]:PORT');
+    throw new UsageError(from, `invalid listen address "${text}"`, 'use ADDR:PORT, :PORT or [::]:PORT');
   return { host: bracketed ?? (plain || '::'), port: Number(port) };
 };
 
 export const hostName: Parser<string> = (from) => (text) => {
   if (/^[\w.:-]+$/.test(text)) return text;
-  throw new UsageError(from, `${text} is no host name`, 'write the name alone, as etcdoc.kube-system.svc');
+  throw new UsageError(from, `invalid host name "${text}"`, 'use only the name, such as etcdoc.kube-system.svc');
 };
 
 /** Seconds of `60`, `0.5` or a duration with units; undefined when it is neither. */

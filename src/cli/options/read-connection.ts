@@ -31,7 +31,7 @@ export async function readConnection(flags: ConnectionFlags, otherVariables?: st
 /** The same, and asks for nothing. A replay needs no connection, so that its settings are then not read. */
 export async function readPlan(flags: ConnectionFlags, otherVariables?: string): Promise<ConnectionRead> {
   if (flags.at !== undefined && flags.replay === undefined)
-    throw new UsageError('--at', 'there is no replay', 'add --replay FILE');
+    throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
   const config = await readConfigFile(flags.config, process.env);
   const thresholds = readThresholds(process.env, config);
   if (flags.replay !== undefined) return { plan: planConnection({}), thresholds, config };
@@ -60,7 +60,7 @@ function sayUnread(settings: GivenConnection): void {
   hasSaidUnread = true;
   const old = unread.map(({ variable }) => variable).join(', ');
   const present = unread.map(({ now }) => variableNames(now).at(-1)).join(', ');
-  printError(`${old}: not read, only etcdctl 2 had that: set ${present}`);
+  printError(`${old} is ignored, because only etcdctl 2 used it: set ${present}`);
 }
 
 /** The plan with its password, which is asked for before a screen takes the terminal. */

@@ -10,14 +10,14 @@ export function checkTls({ cacert, cert, key }: GivenConnection): void {
 
 /** Refuses a certificate without its key, and a key without its certificate. */
 export function checkPair(cert: Given | undefined, key: Given | undefined, certFlag: string, keyFlag: string): void {
-  if (cert && !key) throw new UsageError(cert.from, 'the certificate has no key', `give its key with ${keyFlag}`);
+  if (cert && !key) throw new UsageError(cert.from, 'the certificate has no key', `pass its key with ${keyFlag}`);
   if (key && !cert)
-    throw new UsageError(key.from, 'the key has no certificate', `give its certificate with ${certFlag}`);
+    throw new UsageError(key.from, 'the key has no certificate', `pass its certificate with ${certFlag}`);
 }
 
 /** Refuses what cannot be read as a file; a pipe only where it is read once, from its beginning. */
 export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, alsoPipes = false): void {
-  if (value === '') throw new UsageError(from, 'the name is empty', 'name a file');
+  if (value === '') throw new UsageError(from, 'the path is empty', 'pass a file');
   try {
     accessSync(value, constants.R_OK);
     const stat = statSync(value);
@@ -35,15 +35,15 @@ export function checkedDirectory({ value, from }: Pick<Given, 'value' | 'from'>,
   } catch (error) {
     throw new UsageError(from, `cannot read ${value}`, readAdvice((error as NodeJS.ErrnoException).code));
   }
-  throw new UsageError(from, `${value} is no directory`, `name ${what}`);
+  throw new UsageError(from, `${value} is not a directory`, `pass ${what}`);
 }
 
 /** What to do about a file that could not be read. */
 export function readAdvice(code: string | undefined): string {
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'no such file, check the path';
   if (code === 'EACCES' || code === 'EPERM')
-    return 'permission denied, run as a user who may read it (root on most hosts)';
-  if (code === 'EISDIR') return 'it is a directory, name the file in it';
-  if (code === 'EFTYPE' || code === 'ENXIO') return 'it is no regular file, name one';
+    return 'permission denied, run as a user with read access (root on most hosts)';
+  if (code === 'EISDIR') return 'it is a directory, pass a file';
+  if (code === 'EFTYPE' || code === 'ENXIO') return 'it is not a regular file';
   return code ?? 'check the path';
 }

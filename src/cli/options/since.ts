@@ -14,8 +14,8 @@ export const since: Parser<Since> = (from) => (text) => {
   // journalctl has a minus before it.
   const seconds = parseSeconds(text.replace(/^-(?=.*[a-z]$)/, ''));
   if (seconds === undefined)
-    throw new UsageError(from, `${text} is no time`, 'write it as 2h, 7d, 2026-12-01 or 2026-12-01T14:02:11Z');
-  if (seconds < 1) throw new UsageError(from, `${text} is too short`, 'write 1 or more');
+    throw new UsageError(from, `invalid time "${text}"`, 'use 2h, 7d, 2026-12-01 or 2026-12-01T14:02:11Z');
+  if (seconds < 1) throw new UsageError(from, `${text} is too short`, 'use 1 or more');
   return { seconds: Math.min(seconds, longestSeconds) };
 };
 

@@ -20,9 +20,9 @@ export async function endpointsFromSrv(
   const reason = secure.status === 'rejected' ? String((secure.reason as Error).message) : 'no records';
   throw new UsageError(
     domain.from,
-    `no SRV records of etcd under ${domain.value}`,
+    `no etcd SRV records under ${domain.value}`,
     reason,
-    'check the domain or give --endpoints',
+    'check the domain, or pass --endpoints',
   );
 }
 

@@ -35,7 +35,11 @@ export function readThresholds(env: Environment, config: Config | undefined): Th
     if (hasBounds(bounds)) metrics[id] = { ...metricOf({ ownMetrics }, id).levels, ...bounds };
     if (seconds === undefined) continue;
     if (!hasBounds(levelsWith({ metrics, checks, ownMetrics })(id)))
-      throw new UsageError(config?.where(`thresholds.metrics.${id}`) ?? id, 'has no limit', 'add warning or critical');
+      throw new UsageError(
+        config?.where(`thresholds.metrics.${id}`) ?? id,
+        'has no threshold',
+        'add warning or critical',
+      );
     for (const check of checksOfMetric(id)) waits[check] = seconds;
   }
   const thresholds = { metrics, checks: unlessEmpty(checks), waits: unlessEmpty(waits), ownMetrics };
@@ -55,6 +59,6 @@ function numberFrom(env: Environment, variable: string): number | undefined {
   const text = variableIn(env, variable);
   if (text === undefined) return undefined;
   const value = numberOf(text) ?? -1;
-  if (value < 0) throw new UsageError(variable, `${text} is no number`, numberCure(text));
+  if (value < 0) throw new UsageError(variable, `invalid number "${text}"`, numberCure(text));
   return value;
 }

@@ -29,7 +29,7 @@ export function meantBy(typed: string | undefined, kind: TextKind, from: string,
   if (kind === 'user' && typed.includes(':')) return typed.trimStart();
   const text = typed.trim();
   if (['', '""', "''"].includes(text)) return undefined;
-  if (kind !== 'user' && isQuoted(text)) throw new UsageError(from, 'quotes are part of the value', removeQuotes);
+  if (kind !== 'user' && isQuoted(text)) throw new UsageError(from, 'the value contains quotes', removeQuotes);
   return kind === 'path' && /^~(\/|$)/.test(text) ? join(homeDirectory(env), text.slice(1)) : text;
 }
 
@@ -37,14 +37,14 @@ export function meantBy(typed: string | undefined, kind: TextKind, from: string,
 export const variableIn = (env: Environment, name: string, kind: TextKind = 'text'): string | undefined =>
   meantBy(env[name], kind, name, env);
 
-export const removeQuotes = 'remove the quotes (only a shell takes them away, docker run --env-file does not)';
+export const removeQuotes = 'remove the quotes (a shell strips them, but docker run --env-file does not)';
 
 const isQuoted = (text: string): boolean => /^["'\u201c\u201e\u2018].*["'\u201d\u201c\u2019]$/s.test(text);
 
 /** What may be wrong with a user or a password, to be said when etcd refuses them. */
 export function doubtOf(text: string): string | undefined {
-  if (isQuoted(text.trim()) || isQuoted(text.slice(text.indexOf(':') + 1))) return `has quotes in it: ${removeQuotes}`;
-  return text === text.trim() ? undefined : 'has a space or a line end at one of its ends: remove it';
+  if (isQuoted(text.trim()) || isQuoted(text.slice(text.indexOf(':') + 1))) return `contains quotes: ${removeQuotes}`;
+  return text === text.trim() ? undefined : 'has leading or trailing whitespace: remove it';
 }
 
 /** A file that the config file names: beside that file, unless the name fits where one stands, as it had to until 0.7. */
@@ -72,9 +72,9 @@ export function numberOf(text: string): number | undefined {
 }
 
 /** What to write for a text that is no number; `usual` where nothing special is wrong with it. */
-export const numberCure = (text: string, usual = 'write a number without a unit'): string =>
+export const numberCure = (text: string, usual = 'use a number without a unit'): string =>
   /\d[,_'\u2019\s]\d|\.\d+\.\d/.test(text)
-    ? 'write decimals with a point and thousands without a sign, as 0.02 or 1000.5'
+    ? 'use a decimal point and no thousands separator, such as 0.02 or 1000.5'
     : usual;
 
 /** ★ Words of other programs for a word of ours. */

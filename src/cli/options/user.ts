@@ -16,13 +16,13 @@ export type User = {
 export function userOf(user: Given | undefined, password: Given | undefined): User | undefined {
   if (user === undefined) {
     // A password in the environment without a user does nothing in etcdctl; on the command line it is a mistake.
-    if (password?.from === '--password') throw new UsageError(password.from, 'no user is given', 'add --user NAME');
+    if (password?.from === '--password') throw new UsageError(password.from, 'no user was given', 'add --user NAME');
     return undefined;
   }
   const { value, from } = user;
   const colon = password === undefined ? value.indexOf(':') : -1;
   const [name, own] = colon < 0 ? [value] : [value.slice(0, colon), value.slice(colon + 1)];
-  if (name === '') throw new UsageError(from, 'the user name is empty', 'write NAME or NAME:PASSWORD');
+  if (name === '') throw new UsageError(from, 'the user name is empty', 'use NAME or NAME:PASSWORD');
   return { name, password: password?.value ?? own, from, doubt: doubtIn(password) ?? doubtIn(user) };
 }
 
@@ -35,7 +35,11 @@ function doubtIn(given: Given | undefined): string | undefined {
 export function askPassword(name: string, from: string): Promise<string> {
   const { stdin, stderr } = process;
   if (!stdin.isTTY) {
-    throw new UsageError(from, `no password for ${name}`, 'set ETCDCTL_PASSWORD, there is no terminal to ask on');
+    throw new UsageError(
+      from,
+      `no password for ${name}`,
+      'set ETCDCTL_PASSWORD, because there is no terminal to prompt on',
+    );
   }
   // Before the prompt, so that the terminal never echoes what is typed at once.
   stdin.setRawMode(true);

@@ -28,7 +28,7 @@ export type YamlEntry = {
   readonly isMerged?: boolean;
 };
 
-export const inQuotes = 'write it in single quotes, and a quote in it twice';
+export const inQuotes = 'put it in single quotes, and double any quote inside';
 
 /** The one document of a file; undefined without any. No error repeats a value: it may be a password. */
 export function yamlTree(text: string, file: string): YamlNode | undefined {
@@ -53,10 +53,10 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
     if (!('anchorStart' in event)) return { text: '', isNull: true };
     const anchor = event.anchorStart < 0 ? undefined : text.slice(event.anchorStart, event.anchorEnd);
     if (event.type === EVENT_ID.ALIAS)
-      return anchors.get(anchor ?? '') ?? refuse(line, 'a value begins with *, and no anchor has its name', inQuotes);
+      return anchors.get(anchor ?? '') ?? refuse(line, 'a value starts with *, but no anchor has that name', inQuotes);
     const tag = event.tagStart < 0 ? '' : text.slice(event.tagStart, event.tagEnd);
     if (!/^(!|!!(str|int|float|bool|null|map|seq))?$/.test(tag))
-      refuse(line, 'a value begins with !, which YAML takes for a tag', inQuotes);
+      refuse(line, 'a value starts with !, which YAML reads as a tag', inQuotes);
     const node: YamlNode =
       event.type === EVENT_ID.SCALAR
         ? textOf(text, event, tag, keyEnd)
@@ -74,14 +74,13 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
     for (const event of inside) {
       const at = line;
       const name = nodeOf(event);
-      if (!('text' in name))
-        return refuse(at, 'a key is no text', 'fill in the template, or write the value in quotes');
+      if (!('text' in name)) return refuse(at, 'a key is not a string', 'fill in the template, or quote the value');
       if (keys.has(name.text)) refuse(at, 'duplicated mapping key', 'correct the YAML');
       keys.add(name.text);
       const node = nodeOf(inside.next().value, 'valueEnd' in event ? event.valueEnd : undefined);
       const before = all.at(-1);
       if (before?.key === 'password' && before.line === at && 'valueEnd' in event && !hasColon(event.valueEnd))
-        refuse(at, 'a comma ends the password', inQuotes);
+        refuse(at, 'a comma cuts the password short', inQuotes);
       if (name.text === '<<') all.push(...merged(node, at));
       else all.push({ key: name.text, line: at, node });
     }
@@ -96,7 +95,7 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
     return ('items' in node ? node.items.map((item) => item.node) : [node]).flatMap((one) =>
       'entries' in one
         ? one.entries.map((entry) => ({ ...entry, isMerged: true }))
-        : refuse(at, '<< is followed by no mapping', 'write <<: *NAME'),
+        : refuse(at, '<< is not followed by a mapping', 'use <<: *NAME'),
     );
   }
 
@@ -106,7 +105,7 @@ export function yamlTree(text: string, file: string): YamlNode | undefined {
       const at = line;
       const node = nodeOf(event);
       if ('text' in node && node.isNull) continue;
-      if (found !== undefined) refuse(at, 'a second document begins here', 'remove the --- above it');
+      if (found !== undefined) refuse(at, 'a second document starts here', 'remove the --- above it');
       found = node;
     }
   }
@@ -135,12 +134,12 @@ const withoutSpace = /^ *[A-Za-z_]+:[^ \t/]/;
 
 /** ★ What in a line keeps YAML from reading it, and what to do. */
 const faults: readonly (readonly [RegExp, string, string])[] = [
-  [/^\s*(```|~~~)/, 'this is a fence of Markdown', 'remove the line'],
-  [/^ *\t/, 'a tab indents this line', 'indent with spaces'],
-  [/^ *\u00a0|:\u00a0/, 'a non-breaking space is in this line, as from a web page', 'type a plain space in its place'],
-  [/\{\{/, 'a template was not filled in here', 'fill it in, or write the value in quotes'],
+  [/^\s*(```|~~~)/, 'this is a Markdown code fence', 'remove the line'],
+  [/^ *\t/, 'this line is indented with a tab', 'indent with spaces'],
+  [/^ *\u00a0|:\u00a0/, 'this line contains a non-breaking space', 'replace it with a plain space'],
+  [/\{\{/, 'a template was not filled in', 'fill it in, or quote the value'],
   [/^[^:]*: +("[^"]*|'[^']*)$/, 'a quote is not closed', `close it, or ${inQuotes}`],
-  [withoutSpace, 'no space follows the colon', 'write KEY: VALUE'],
+  [withoutSpace, 'there is no space after the colon', 'use KEY: VALUE'],
 ];
 
 /** Whether a line is `key: value`, and YAML cannot read the value by itself. A list or a mapping may go on below, a password does not. */
@@ -164,7 +163,7 @@ function eventsOf(text: string, refuse: (line: number, why: string, cure: string
     const earlier = lines.findIndex((line) => line.startsWith('```') || withoutSpace.test(line) || hasBadValue(line));
     const at = earlier < 0 ? lines.length - 1 : earlier;
     const [, why, cure] = faults.find(([sign]) => sign.test(lines[at] ?? '')) ?? [];
-    if (why === undefined && earlier >= 0) refuse(at + 1, 'the value has a sign that YAML has for itself', inQuotes);
+    if (why === undefined && earlier >= 0) refuse(at + 1, 'the value contains a YAML special character', inQuotes);
     // What the parser quotes stands behind one of these signs.
     const [reason = ''] = error.reason.split(/: | ["!]/, 1);
     return refuse(at + 1, why ?? reason, cure ?? 'correct the YAML');

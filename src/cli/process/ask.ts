@@ -16,11 +16,11 @@ export function askOnTerminal(isYes: boolean, cancelled: AbortSignal): Ask {
   return async ({ text: question, confirm }) => {
     const { stderr } = process;
     if (isYes) {
-      stderr.write(cleanLines(`${question} Yes, by --yes.\n`));
+      stderr.write(cleanLines(`${question} Confirmed by --yes.\n`));
       return true;
     }
-    if (!canAsk()) throw new UsageError('there is no terminal to ask on', 'add --yes to agree to this', question);
-    const asked = confirm === undefined ? 'Go on? [y/N] ' : `To do it, type ${confirm.word} (${confirm.what}): `;
+    if (!canAsk()) throw new UsageError('there is no terminal to prompt on', 'add --yes to confirm', question);
+    const asked = confirm === undefined ? 'Continue? [y/N] ' : `To confirm, type ${confirm.word} (${confirm.what}): `;
     stderr.write(cleanLines(`${question} ${asked}`));
     const typed = (await typedLine(cancelled)).trim();
     return confirm === undefined ? /^y(es)?$/i.test(typed) : typed === confirm.word;

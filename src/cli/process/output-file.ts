@@ -36,6 +36,6 @@ function outputDirectory(env: Environment): string {
   } catch {
     // What matters is whether it can be written to.
   }
-  if (!isWritable(directory)) throw new Error(`no file can be written to ${process.cwd()} or ${directory}`);
+  if (!isWritable(directory)) throw new Error(`cannot write to ${process.cwd()} or ${directory}`);
   return directory;
 }

@@ -44,7 +44,7 @@ export function createPrinter(write: WriteBytes) {
         before = pieces;
         if (await endsWithin(last, limitMs)) return refusal?.closed === false ? refusal.why : undefined;
       }
-      return `nobody has read it for ${limitMs / 1000} s`;
+      return `the reader has been blocked for ${limitMs / 1000} s`;
     },
   };
 }
@@ -61,7 +61,7 @@ export function print(text: PrintableText): Promise<boolean> {
 export async function writeData(data: Uint8Array): Promise<string | undefined> {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   const failure = await (isOutputFile() ? toFile(bytes) : toReader(bytes));
-  return failure?.closed === true ? 'the program that reads it has ended' : failure?.why;
+  return failure?.closed === true ? 'the reader has exited' : failure?.why;
 }
 
 /** Prints a short text at once; false when it could not, and `print` then says why. */

@@ -70,7 +70,7 @@ export function act(
     let members: MemberStates | undefined = tellsMembers ? {} : undefined;
     const tellMembers = async (when: keyof MemberStates) => {
       if (members === undefined) return;
-      progress.show('looking at the members');
+      progress.show('checking the members');
       const states = await memberStates(connection, cancelled).finally(progress.clear);
       members = { ...members, [when]: states };
       if (isText) for (const state of states ?? []) await say(runLine(when, memberStateText(state), now()));
@@ -90,7 +90,7 @@ export function act(
         throw error;
       }
     };
-    progress.show('looking at the cluster');
+    progress.show('checking the cluster');
     const preparing = prepareAction(makePlan, connection, cancelled, options).finally(progress.clear);
     const prepared = await beforeRun(preparing);
     if (!('plan' in prepared)) {
@@ -130,7 +130,7 @@ export function act(
     } finally {
       progress.clear();
     }
-    if (result === undefined) throw new Error('the run gave no result');
+    if (result === undefined) throw new Error('the run returned no result');
     await tellMembers('after');
     const note = noteOn?.(result);
     if (isText && note !== undefined) await say(runLine('note', note, now()));

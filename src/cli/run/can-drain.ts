@@ -101,9 +101,12 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
       refine: writeTest ? refine : undefined,
       ms: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
       everySeconds: 2,
-      watched: wait === undefined ? 'the members, until they tell enough' : name,
+      watched: wait === undefined ? 'the members until there is enough data' : name,
     },
 
+    /** Whether the name matches no member or node, so that measuring any longer is pointless. */
+    isUnknownMember: (view: ClusterView): boolean =>
+      view.clusterId !== undefined && !view.members.some(({ sample }) => sample.nodePending) && ask(view).length === 0,
     /** Prints the answer and returns it as an exit code. */
     async answer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
       if (view.members.length === 0) {
@@ -119,7 +122,7 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
       if (drains.length === 0)
         throw new UsageError(
           '--can-drain',
-          `no member ${name}; there are ${view.members.map(({ label }) => label).join(', ')}`,
+          `unknown member ${name}; the members are ${view.members.map(({ label }) => label).join(', ')}`,
         );
       const exitCode = exitCodeFor(drainExitCode(drains, isAll), options);
       const report = { ...checkReport(view, options), exitCode, maintenance: drains.map(drainOf) };

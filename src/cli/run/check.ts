@@ -7,6 +7,7 @@ import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import { checksOff } from '../../model/rules/rule-sets.ts';
 import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
+import type { ClusterView } from '../../model/view/view.ts';
 import { briefText } from '../../report/brief-text.ts';
 import { checkText, quickText } from '../../report/check-text.ts';
 import { exitCodeFor } from '../../report/exit-code.ts';
@@ -34,6 +35,7 @@ export type CheckFlags = ConnectionFlags &
     readonly canDrain?: string | undefined;
     readonly rules: RulesOption;
     readonly verbose?: boolean | undefined;
+    readonly brief?: boolean | undefined;
     readonly color: ColorChoice;
   };
 
@@ -45,7 +47,7 @@ const elections: Watch = {
     isTooSoon(view) || view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   ms: 6000,
   everySeconds: 1,
-  watched: 'a voter in doubt, for a few seconds',
+  watched: 'an unconfirmed voter for a few seconds',
 };
 
 /** Samples, a report, an exit code. */
@@ -63,7 +65,7 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
   const { failOn, once, output } = flags;
   const ofDrain = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (ofDrain && (flags.canDrain === undefined || flags.replay !== undefined))
-    throw new UsageError(ofDrain, 'it belongs to --can-drain on a live cluster', 'leave it out');
+    throw new UsageError(ofDrain, 'it needs --can-drain on a live cluster', 'remove it');
   const { plan, thresholds } = await readConnection(flags);
   const question =
     flags.canDrain === undefined
@@ -78,6 +80,8 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
     distribution: plan.distribution,
     reach: plan.reach,
     rules: flags.rules,
+    isFutile: (view) =>
+      flags.replay === undefined && (isRefusedEverywhere(view) || question?.isUnknownMember(view) === true),
     // Rules must be evaluated at both samples, and near the end of a recording.
     rulesStepSeconds: Math.min(windowSeconds, 30),
     taken: (count, watches) => {
@@ -98,7 +102,7 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
   const view = off.has('version-advisory') ? measured : withUpgradeAdvice(measured, { distribution, brief });
   const options = { failOn, once, from, distribution, reach, off, verbose: flags.verbose };
   if (question !== undefined) return question.answer(view, options);
-  const text = flags.quick === true ? quickText : isBrief(flags) ? briefText : checkText;
+  const text = flags.quick === true && flags.brief !== true ? quickText : isBrief(flags) ? briefText : checkText;
   const report = (output === 'json' ? json : text)(view, options);
   await print(output === 'text' && inColour(flags.color) ? coloured(report) : report);
   return judge(view, failOn).exitCode;
@@ -140,6 +144,12 @@ function originOf(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: 
   };
 }
 
-/** A person at a terminal gets what fits on it; a file, a pipe and `-v` all of it, and so does who asks for the rules of others. */
-const isBrief = ({ verbose, rules }: CheckFlags): boolean =>
-  process.stdout.isTTY === true && verbose !== true && rules === 'etcdoc';
+/** A terminal gets the brief report by default, except with another rule set. */
+const isBrief = ({ brief, verbose, rules }: CheckFlags): boolean =>
+  brief === true || (process.stdout.isTTY === true && verbose !== true && rules === 'etcdoc');
+
+/** Whether every endpoint refuses the connection or the TLS handshake. Waiting for the window would not change that. */
+const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>
+  members.length === 0 &&
+  endpoints.length > 0 &&
+  endpoints.every(({ error }) => error.kind === 'tls' || error.code === 'port-closed');

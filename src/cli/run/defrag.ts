@@ -67,15 +67,15 @@ function checkTogether({ endpoints, discoverySrv, dataDir }: DefragCommandFlags,
   if (dataDir !== undefined)
     throw new UsageError(
       '--data-dir',
-      'files are not defragmented here',
-      'use etcdutl defrag --data-dir, while etcd is stopped',
+      'offline defragmentation is not supported',
+      'stop etcd and use etcdutl defrag --data-dir',
     );
   if (!settings.skipHealthcheckClusterEndpoints) return;
   const flag = '--skip-healthcheck-cluster-endpoints';
-  if (settings.cluster) throw new UsageError(flag, 'with --cluster all members are looked at', 'leave one of them out');
-  if (discoverySrv !== undefined) throw new UsageError(flag, 'it is for given endpoints', 'leave out --discovery-srv');
+  if (settings.cluster) throw new UsageError(flag, '--cluster checks all members', 'remove one of the two flags');
+  if (discoverySrv !== undefined) throw new UsageError(flag, 'it needs explicit endpoints', 'remove --discovery-srv');
   if (endpoints === undefined && !process.env.ETCD_DEFRAG_ENDPOINTS)
-    throw new UsageError(flag, 'no endpoints are given', 'add --endpoints');
+    throw new UsageError(flag, 'no endpoints were given', 'add --endpoints');
 }
 
 function withScheme(flags: DefragCommandFlags, { insecureTransport }: DefragSettings): DefragCommandFlags {
@@ -92,7 +92,7 @@ export function withTlsOnly<Found extends Pick<Connection, 'endpoints'>>(found: 
   throw new UsageError(
     '--insecure-discovery=false',
     'the domain has no SRV record with TLS',
-    'add one for _etcd-client-ssl._tcp, or give --endpoints',
+    'add one for _etcd-client-ssl._tcp, or pass --endpoints',
   );
 }
 

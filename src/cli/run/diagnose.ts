@@ -54,7 +54,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
   const file = flags.file === undefined ? undefined : await fileFor(wanted, flags.file);
   const logFiles = flags.logFile?.flatMap(logFilesOf);
   if (flags.backups !== undefined)
-    checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory in which the snapshots are');
+    checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory that contains the snapshots');
   const earlier = flags.compare === undefined ? undefined : await earlierKeys(flags.compare);
   const { plan, thresholds } = await readConnection(flags);
   const isNamed = plan.endpointsGiven === true || plan.srv !== undefined;
@@ -62,7 +62,7 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     const connection = await connectionOf(plan)();
     const chosen = wanted.map((one) => diagnosticFor(one, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
-    progress.show('looking at the cluster ...');
+    progress.show('checking the cluster ...');
     const { view, problem } = await untilAborted(
       cancelled,
       look(connection, { windowSeconds: flags.window, thresholds }, chosen),
@@ -158,9 +158,10 @@ async function look(
 }
 
 function notRun({ id }: Diagnostic, error: unknown): DiagnosticResult {
-  if (!(error instanceof InputError && error.fix))
-    return resultOf(id, notKnown(`could not be run: ${errorMessage(error)}`));
-  return resultOf(id, { ...notKnown(`could not be run: ${error.reason}`), notes: [error.fix] });
+  const input = error instanceof UsageError ? error.cause : error;
+  if (!(input instanceof InputError && input.fix))
+    return resultOf(id, notKnown(`could not run: ${errorMessage(error)}`));
+  return resultOf(id, { ...notKnown(`could not run: ${input.reason}`), notes: [input.fix] });
 }
 
 /** The run of a diagnostic, or why there is none. */
@@ -171,7 +172,7 @@ async function prepare(
   cancelled: AbortSignal,
 ): Promise<DiagnosticRun | string> {
   try {
-    return (await prepareDiagnostic(diagnostic, subject, ask)) ?? 'its question was not answered with yes';
+    return (await prepareDiagnostic(diagnostic, subject, ask)) ?? 'not confirmed';
   } catch (error) {
     cancelled.throwIfAborted();
     if (error instanceof UsageError) throw error;
@@ -191,7 +192,7 @@ async function runOne(
       if (event.kind === 'result') return event.result;
       show(`${diagnostic.id}: ${event.done}/${event.total} ${event.text}`);
     }
-    throw new Error('it gave no result');
+    throw new Error('it returned no result');
   } catch (error) {
     cancelled.throwIfAborted();
     return notRun(diagnostic, error);

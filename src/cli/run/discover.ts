@@ -35,7 +35,7 @@ function asText({ candidates, chosen }: Discovery): PrintableText {
       ...(reason === undefined ? [] : [`      ${reason}`]),
     ];
   });
-  const found = chosen === undefined ? [] : [`found: ${chosen.distribution}, by ${chosen.path}`, ...rowsOf(chosen)];
+  const found = chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...rowsOf(chosen)];
   const lines = [...places, '', ...found].map((line) => `${clean(line)}\n`).join('');
   return cleanLines(chosen === undefined ? lines + paragraph(whatToDo(candidates), 'no etcd found: ') : lines);
 }
@@ -52,7 +52,7 @@ function rowsOf({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['data', dataDir],
     ['log', walDir],
     ['run by', owner?.name],
-    ...certificateEnds(certificateFiles).map(({ what, notAfter }) => ['', `${what} until ${day(notAfter)}`] as const),
+    ...certificateEnds(certificateFiles).map(({ what, notAfter }) => ['', `${what} expires ${day(notAfter)}`] as const),
     ...unreadCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
   return rows.flatMap(([name, value]) => (value === undefined ? [] : [`  ${name.padEnd(10)}${value}`]));
@@ -63,7 +63,7 @@ function reasonOf(outcome: Outcome): string | undefined {
   if (outcome.state === 'absent') return undefined;
   if (outcome.state !== 'parsed') return outcome.reason;
   const { owner } = outcome.found;
-  return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent there` : undefined;
+  return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent to it` : undefined;
 }
 
 function asJson({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {

@@ -9,7 +9,7 @@ import { printError, writeData } from '../process/standard-output.ts';
 /** Writes the stored form of the object in a file, or in standard input for `-`, to standard output. It asks no etcd. Gives the exit code. */
 export async function encodeObject(file: string, encoding: ObjectEncoding | undefined): Promise<number> {
   if (process.stdout.isTTY)
-    throw new UsageError('--encode', 'standard output is a terminal', 'send it to a file: add > value.bin');
+    throw new UsageError('--encode', 'standard output is a terminal', 'redirect it to a file: add > value.bin');
   const path = file === '-' ? undefined : file;
   if (path !== undefined) checkReadable({ value: path, from: '--encode' }, true);
   return untilSignal(async (cancelled) => {

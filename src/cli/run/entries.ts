@@ -38,7 +38,7 @@ async function printEntries(path: string, flags: EntriesFlags, asText: Format): 
   const search = createLogSearch(log, filter, (bytes) => show(`reading ${path}: ${formatBytes(bytes)} ...`));
   const notes = createEntryNotes();
   const onGap = () =>
-    printError('entries were replaced or left out here, as by a new leader: look again without --follow');
+    printError('entries were replaced or skipped here, for example by a new leader: run again without --follow');
   let count = 0;
   if (follow && !(await print(header))) return 0;
   for await (const found of follow ? search.coming(onGap) : search.past()) {
@@ -54,7 +54,7 @@ async function printEntries(path: string, flags: EntriesFlags, asText: Format): 
   const reach = search.reach();
   if (!follow) process.stderr.write(notes.text(reach, { ...filter, isCut: count >= limit }, output === 'text'));
   if (reach.broken === 0) return 0;
-  printError(`entries may be missing: ${path} is damaged: etcdoc inspect tells where`);
+  printError(`entries can be missing, because ${path} is damaged: run etcdoc inspect for details`);
   return 3;
 }
 
@@ -69,11 +69,7 @@ function logAt(path: string, follow: boolean): LogFiles {
     if (files.length > 0) return { directory, files };
   }
   const near = whatLiesIn(path, `etcdoc entries${follow ? ' --follow' : ''}`, { snapshots: false });
-  throw new UsageError(
-    from,
-    `there is no log of etcd in ${path}`,
-    near ?? 'name a data directory or the directory of a log',
-  );
+  throw new UsageError(from, `there is no WAL in ${path}`, near ?? 'pass a data directory or a WAL directory');
 }
 
 function filesIn(directory: string, from: string): string[] {

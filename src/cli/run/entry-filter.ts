@@ -24,7 +24,7 @@ export type FilterFlags = {
 export async function filterOf(flags: FilterFlags, log: LogFiles): Promise<EntryFilter> {
   const { key, prefix, kind, writer, toIndex } = flags;
   if (toIndex !== undefined && (flags.fromIndex ?? 0) > toIndex)
-    throw new UsageError('--to-index', 'it lies before --from-index', 'change the two');
+    throw new UsageError('--to-index', 'it is before --from-index', 'swap the two');
   const kinds = commaList(oneOf(entryKinds.map((one) => one.replaceAll(' ', '-'))))('--kind');
   return {
     key: key === undefined ? undefined : keyBytes(key),
@@ -46,14 +46,14 @@ async function periodOf({ from, to, follow }: FilterFlags, log: LogFiles): Promi
   if (end === undefined)
     throw new UsageError(
       from === undefined ? '--to' : '--from',
-      'this log tells no time, only objects of Kubernetes in it would',
-      'choose by --from-index and --to-index',
+      'this WAL has no times, because it contains no Kubernetes objects',
+      'use --from-index and --to-index',
     );
   const begins = typeof from === 'object' ? lastShown(from.msOfDay, end + soonMs) : from;
   const start = begins ?? (follow ? end : undefined);
   const ends =
     typeof to === 'object' ? lastShown(to.msOfDay, start === undefined ? end + soonMs : start + dayMs - 1) : to;
   if (begins !== undefined && ends !== undefined && ends < begins)
-    throw new UsageError('--to', 'it lies before --from', 'change the two');
+    throw new UsageError('--to', 'it is before --from', 'swap the two');
   return { from: begins, to: ends };
 }

@@ -22,15 +22,19 @@ export async function printExports(flags: EnvFlags): Promise<number> {
   // Without a look at the members nobody gets the password.
   const connection = await connectionOf(plan.expand ? await withPassword(plan) : plan)();
   if (connection.endpoints.length === 0)
-    throw new UsageError('env', 'there is no endpoint, and etcdctl reads no metrics', 'name one with --endpoints');
+    throw new UsageError(
+      'env',
+      'there is no endpoint, and etcdctl cannot use metrics URLs',
+      'pass one with --endpoints',
+    );
   const { endpoints, others = [], problem } = await endpointsFor(connection);
   if (problem !== undefined && plan.origin !== undefined && plan.distribution === undefined) {
     // Once exported, the default endpoint would keep etcdoc from looking for etcd, also as root.
-    printError(`there is nothing to export, no etcd was found: ${problem}`);
+    printError(`there is nothing to export, because no etcd was found: ${problem}`);
     return 3;
   }
   if (problem !== undefined)
-    printError(`no voter answers, the endpoints are those that were given or found: ${problem}`);
+    printError(`all voters are unreachable, so the given or discovered endpoints are exported: ${problem}`);
   const unread = endpoints.some((endpoint) => !endpoint.startsWith('http:')) ? notForEtcdctl(plan.tls) : [];
   for (const why of unread) printError(why);
   // Without a look at the members nothing is said to work, and the files may be meant for etcdoc alone.
@@ -70,8 +74,8 @@ async function endpointsFor(connection: Connection): Promise<Endpoints> {
   ];
   if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };
   const isLearner = view.members?.some(({ role }) => role === 'learner');
-  const [failure = 'no answer in time'] = failuresIn(view);
-  return { endpoints, problem: isLearner ? 'a learner does not tell who they are: name a voter' : failure };
+  const [failure = 'timed out'] = failuresIn(view);
+  return { endpoints, problem: isLearner ? 'a learner does not list the members: pass a voter' : failure };
 }
 
 /** One look, which ends soon also when nobody answers. */

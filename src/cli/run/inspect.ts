@@ -25,7 +25,7 @@ export type InspectFlags = {
 /** Reads files of etcd, prints what is in them and how they are, and gives the exit code. */
 export async function inspectFiles(paths: readonly string[], flags: InspectFlags): Promise<number> {
   if (flags.walDir !== undefined && paths.length > 1)
-    throw new UsageError('--wal-dir', 'it belongs to one data directory', 'name one path');
+    throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
   for (const path of [...paths, flags.walDir]) if (path !== undefined) refuseMissing(path);
   const files = await readAll(paths, flags.walDir);
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
@@ -72,10 +72,10 @@ async function readAll(paths: readonly string[], walDir: string | undefined): Pr
         throw new UsageError(
           path,
           whatLiesIn(path, 'etcdoc inspect', { several: true }) ??
-            'no files of etcd are in it: name a data directory, the directory of a log, a database or a snapshot',
+            'it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
         );
       if (walDir !== undefined && inspected.kind !== 'member')
-        throw new UsageError('--wal-dir', 'it belongs to a data directory', `${path} is none`);
+        throw new UsageError('--wal-dir', 'it applies to a data directory', `${path} is not one`);
       files.push({ inspected, judgement: judgeInspected(inspected) });
     }
   } finally {

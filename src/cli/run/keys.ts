@@ -26,7 +26,7 @@ export type KeysFlags = ConnectionFlags & {
 };
 
 const onlyInFiles =
-  'A running etcd does not tell how many versions of a key it holds, nor their bytes. A snapshot does: etcdoc keys --long --file FILE.';
+  "A running etcd does not report the number or size of a key's versions. Use a snapshot: etcdoc keys --long --file FILE.";
 
 /** Prints the keys that begin so, of a running cluster or of a file, or the buckets of a file; gives the exit code. */
 export async function listKeys(prefix: string | undefined, flags: KeysFlags): Promise<number> {
@@ -57,8 +57,8 @@ export async function listKeys(prefix: string | undefined, flags: KeysFlags): Pr
 function printKeys(list: KeyList, wanted: WantedKeys, columns: 'names' | 'cluster' | 'file', flags: KeysFlags) {
   const { source, revision, pages } = list;
   const known = { schema: 'etcdoc.keys/v1', source, revision, prefixes: wanted.prefixes.map(keyText) };
-  const beginning = known.prefixes.join('') === '' ? '' : ` that begins with ${joinNames(known.prefixes, 'or')}`;
-  const none = `There is no key${beginning}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
+  const beginning = known.prefixes.join('') === '' ? '' : ` with the prefix ${joinNames(known.prefixes, 'or')}`;
+  const none = `No keys found${beginning}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
   return printList<ListedKey>(
     {
       pages,
@@ -86,7 +86,7 @@ async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
       flags,
     );
   return await printList<BucketEntry>(
-    { ...list, pages: entriesIn(database.bolt, bucket), notes: (count) => (count > 0 ? [] : ['There is no entry.']) },
+    { ...list, pages: entriesIn(database.bolt, bucket), notes: (count) => (count > 0 ? [] : ['The bucket is empty.']) },
     isJson ? listAsJson({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries') : listAsText(listColumns.bucket),
     flags,
   );

@@ -52,8 +52,8 @@ export async function printList<Row>(list: List<Row>, format: ListFormat<Row>, p
   const notes = problem !== undefined && count === 0 ? [] : list.notes(count);
   if (!(await put(format.end({ count, after, problem, notes })))) return 0;
   for (const note of notes) process.stderr.write(paragraph(note));
-  if (problem !== undefined) printError(`the list is not whole: ${problem}`);
-  if (after !== undefined) process.stderr.write(`To go on: --after ${clean(shellWord(after))}\n`);
+  if (problem !== undefined) printError(`the list is incomplete: ${problem}`);
+  if (after !== undefined) process.stderr.write(`To continue: --after ${clean(shellWord(after))}\n`);
   return problem === undefined ? 0 : 3;
 }
 
@@ -65,5 +65,5 @@ async function* behind<Row>({ pages, nameOf }: List<Row>, after: string | undefi
     if (isBehind) yield page.slice(at + 1);
   }
   if (!isBehind)
-    throw new UsageError('--after', `${after} is not in this list`, 'name the last one of the page before');
+    throw new UsageError('--after', `${after} is not in this list`, 'pass the last key of the previous page');
 }

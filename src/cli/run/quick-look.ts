@@ -6,6 +6,6 @@ import { connectionOf } from '../options/read-connection.ts';
 /** What --quick asks for: each member's Status, once. */
 export function quickLook(plan: ConnectionPlan): OpenFeed {
   if (plan.endpoints.length === 0)
-    throw new UsageError('--quick', 'there is no endpoint to ask, and metrics alone need a window', 'leave it out');
+    throw new UsageError('--quick', 'it needs an endpoint, because metrics alone need a window', 'remove it');
   return quickFeed(connectionOf(plan));
 }

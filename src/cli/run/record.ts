@@ -39,7 +39,7 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
     const samples = monitor.newest + 1;
     problem = session.problem();
     written = recording.current() ?? written;
-    progress.show(`${file}: ${samples} samples, ${recording.current()?.bytes ?? 0} bytes; Ctrl-C ends`);
+    progress.show(`${file}: ${samples} samples, ${recording.current()?.bytes ?? 0} bytes; Ctrl-C stops`);
     if (samples === flags.count || recording.current() === undefined) session.stop();
   });
   const timer = flags.duration === undefined ? undefined : setTimeout(session.stop, flags.duration * 1000);

@@ -49,6 +49,6 @@ function openNamed(path: string, flag: string, onMessage: RecorderOptions['tell'
   try {
     return openRecorder(path, { tell: onMessage });
   } catch (error) {
-    throw new UsageError(flag, errorMessage(error), 'name a new file');
+    throw new UsageError(flag, errorMessage(error), 'choose a new file');
   }
 }

@@ -76,12 +76,12 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
 function create(path: string): PeriodFormat {
   const format = formats[extname(path).toLowerCase()];
   if (format === undefined)
-    throw new UsageError('--report', `${path} names no format`, 'end it with .html, .md or .txt');
+    throw new UsageError('--report', `${path} has an unknown extension`, 'use .html, .md or .txt');
   try {
     writeFileSync(path, '', newFile);
     return format;
   } catch (error) {
-    throw new UsageError('--report', `cannot write ${path}`, writeErrorText(error), 'name a new file');
+    throw new UsageError('--report', `cannot write ${path}`, writeErrorText(error), 'choose a new file');
   }
 }
 

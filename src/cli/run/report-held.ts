@@ -27,6 +27,6 @@ export async function writeHeldReport(monitor: Monitor): Promise<string> {
   const period = counter.result();
   if (period === undefined) return 'there is no sample to report on yet';
   const isCut = maintenance !== undefined && maintenance.since < heldFrom;
-  const source = `etcdoc top${isCut ? ', which does not hold the beginning of the maintenance' : ''}`;
+  const source = `etcdoc top${isCut ? ', whose history does not include the start of the maintenance' : ''}`;
   return `wrote ${shortPath(writeNew(outputPath(period.to, '-report.html'), periodReport(period, 'html', source)))}`;
 }

@@ -23,7 +23,7 @@ type ReportFlags = {
 /** Prints the report on a recording. */
 export async function report(path: string, flags: ReportFlags): Promise<number> {
   const { from, to } = await rangeOf(path, flags);
-  if (from > to) throw new UsageError('--from', 'it is later than --to', 'name an earlier moment');
+  if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
   const monitor = createMonitor({ windowSeconds: usualWindow, thresholds });
   const counter = createPeriod(from);
@@ -81,8 +81,8 @@ async function* samplesOf(path: string): AsyncGenerator<ClusterSample> {
 function noSample(path: string, lastAt: number | undefined, nextAt: number | undefined): UsageError {
   const [last, next] = [lastAt, nextAt].map((at) => (at === undefined ? undefined : new Date(at).toISOString()));
   if (last && next)
-    return new UsageError('--from', `there is no sample between ${last} and ${next}`, 'name a longer time');
-  if (last) return new UsageError('--from', `the recording ends at ${last}`, 'name an earlier moment');
-  if (next) return new UsageError('--to', `the recording begins at ${next}`, 'name a later moment');
+    return new UsageError('--from', `there is no sample between ${last} and ${next}`, 'choose a longer period');
+  if (last) return new UsageError('--from', `the recording ends at ${last}`, 'choose an earlier time');
+  if (next) return new UsageError('--to', `the recording starts at ${next}`, 'choose a later time');
   return new UsageError(`${path} has no sample`);
 }

@@ -101,7 +101,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return tidily(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
-    whyNoActions: mode === 'replay' ? 'there is no cluster behind a recording' : whyNoActions,
+    whyNoActions: mode === 'replay' ? 'not available in replay' : whyNoActions,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;
       const { runScreenAction } = await import('./screen-action.ts');
@@ -132,7 +132,7 @@ async function writeSample(monitor: Monitor, number: number, screen: string): Pr
   recorder.close();
   const problem = recorder.problem();
   if (problem !== undefined) throw new Error(problem);
-  return `wrote ${shortPath(text)} and the same as .ndjson`;
+  return `wrote ${shortPath(text)} and a matching .ndjson`;
 }
 
 /** A terminal does not report whether it has copied the text, so it is written to a file as well, where one can be. */

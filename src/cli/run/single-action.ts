@@ -30,7 +30,7 @@ export type DrainReadyFlags = ActionFlags & {
 /** Prepares a member to be taken down, or waits for one that was. */
 export function drainReady(name: string, flags: DrainReadyFlags): Promise<number> {
   const { wait = false, timeout, since } = flags;
-  if (since !== undefined && !wait) throw new UsageError('--since', 'nothing is waited for', 'add --wait');
+  if (since !== undefined && !wait) throw new UsageError('--since', 'it applies only with --wait', 'add --wait');
   return single('drain-ready', flags, (view) => {
     const member = memberIn(view, name);
     if (member === undefined) return nobodyTells(view);
@@ -46,7 +46,7 @@ export async function snapshot(file: string, flags: SnapshotFlags): Promise<numb
   const { replace = false } = flags;
   if (file !== '-') {
     await refuseUnwritable(file, { replace }).catch((error: NodeJS.ErrnoException) => {
-      const remedy = error.code === 'EEXIST' ? 'name another one, or add --replace' : undefined;
+      const remedy = error.code === 'EEXIST' ? 'choose another path, or add --replace' : undefined;
       throw new UsageError(`cannot write ${file}`, writeErrorText(error), remedy);
     });
     return single('snapshot', flags, (view) => planSnapshot(view, file, replace));
@@ -55,7 +55,7 @@ export async function snapshot(file: string, flags: SnapshotFlags): Promise<numb
     throw new UsageError(
       'snapshot -',
       'standard output is a terminal',
-      'name a file, or a program that reads it: etcdoc snapshot - | gzip > backup.db.gz',
+      'pass a file, or pipe it: etcdoc snapshot - | gzip > backup.db.gz',
     );
   return single('snapshot', flags, (view) => planSnapshot(view, undefined, replace), {
     options: { output: writeData },
@@ -84,10 +84,10 @@ function memberIn({ members }: ClusterView, name: string): MemberView | undefine
     node: sample.node?.name,
   }));
   if (members.length === 0 || (found !== undefined && others.length === 0)) return found;
-  const problem = found === undefined ? `there is no member ${name}` : `${name} stands for several members`;
+  const problem = found === undefined ? `unknown member ${name}` : `${name} matches several members`;
   throw new UsageError(
     problem,
-    `name one of ${members.map((one) => (found === undefined ? one.label : one.id)).join(', ')}`,
+    `use one of ${members.map((one) => (found === undefined ? one.label : one.id)).join(', ')}`,
   );
 }
 

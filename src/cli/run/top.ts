@@ -142,7 +142,7 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
       await showScreen(host, session, use, flags, view);
     } finally {
       const tidied = host.tidiedUp();
-      if (!(await endsWithin(tidied, 1000))) printError('ending what was begun on the cluster ...');
+      if (!(await endsWithin(tidied, 1000))) printError('cleaning up on the cluster ...');
       messages.push(...(await tidied));
     }
     return flags.count === undefined ? 0 : judge(monitor.latest).exitCode;
@@ -156,8 +156,8 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
 /** One look is one line; `check` has a report of it. */
 function checkQuick({ output = 'line', count = 1 }: TopFlags): void {
   if (output !== 'line')
-    throw new UsageError(`--output ${output}`, '--quick gives one line', 'use etcdoc check --quick');
-  if (count !== 1) throw new UsageError(`--count ${count}`, '--quick gives one line', 'leave one of them out');
+    throw new UsageError(`--output ${output}`, '--quick prints one line', 'use etcdoc check --quick');
+  if (count !== 1) throw new UsageError(`--count ${count}`, '--quick prints one line', 'remove one of the two flags');
 }
 
 /** Flags win over the config file. */

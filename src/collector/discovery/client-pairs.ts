@@ -59,7 +59,7 @@ export function choosePair(host: HostFiles, pairs: readonly ClientPair[]): PairC
   }
   if (denied !== undefined) return { state: 'denied', path: denied };
   const tried = pairs.map(({ cert }) => cert).join(', ');
-  return { state: 'none', reason: wrong ?? `no client certificate is here: looked for ${tried}` };
+  return { state: 'none', reason: wrong ?? `no client certificate was found (searched ${tried})` };
 }
 
 const clientAuthentication = '1.3.6.1.5.5.7.3.2';

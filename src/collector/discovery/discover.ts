@@ -56,11 +56,11 @@ export function whatToDo(candidates: readonly Candidate[]): string {
   const first = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
   const denied = first('denied');
   if (denied?.outcome.state === 'denied')
-    return `${denied.distribution} may be here: ${denied.outcome.reason}: run as root`;
+    return `${denied.distribution} is possibly installed: ${denied.outcome.reason}: run as root`;
   const unusable = first('unusable');
   if (unusable?.outcome.state === 'unusable')
-    return `${unusable.distribution} is described in ${unusable.path}, but ${unusable.outcome.reason}: name the endpoints and certificates by hand`;
+    return `${unusable.distribution} is configured in ${unusable.path}, but ${unusable.outcome.reason}: pass the endpoints and certificates explicitly`;
   const other = first('not-etcd');
   if (other?.outcome.state === 'not-etcd') return other.outcome.reason;
-  return 'nothing on this host looks like etcd: run on a control-plane node, or name it with --endpoints';
+  return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints';
 }

@@ -71,14 +71,14 @@ export async function searchEtcdHere({ endpoints, hostRoot, dataDir, walDir, tim
   const asked = endpoints.join(', ');
   if (found.length > 1) return { found, why: severalText(found, asked), mayBeHere: true };
   if (found.length === 1) return { found };
-  if (own.length === 0) return { found, why: `${asked} is not on this host: run etcdoc there, or name --data-dir` };
+  if (own.length === 0) return { found, why: `${asked} is not on this host: run etcdoc there, or pass --data-dir` };
   // Where no etcd is described there is none to take for another one.
   if (described.servers.length === 0 && described.denied === undefined) return { found };
   const others = eachOnce(trusted).map(known);
   const why =
     described.denied === undefined
-      ? `no etcd of this host is known to listen at ${asked}: name its directory with --data-dir`
-      : `which etcd of this host listens at ${asked} is not known: ${described.denied}: run as root, or name --data-dir`;
+      ? `no local etcd is known to listen at ${asked}: pass its directory with --data-dir`
+      : `cannot determine which local etcd listens at ${asked}: ${described.denied}: run as root, or pass --data-dir`;
   return { found, others, why, mayBeHere: described.denied !== undefined };
 }
 
@@ -150,4 +150,4 @@ function hereBy(host: HostFiles, { id, server }: Described, all: readonly Descri
 }
 
 const severalText = (found: readonly EtcdHere[], asked: string): string =>
-  `${found.length} etcds of this host are behind ${asked}: choose one with --data-dir: ${found.flatMap(({ dataDir }) => dataDir ?? []).join(' or ')}`;
+  `${found.length} local etcd servers are behind ${asked}: choose one with --data-dir: ${found.flatMap(({ dataDir }) => dataDir ?? []).join(' or ')}`;

@@ -28,7 +28,7 @@ function reachedBy(
   server: EtcdServer | undefined,
 ): Outcome {
   const endpoints = options.endpoints ?? clientUrls(settings, options.sameNetwork ?? true);
-  if (endpoints.length === 0) return { state: 'unusable', reason: 'it names no client URL that can be used here' };
+  if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
   const secure = endpoints.some((url) => url.startsWith('https:'));
   const ca = options.ca ?? nonEmpty(settings['trusted-ca-file']);
   const refused = secure && ca !== undefined ? refuseFile(host, ca) : undefined;
@@ -103,7 +103,10 @@ function refuseFile(host: HostFiles, path: string): Outcome | undefined {
 }
 
 /** The outcome for a file that the description of an etcd names, and that does not exist. */
-export const notThere = (what: string): Outcome => ({ state: 'unusable', reason: `${what} is named, but not there` });
+export const notThere = (what: string): Outcome => ({
+  state: 'unusable',
+  reason: `${what} is configured but does not exist`,
+});
 
 function clientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
   const listen = reachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);

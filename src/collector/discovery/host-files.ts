@@ -70,7 +70,7 @@ function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead 
   try {
     // Without O_NONBLOCK, opening a pipe would wait for its writer.
     handle = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-    if (!fstatSync(handle).isFile()) return { state: 'unusable', reason: 'is no regular file' };
+    if (!fstatSync(handle).isFile()) return { state: 'unusable', reason: 'is not a regular file' };
     const buffer = Buffer.alloc(64 * 1024);
     const chunks: Buffer[] = [];
     // Files in /proc have the size 0, so only reading shows how long they are.

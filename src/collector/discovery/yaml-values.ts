@@ -11,7 +11,7 @@ export function readYaml(host: HostFiles, path: string): YamlRead {
     // js-yaml throws for a text without a value.
     return { state: 'value', value: read.text.replace(/^\s*#.*$/gm, '').trim() === '' ? {} : load(read.text) };
   } catch {
-    return { state: 'unusable', reason: 'is no YAML that can be read' };
+    return { state: 'unusable', reason: 'is not valid YAML' };
   }
 }
 

@@ -42,13 +42,49 @@ const storedUnder: Readonly<Record<string, string>> = {
   replicationcontrollers: 'controllers',
 };
 
+/** kubectl's short names for the built-in resources. */
+const shortNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    cj: 'cronjobs',
+    cm: 'configmaps',
+    crd: 'customresourcedefinitions',
+    crds: 'customresourcedefinitions',
+    csr: 'certificatesigningrequests',
+    deploy: 'deployments',
+    ds: 'daemonsets',
+    ep: 'endpoints',
+    ev: 'events',
+    hpa: 'horizontalpodautoscalers',
+    ing: 'ingresses',
+    ip: 'ipaddresses',
+    limits: 'limitranges',
+    netpol: 'networkpolicies',
+    no: 'nodes',
+    ns: 'namespaces',
+    pc: 'priorityclasses',
+    pdb: 'poddisruptionbudgets',
+    po: 'pods',
+    pv: 'persistentvolumes',
+    pvc: 'persistentvolumeclaims',
+    quota: 'resourcequotas',
+    rc: 'replicationcontrollers',
+    rs: 'replicasets',
+    sa: 'serviceaccounts',
+    sc: 'storageclasses',
+    sts: 'statefulsets',
+    svc: 'services',
+    vac: 'volumeattributesclasses',
+  }),
+);
+
 /**
  * What the keys begin with that a person means, in the order of keys. Any text stands for itself; a word such as `deployments`, `pods/shop` or
  * `certificates.cert-manager.io` also for that resource of Kubernetes, in that namespace.
  */
 export function prefixesOf(text: string): string[] {
-  const [, name, group, namespace] = /^([a-z][a-z\d]*)(?:\.([a-z\d.-]+))?(?:\/([a-z\d-]+))?$/.exec(text) ?? [];
-  if (name === undefined) return [text];
+  const [, word, group, namespace] = /^([a-z][a-z\d]*)(?:\.([a-z\d.-]+))?(?:\/([a-z\d-]+))?$/.exec(text) ?? [];
+  if (word === undefined) return [text];
+  const name = (!group?.includes('.') && shortNames.get(word)) || word;
   const own = Object.hasOwn(storedUnder, name) ? storedUnder[name] : name;
   // Groups without a dot, such as `apps`, are Kubernetes' own, and do not stand in the key.
   const resource = group?.includes('.') ? `${group}/${name}` : own;

@@ -41,7 +41,7 @@ export function eachOperation(data: Uint8Array, visit: Visit): string | undefine
   let user: string | undefined;
   eachField(data, (number, value) => {
     // In a request of the second API, field 5 is a number.
-    if (typeof value === 'number' && (number === 4 || number === 5)) throw new Error('a request of the second API');
+    if (typeof value === 'number' && (number === 4 || number === 5)) throw new Error('a v2 API request');
     if (number === 100 && typeof value !== 'number') user = textIn(value, 2) || undefined;
     else visitField(kinds[number - 4], value, { visit, branch: undefined, depth: 0 });
   });

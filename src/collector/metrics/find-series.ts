@@ -114,7 +114,7 @@ function findSingle(
 
 /** Finds key and value in the line from `start` to `stop`; false when the line is blank or no series. */
 function findParts(page: Buffer, start: number, stop: number, line: SeriesLine): boolean {
-  if (stop - start > maxLine) throw new EtcdError('too-large', 'the page has a line of more than 64 KiB');
+  if (stop - start > maxLine) throw new EtcdError('too-large', 'the page has a line longer than 64 KiB');
   let end = stop;
   while (end > start && isBlank(page[end - 1])) end -= 1;
   let nameEnd = start;

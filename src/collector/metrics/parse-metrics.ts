@@ -15,7 +15,7 @@ import { type Expectation, findSeries, hasTextAt, isCut, type SeriesLine, textBe
 export function parseMetrics(page: Buffer, wanted: ReadonlySet<string>, previous?: Shape | undefined): MetricSet {
   rejectOtherPages(page);
   const set = (previous && readSameSeries(page, wanted, previous)) ?? readSeries(page, wanted, previous);
-  if (set.values.every(Number.isNaN)) throw new EtcdError('parse', 'a page of etcd metrics that holds no number');
+  if (set.values.every(Number.isNaN)) throw new EtcdError('parse', 'the etcd metrics page has no values');
   return set;
 }
 
@@ -56,7 +56,7 @@ function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape |
       if (codes.has(code) && isZero(page, line)) continue;
       codes.add(code);
     }
-    if (seen.has(key)) throw new EtcdError('parse', `the page says ${shorten(key)} twice`);
+    if (seen.has(key)) throw new EtcdError('parse', `the page has a duplicate series: ${shorten(key)}`);
     seen.add(key);
     keys.push(key);
     values.push(valueIn(page, line));
@@ -66,7 +66,7 @@ function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape |
   const whole = cutFamily === undefined ? undefined : withoutFamily(keys, values, cutFamily);
   const kept = whole ?? { keys, values };
   if (!kept.keys.some((key) => key.startsWith('etcd_'))) {
-    throw new EtcdError('parse', 'a page of metrics, but none of them are those of etcd');
+    throw new EtcdError('parse', 'the page has metrics, but none from etcd');
   }
   return { shape: shapeOfPage(kept.keys, previous), values: Float64Array.from(kept.values) };
 }
@@ -87,8 +87,9 @@ const sparseFamily = 'grpc_server_handled_total';
 
 function rejectOtherPages(page: Buffer): void {
   const start = textBetween(page, 0, 200).trimStart();
-  if (start === '') throw new EtcdError('parse', 'the answer is empty: no metrics page');
-  if (start.startsWith('<')) throw new EtcdError('parse', 'not a metrics page (HTML, perhaps of a proxy or a login)');
+  if (start === '') throw new EtcdError('parse', 'the response is empty, not a metrics page');
+  if (start.startsWith('<'))
+    throw new EtcdError('parse', 'not a metrics page (HTML, possibly from a proxy or login page)');
   if (/^\{\s*"[^"]*"\s*:/.test(start)) throw new EtcdError('parse', 'not a metrics page (JSON)');
 }
 

@@ -27,7 +27,7 @@ export type AddressSearch = {
 /** A node with many images has some tens of kB, and an answer may have 4 MiB. */
 export const pageSize = 25;
 export const mostNodes = 1000;
-const tooMany = `more than ${mostNodes} nodes are not searched by address`;
+const tooMany = `clusters with more than ${mostNodes} nodes are not searched by address`;
 /** The first look may be the only one. Later ones read one page each, so that they are no burst of reads. */
 const atFirst = { pages: 8, ms: 1000 };
 const pause = { leastMs: 5000, mostMs: 3_600_000 };
@@ -77,12 +77,12 @@ export function nodeAt(
   hosts: readonly string[],
   search: AddressSearch | undefined,
 ): { readonly name?: string; readonly why: string } {
-  if (hosts.length === 0) return { why: 'it has no address of its own to look for' };
-  if (search === undefined || search.next !== undefined) return { why: 'its address is still looked for' };
+  if (hosts.length === 0) return { why: 'it has no unique address to search for' };
+  if (search === undefined || search.next !== undefined) return { why: 'the search by address is still running' };
   if (search.problem !== undefined) return { why: search.problem };
   const [name, ...others] = new Set(search.matches.flatMap(({ host, node }) => (hosts.includes(host) ? [node] : [])));
   if (others.length > 0) return { why: `${others.length + 1} nodes have its address` };
-  return { ...(name !== undefined && { name }), why: 'none has its address' };
+  return { ...(name !== undefined && { name }), why: 'no node has its address' };
 }
 
 async function nextPage(read: ReadValues, prefix: string, search: AddressSearch): Promise<AddressSearch> {
@@ -94,7 +94,7 @@ async function nextPage(read: ReadValues, prefix: string, search: AddressSearch)
   for (const { key, value } of kvs.slice(0, pageSize)) {
     const addresses = nodeAddressesOf(value)?.map(asHost);
     if (addresses === undefined)
-      return { ...search, next: undefined, problem: 'the addresses of the nodes are encrypted or cannot be read' };
+      return { ...search, next: undefined, problem: 'node addresses are encrypted or unreadable' };
     const node = shorten(nameInKey(textOf(key)));
     for (const host of search.hosts) if (addresses.includes(host)) matches.push({ host, node });
     if (more) next = Uint8Array.from([...key, 0]);

@@ -38,11 +38,11 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
     let problem: string | undefined;
     stored = await readLeases(read, prefix, at, stored).catch((error) => {
       problem = isDenied(error)
-        ? 'etcd does not let this user read leases'
+        ? 'this user is not allowed to read leases'
         : `leases cannot be read: ${errorMessage(error)}`;
       return failed(error);
     });
-    if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in a form that etcdoc cannot read';
+    if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in an unknown format';
     const leases = [...(stored?.leases.values() ?? [])].map(({ lease }) => lease);
     last = { ...last, readAt: at, leases, problem: problem && shorten(problem) };
     // An etcd on hosts of its own has nothing to do with the roles of nodes.

@@ -60,7 +60,7 @@ export function createNodeReads() {
     }
     const isRefused = isDenied(error) && last?.prefix === undefined;
     const pauseMs = isRefused ? afterRefusalMs : Math.min((2 ** (count - 1) - 1) * 1000, longestPauseMs);
-    const text = isRefused ? 'etcd does not let this user read nodes' : `nodes cannot be read: ${errorMessage(error)}`;
+    const text = isRefused ? 'this user is not allowed to read nodes' : `nodes cannot be read: ${errorMessage(error)}`;
     failure = {
       count,
       memberId,
@@ -98,9 +98,7 @@ export function createNodeReads() {
     isPending: (): boolean => (last ? last.search?.next !== undefined : (failure?.mayPass ?? busy.size > 0)),
     /** Why nothing is known. */
     problem: (): string | undefined =>
-      last
-        ? undefined
-        : (failure?.text ?? (busy.size > 0 ? 'etcd has not yet answered whether it has nodes' : undefined)),
+      last ? undefined : (failure?.text ?? (busy.size > 0 ? 'the nodes have not been read yet' : undefined)),
   };
 }
 
@@ -109,8 +107,8 @@ export const readingCluster =
   (values: ReadValues, clusterId: string | undefined, leastRevision: bigint): ReadValues =>
   async (wanted) => {
     const answer = await values(wanted);
-    if (answer.from.clusterId !== clusterId) throw new Error('another cluster has answered');
-    if (answer.revision < leastRevision) throw new Error('the member that answered is behind');
+    if (answer.from.clusterId !== clusterId) throw new Error('a different cluster responded');
+    if (answer.revision < leastRevision) throw new Error('the member that responded is lagging');
     return answer;
   };
 

@@ -70,7 +70,7 @@ export async function readNodes(request: NodeRequest, before: StoredNodes | unde
   const byAddress = left.map(async (member) => {
     const { name, why } = nodeAt(ownHostsOf(member, members), search);
     const node = name === undefined ? undefined : await readNode(request, prefix, name, undefined);
-    nodes.set(member.id, node ?? { problem: `no node has the name of this member, and ${why}` });
+    nodes.set(member.id, node ?? { problem: `no node has this member's name, and ${why}` });
   });
   await Promise.all(byAddress);
   return { prefix, nodes, search };
@@ -113,7 +113,7 @@ function nodeIn(value: Uint8Array): StoredNode {
   const isEncrypted = envelopeOf(value).encoding === 'encrypted';
   return {
     isEncrypted,
-    problem: isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in a form that etcdoc cannot read',
+    problem: isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in an unknown format',
   };
 }
 

@@ -50,7 +50,7 @@ function ownOf(sample: ClusterSample, localId: string | undefined): ClusterSampl
 function withOwnMetrics(member: MemberSample): MemberSample {
   const own = member.host?.from === undefined ? member : { ...member, host: undefined };
   if (member.metrics?.relay === undefined) return own;
-  const metricsError = { kind: 'other', text: 'it has them from another daemon itself' } as const;
+  const metricsError = { kind: 'other', text: 'it relays them from another daemon' } as const;
   return { ...own, metrics: undefined, metricsError };
 }
 
@@ -113,14 +113,14 @@ export function readMemberPage(text: string, expected: ExpectedMember): MemberPa
   for (const { of, member } of said) {
     // A daemon that reads only metrics does not know the cluster. Then the id of the member must do: it is one of 2^64.
     if (of !== undefined && of !== clusterId) {
-      throw new EtcdError('cluster-mismatch', `the etcdoc daemon at ${host} watches another cluster (${of})`);
+      throw new EtcdError('cluster-mismatch', `the etcdoc daemon at ${host} monitors another cluster (${of})`);
     }
     if (member.id !== memberId) {
-      throw new EtcdError('other', `the etcdoc daemon at ${host} is beside another member (${member.id})`);
+      throw new EtcdError('other', `the etcdoc daemon at ${host} monitors another member (${member.id})`);
     }
   }
   if (said.some(({ mono, member }) => Math.max(mono, member.metrics?.mono ?? mono) > page.mono)) {
-    throw new EtcdError('parse', `${noPage(host)} (a sample later than its answer)`);
+    throw new EtcdError('parse', `${noPage(host)} (the sample is newer than the response)`);
   }
   return { instance: page.instance, mono: page.mono, samples: said };
 }
@@ -138,7 +138,7 @@ function parse(text: string, host: string): z.infer<typeof schema> {
   const version = (value as { etcdoc?: unknown } | null)?.etcdoc;
   if (path[0] !== 'etcdoc') throw new EtcdError('parse', `${noPage(host)} (${path.join('.')}: ${message})`);
   if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw new EtcdError('parse', noPage(host));
-  throw new EtcdError('parse', `the etcdoc daemon at ${host} is of another release (${version.slice(0, 40)})`);
+  throw new EtcdError('parse', `the etcdoc daemon at ${host} runs an incompatible release (${version.slice(0, 40)})`);
 }
 
-const noPage = (host: string) => `what answers at ${host} gave no page of an etcdoc daemon`;
+const noPage = (host: string) => `${host} did not respond like an etcdoc daemon`;

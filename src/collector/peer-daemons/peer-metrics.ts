@@ -108,7 +108,7 @@ function samplesOf(
     throw new EtcdError('other', `the etcdoc daemon at ${host} last sampled ${formatDuration(ageSeconds)} ago`);
   }
   if (metrics === undefined) {
-    const why = metricsError?.text ?? 'it does not say why';
+    const why = metricsError?.text ?? 'no reason given';
     throw new EtcdError(metricsError?.kind ?? 'other', `the etcdoc daemon at ${host} cannot read them either: ${why}`);
   }
   const { everySeconds } = last;

@@ -26,7 +26,7 @@ export function unreadCertificates(
 
 const refusals = {
   denied: 'cannot be read: permission denied (run as root)',
-  absent: 'is named, but not there',
+  absent: 'is configured but does not exist',
 } as const;
 
 /** Knows when the certificates in these files expire, and reads them once an hour. */
@@ -39,7 +39,7 @@ export function watchCertificates(files: readonly CertificateFile[]) {
     ends: (): readonly CertificateSample[] | undefined => {
       if (performance.now() >= dueAt) {
         ends = certificateEnds(files);
-        problems = unreadCertificates(files).map(({ text }) => `${text}; its end is not watched`);
+        problems = unreadCertificates(files).map(({ text }) => `${text}; its expiry is not monitored`);
         dueAt = performance.now() + hourMs;
       }
       return ends.length > 0 ? ends : undefined;

@@ -19,7 +19,7 @@ export function createGivenMetrics(urls: readonly string[], scraper: Scraper) {
       const owner = serverIdOf(set);
       owners.set(url, owner);
       if (owner !== undefined) errors.delete(url);
-      else errors.set(url, { kind: 'parse', text: 'the page does not say which member it is of' });
+      else errors.set(url, { kind: 'parse', text: 'the page does not identify its member' });
     } catch (error) {
       errors.set(url, sampleError(error));
     }
@@ -66,7 +66,7 @@ function isAccountedFor(member: MemberSample, url: string): boolean {
 function whyUnused(owner: string | undefined, members: readonly MemberSample[]): string | undefined {
   if (owner === undefined) return undefined;
   const member = members.find(({ id }) => id === owner);
-  if (member === undefined) return `it is the page of member ${owner}, which is not asked`;
+  if (member === undefined) return `it belongs to member ${owner}, which is not queried`;
   const { name, metrics } = member;
   // Metrics from a daemon are only a temporary replacement.
   return metrics && !metrics.relay ? `the metrics of ${name || owner} are read from ${metrics.from}` : undefined;

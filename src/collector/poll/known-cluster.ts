@@ -121,13 +121,13 @@ export function createKnownCluster(given: readonly string[], expand: boolean) {
         const failure = failures.get(endpointKey(endpoint));
         if (failure !== undefined || clusterId === undefined) return [failure ?? []].flat();
         const id = answers.get(endpointKey(endpoint))?.memberId;
-        if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has given no answer yet' } }];
-        return [{ endpoint, error: { kind: 'other', text: `answered as ${id}, which is not in the member list` } }];
+        if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has not responded yet' } }];
+        return [{ endpoint, error: { kind: 'other', text: `responded as ${id}, which is not in the member list` } }];
       }),
     /** One sentence when the cluster has more members than are polled. */
     problem: () =>
       listed().length > mostMembers
-        ? `the member list has ${listed().length} members: only the first ${mostMembers} are looked at`
+        ? `the member list has ${listed().length} members: only the first ${mostMembers} are monitored`
         : undefined,
     /**
      * Whether no member answers any more, and another cluster answers in their place. One without data has to have every place: a member that

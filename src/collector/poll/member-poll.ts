@@ -112,7 +112,7 @@ export function createMemberPoll(context: MemberPollContext) {
       const { member, clusterId, addresses, deadlineAt } = request;
       const row = { id: member.id, name: member.name, peerUrls: member.peerUrls, clientUrls: member.clientUrls };
       if (member.name === '' && member.clientUrls.length === 0 && addresses.every((url) => url !== preferred)) {
-        const statusError: SampleError = { kind: 'unstarted', text: 'added to the cluster, but never started' };
+        const statusError: SampleError = { kind: 'unstarted', text: 'added to the cluster but never started' };
         return { ...row, endpoint: '', learner: member.learner, statusError, metricsError: statusError };
       }
       const asking = askStatus(request);
@@ -165,5 +165,5 @@ function inOrder(addresses: readonly string[], preferred: string | undefined, fa
 
 function unknownAddress(member: ListedMember): string {
   const urls = member.clientUrls.join(', ');
-  return urls === '' ? 'it advertises no client URL' : `it advertises ${urls}, where another member answers`;
+  return urls === '' ? 'it advertises no client URL' : `it advertises ${urls}, where another member responds`;
 }

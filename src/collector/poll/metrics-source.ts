@@ -53,7 +53,7 @@ export function createMetricsSource(
     const sample = await daemon.read(url, { memberId, clusterId }, limitMs);
     // A sample from before the member fell silent does not show that it runs now.
     if (!(await memberAnswers) && sample.mono <= (silentAt ?? Number.POSITIVE_INFINITY)) {
-      throw new EtcdError('other', 'the daemon has not sampled since the member fell silent');
+      throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
     }
     return sample;
   };
@@ -63,7 +63,7 @@ export function createMetricsSource(
       const sample = await readUrl(url, request, limitMs);
       const owner = serverIdOf(sample.set);
       if (owner !== undefined && owner !== request.id) {
-        throw new EtcdError('other', `the page is that of member ${owner}`, { code: 'other-member' });
+        throw new EtcdError('other', `the page belongs to member ${owner}`, { code: 'other-member' });
       }
       return sample;
     } catch (error) {
@@ -147,7 +147,7 @@ const mostTimeouts = 3;
 function summary(failed: readonly FailedUrl[]): SampleError {
   const kind: ErrorKind = failed[0]?.error.kind ?? 'other';
   const tried = failed.map(({ url, error }) => `${url}: ${error.text}`);
-  const text = tried.length === 0 ? 'no address is known where metrics could be' : tried.join('; ');
+  const text = tried.length === 0 ? 'no metrics address is known' : tried.join('; ');
   return { kind, text, attempts: failed.map(({ url, error: { code } }) => ({ url, ...(code && { code }) })) };
 }
 

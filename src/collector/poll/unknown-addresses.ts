@@ -104,4 +104,4 @@ const isRecent = ({ last, lostMono = 0 }: Silence): boolean =>
 
 const unknown = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
 
-const lostByPeers: SampleError = { kind: 'other', text: 'the members that answer have no connection to it' };
+const lostByPeers: SampleError = { kind: 'other', text: 'the reachable members have no connection to it' };

@@ -39,8 +39,8 @@ async function* samplesIn(content: Content): AsyncGenerator<ClusterSample, void>
     if (packing.length > 0) held = sample;
     else yield sample;
   }
-  if (sampleOf === undefined) throw new NoRecording(`${name} is empty: no recording`);
-  if (held !== undefined) yield isCut ? withNotice(held, 'the compressed file of the recording is cut off here') : held;
+  if (sampleOf === undefined) throw new NoRecording(`${name} is empty, not a recording`);
+  if (held !== undefined) yield isCut ? withNotice(held, 'the compressed recording is truncated here') : held;
 }
 
 function headerIn(name: string, { number, value }: RecordedLine): Header {
@@ -48,14 +48,14 @@ function headerIn(name: string, { number, value }: RecordedLine): Header {
   if (data !== undefined) return data;
   const where = `${name} line ${number}`;
   const { etcdoc: format, sample, shape, level } = Object(value) as Readonly<Record<string, unknown>>;
-  if (format === recordingFormat) throw new Error(`${where}: ${schemaError(error)}: take the file as etcdoc wrote it`);
+  if (format === recordingFormat) throw new Error(`${where}: ${schemaError(error)}: use the unmodified recording`);
   if (String(format).startsWith('etcdoc/recording/'))
-    throw new Error(`${where}: a newer etcdoc has recorded it: take that one to read it`);
+    throw new Error(`${where}: it was recorded by a newer etcdoc: upgrade etcdoc to read it`);
   if (sample !== undefined || shape !== undefined)
-    throw new Error(`${where}: the beginning of the recording is missing: take the file from its first line on`);
+    throw new Error(`${where}: the start of the recording is missing: use the whole file`);
   if (Array.isArray(value)) throw new NoRecording(`${where}: ${asArray}`);
-  const instead = level === undefined ? '' : ', but a log: etcdoc diagnose logs --log-file FILE reads it';
-  throw new NoRecording(`${where}: not a recording of etcdoc${instead}`);
+  const instead = level === undefined ? '' : ', but a log: read it with etcdoc diagnose logs --log-file FILE';
+  throw new NoRecording(`${where}: not an etcdoc recording${instead}`);
 }
 
 /** Reads the lines after a header, one after the other; not each is a sample. */
@@ -64,7 +64,7 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
   const shapes = new Map<number, Shape>();
   const setOf = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes.get(id);
-    if (shape === undefined) throw new Error(`names shape ${id}, which no line before it describes`);
+    if (shape === undefined) throw new Error(`refers to shape ${id}, which is not defined earlier`);
     if (shape.keys.length !== values.length)
       throw new Error(`has ${values.length} values for ${shape.keys.length} series`);
     return { shape, values };
@@ -73,7 +73,7 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
     const joined = headerLine.safeParse(value).data;
     if (joined) {
       if (joined.run === header.run && (joined.part ?? 0) < (header.part ?? 0))
-        throw new Error('an older file of the recording after a newer one: join FILE.1, FILE.2, ..., FILE');
+        throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');
       header = joined;
       shapes.clear();
       return undefined;
@@ -85,7 +85,7 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
       return undefined;
     }
     if (isInSeconds(body.sample.at, header))
-      throw new Error('sample.at is in seconds, not in milliseconds: take the file as etcdoc wrote it');
+      throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
     return fromRecorded(body.sample, setOf);
   };
   return ({ number, value }) => {

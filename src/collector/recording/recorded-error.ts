@@ -18,7 +18,7 @@ export const recordedError = z
 
 /** The messages of releases up to 0.8, which stored no codes. This list is frozen. */
 const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
-  ['refused', /^connection refused/, 'port-closed'],
+  ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
   ['refused', /^no route to/, 'no-route'],
   ['refused', /^not permitted to connect/, 'connect-forbidden'],
   ['timeout', /^\S+ could not be connected to/, 'connect-timeout'],

@@ -9,6 +9,7 @@ import {
   rmSync,
   writeSync,
 } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import type { MetricSet, Shape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
 import { jsonText } from '../../text/clean.ts';
@@ -47,7 +48,8 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   let shapes = new Map<Shape, number>();
 
   const writeLine = (line: object) => {
-    const data = Buffer.from(jsonText(line));
+    // One gzip member per line keeps the file readable at any moment, even after a crash.
+    const data = path.endsWith('.gz') ? gzipSync(jsonText(line)) : Buffer.from(jsonText(line));
     for (let done = 0; done < data.length; ) {
       const count = writeSync(file, data, done);
       done += count;
@@ -75,13 +77,13 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     open = true;
     begin();
     fullFiles.push(full);
-    tell(`${path} was full and is ${full.path} now; the recording goes on`);
+    tell(`${path} was full and was rotated to ${full.path}`);
     while (fullFiles.length >= maxFiles) drop(fullFiles.shift());
   };
   const drop = (oldest: FullFile | undefined) => {
     if (oldest === undefined || lstatSync(oldest.path, { throwIfNoEntry: false })?.ino !== oldest.ino) return;
     rmSync(oldest.path);
-    tell(`${oldest.path} is deleted: a recording keeps its newest ${maxFiles} files`);
+    tell(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
   };
   const shapeId = ({ shape }: MetricSet): number => {
     const known = shapes.get(shape);
@@ -101,7 +103,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
     try {
       work();
     } catch (error) {
-      problem = `recording to ${path} has stopped: ${writeErrorText(error)}`;
+      problem = `recording to ${path} stopped: ${writeErrorText(error)}`;
       try {
         end();
       } catch {

@@ -22,7 +22,7 @@ type Place = {
  */
 export async function* filesOf(path: string): AsyncGenerator<RecordingFile, void> {
   if (path === standardInput && process.stdin.isTTY)
-    throw new Error('standard input is a terminal: name the file of the recording');
+    throw new Error('standard input is a terminal: pass the recording file');
   const places = (await isRegular(path)) ? await placesOf(path) : undefined;
   if (places === undefined) {
     for await (const content of opened(path)) yield { content, missingBefore: 0 };
@@ -42,7 +42,7 @@ export async function* filesOf(path: string): AsyncGenerator<RecordingFile, void
       next += 1;
       if (places[next]?.path !== from) break;
     }
-    if (next === before) throw new Error(`cannot read the recording ${from}: it was changed while it was read`);
+    if (next === before) throw new Error(`cannot read the recording ${from}: it changed while it was read`);
   }
 }
 
@@ -79,11 +79,12 @@ function inArchive(path: string, inside: readonly Place[]): readonly Place[] | u
   const recorded = inside.filter(({ header }) => header !== undefined);
   if (inside.length === 1 && recorded.length === 0) return undefined;
   const [first, ...others] = Map.groupBy(recorded, ({ header, index }) => header?.run ?? `file ${index}`).values();
-  if (first === undefined)
-    throw new NoRecording(`${path}: none of the ${inside.length} files in it is a recording of etcdoc`);
+  if (first === undefined) throw new NoRecording(`${path}: none of its ${inside.length} files is an etcdoc recording`);
   if (others.length === 0) return inOrder(first);
   const names = [first, ...others.slice(0, 2)].map((files) => inOrder(files).at(-1)?.entry);
-  throw new Error(`${path} has ${others.length + 1} recordings, such as ${names.join(', ')}: unpack it and name one`);
+  throw new Error(
+    `${path} contains ${others.length + 1} recordings, such as ${names.join(', ')}: unpack it and pass one`,
+  );
 }
 
 async function placesIn(path: string): Promise<readonly Place[]> {

@@ -21,7 +21,7 @@ export async function* recordedLines(
 ): AsyncGenerator<RecordedLine, void> {
   // After a loss of power a file may end in zeros.
   if (kind === undefined && !isText(beginning.subarray(0, 16)))
-    throw new NoRecording(`${name}: not a recording of etcdoc: it is no text`);
+    throw new NoRecording(`${name}: not an etcdoc recording: it is not text`);
   let [number, given] = [0, 0];
   try {
     for await (const { texts, isUnended } of linesOf(textOf(bytes), longestLine))
@@ -47,7 +47,7 @@ export const unreadable = (name: string, cause: unknown): Error =>
   new Error(`cannot read the recording ${name}: ${whyUnread(cause)}`, { cause });
 
 /** What to do about a line that is not as the recorder wrote it. */
-export const lineCure = 'it was changed or damaged: take the file as etcdoc wrote it, or delete this line';
+export const lineCure = 'it was edited or damaged: use the unmodified recording, or delete this line';
 
 function jsonIn(text: string): unknown {
   try {
@@ -60,10 +60,10 @@ function jsonIn(text: string): unknown {
 function whyNoHeader(line: string, beginning: Buffer): string {
   if (line.trim() === '[') return asArray;
   if (line.trim() === '{' && beginning.includes('etcdoc/recording/'))
-    return 'its JSON is spread over many lines: join them with jq -c . FILE > NEW';
+    return 'its JSON spans several lines: compact it with jq -c . FILE > NEW';
   if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
-    return 'not a recording of etcdoc, but a page of /metrics: etcdoc record FILE makes one';
-  return 'not JSON, so not a recording of etcdoc';
+    return 'not an etcdoc recording, but a /metrics page: create a recording with etcdoc record FILE';
+  return 'not JSON, so not an etcdoc recording';
 }
 
-export const asArray = "it is an array of JSON, where a recording has one object in each line: jq -c '.[]' FILE > NEW";
+export const asArray = "it is a JSON array, but a recording has one object per line: jq -c '.[]' FILE > NEW";

@@ -3,7 +3,7 @@ import { EtcdError } from './etcd-error.ts';
 /** The URL of an endpoint that a person or a member list gives. Throws an EtcdError that says what is wrong with it. */
 export function parseEndpoint(text: string): URL {
   if (/^unixs?:/.test(text))
-    throw new EtcdError('other', `${text}: unix sockets are not supported, give an http(s) URL`);
+    throw new EtcdError('other', `${text}: unix sockets are not supported, use an http(s) URL`);
   const url = URL.parse(/^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `http://${text}`);
   if (url === null || url.hostname === '')
     throw new EtcdError('other', `${text} is not a URL of the form https://HOST:PORT`);

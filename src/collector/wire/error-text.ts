@@ -13,7 +13,7 @@ export type FailureContext = {
   readonly withoutHttp?: boolean | undefined;
 };
 
-const metricsElsewhere = 'its metrics are elsewhere, as a rule on port 2381 or 2382 (--metrics-urls)';
+const metricsElsewhere = 'its metrics are usually on port 2381 or 2382 (--metrics-urls)';
 
 /** A failure of a socket, of TLS or of HTTP as one sentence that says what to do. */
 export function explainFailure(error: unknown, context: FailureContext): EtcdError {
@@ -30,14 +30,14 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
   }
   switch (code) {
     case 'ECONNREFUSED':
-      return say('refused', `connection refused (nothing listens on ${where})`, 'port-closed');
+      return say('refused', `connection refused (nothing is listening on ${where})`, 'port-closed');
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_FAIL':
     case 'EAI_NODATA':
       return say('dns', `${url.hostname} does not resolve (${code})`);
     case 'ETIMEOUT':
-      return say('dns', `${url.hostname} does not resolve: no name server answers`);
+      return say('dns', `${url.hostname} does not resolve: no name server responds`);
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
     case 'EHOSTDOWN':
@@ -45,13 +45,13 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
     case 'EADDRNOTAVAIL':
       return say('refused', `no route to ${where} (${code})`, 'no-route');
     case 'ETIMEDOUT':
-      return say('timeout', `connection timed out (${where} did not answer)`);
+      return say('timeout', `connection to ${where} timed out`);
     case 'EACCES':
     case 'EPERM':
-      return say('refused', `not permitted to connect to ${where} from here (${code})`, 'connect-forbidden');
+      return say('refused', `connecting to ${where} is not permitted from this host (${code})`, 'connect-forbidden');
     case 'EMFILE':
     case 'ENFILE':
-      return say('local', `etcdoc has no file descriptors left to ask with (${code}): ulimit -n`);
+      return say('local', `etcdoc has run out of file descriptors (${code}): raise ulimit -n`);
     case 'HPE_HEADER_OVERFLOW':
     case 'UND_ERR_HEADERS_OVERFLOW':
       return say('too-large', `${where} sent more than 16 KiB of HTTP headers`);
@@ -61,14 +61,14 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
     case 'UND_ERR_SOCKET':
     case 'ERR_SOCKET_CLOSED':
       if (context.withoutHttp !== true) return createClosedError(context, error);
-      return say('reset', `${describeClosed(url)}, as a port for gRPC alone does: ${metricsElsewhere}`);
+      return say('reset', `${describeClosed(url)}, like a gRPC-only port: ${metricsElsewhere}`);
   }
   if (isHttp2(data)) {
-    return say('http', `${where} speaks gRPC only, no HTTP/1: ${metricsElsewhere}`);
+    return say('http', `${where} speaks only gRPC, not HTTP/1: ${metricsElsewhere}`);
   }
-  if (/does not match the HTTP/.test(message)) return say('http', `what answers on ${where} does not speak HTTP`);
+  if (/does not match the HTTP/.test(message)) return say('http', `${where} does not speak HTTP`);
   if (code.startsWith('HPE_') || code.startsWith('UND_ERR_RES')) {
-    return say('http', `${where} gave a malformed or incomplete HTTP answer (${message})`);
+    return say('http', `${where} sent a malformed or incomplete HTTP response (${message})`);
   }
   if (/SSL|TLS|EPROTO|OSSL/.test(code)) return say('tls', `the TLS handshake with ${where} failed: ${message}`);
   return say('other', `${where}: ${message}`);
@@ -79,12 +79,12 @@ function isHttp2(data: string): boolean {
   return data.startsWith('\0\0') && data.charCodeAt(3) === 4;
 }
 
-export const describeClosed = (url: URL): string => `${url.host} closed the connection without an answer`;
+export const describeClosed = (url: URL): string => `${url.host} closed the connection without responding`;
 
 /** The error for a connection that ended without a response. */
 export function createClosedError({ url, spoke }: FailureContext, cause: unknown): EtcdError {
   if (url.protocol !== 'http:' || spoke === true) return new EtcdError('reset', describeClosed(url), { cause });
-  const text = `${describeClosed(url)}; if it wants TLS, try https://${url.host}`;
+  const text = `${describeClosed(url)}; if it uses TLS, try https://${url.host}`;
   return new EtcdError('reset', text, { cause, code: 'maybe-tls' });
 }
 

@@ -82,6 +82,6 @@ function endpointIn({ members }: Pick<ClusterView, 'members'>, memberId: string)
   if (!member) throw new Error(`member ${memberId} is not in the view`);
   const endpoint = endpointOf(member);
   if (endpoint === undefined)
-    throw new EtcdError('other', 'only its metrics page is known: give its endpoint with --endpoints');
+    throw new EtcdError('other', 'only its metrics URL is known: pass its endpoint with --endpoints');
   return endpoint;
 }

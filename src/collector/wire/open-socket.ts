@@ -34,14 +34,14 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     const { deadline, done } = startDeadline(timeoutMs, signal, {
       late: () => {
         const what = connected
-          ? 'accepts connections but did not answer the TLS handshake'
-          : 'could not be connected to';
+          ? 'accepts connections but did not complete the TLS handshake'
+          : 'did not accept a connection';
         return new EtcdError('timeout', `${url.host} ${what} within ${timeoutMs} ms`, {
           code: connected ? undefined : 'connect-timeout',
         });
       },
       stopped: (reason) =>
-        reason instanceof EtcdError ? reason : new EtcdError('other', `${url.host} is not needed any more`),
+        reason instanceof EtcdError ? reason : new EtcdError('other', `${url.host} is no longer needed`),
     });
     const settle = () => {
       done();
@@ -104,6 +104,6 @@ function refuse(
 }
 
 function closedEarly(url: URL): string {
-  if (url.protocol === 'http:') return `${url.host} closed the connection at once`;
-  return `${url.host} closed the connection in the TLS handshake; if it does not use TLS, try http://${url.host}`;
+  if (url.protocol === 'http:') return `${url.host} closed the connection immediately`;
+  return `${url.host} closed the connection during the TLS handshake; if it does not use TLS, try http://${url.host}`;
 }

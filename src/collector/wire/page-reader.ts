@@ -97,7 +97,7 @@ export function createPageReader({ tls, dialTimeoutMs, signal: stop, ...options 
     /** The page at `url`, whole within `deadlineMs`. Rejects with an EtcdError. */
     read: async (url: URL, deadlineMs: number) => {
       const started = performance.now();
-      const late = `${url.host} gave no whole ${what} within ${deadlineMs} ms`;
+      const late = `${url.host} did not send a complete ${what} within ${deadlineMs} ms`;
       const { deadline, done } = startDeadline(deadlineMs, stop, deadlineErrors(late));
       try {
         deadline.throwIfAborted();
@@ -130,7 +130,7 @@ function rejectHead({ statusCode, headers }: Head, url: URL): void {
   }
   const encoding = headers['content-encoding'];
   if (encoding !== undefined && encoding !== 'identity') {
-    throw new EtcdError('http', `${url.host} sent a compressed page (${String(encoding)}) that was not asked for`);
+    throw new EtcdError('http', `${url.host} sent an unexpectedly compressed page (${String(encoding)})`);
   }
 }
 
@@ -149,6 +149,6 @@ function refusal(url: URL, status: number, location: unknown): string {
     const target = typeof location === 'string' ? URL.parse(location, url.href) : null;
     return `${at} redirects (HTTP ${status}) to ${target === null ? 'nowhere' : urlWithoutSecrets(target)}, which is not followed`;
   }
-  const hint = status === 400 && url.protocol === 'http:' ? `; if it wants TLS, try https://${url.host}` : '';
-  return `${at} answered HTTP ${status}${hint}`;
+  const hint = status === 400 && url.protocol === 'http:' ? `; if it uses TLS, try https://${url.host}` : '';
+  return `${at} returned HTTP ${status}${hint}`;
 }

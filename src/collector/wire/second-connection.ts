@@ -4,7 +4,7 @@ import { EtcdError } from './etcd-error.ts';
 /** What a call gets whose connection was silent while another one to the same address worked: it says nothing of the server. */
 export class SilentConnection extends EtcdError {
   constructor(endpoint: string) {
-    super('reset', `the connection to ${endpoint} was silent`);
+    super('reset', `the connection to ${endpoint} stalled`);
   }
 }
 

@@ -21,21 +21,21 @@ export function rejectedServer(
 ): string {
   const shown = `the certificate of ${host}${certificate === undefined ? '' : ` (${oneLine(certificate.subject)})`}`;
   if (untrusted.has(code)) {
-    const by = tls.files.ca ?? 'any authority known here';
+    const by = tls.files.ca ?? 'any trusted CA';
     const issuer = certificate === undefined ? '' : `; it was issued by ${oneLine(certificate.issuer)}`;
-    return `${shown} is not signed by ${by}${issuer}: give that CA with --cacert`;
+    return `${shown} is not signed by ${by}${issuer}: pass that CA with --cacert`;
   }
   if (code === 'CERT_HAS_EXPIRED') {
     const isExpired = certificate !== undefined && Date.parse(certificate.validTo) < Date.now();
     return isExpired
       ? `${shown} expired on ${day(certificate.validTo)}: renew it on that member`
-      : `a CA certificate behind ${shown} has expired: renew the CA`;
+      : `a CA certificate in the chain of ${shown} has expired: renew the CA`;
   }
   if (code === 'CERT_NOT_YET_VALID')
-    return `${shown} is not valid before ${day(certificate?.validFrom ?? '')}: compare the clocks`;
+    return `${shown} is not valid before ${day(certificate?.validFrom ?? '')}: check the clocks`;
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
-    return `${shown} is not for that name: it names ${names ?? 'no host at all'}: use one of these as endpoint, or renew it with this one`;
+    return `${shown} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`;
   }
   return `${shown} was not accepted: ${code}`;
 }
@@ -46,16 +46,16 @@ export function refusedCertificate(code: string, message: string, tls: TlsMateri
   if (alert === null || tls === undefined) return undefined;
   const name = alert[1] ?? alertNames[alert[2] ?? ''] ?? `alert ${alert[2]}`;
   const { ownCertificate: own, files } = tls;
-  if (/PROTOCOL_VERSION/.test(name)) return 'the server speaks no TLS version that is accepted here (1.2 or later)';
+  if (/PROTOCOL_VERSION/.test(name)) return 'the server does not support TLS 1.2 or later';
   if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
   if (own === undefined)
-    return `the server wants a client certificate: give one with --cert and --key (${words(name)})`;
+    return `the server requires a client certificate: pass one with --cert and --key (${words(name)})`;
   if (Date.parse(own.validTo) < Date.now())
-    return `our client certificate ${files.cert} expired on ${day(own.validTo)}: renew it`;
+    return `the client certificate ${files.cert} expired on ${day(own.validTo)}: renew it`;
   if (Date.parse(own.validFrom) > Date.now()) {
-    return `our client certificate ${files.cert} is not valid before ${day(own.validFrom)}: compare the clocks`;
+    return `the client certificate ${files.cert} is not valid before ${day(own.validFrom)}: check the clocks`;
   }
-  return `the server does not accept our client certificate ${files.cert}, issued by ${oneLine(own.issuer)} (${words(name)}): give one of the CA that it trusts`;
+  return `the server rejects the client certificate ${files.cert}, issued by ${oneLine(own.issuer)} (${words(name)}): use one signed by a CA that it trusts`;
 }
 
 const alertNames: Readonly<Record<string, string>> = {

@@ -25,7 +25,7 @@ export type TlsStore = WatchedFiles<TlsMaterial>;
 export function openTlsStore(files: TlsFiles): TlsStore {
   if ((files.cert === undefined) !== (files.key === undefined)) {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
-    throw new EtcdError('tls', `a client ${present} is given without its ${missing}: --cert and --key go together`);
+    throw new EtcdError('tls', `a client ${present} was given without its ${missing}: pass both --cert and --key`);
   }
   let wasWhole = false;
   const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
@@ -41,7 +41,7 @@ export function openTlsStore(files: TlsFiles): TlsStore {
     ...watched,
     problem: () => {
       const why = watched.problem();
-      return why && `TLS files changed but cannot be used yet, the last good ones stay in use: ${why}`;
+      return why && `TLS files changed but are not usable yet, so the previous ones stay in use: ${why}`;
     },
   };
 }

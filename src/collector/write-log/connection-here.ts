@@ -47,6 +47,6 @@ export async function etcdBehind(connection: ConnectionHere, clusterId: string |
   if (proxied !== undefined && more.length === 0) return { found: [proxied] };
   const [other] = found;
   if (other === undefined) return search;
-  const text = `${other.dataDir} holds the data of another cluster (${owners.get(other)}) than the one that answers (${clusterId})`;
-  return { found: [], why: `${text}: name the endpoint and --data-dir of one etcd`, mayBeHere: true };
+  const text = `${other.dataDir} holds the data of another cluster (${owners.get(other)}), not of the queried one (${clusterId})`;
+  return { found: [], why: `${text}: pass the endpoint and --data-dir of the same etcd`, mayBeHere: true };
 }

@@ -45,7 +45,7 @@ export function createLogFollower(directory: string) {
   const openAtEnd = (): boolean => {
     const names = logFilesIn(directory);
     const newest = names.at(-1);
-    if (newest === undefined) throw new Error(`there is no log in ${directory}`);
+    if (newest === undefined) throw new Error(`there is no WAL in ${directory}`);
     if (open !== undefined && !isReplaced(open, names)) return false;
     move(newest);
     highest = 0;

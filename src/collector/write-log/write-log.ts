@@ -101,7 +101,7 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
 
 function problemOf(error: unknown): string {
   const { code, path } = error as NodeJS.ErrnoException;
-  if (code === 'EACCES' || code === 'EPERM') return `etcd's log in ${path} may only be read as root`;
-  if (code === 'ENOENT') return `there is no log of etcd in ${path}`;
-  return `etcd's log cannot be read: ${errorMessage(error)}`;
+  if (code === 'EACCES' || code === 'EPERM') return `only root can read the WAL in ${path}`;
+  if (code === 'ENOENT') return `there is no WAL in ${path}`;
+  return `the WAL cannot be read: ${errorMessage(error)}`;
 }

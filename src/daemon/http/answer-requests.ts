@@ -51,23 +51,23 @@ export function answerRequests({ data, token, limits, traffic }: AnswerOptions) 
     } catch {
       // The error may hold foreign text or secrets: the answer says nothing of it.
       traffic.refuse('failed');
-      return { status: 500, type: contentTypes.plain, body: 'this page failed\n' };
+      return { status: 500, type: contentTypes.plain, body: 'internal error\n' };
     }
   }
 
   function refusalOf(request: IncomingMessage, page: HttpPage | undefined): Refused | undefined {
     const { method, headers, url = '', httpVersion, httpVersionMajor } = request;
-    if (hasBody(request)) return refusal('body', 413, 'requests have no body here\n', { Connection: 'close' });
+    if (hasBody(request)) return refusal('body', 413, 'request bodies are not accepted\n', { Connection: 'close' });
     if (method !== 'GET' && method !== 'HEAD')
-      return refusal('method', 405, 'only GET and HEAD\n', { Allow: 'GET, HEAD' });
+      return refusal('method', 405, 'only GET and HEAD are allowed\n', { Allow: 'GET, HEAD' });
     // A full URL as proxies get it, HTTP/0.9, or HTTP/1.1 without its mandatory Host.
     const odd = !url.startsWith('/') || httpVersionMajor < 1 || (headers.host === undefined && httpVersion === '1.1');
     if (odd) return refusal('malformed', 400, 'bad request\n', { Connection: 'close' });
     if (!page) return unknownPage;
     if (token && !page.open && !holdsToken(headers.authorization, token))
-      return refusal('unauthorized', 401, 'a bearer token is needed\n', { 'WWW-Authenticate': 'Bearer' });
+      return refusal('unauthorized', 401, 'a bearer token is required\n', { 'WWW-Authenticate': 'Bearer' });
     if (page.large && pending.full())
-      return refusal('in-flight', 503, 'too many requests at once\n', { 'Retry-After': '1' });
+      return refusal('in-flight', 503, 'too many concurrent requests\n', { 'Retry-After': '1' });
     return undefined;
   }
 
@@ -81,7 +81,7 @@ export function answerRequests({ data, token, limits, traffic }: AnswerOptions) 
   };
 }
 
-const unknownPage = refusal('unknown-page', 404, 'no such page\n');
+const unknownPage = refusal('unknown-page', 404, 'not found\n');
 
 function refusal(reason: Refusal, status: number, body: string, headers?: Record<string, string>): Refused {
   return { reason, status, type: contentTypes.plain, body, headers };

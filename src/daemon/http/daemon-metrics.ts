@@ -15,12 +15,12 @@ type OwnParts = { readonly version: string; readonly traffic: Traffic; readonly 
 /** The metrics of the daemon itself: its alerts, loop, outputs, listener and process. */
 export function daemonFamilies(daemonState: DaemonState, own: OwnParts): readonly Family[] {
   return [
-    gaugeFamily('etcdoc_build_info', 'What runs; always 1.', [
+    gaugeFamily('etcdoc_build_info', 'Version of the running etcdoc; always 1.', [
       [{ version: own.version, node_version: process.version }, 1],
     ]),
     gaugeFamily(
       'etcdoc_status',
-      'The cluster in the word of /health.',
+      'The cluster status that /health reports.',
       states('status', ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'], statusOf(daemonState)),
     ),
     ...alertFamilies(daemonState),
@@ -36,12 +36,12 @@ function alertFamilies({ firing, totals, view }: DaemonState): readonly Family[]
   return [
     gaugeFamily(
       'etcdoc_alert_active',
-      'Alerts that fire; no series for those that do not.',
+      'Firing alerts. Resolved alerts have no series.',
       firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...subjectLabels(alert) }, 1]),
     ),
     counter(
       'etcdoc_alerts_total',
-      'Alerts raised; each once, however often it was repeated.',
+      'Alerts raised, not counting repeats.',
       // Every series begins with 0, so that the first alert is an increase too.
       checkIdsOf(view).flatMap((check) =>
         alertSeverities.map(
@@ -57,23 +57,23 @@ const checkIdsOf = (view: DaemonState['view']): readonly CheckId[] => checksWith
 function loopFamilies(daemonState: DaemonState): readonly Family[] {
   const { sample, intervalSeconds, totals } = daemonState;
   return [
-    one('etcdoc_interval_seconds', 'Time between two samples.', intervalSeconds),
+    one('etcdoc_interval_seconds', 'Time between samples.', intervalSeconds),
     counter('etcdoc_samples_total', 'Samples taken.', [[{}, totals.samples]]),
-    moment('etcdoc_last_sample_timestamp_seconds', 'When the last sample was taken, whatever it found.', sample?.at),
+    moment('etcdoc_last_sample_timestamp_seconds', 'When the last sample was taken, successful or not.', sample?.at),
     one(
       'etcdoc_silent_seconds',
-      'Time since the last sample, or since the start before the first.',
+      'Time since the last sample, or since startup before the first one.',
       daemonState.silentSeconds(),
     ),
     counter(
       'etcdoc_scrape_errors_total',
-      'Polls of a member that failed, by kind of error.',
+      'Failed member polls.',
       errorKinds.map((kind) => [{ kind }, totals.scrapeErrors.get(kind) ?? 0]),
     ),
-    counter('etcdoc_loop_errors_total', 'Steps of the loop that failed.', [[{}, totals.loopErrors]]),
+    counter('etcdoc_loop_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
     counter(
       'etcdoc_reloads_total',
-      'Reloads of the configuration, by result.',
+      'Configuration reloads, by result.',
       Object.entries(totals.reloads).map(([result, count]) => [{ result }, count]),
     ),
   ];
@@ -81,15 +81,17 @@ function loopFamilies(daemonState: DaemonState): readonly Family[] {
 
 function outputFamilies({ totals }: DaemonState): readonly Family[] {
   return [
-    counter('etcdoc_lines_dropped_total', 'Alert lines that stdout did not take.', [[{}, totals.linesDropped]]),
+    counter('etcdoc_lines_dropped_total', 'Alert lines dropped because stdout was blocked.', [
+      [{}, totals.linesDropped],
+    ]),
     one(
       'etcdoc_lines_stuck_seconds',
-      'Time for which stdout has taken no line although there are some: nobody reads, or the disk is full.',
+      'Time for which stdout has been blocked, because the reader is stuck or the disk is full.',
       totals.linesStuckSeconds,
     ),
     counter(
       'etcdoc_output_notices_total',
-      'Notices by output: sent, failed after every retry, dropped from a full queue.',
+      'Notifications by output and result: sent, failed after all retries, or dropped from a full queue.',
       [...totals.outputs].flatMap(([output, counts]) =>
         Object.entries(counts).map(([result, count]) => [{ output, result }, count] as const),
       ),
@@ -101,7 +103,7 @@ function trafficFamilies({ answered, refused, openConnections }: Traffic): reado
   return [
     counter(
       'etcdoc_http_requests_total',
-      'Requests answered, by page and status.',
+      'HTTP requests served, by page and status.',
       [...answered].map(([key, count]) => {
         const [page = '', code = ''] = key.split(' ');
         return [{ page, code }, count];
@@ -109,7 +111,7 @@ function trafficFamilies({ answered, refused, openConnections }: Traffic): reado
     ),
     counter(
       'etcdoc_http_refused_total',
-      'Requests and connections turned away, by reason.',
+      'Rejected requests and connections, by reason.',
       [...refused].map(([reason, count]) => [{ reason }, count]),
     ),
     one('etcdoc_http_connections', 'Open connections to this listener.', openConnections),
@@ -125,16 +127,16 @@ function formerFamilies({ totals, view }: DaemonState): readonly Family[] {
   );
   const scrapeErrors = [...totals.scrapeErrors.values()].reduce((sum, count) => sum + count, 0);
   return [
-    counter('etcd_reliability_scrape_errors_total', 'Polls of a member that failed.', [[{}, scrapeErrors]]),
-    counter('etcd_reliability_eval_errors_total', 'Steps of the loop that failed.', [[{}, totals.loopErrors]]),
+    counter('etcd_reliability_scrape_errors_total', 'Failed member polls.', [[{}, scrapeErrors]]),
+    counter('etcd_reliability_eval_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
     counter(
       'etcd_reliability_alerts_dispatched_total',
-      'Alerts raised, by metric, or by check where it looks at no single metric.',
+      'Alerts raised, by metric, or by check if it has no single metric.',
       [...byMetric].map(([metric, checks]) => [{ metric }, checks.flatMap(raised).reduce((sum, one) => sum + one, 0)]),
     ),
     one(
       'etcd_reliability_last_success_timestamp_seconds',
-      'When a member last answered.',
+      'When a member last responded.',
       answeredAt.length === 0 ? undefined : Math.max(...answeredAt),
     ),
   ];

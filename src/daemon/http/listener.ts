@@ -78,7 +78,7 @@ export async function openListener(
     problems: () =>
       [tls, token].flatMap((files) => {
         const problem = files?.problem();
-        return problem === undefined ? [] : [`${problem}; the last good one stays in use`];
+        return problem === undefined ? [] : [`${problem}; the previous one stays in use`];
       }),
     /** Takes no more requests, gives answers under way `deadlineMs` to end, then closes every connection. */
     close: async (deadlineMs = 1000) => {

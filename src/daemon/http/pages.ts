@@ -15,7 +15,7 @@ export const pages: readonly HttpPage[] = [
   },
   {
     path: '/health',
-    about: 'the cluster in one word and the alerts that fire, as JSON; 200 while healthy, 503 otherwise',
+    about: 'cluster status and firing alerts as JSON; 200 if healthy, 503 otherwise',
     answer: ({ daemonState }) => {
       const status = statusOf(daemonState);
       const body = healthJson(status, daemonState);
@@ -24,11 +24,11 @@ export const pages: readonly HttpPage[] = [
   },
   {
     path: '/livez',
-    about: 'whether the loop of this daemon runs, whatever etcd does',
+    about: "whether the daemon's polling loop is running, regardless of etcd",
     open: true,
     answer: ({ daemonState }) =>
       daemonState.silentSeconds() > deadlockSeconds(daemonState)
-        ? unavailable('the loop takes no samples\n')
+        ? unavailable('the polling loop is stalled\n')
         : { ...ok('ok\n'), headers: { ...memberOf(daemonState), ...silenceOf(daemonState) } },
   },
   {
@@ -39,7 +39,7 @@ export const pages: readonly HttpPage[] = [
   },
   {
     path: '/metrics',
-    about: 'everything as Prometheus metrics; OpenMetrics on request',
+    about: 'Prometheus metrics; OpenMetrics on request',
     large: true,
     answer: async ({ exposition }, accept) => {
       const format = wantedFormat(accept);
@@ -49,12 +49,12 @@ export const pages: readonly HttpPage[] = [
   },
   {
     path: '/member',
-    about: 'the last raw sample of the member on this host, which etcdoc top on another host reads',
+    about: 'the last raw sample of the local member, for etcdoc top on other hosts',
     large: true,
     answer: ({ memberPage }) => {
       const body = memberPage();
       return body === undefined
-        ? unavailable('no sample of a member on this host yet\n')
+        ? unavailable('no sample of a local member yet\n')
         : { status: 200, type: contentTypes.json, body };
     },
   },
@@ -88,8 +88,8 @@ function indexPage({ daemonState, version, pages }: PageData): string {
   const members = (view?.members ?? []).slice(0, mostMembers);
   const watched =
     view === undefined
-      ? 'nothing yet: the first sample is under way'
-      : `cluster ${view.clusterId ?? 'without a known id'}, ${members.map(({ label }) => label).join(', ') || 'no member found'}`;
+      ? 'waiting for the first sample'
+      : `cluster ${view.clusterId ?? '(unknown id)'}, ${members.map(({ label }) => label).join(', ') || 'no member found'}`;
   const scopeText = scope === 'local' ? 'the member on this host' : 'the whole cluster';
   return `<!DOCTYPE html>
 <html lang="en">

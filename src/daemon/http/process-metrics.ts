@@ -31,7 +31,7 @@ export function watchProcess() {
       return [
         counter('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
         one('process_resident_memory_bytes', 'Resident memory of this process.', rss),
-        one('process_start_time_seconds', 'When this process started, unix time.', startedAtSeconds),
+        one('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
         one('process_open_fds', 'Open file descriptors of this process.', openFds()),
         one('process_max_fds', 'Limit of open file descriptors.', maxFds),
         one('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
@@ -39,12 +39,12 @@ export function watchProcess() {
         one('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
         one(
           'nodejs_eventloop_lag_p99_seconds',
-          'By how much timers were late in the last one to two minutes, p99.',
+          'Timer delay over the last one to two minutes, p99.',
           Math.max(now.p99, before.p99),
         ),
         one(
           'nodejs_eventloop_lag_max_seconds',
-          'By how much timers were late in the last one to two minutes, at most.',
+          'Timer delay over the last one to two minutes, maximum.',
           Math.max(now.max, before.max),
         ),
       ];

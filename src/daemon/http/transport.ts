@@ -67,8 +67,8 @@ const unresolved = (host: string) => `${host} does not resolve to an address`;
 
 /** Why nobody can listen there and what to do, by the code of the error. */
 const refusals: Readonly<Record<string, (host: string) => string>> = {
-  EADDRINUSE: () => 'the port is taken; stop what holds it (ss -ltnp) or name another port with --listen',
-  EACCES: () => 'permission denied; ports below 1024 need a privilege, name a higher one with --listen',
+  EADDRINUSE: () => 'the port is in use; stop its owner (ss -ltnp) or choose another port with --listen',
+  EACCES: () => 'permission denied; ports below 1024 need privileges, so choose a higher one with --listen',
   EADDRNOTAVAIL: () => 'this host has no such address',
   ENOTFOUND: unresolved,
   EAI_AGAIN: unresolved,

@@ -23,7 +23,7 @@ export function createDaemonLog(
     return { at: Date.now(), level, msg, fields, text };
   };
   const lines = createLineQueue(sink, (dropped) => {
-    const text = `${dropped} lines were left out: standard output did not take them`;
+    const text = `${dropped} lines were dropped because standard output was blocked`;
     return lineOf(messageOf('warn', 'ETCD_DROPPED', text, { dropped }));
   });
   const write = (entry: LogEntry, isRepeat = false) => {

@@ -31,11 +31,11 @@ export const alertmanagerSchema = z
               .map(withoutCommasAtEnds)
               .filter(Boolean)
           : urls,
-      z.array(receiverUrl).refine(({ length }) => length > 0, 'names none: write one URL, or a list of them'),
+      z.array(receiverUrl).refine(({ length }) => length > 0, 'is empty: set one URL or a list of URLs'),
     ),
     labels: z
       .record(z.string(), z.string())
-      .refine(areLabels, 'need names of letters, digits and _, and values')
+      .refine(areLabels, 'need non-empty values, and names made of letters, digits and _')
       .optional(),
     resend_seconds: secondsBetween(1, 300).optional(),
     ...receiverKeys,

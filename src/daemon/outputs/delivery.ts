@@ -148,7 +148,7 @@ async function tryOnce<T>(
   controller: AbortController,
   timeoutMs: number,
 ): Promise<AttemptResult> {
-  const late: AttemptResult = { kind: 'later', why: `no answer within ${timeoutMs / 1000} s` };
+  const late: AttemptResult = { kind: 'later', why: `no response within ${timeoutMs / 1000} s` };
   const timers: NodeJS.Timeout[] = [setTimeout(() => controller.abort(), timeoutMs)];
   const ignored = new Promise<AttemptResult>((resolve) => {
     timers.push(setTimeout(() => resolve(late), timeoutMs + 1_000));

@@ -70,10 +70,10 @@ function serverUrl(environment: OutputContext['environment']): URL {
     throw new UsageError(
       `serve.${id}`,
       'KUBERNETES_SERVICE_HOST is not set',
-      'run in a pod, or remove it outside Kubernetes',
+      'run in a pod, or remove this output outside Kubernetes',
     );
   const text = `https://${hostPort(host, port || '443')}`;
-  if (!URL.canParse(text)) throw new UsageError(`serve.${id}`, `${host}:${port} is no address of an API server`);
+  if (!URL.canParse(text)) throw new UsageError(`serve.${id}`, `${host}:${port} is not a valid API server address`);
   return new URL(text);
 }
 
@@ -89,7 +89,7 @@ function regardingOf(object: 'node' | 'pod', { node, environment }: OutputContex
     throw new UsageError(
       `serve.${id}.object`,
       'POD_NAME and POD_NAMESPACE are not set',
-      'give them by the downward API',
+      'set them with the downward API',
     );
   const pod = { kind: 'Pod', apiVersion: 'v1', name: POD_NAME, namespace: POD_NAMESPACE } as const;
   return { ...pod, ...(POD_UID && { uid: POD_UID }) };

@@ -7,10 +7,10 @@ import { asUsage, errorMessage } from '../../text/errors.ts';
 import { retryAfterMs } from './backoff.ts';
 import type { AttemptResult } from './delivery.ts';
 
-const given = z.string().refine((text) => text.trim() !== '', 'is empty: remove it, or write what it names');
+const given = z.string().refine((text) => text.trim() !== '', 'is empty: set a value, or remove it');
 
 export const secondsBetween = (least: number, most: number) =>
-  z.number().refine((value) => value >= least && value <= most, `is no number of seconds from ${least} to ${most}`);
+  z.number().refine((value) => value >= least && value <= most, `must be a number of seconds from ${least} to ${most}`);
 
 export const timeoutKeys = { timeout_seconds: secondsBetween(0.1, 60).optional() };
 
@@ -32,10 +32,9 @@ type Receiver = {
 export const receiverUrl = z.string().check((context) => {
   const url = URL.canParse(context.value) ? new URL(context.value) : undefined;
   const wrong = (message: string) => context.issues.push({ code: 'custom', message, input: undefined });
-  if (url === undefined || !/^https?:$/.test(url.protocol))
-    wrong('is no http or https URL: write it as http://HOST:PORT');
+  if (url === undefined || !/^https?:$/.test(url.protocol)) wrong('is not an http or https URL: use http://HOST:PORT');
   else if (url.username !== '' || url.password !== '')
-    wrong('holds a user name or password: use username and password_file, or bearer_token_file');
+    wrong('contains a user name or password: use username and password_file, or bearer_token_file');
 });
 
 /** Whether a receiver's keys name one identity at most, and what is wrong if not. */
@@ -115,7 +114,7 @@ export async function post({ url, body, headers, ca, secrets = [], alsoGood = []
   try {
     return resultOf(await sent, alsoGood, say);
   } catch (error) {
-    const why = signal.aborted ? 'no answer in time' : failureText(error as Error);
+    const why = signal.aborted ? 'timed out' : failureText(error as Error);
     return { kind: 'later', why: say(why) } as const;
   }
 }
@@ -126,7 +125,7 @@ function resultOf(
   say: (text: string) => string,
 ): AttemptResult {
   if ((status >= 200 && status < 300) || alsoGood.includes(status)) return { kind: 'sent' };
-  const why = say(`answered ${status}${body.trim() === '' ? '' : `: ${body}`}`);
+  const why = say(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
   const later = status === 408 || status === 429 || status >= 500;
   if (!later) return { kind: 'refused', why };
   return { kind: 'later', why, afterMs: retryAfterMs(headers['retry-after'], Date.now()) };

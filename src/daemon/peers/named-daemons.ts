@@ -28,7 +28,7 @@ export function watchNamedDaemons(options: NamedDaemonsOptions) {
       hosts = (await addressesOf(name)).slice(0, mostHosts);
       problem = undefined;
     } catch (error) {
-      problem = `serve.peers: ${name} tells of no hosts (${errorMessage(error)}): each daemon speaks for the cluster`;
+      problem = `serve.peers: ${name} resolves to no hosts (${errorMessage(error)}), so each daemon reports cluster alerts`;
     }
     resolving = false;
   }

@@ -23,10 +23,10 @@ const furtherSeconds = 5;
 /** Whether there is a backup of this cluster that one can trust. */
 export const backup: Diagnostic = {
   id: 'backup',
-  title: 'Is there a backup that can be trusted',
+  title: 'Backup freshness and integrity',
   effect: 'read',
   needs: 'host',
-  help: `Looks for snapshots where the distribution keeps them on this host, or in --backups DIR, and reads the newest ones, for ${longestSeconds} seconds at most. Writes nothing; asks etcd nothing.`,
+  help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${longestSeconds} seconds. Writes nothing and sends no request to etcd.`,
   async *run(context) {
     const { place, backups, view, signal } = context;
     const settings = readBackupSettings(place);
@@ -92,13 +92,13 @@ function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion 
     verdict: first?.level ?? 'ok',
     summary:
       first?.text ??
-      `the newest snapshot${best === looked[0] ? '' : ' that was looked into'} is whole and ${ageOf(best, at)} old${contentOf(best)}`,
+      `the newest snapshot${best === looked[0] ? '' : ' that was verified'} is intact and ${ageOf(best, at)} old${contentOf(best)}`,
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
       rows: looked.map((one) => [
         ageOf(one, at),
         formatBytes(one.bytes),
-        one.state === 'unread' ? 'not looked into' : one.state,
+        one.state === 'unread' ? 'not verified' : one.state === 'whole' ? 'intact' : one.state,
         one.checksum ?? '-',
         one.state === 'whole' && one.database ? formatInteger(one.database.revision) : '-',
         one.state === 'whole' && one.database?.keys !== undefined ? formatInteger(one.database.keys) : '-',
@@ -138,10 +138,10 @@ function leftOutText({ looked, mistaken, others, denied, unfinished }: BackupEvi
   const rest = [...mistaken.slice(mostNamed).map(({ path }) => path), ...(looked.length === 0 ? others : [])];
   return [
     ...mistaken.slice(0, mostNamed).map(({ path, why }) => `${path}: ${why}`),
-    rest.length > 0 && `Also there, and not taken for a snapshot: ${someOf(rest)}.`,
-    denied.length > 0 && `Not searched, as this user may not read it: ${someOf(denied)}.`,
+    rest.length > 0 && `Ignored, because they are not snapshots: ${someOf(rest)}.`,
+    denied.length > 0 && `Not searched (permission denied): ${someOf(denied)}.`,
     unfinished.length > 0 &&
-      `Not searched to its end, as it has too many files or levels: ${someOf(unfinished)}. Name a folder in it with --backups.`,
+      `Only partly searched (too many files or levels): ${someOf(unfinished)}. Pass a subdirectory with --backups.`,
   ];
 }
 
@@ -149,14 +149,14 @@ function leftOutText({ looked, mistaken, others, denied, unfinished }: BackupEvi
 function behindText(one: LookedAt | undefined, view: ClusterView | undefined): string | undefined {
   const [then, now] = [one?.database?.revision, view?.revision];
   if (then === undefined || now === undefined || Number(now) <= then) return undefined;
-  return `The cluster has gone on by ${formatInteger(Number(now) - then)} revisions since that one: a restore loses them.`;
+  return `The cluster has advanced ${formatInteger(Number(now) - then)} revisions since that snapshot. A restore would lose them.`;
 }
 
 function settingsText({ schedule, kept, bucket }: NonNullable<BackupEvidence['settings']>): string {
   const copies = bucket === undefined ? 'not copied to S3' : `copied to S3${bucket && `, bucket ${bucket}`}`;
   return schedule === undefined
-    ? `The configuration has switched off snapshots by schedule; those that are taken are ${copies}.`
-    : `By the configuration one is taken at ${schedule} (cron), ${kept} are kept, and they are ${copies}.`;
+    ? `Scheduled snapshots are disabled. Manual snapshots are ${copies}.`
+    : `Snapshots are scheduled at ${schedule} (cron), ${kept} are retained, and they are ${copies}.`;
 }
 
 function nextText({ distribution, dataDir }: HostPlace, view: ClusterView | undefined): Step[] {
@@ -164,10 +164,10 @@ function nextText({ distribution, dataDir }: HostPlace, view: ClusterView | unde
   const now =
     view === undefined || member === undefined
       ? [
-          `No member answers, so that no snapshot can be taken now: copy ${dataDir ?? 'the data directory of each member'} before anything is changed.`,
+          `All members are unreachable, so no snapshot can be taken. Copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
         ]
       : withWaysByHand([saidBefore('Take one now', commandsFor(distribution, {}, view).snapshot(member))]);
-  return [...now, 'Try a restore from time to time, on another host: nothing else shows that it works.'];
+  return [...now, 'Test a restore on another host regularly. Nothing else proves that a backup works.'];
 }
 
 function snapshotData(one: LookedAt, at: number) {

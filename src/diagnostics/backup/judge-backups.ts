@@ -48,22 +48,22 @@ function withoutWhole({ looked, more, denied, unfinished, named, elsewhere, sett
   if (unread !== undefined)
     return {
       level: 'unknown',
-      text: `whether there is a whole snapshot is not known: ${unread.path} was not looked into`,
+      text: `it is unknown whether an intact snapshot exists: ${unread.path} was not verified`,
     };
   const [unsearched] = unfinished;
   if (unsearched !== undefined)
-    return { level: 'unknown', text: `no whole snapshot was found, but ${unsearched} was not searched to its end` };
-  if (denied.length > 0) return { level: 'unknown', text: `${someOf(denied)} may not be read: run it as root` };
+    return { level: 'unknown', text: `no intact snapshot was found, but ${unsearched} was only partly searched` };
+  if (denied.length > 0) return { level: 'unknown', text: `permission denied for ${someOf(denied)}: run as root` };
   if (first !== undefined)
     return {
       level: 'critical',
-      text: more > 0 ? `the newest ${looked.length} snapshots are all damaged` : 'no snapshot is whole',
+      text: more > 0 ? `the newest ${looked.length} snapshots are all damaged` : 'no snapshot is intact',
     };
   const where = named === undefined ? 'on this host' : `in ${named}`;
   if (settings?.bucket !== undefined)
-    return { level: 'unknown', text: `no snapshot is ${where}; what is in S3 was not looked at` };
-  if (elsewhere !== undefined) return { level: 'unknown', text: `no snapshot is on this host: ${elsewhere}` };
-  return { level: 'critical', text: `there is no snapshot ${where}` };
+    return { level: 'unknown', text: `no snapshot was found ${where}; S3 was not checked` };
+  if (elsewhere !== undefined) return { level: 'unknown', text: `no snapshot was found on this host: ${elsewhere}` };
+  return { level: 'critical', text: `no snapshot was found ${where}` };
 }
 
 const daySeconds = 86_400;
@@ -81,20 +81,20 @@ const rules: readonly Rule[] = [
     if (fresh !== undefined)
       return {
         level: 'unknown',
-        text: `${fresh.path} was not looked into, and the newest snapshot that is known to be whole is ${formatDuration(age)} old`,
+        text: `${fresh.path} was not verified, and the newest verified snapshot is ${formatDuration(age)} old`,
       };
     const planned = gap === undefined ? '' : `, and one is due every ${formatDuration(gap)}`;
-    return { level: 'warning', text: `the newest whole snapshot is ${formatDuration(age)} old${planned}` };
+    return { level: 'warning', text: `the newest intact snapshot is ${formatDuration(age)} old${planned}` };
   },
   ({ looked }) => {
     const [first] = looked;
     return first?.state === 'damaged'
-      ? { level: 'warning', text: 'the newest snapshot is damaged, only an older one is whole' }
+      ? { level: 'warning', text: 'the newest snapshot is damaged; only an older one is intact' }
       : undefined;
   },
   ({ mistaken }, { changedAt }) => {
     const newer = mistaken.find((one) => one.changedAt > changedAt && isNamedAsOne(one.path));
-    return newer && { level: 'warning', text: `${newer.path} is no snapshot, only an older file is a whole one` };
+    return newer && { level: 'warning', text: `${newer.path} is not a snapshot; only an older file is an intact one` };
   },
   ({ view }, { database, changedAt }) => {
     if (view === undefined || database === undefined || database.members.length === 0) return undefined;
@@ -102,13 +102,13 @@ const rules: readonly Rule[] = [
     if (!isMember)
       return {
         level: 'warning',
-        text: `the newest whole snapshot is of another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
+        text: `the newest intact snapshot is from another cluster: none of its members (${database.members.map(({ name, id }) => name || id).join(', ')}) is in this one`,
       };
     const isAhead = view.revision !== undefined && changedAt < view.at && database.revision > Number(view.revision);
     return isAhead
       ? {
           level: 'warning',
-          text: 'the newest whole snapshot has revisions that this cluster has not: the cluster was restored since, or it is of another one',
+          text: 'the newest intact snapshot is ahead of this cluster: the cluster was restored since, or the snapshot is from another one',
         }
       : undefined;
   },
@@ -116,6 +116,6 @@ const rules: readonly Rule[] = [
     // Each server of K3s and RKE2 takes snapshots of its own.
     const hasCopies = settings !== undefined && (view?.members.length ?? 0) > 1;
     if (settings?.bucket !== undefined || hasCopies || dataDevice !== device) return undefined;
-    return { level: 'warning', text: "the snapshots lie on the same disk as etcd's data: keep a copy elsewhere" };
+    return { level: 'warning', text: "the snapshots are on the same disk as etcd's data: keep a copy elsewhere" };
   },
 ];

@@ -38,7 +38,7 @@ export async function lookInto(snapshot: FoundSnapshot, leftMs: number, cancelle
   try {
     return lookOf(snapshot.path, await readSnapshot(snapshot.path, { signal }));
   } catch (error) {
-    return signal.aborted ? glanceAt(snapshot) : { state: 'unread', why: `not looked into: ${whyUnread(error)}` };
+    return signal.aborted ? glanceAt(snapshot) : { state: 'unread', why: `not verified: ${whyUnread(error)}` };
   } finally {
     clearTimeout(timer);
   }
@@ -49,8 +49,8 @@ function glanceAt({ path, bytes }: FoundSnapshot): SnapshotLook {
   const [meta] = readMetas(firstBytesOf(path) ?? Buffer.alloc(0));
   const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
   return bytes < needed
-    ? { state: 'damaged', why: `it ends too early: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
-    : { state: 'unread', why: 'not read, to save time' };
+    ? { state: 'damaged', why: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
+    : { state: 'unread', why: 'skipped to save time' };
 }
 
 function lookOf(path: string, found: Snapshot): Look {
@@ -58,7 +58,7 @@ function lookOf(path: string, found: Snapshot): Look {
   const { entry, others = [], closed = [] } = found.packed ?? {};
   const rest = [...others, ...closed];
   if (look.state !== 'damaged' || rest.length === 0) return look;
-  return { state: 'unread', why: `${entry} in it is damaged; not looked into: ${someOf(rest)}` };
+  return { state: 'unread', why: `${entry} in it is damaged; not verified: ${someOf(rest)}` };
 }
 
 function lookOfOne(path: string, found: Snapshot): Look {
@@ -79,7 +79,7 @@ function lookOfOne(path: string, found: Snapshot): Look {
   if (level === 'unknown')
     return {
       state: 'unread',
-      why: database?.changed ? 'it was written while it was read' : `${headline} ${notes.at(-1)?.text}`,
+      why: database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`,
       checksum,
     };
   const why = packedNotes(found.packed, outline).map(({ text }) => text);

@@ -25,7 +25,7 @@ const manyLeases = 500;
 /** "465 requests were refused since the start, 7/s now"; undefined when none was. */
 export function refusedSummary({ counted, logged }: Refusals, view: ClusterView | undefined): string | undefined {
   const sum = (all: readonly { readonly count: number }[]) => all.reduce((count, one) => count + one.count, 0);
-  const requests = (count: number) => plural(count, '# refused request');
+  const requests = (count: number) => plural(count, '# rejected request');
   if (view === undefined || counted.length === 0)
     return logged.length === 0 ? undefined : `${requests(sum(logged))} in the log`;
   const rates = view.members.map(({ readings }) => readings.refusedPerSecond);
@@ -41,27 +41,26 @@ export function refusalNotes({ counted, logged }: Refusals, view: ClusterView | 
   const hasMetrics = view?.members.some(({ sample }) => sample.metrics) ?? false;
   return [
     ...counted.slice(0, mostLines).map(countedText),
-    counted.length > mostLines && `${counted.length - mostLines} more kinds of refusals stand in -o json.`,
+    counted.length > mostLines && `${counted.length - mostLines} more kinds of rejection are listed in -o json.`,
     hasUsers &&
       counted.some(({ method }) => method === 'Range' || method === 'Authenticate') &&
-      'A few a minute may come from etcdoc, where it has no user that may read.',
+      'A few per minute can come from etcdoc if its user lacks read access.',
     ...logged.slice(0, mostLines).map(loggedText),
     counted.length + logged.length > 0 &&
-      'etcd does not tell the address of a client that it refuses: look for these words in the logs of those that are connected.',
-    leases >= manyLeases &&
-      `At least ${formatInteger(leases)} leases were granted and have not ended; etcd does not tell whose they are.`,
-    !hasMetrics && 'No metrics were read: of refused requests only those are known that stand in the log.',
+      'etcd does not record the address of a rejected client. Search the logs of the connected clients for these messages.',
+    leases >= manyLeases && `At least ${formatInteger(leases)} leases are active. etcd does not record who owns them.`,
+    !hasMetrics && 'No metrics were read, so only rejections in the log are known.',
     'Only the client sees "grpc: received message larger than max" (--max-request-bytes), "too_many_pings" (--grpc-keepalive-min-time), and why etcd cancelled a watch.',
   ];
 }
 
 function countedText({ member, method, count, messages }: CountedRefusal): string {
   const quoted = messages.map((message) => `"${message}"`);
-  return `${member} has refused ${method} ${howOften(count)}: ${joinNames(quoted, 'or')}.`;
+  return `${member} rejected ${method} ${howOften(count)}: ${joinNames(quoted, 'or')}.`;
 }
 
 function loggedText({ message, user, resource, count, last }: LoggedRefusal): string {
-  const who = `${user === undefined ? '' : `, to the user ${user}`}${resource === undefined ? '' : `, for ${resource}`}`;
+  const who = `${user === undefined ? '' : `, for user ${user}`}${resource === undefined ? '' : `, for ${resource}`}`;
   const when =
     last === undefined ? '' : `; last ${formatDuration(Math.max(0, Math.round((Date.now() - last) / 1000)))} ago`;
   return `In the log ${howOften(count)}: "${message}"${who}${when}.`;

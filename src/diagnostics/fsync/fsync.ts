@@ -15,19 +15,19 @@ const size = formatBytes(mostWrites * writeBytes);
 /** How long the disk of etcd takes to make a small write durable. */
 export const fsync: Diagnostic = {
   id: 'fsync',
-  title: 'How fast the disk of etcd makes writes durable',
+  title: 'Disk fsync benchmark',
   effect: 'write',
   needs: 'host',
-  help: `Writes ${size} at most to a file on the disk of etcd's log on this host for ${probeSeconds} s, as etcd writes its log, and removes it. Asks first, because etcd has to share the disk meanwhile.`,
+  help: `Writes up to ${size} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
   asks({ place }) {
     const found = findPlace(place);
     if ('why' in found) return undefined;
-    return `Writes ${writeBytes} bytes up to ${mostPerSecond} times a second for ${probeSeconds} s to a file in ${found.directory}, ${size} at most, with an fdatasync after each, and removes the file. It competes with etcd for the disk: on a slow one etcd is slower meanwhile.`;
+    return `Writes ${writeBytes} bytes up to ${mostPerSecond} times per second for ${probeSeconds} s to a file in ${found.directory} (${size} at most), with an fdatasync after each write, and removes the file. It competes with etcd for the disk, so a slow disk slows etcd down meanwhile.`;
   },
   async *run({ agreed, place, view, signal }) {
     const found = findPlace(place);
     if ('why' in found) return notKnown(found.why);
-    if (!agreed) return notKnown('nobody has agreed');
+    if (!agreed) return notKnown('not confirmed');
     const { directory } = found;
     const ending = new AbortController();
     let count = 0;
@@ -69,7 +69,7 @@ export function concludeFsync(took: Float64Array, { directory, view, member, not
   const wanted = formatSeconds(levels?.warning ?? 0);
   return {
     verdict: level,
-    summary: `the disk under ${directory} makes a write durable in ${text(p99)} (p99); etcd wants less than ${wanted}`,
+    summary: `fdatasync under ${directory} takes ${text(p99)} (p99); etcd needs less than ${wanted}`,
     table: {
       columns: ['WHO', 'P50', 'P99', 'P99.9', 'WRITES'],
       rows: [
@@ -80,11 +80,11 @@ export function concludeFsync(took: Float64Array, { directory, view, member, not
     notes: [
       note,
       member === undefined
-        ? 'What etcd itself measures is not known: its member does not answer, or its log cannot be read.'
+        ? "etcd's own latency is unknown: its member is unreachable, or its WAL cannot be read."
         : own === undefined
-          ? `${member.label} has written nothing in the ${view?.windowSeconds} s before: a longer --window shows its own p99.`
-          : `The p99 of ${member.label} is that of the ${view?.windowSeconds} s before the probe.`,
-      level !== 'ok' && 'etcdoc diagnose disk says who else writes to this disk.',
+          ? `${member.label} wrote nothing in the previous ${view?.windowSeconds} s. Use a longer --window to see its own p99.`
+          : `The p99 of ${member.label} covers the ${view?.windowSeconds} s before the probe.`,
+      level !== 'ok' && 'etcdoc diagnose disk shows other writers to this disk.',
     ],
     data: {
       directory,

@@ -19,7 +19,7 @@ export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace,
   if (dataDir === undefined) return { why: why ?? noDataDirectory };
   if (isUnchecked)
     return {
-      why: `whether ${dataDir} belongs to the etcd that answers cannot be read: run as root, or name --data-dir`,
+      why: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir`,
     };
   try {
     const real = realpathSync(dataDir);
@@ -35,10 +35,10 @@ export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace,
     if (directory !== undefined) {
       const { bavail, bsize } = statfsSync(directory);
       if (bavail * bsize >= neededByEtcd) return { directory };
-      return { why: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs for itself` };
+      return { why: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
     }
     return {
-      why: `nothing may be written beside ${walDir ?? dataDir}: run as root, in a container with the directory mounted for writing`,
+      why: `cannot write next to ${walDir ?? dataDir}: run as root, or mount the directory read-write in the container`,
     };
   } catch (error) {
     return { why: whyNotSeen((error as NodeJS.ErrnoException).path ?? dataDir, error) };

@@ -68,7 +68,7 @@ async function begin({ client, deadlineMs }: Cluster, member: MemberView, wanted
   const denied = wanted.filter((prefix) => !prefixes.includes(prefix)).map(keyText);
   const newest = await revisionAt(first, false).catch(() => undefined);
   const notes = [
-    ...(denied.length > 0 ? [`This user may not read ${joinNames(denied)}.`] : []),
+    ...(denied.length > 0 ? [`This user is not allowed to read ${joinNames(denied)}.`] : []),
     ...(newest === undefined ? [`No leader has confirmed that ${member.label} has the newest keys.`] : []),
   ];
   return { revision: newest ?? (await revisionAt(first, true)), prefixes, notes };

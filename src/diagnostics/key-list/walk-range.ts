@@ -39,7 +39,8 @@ export async function* walkRange<Key extends Found>(
     }
     const { kvs, more, count } = answer;
     const [first, last] = [kvs[0]?.key, kvs.at(-1)?.key];
-    if (last !== undefined && Buffer.compare(last, key) < 0) throw new Error('it gave keys that were not asked for');
+    if (last !== undefined && Buffer.compare(last, key) < 0)
+      throw new Error('it returned keys outside the requested range');
     if (kvs.length > 0) yield kvs;
     limit = nextLimit(limit, kvs);
     if (more && first !== undefined && last !== undefined) {

@@ -50,13 +50,13 @@ export function changeText(
     first === undefined || first.bytes <= 0
       ? ''
       : `; ${first.resource} grew most: ${first.keys === 0 ? '' : `${signed(first.keys)} keys, `}${signed(first.bytes, formatBytes)}${rate(first, seconds)}`;
-  return `${[...all, ...size].join(' and ') || 'the number of keys was not known'} ${since}${most}`;
+  return `${[...all, ...size].join(' and ') || 'the key count was unknown'} ${since}${most}`;
 }
 
 /** By the hour, or by the minute when less than an hour has passed. */
 function rate({ keys, bytes }: GroupChange, seconds: number): string {
   if (seconds < 1) return '';
-  const [unit, time] = seconds < 3600 ? [60, 'a minute'] : [3600, 'an hour'];
+  const [unit, time] = seconds < 3600 ? [60, 'per minute'] : [3600, 'per hour'];
   const per = (value: number) => (value / seconds) * unit;
   return ` (${keys > 0 ? `${formatCount(per(keys))} keys, ` : ''}${formatBytes(per(bytes))} ${time})`;
 }

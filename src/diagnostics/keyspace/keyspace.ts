@@ -27,10 +27,10 @@ const worthNamespaces = 50;
 /** What the database holds, by resource: numbers from etcd's index, bytes from some objects of each. */
 export const keyspace: Diagnostic = {
   id: 'keyspace',
-  title: 'What fills the database',
+  title: 'Largest resources',
   effect: 'read',
   needs: 'members',
-  help: 'Counts keys by resource and namespace in the index of one member, a follower if there is one, and reads some hundred objects for their size, 2000 at most.',
+  help: 'Counts keys by resource and namespace on one member, preferably a follower, and samples up to 2000 objects for their size.',
   run: (context) => anyMember(context, (member) => lookAt(member, context)),
 };
 
@@ -121,7 +121,7 @@ function concludeKeyspace(
   const content =
     first === undefined || share === undefined
       ? 'the database holds no keys'
-      : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; most of it ${first.resource}: ${formatInteger(first.count)} with ${formatRatio(share)} of the bytes`;
+      : `${formatInteger(count)} keys, about ${formatBytes(bytes)}; the largest resource is ${first.resource}: ${formatInteger(first.count)} keys, ${formatRatio(share)} of the bytes`;
   const summary = earlier
     ? `${changeText(count, changes, earlier, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
@@ -132,11 +132,11 @@ function concludeKeyspace(
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
     table: tableOf(byBytes, changes, earlier),
     notes: [
-      isOther && 'Not compared: what was given is of another cluster.',
+      isOther && 'Not compared: the given file is from another cluster.',
       earlier?.kind === 'recorded' && recordedText(earlier),
       ...largest.notes,
       inUse !== undefined && inUse > 2 * bytes && restText(inUse, bytes, leases),
-      `Asked of ${member.label}; bytes are estimates from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects, as a rule no further off than +- says.`,
+      `Read from ${member.label}. Bytes are estimated from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects and are usually within the +- margin.`,
     ],
     data: {
       at: new Date(view.at).toISOString(),
@@ -195,5 +195,5 @@ function tableOf(groups: readonly Measured[], changes: readonly GroupChange[], e
 
 const recordedText = ({ seconds, written }: Extract<EarlierKeys, { kind: 'recorded' }>): string =>
   written.size === 0
-    ? 'The recording does not tell what was written: no log of a member could be read then.'
-    : `PUTS and DELETES are those of the ${formatDuration(seconds)} that the recording tells of.`;
+    ? 'The recording has no write statistics, because no WAL could be read at the time.'
+    : `PUTS and DELETES cover the ${formatDuration(seconds)} of the recording.`;

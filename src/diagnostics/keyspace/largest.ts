@@ -19,13 +19,13 @@ export function judgeLargest(objects: readonly LargeObject[]) {
   const told = largest.slice(0, mostTold).map(objectText);
   return {
     near,
-    warning: near[0] && `${objectText(near[0])} is near the limit of ${limit} for one request`,
+    warning: near[0] && `${objectText(near[0])} is near the request size limit of ${limit}`,
     notes: [
-      first && `The largest objects among those read: ${told.join(', ')}`,
+      first && `Largest sampled objects: ${told.join(', ')}`,
       isRaised &&
-        `That is above the ${limit} that etcd usually takes in one request: see in --max-request-bytes of each member how much room is left.`,
+        `That exceeds etcd's default request size limit of ${limit}. Check --max-request-bytes of each member.`,
       near.length > 0 &&
-        `Unless --max-request-bytes is raised, etcd refuses each change of an object that has grown to ${limit} ("request is too large"): split it, or keep its data elsewhere. Not all objects were read: etcdoc inspect on a snapshot finds the largest of all.`,
+        `Unless --max-request-bytes is raised, etcd rejects every change to an object that reaches ${limit} ("request is too large"). Split it, or store its data elsewhere. This is a sample: run etcdoc inspect on a snapshot to find the largest object.`,
     ],
   };
 }

@@ -23,13 +23,13 @@ export async function readEarlier(path: string): Promise<EarlierKeys> {
   } catch (error) {
     throw new UsageError(
       '--compare',
-      error instanceof NoRecording ? `${path} is neither a result of keyspace nor a recording` : errorMessage(error),
+      error instanceof NoRecording ? `${path} is neither a keyspace result nor a recording` : errorMessage(error),
       advice,
     );
   }
 }
 
-const advice = 'name what etcdoc diagnose keyspace -o json or etcdoc record has written';
+const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
 
 /** Undefined when the file is no report of `diagnose`. */
 async function readReport(path: string): Promise<EarlierKeys | undefined> {
@@ -42,7 +42,7 @@ async function readReport(path: string): Promise<EarlierKeys | undefined> {
   const read = report.safeParse(value).data;
   if (read === undefined) return undefined;
   const found = earlierIn(read.results.find(({ id }) => id === 'keyspace')?.data);
-  if (found === undefined) throw new UsageError('--compare', `${path} has no result of keyspace`, advice);
+  if (found === undefined) throw new UsageError('--compare', `${path} has no keyspace result`, advice);
   return found;
 }
 

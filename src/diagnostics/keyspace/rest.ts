@@ -8,11 +8,11 @@ const leastShare = 0.1;
 /** What takes the room that is in use and not in the objects. `leases` is undefined where nobody has counted them. */
 export function restText(inUseBytes: number, objectBytes: number, leases: number | undefined): string {
   const inUse = `${formatBytes(inUseBytes)} of the database are in use`;
-  const older = 'older revisions of them, until they are compacted';
+  const older = 'older revisions that are not compacted yet';
   const rest = inUseBytes - objectBytes;
   const ofLeases = Math.min(rest, (leases ?? 0) * leaseBytes);
   if (leases === undefined || ofLeases < leastShare * rest)
-    return `${inUse}: what is not in these objects may be ${older}, or leases.`;
-  const counted = `at least ${formatInteger(leases)} leases take about ${formatBytes(ofLeases)} of it, which no compaction frees`;
-  return `${inUse}: ${counted}.${ofLeases < rest / 2 ? ` What else is not in these objects may be ${older}.` : ''}`;
+    return `${inUse}. The rest is probably ${older}, or leases.`;
+  const counted = `at least ${formatInteger(leases)} leases use about ${formatBytes(ofLeases)} of it, which compaction does not free`;
+  return `${inUse}: ${counted}.${ofLeases < rest / 2 ? ` The rest is probably ${older}.` : ''}`;
 }

@@ -56,11 +56,9 @@ function notesOn(description: ObjectDescription, value: Uint8Array): readonly st
   return [
     storedAs.encoding === 'protobuf' &&
       hasNumbered(object) &&
-      `Fields that Kubernetes up to 1.${newestRelease} does not define in this way stand by their numbers; --encode keeps them.`,
-    !isWhole && 'Parts that may hold a Secret are not shown; --encode refuses the object without them.',
-    isWhole &&
-      !comesBack(description, value) &&
-      'From this text --encode does not make exactly the stored bytes again.',
+      `Fields that Kubernetes up to 1.${newestRelease} does not define are shown by number. --encode preserves them.`,
+    !isWhole && 'Parts that could contain a Secret are hidden. --encode rejects the object without them.',
+    isWhole && !comesBack(description, value) && '--encode does not reproduce the exact stored bytes from this text.',
   ].filter((note) => note !== false);
 }
 
@@ -76,8 +74,8 @@ function comesBack({ object, storedAs }: ObjectDescription, value: Uint8Array): 
 
 function summaryOf({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescription): string {
   const size = formatBytes(bytes);
-  if (encryptedBy !== undefined) return `encrypted by the provider ${encryptedBy.provider} of the API server, ${size}`;
-  if (encoding === 'other' || encoding === 'encrypted') return `no object of Kubernetes, ${size}`;
+  if (encryptedBy !== undefined) return `encrypted by the API server's ${encryptedBy.provider} provider, ${size}`;
+  if (encoding === 'other' || encoding === 'encrypted') return `not a Kubernetes object, ${size}`;
   const name = [metadata?.namespace, metadata?.name].filter((part) => part !== undefined).join('/');
   return `${`${kind} ${name}`.trim()}, ${size} as ${encodingNames[encoding]}`;
 }

@@ -66,11 +66,11 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
         ? unreadable
         : showValue
           ? contentOf(envelope, value)
-          : { bodyNotShown: '--show-value shows it' }),
+          : { bodyNotShown: 'use --show-value to see it' }),
   };
 }
 
-const unreadable = { bodyNotShown: 'it cannot be read as an object, so that it could be a Secret' } as const;
+const unreadable = { bodyNotShown: 'it cannot be decoded, so it could be a Secret' } as const;
 
 /** What every Secret in JSON or YAML has near its beginning. */
 const partOfObject = /\b(apiVersion|kind|data|stringData)["'\\]*\s*:/;

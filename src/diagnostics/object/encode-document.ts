@@ -18,29 +18,29 @@ export function encodeDocument(input: Uint8Array, wanted?: ObjectEncoding): Uint
   const needsProtobuf = form?.encoding === 'protobuf' && hasNumbered(object);
   const encoding = wanted ?? form?.encoding ?? usualEncoding(object);
   if (needsProtobuf && encoding !== 'protobuf')
-    throw new Error('it has fields by number, which only protobuf can store: leave them out, or leave out --encoding');
+    throw new Error('it has numbered fields, which only protobuf can store: remove them, or remove --encoding');
   return storedBytes(object, { encoding, release: form?.release });
 }
 
 /** What is written into etcd is not guessed from another encoding. */
 function textOf(input: Buffer): string {
   if (isUnicode(input)) return decodeText(input);
-  throw new Error('it is no text in UTF-8: give YAML or JSON; to read a stored value, leave out --encode');
+  throw new Error('it is not UTF-8 text: pass YAML or JSON, or remove --encode to read a stored value');
 }
 
 function objectOf(documents: readonly unknown[]): KubernetesObject {
   const [object] = documents;
-  if (documents.length !== 1) throw new Error(`it has ${documents.length} documents: give one object`);
+  if (documents.length !== 1) throw new Error(`it has ${documents.length} documents: pass one object`);
   if (isRecord(object) && typeof object.bytes === 'number' && typeof object.encoding === 'string')
     throw new Error(
-      'it describes a value, and is not the whole object: take what --show-value prints; a Secret and what is encrypted it never prints',
+      'it is a summary, not the whole object: use the output of --show-value, which never prints Secrets or encrypted values',
     );
   const hidden = hiddenPlace(object);
-  if (hidden) throw new Error(`${hidden.slice(1)}: it was not shown: write the real value in its place`);
+  if (hidden) throw new Error(`${hidden.slice(1)}: this value was hidden: replace it with the real value`);
   if (!isRecord(object) || !isName(object.apiVersion) || !isName(object.kind))
-    throw new Error('it is no object of Kubernetes: give one with apiVersion and kind');
+    throw new Error('it is not a Kubernetes object: it needs apiVersion and kind');
   if (object.kind.endsWith('List') && Array.isArray(object.items) && Object(object.metadata).name === undefined)
-    throw new Error('it is a list, which the API server never stores: give one of its items');
+    throw new Error('it is a list, which the API server never stores: pass one of its items');
   return object;
 }
 

@@ -34,7 +34,7 @@ function keysInJson(output: Buffer): readonly StoredKey[] | undefined {
   const begins = /^\s*\{\s*(?:"count"\s*:\s*"?\d+"?,\s*)?"header"\s*:\s*\{\s*"cluster_id"/;
   if (!begins.test(output.toString('latin1', 0, 100))) return undefined;
   const answer = jsonIn(output);
-  if (!isRecord(answer)) throw new Error('the JSON of etcdctl is cut short or damaged');
+  if (!isRecord(answer)) throw new Error('the etcdctl JSON is truncated or damaged');
   const whole = (value: unknown) => (/^-?\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
   const bytes = (value: unknown) => Buffer.from(String(value ?? ''), 'base64');
   return [answer.kvs]

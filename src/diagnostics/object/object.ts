@@ -14,11 +14,11 @@ import type { StoredKey } from './stored-key.ts';
 
 const entry = {
   id: 'object',
-  title: 'One object of Kubernetes as it is stored',
+  title: 'Stored Kubernetes object',
   effect: 'read',
   needs: 'members',
   argument: diagnosticArguments.object,
-  help: 'Reads one key from one member and shows who owns the object, who changed it and when, as YAML; - reads what etcdctl get prints, --file a snapshot. The whole object only with --show-value, and a Secret never; --encode turns it back into its stored form.',
+  help: 'Reads one key and shows as YAML who owns the object and who changed it when. Use - to read the output of etcdctl get, or --file to read a snapshot. --show-value prints the whole object, except for Secrets. --encode converts it back to its stored form.',
 } as const;
 
 /** One object: what stands around it, and its metadata. */
@@ -45,7 +45,7 @@ const objectInEtcd = (key: string, showValue: boolean): Diagnostic => ({
   async *run(context: DiagnosticContext) {
     const { client, deadlineMs, signal } = context;
     const stored = yield* anyMember(context, async function* ({ id, label }) {
-      yield progress(0, 1, `asking ${label}`);
+      yield progress(0, 1, `reading from ${label}`);
       return await client(id).get(Buffer.from(key), deadlineMs, signal);
     });
     return signal.aborted ? undefined : shown(key, stored ? [{ ...stored, key }] : [], showValue, signal);
@@ -59,8 +59,8 @@ async function shown(
   signal: AbortSignal,
 ): Promise<Conclusion> {
   if (stored.length === 0) {
-    const hint = key.startsWith('/') ? '' : '; keys of Kubernetes begin with /registry/';
-    return notKnown(key === '-' ? 'etcdctl has found no key' : `there is no key ${key}${hint}`);
+    const hint = key.startsWith('/') ? '' : '; Kubernetes keys start with /registry/';
+    return notKnown(key === '-' ? 'etcdctl found no key' : `key ${key} does not exist${hint}`);
   }
   // The definitions of Kubernetes and two libraries, which only this needs.
   const { conclusionOf, tell } = await import('./conclusion.ts');
@@ -76,6 +76,6 @@ async function shown(
     return conclusionOf(await runInSlices(steps(), () => signal.throwIfAborted()));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return notKnown('the object is nested too deeply to be shown; leave out --show-value to see its metadata');
+    return notKnown('the object is nested too deeply to show; remove --show-value to see its metadata');
   }
 }

@@ -5,14 +5,14 @@ const asJson = 'run etcdctl get with -w json';
 
 /** ★ What comes in place of keys and values, and cannot be read as them. */
 const others: readonly (readonly [begins: RegExp, why: string])[] = [
-  [/^"ClusterID" : /, `it is what etcdctl prints with -w fields: ${asJson}`],
-  [/^(?:\\x[0-9a-f]{2}){4}/, `it is what etcdctl prints with --hex: ${asJson}`],
+  [/^"ClusterID" : /, `it is the output of etcdctl -w fields: ${asJson}`],
+  [/^(?:\\x[0-9a-f]{2}){4}/, `it is the output of etcdctl --hex: ${asJson}`],
   [
     /^(?:\{"level":"\w+","ts":.*"logger":"etcd-client"|Error: (?:context |etcdserver: |open |dial ))/,
-    'it is an error of etcdctl, and no value: run etcdctl alone and mend that first',
+    'it is an etcdctl error, not a value: run etcdctl on its own and fix that first',
   ],
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the number with which a database of bolt begins.
-  [/^.{16}\xed\xda\x0c\xed/s, 'it is a database: name a key in it, with diagnose object KEY --file FILE'],
+  [/^.{16}\xed\xda\x0c\xed/s, 'it is a database: use diagnose object KEY --file FILE'],
 ];
 
 /**
@@ -22,7 +22,7 @@ const others: readonly (readonly [begins: RegExp, why: string])[] = [
 export function asPrinted(saved: Buffer): Buffer {
   const output = isResaved(saved) ? Buffer.from(decodeText(saved)) : saved;
   if (output !== saved && output.includes('k8s\0'))
-    throw new Error(`it was saved as text, which has changed the bytes of the object: ${asJson}`);
+    throw new Error(`it was saved as text, which changed the object's bytes: ${asJson}`);
   const beginning = output.toString('latin1', 0, 200);
   const other = others.find(([begins]) => begins.test(beginning));
   if (other !== undefined) throw new Error(other[1]);

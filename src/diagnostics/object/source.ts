@@ -35,7 +35,7 @@ export async function readInput(path: string | undefined, signal: AbortSignal): 
     if (error instanceof InputError) throw new InputError(error.fault, `${name}: ${error.reason}`, error.fix);
     const isLarge = (error as NodeJS.ErrnoException).code === 'EFBIG';
     throw new Error(
-      isLarge ? `${name} has more than ${mostMebibytes} MiB: give fewer keys` : `${name}: ${whyUnread(error)}`,
+      isLarge ? `${name} is larger than ${mostMebibytes} MiB: select fewer keys` : `${name}: ${whyUnread(error)}`,
     );
   });
   if (input.length === 0) throw new Error(`${name} is empty`);

@@ -34,7 +34,7 @@ export function readYaml(text: string): readonly unknown[] {
     return loadAll(text, { schema: schemaToRead, maxAliases: 0, maxDepth: 200 }).filter((one) => one !== null);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
-    throw new Error(`line ${(error.mark?.line ?? 0) + 1} is no YAML that can be read: ${error.reason}`);
+    throw new Error(`invalid YAML on line ${(error.mark?.line ?? 0) + 1}: ${error.reason}`);
   }
 }
 

@@ -74,7 +74,7 @@ export async function openKeys(
       const left = await count().catch(() => undefined);
       const many =
         left === undefined ? `up to ${formatCount(mostKeys)} keys are` : plural(left, '# key is', '# keys are');
-      return `${many} left under ${prefix}: no member could remove them. Remove them with etcdctl del --prefix ${prefix}; etcd does it by itself ${formatDuration(leaseSeconds)} after it has a quorum again.`;
+      return `${many} left under ${prefix}, because no member could delete them. Run etcdctl del --prefix ${prefix}, or etcd deletes them ${formatDuration(leaseSeconds)} after quorum is restored.`;
     },
   };
 }
@@ -93,5 +93,5 @@ async function firstOf<T>(members: readonly MemberView[], ask: (member: MemberVi
 }
 
 const missing = (): never => {
-  throw new Error('no member takes writes');
+  throw new Error('no member accepts writes');
 };

@@ -28,25 +28,25 @@ const quietSeconds = 5;
 /** How many writes a second the cluster takes, and what keeps it from taking more. */
 export const perf: Diagnostic = {
   id: 'perf',
-  title: 'How many writes a second the cluster takes',
+  title: 'Write throughput benchmark',
   effect: 'write',
   needs: 'members',
-  help: `Writes a load as etcdctl check perf does (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts a second; ${usualSeconds} s, or --duration), says what was the limit, and removes its keys. Asks first; refused when the cluster is not healthy, an alarm is on, or the quota is more than 70% used.`,
+  help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${usualSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
   asks({ view, load }) {
     const { size, seconds, bytes } = planOf(load);
     if (whyNoLoad(view, bytes) !== undefined) return undefined;
     const { perSecond } = loads[size];
-    return `Writes ${formatCount(perSecond)} times a second for ${seconds} s to keys under ${commonPrefix}, ${formatBytes(bytes)} in all, which slows down other clients and takes about twice that on the disk of each member. The keys are removed afterwards; their space in the database is free again after the next compaction.`;
+    return `Writes ${formatCount(perSecond)} times per second for ${seconds} s to keys under ${commonPrefix}, ${formatBytes(bytes)} in total. This slows down other clients and uses about twice that on each member's disk. The keys are deleted afterwards, and the next compaction frees their space.`;
   },
   async *run(context) {
     const { view, connection, agreed, load, signal } = context;
     const { bytes } = planOf(load);
-    if (!agreed) return notRun(whyNoLoad(view, bytes) ?? 'nobody has agreed');
+    if (!agreed) return notRun(whyNoLoad(view, bytes) ?? 'not confirmed');
     using watch = closing(watchMembers(connection, { windowSeconds: quietSeconds, bounds: view.bounds, signal }));
     let before = view;
     // What was known when the person was asked may be old.
     for (let second = 0; second <= quietSeconds; second += 1) {
-      yield progress(second, quietSeconds, 'looking at the members before the load');
+      yield progress(second, quietSeconds, 'measuring the members before the load');
       const seen = await watch.next();
       if (signal.aborted || seen === undefined) return undefined;
       const why = whyNotNow(seen, bytes);
@@ -94,7 +94,7 @@ async function* underLoad(
       if (isRunning) stopped ??= whyNotNow(during, 0);
       if (stopped !== undefined) ending.abort();
     }
-    yield progress(seconds, seconds, 'removing the keys');
+    yield progress(seconds, seconds, 'deleting the keys');
   } catch (error) {
     stopped = errorMessage(error);
   } finally {
@@ -117,7 +117,7 @@ export function whyNoLoad(view: ClusterView, bytes: number): string | undefined 
   const why = whyNotNow(view, bytes);
   if (why !== undefined) return why;
   if (verdict === 'unhealthy') return `the cluster is not healthy: ${diagnosisOf(view).headline}`;
-  return verdict === 'unknown' ? 'it is not known whether the cluster is healthy' : undefined;
+  return verdict === 'unknown' ? "the cluster's health is unknown" : undefined;
 }
 
 /** The same without judging: what also ends a load that has begun. */
@@ -125,22 +125,22 @@ function whyNotNow({ alarms, quorum, members }: ClusterView, bytes: number): str
   const refusal = alarmsRefused({ members });
   if (refusal !== undefined) return refusedText(refusal.why);
   const [alarm] = alarms;
-  if (alarm !== undefined) return `${alarmText(alarm)} is on`;
-  if (quorum.state !== 'ok') return 'it is not known that the cluster has a quorum';
+  if (alarm !== undefined) return `${alarmText(alarm)} is active`;
+  if (quorum.state !== 'ok') return 'quorum is not confirmed';
   const voters = members.filter(({ role }) => role !== 'learner');
   const missing = voters.find(
     ({ access, role }) => access === 'down' || access === 'metrics-only' || role === 'unknown',
   );
-  if (missing !== undefined) return `${missing.label} does not answer`;
+  if (missing !== undefined) return `${missing.label} is unreachable`;
   const known = (id: 'dbSizeBytes' | 'quotaBytes') =>
     voters.flatMap(({ readings }) => (readings[id].value === undefined ? [] : [readings[id].value]));
   const [size, quota] = [Math.max(...known('dbSizeBytes')), Math.min(...known('quotaBytes'))];
   if (voters.every(({ readings }) => hasNoQuota(readings.quotaBytes))) return undefined;
-  if (!Number.isFinite(size) || !Number.isFinite(quota)) return 'the quota of the database is not known';
+  if (!Number.isFinite(size) || !Number.isFinite(quota)) return 'the database quota is unknown';
   const percent = formatRatio(mostUsed);
   if (size > quota * mostUsed)
-    return `the database uses ${formatRatio(size / quota)} of its quota of ${formatBytes(quota)}, and ${percent} is the limit for this`;
+    return `the database uses ${formatRatio(size / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
   if (size + bytes > quota * mostUsed)
-    return `with ${formatBytes(bytes)} more the database would use ${formatRatio((size + bytes) / quota)} of its quota of ${formatBytes(quota)}, and ${percent} is the limit for this`;
+    return `with ${formatBytes(bytes)} more, the database would use ${formatRatio((size + bytes) / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
   return undefined;
 }

@@ -38,14 +38,14 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
   const complaints = [
     stopped === undefined ? undefined : `stopped early, ${stopped}`,
     failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
-    perSecond > wanted * leastReached ? undefined : 'too few writes a second',
+    perSecond > wanted * leastReached ? undefined : 'throughput is too low',
     (slowest ?? 0) <= slowestSeconds ? undefined : `the slowest took ${formatSeconds(slowest ?? 0)}`,
-    deviation(latencies) <= mostDeviation ? undefined : 'their times differ by more than 100 ms',
+    deviation(latencies) <= mostDeviation ? undefined : 'the standard deviation exceeds 100 ms',
   ].filter((text) => text !== undefined);
   const passes = complaints.length === 0;
   const limit = passes ? undefined : limitOf(during, clientCores);
   const time = (value: number | undefined) => (value === undefined ? '-' : formatSeconds(value));
-  const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(wanted)} writes a second, p50 ${time(p50)}, p99 ${time(p99)}`;
+  const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(wanted)} writes/s, p50 ${time(p50)}, p99 ${time(p99)}`;
   return {
     verdict: passes ? (left === undefined ? 'ok' : 'warning') : 'critical',
     summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[reached, ...complaints].join('; ')}`,
@@ -58,12 +58,12 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
       }),
     },
     notes: [
-      left ?? 'All keys of this load are removed.',
+      left ?? 'All test keys were deleted.',
       passes
-        ? 'The limit was not reached: the cluster took all that this load has.'
-        : `The limit was ${limit?.text ?? 'nothing that the members measure: look at the hosts and the way to them'}.`,
+        ? 'No bottleneck was reached: the cluster handled the whole load.'
+        : `The bottleneck was ${limit?.text ?? "not visible in etcd's metrics; check the hosts and the network"}.`,
       ...[...errors].map(([text, count]) => `${formatCount(count)} times: ${text}`),
-      'The table shows the members under the load, and in brackets before it.',
+      'The table shows the members under load, with the earlier values in brackets.',
     ],
     data: {
       load: size,
@@ -94,8 +94,8 @@ function changeText(metric: MetricId, before: number | undefined, during: number
 /** What may keep members from writing faster, with the name of it. */
 const limits = {
   walFsyncP99: 'the disk',
-  backendCommitP99: 'the commits of the database',
-  peerRttP99: 'the network to its peers',
+  backendCommitP99: 'the backend commits',
+  peerRttP99: 'the peer network',
 } as const;
 
 type LimitId = keyof typeof limits | 'client' | 'cpu';
@@ -112,7 +112,7 @@ const busyMember = 0.9;
  */
 export function limitOf(during: ClusterView, clientCores: number): Limit | undefined {
   if (clientCores >= busyClient)
-    return { id: 'client', text: 'the host of etcdoc, from which it could not be sent faster' };
+    return { id: 'client', text: 'the host that runs etcdoc, which could not send faster' };
   const slow = during.members.flatMap(({ label, readings }) =>
     (Object.keys(limits) as (keyof typeof limits)[]).flatMap((id) => {
       const { value } = readings[id];
@@ -132,7 +132,7 @@ export function limitOf(during: ClusterView, clientCores: number): Limit | undef
   return {
     id: 'cpu',
     member: label,
-    text: `perhaps the CPU of ${label} (${coresOf(busiest).toFixed(1)} cores in use)`,
+    text: `possibly the CPU of ${label} (${coresOf(busiest).toFixed(1)} cores in use)`,
   };
 }
 

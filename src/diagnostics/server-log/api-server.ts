@@ -67,12 +67,12 @@ const mostTold = 8;
 /** A line for each of the most frequent, and what was read. */
 export function apiServerNotes({ slow, names, notes }: ApiServerRead): readonly string[] {
   const lines = slow.slice(0, mostTold).map((one) => {
-    const when = one.last === undefined ? '' : `, the last at ${dayTime(one.last)}`;
-    return `API server: ${nameOf(one)}: ${one.count} slow, the longest ${formatSeconds(one.longestSeconds)}${when}`;
+    const when = one.last === undefined ? '' : `, last at ${dayTime(one.last)}`;
+    return `API server: ${nameOf(one)}: ${one.count} slow, longest ${formatSeconds(one.longestSeconds)}${when}`;
   });
-  const more = slow.length > mostTold ? [`API server: ${slow.length - mostTold} more stand in -o json.`] : [];
-  const none = slow.length === 0 ? ': no slow request; its newer releases write them only with --v=2 or more' : '';
-  const read = names.length === 0 ? [] : [`Read of the API server: ${names.join(', ')}${none}.`];
+  const more = slow.length > mostTold ? [`API server: ${slow.length - mostTold} more are listed in -o json.`] : [];
+  const none = slow.length === 0 ? ': no slow requests; newer releases log them only with --v=2 or higher' : '';
+  const read = names.length === 0 ? [] : [`API server logs read: ${names.join(', ')}${none}.`];
   return [...lines, ...more, ...notes, ...read];
 }
 

@@ -28,57 +28,58 @@ export type Ending = Pick<Witness, 'at' | 'exitCode' | 'kind' | 'line'> & { read
 export const endKinds = {
   outOfMemory: {
     id: 'out-of-memory',
-    title: 'killed for memory',
+    title: 'OOM killed',
     severity: 'critical',
     means:
-      'The kernel ended etcd as memory ran out: on the host, or up to the limit of its service or container. Give it more, or ask it for less at once: etcdoc diagnose clients.',
+      'The kernel killed etcd because the host, service or container ran out of memory. Give it more memory, or reduce large requests: etcdoc diagnose clients.',
   },
   notRun: {
     id: 'not-run',
-    title: 'could not be started',
+    title: 'failed to start',
     severity: 'critical',
     means:
-      'systemd did not get as far as running etcd: its program, user, directory or file of variables is missing or may not be used. Look at the unit.',
+      'systemd could not run etcd: its executable, user, directory or environment file is missing or not accessible. Check the unit.',
   },
   timedOut: {
     id: 'service-timeout',
     title: 'service timed out',
     severity: 'warning',
     means:
-      'systemd ended etcd as its start or its stop took too long. A start lasts until the member has a leader: start the other members too.',
+      'systemd killed etcd because starting or stopping took too long. Startup lasts until the member has a leader, so start the other members too.',
   },
   watchdog: {
     id: 'watchdog',
-    title: 'ended by the watchdog',
+    title: 'killed by the watchdog',
     severity: 'warning',
-    means: 'systemd ended etcd for want of a sign of life. etcd sends none: take WatchdogSec= out of its unit.',
+    means:
+      'systemd killed etcd because it sent no watchdog signal. etcd never sends one, so remove WatchdogSec= from its unit.',
   },
   killed: {
     id: 'killed',
     title: 'killed',
     severity: 'warning',
     means:
-      "SIGKILL ended etcd: of the kernel for memory, which only the kernel's log may tell, of kubelet or systemd when a stop took too long, or of a person.",
+      'etcd received SIGKILL: from the OOM killer (see the kernel log), from kubelet or systemd after a slow stop, or from a person.',
   },
   givenUp: {
     id: 'start-limit',
     title: 'systemd gave up',
     severity: 'critical',
     means:
-      'It failed so often that systemd does not start it any more. Mend what ends it; then systemctl reset-failed, and start the unit.',
+      'etcd failed so often that systemd no longer starts it. Fix the cause, run systemctl reset-failed and start the unit.',
   },
   failed: {
     id: 'service-failed',
     title: 'service failed',
     severity: 'warning',
-    means: 'The service ended otherwise than by a stop in order. Why, its last lines before say.',
+    means: 'The service exited abnormally. See the preceding log lines.',
   },
   stopped: {
     id: 'stopped',
     title: 'stopped',
     severity: 'info',
     means:
-      'etcd was told to stop, or its host went down. Kubelet stops it when its manifest changes, and when its probe fails.',
+      'etcd was asked to stop, or its host shut down. Kubelet stops it when its manifest changes or its probe fails.',
   },
 } as const satisfies Readonly<Record<string, LogKind>>;
 
@@ -146,5 +147,8 @@ export function endingText({ witnesses, line }: Ending): string {
   );
   const isByNameAlone = witnesses.every(({ by }) => by === 'the kernel');
   const all = line === undefined ? said : [`etcd: ${exampleText(line, undefined)}`, ...said];
-  return all.join('; ') + (isByNameAlone ? '; where a host has several of that name, it may be another one' : '');
+  return (
+    all.join('; ') +
+    (isByNameAlone ? '; if the host runs several processes with that name, it could be another one' : '')
+  );
 }

@@ -27,24 +27,24 @@ export type LogEvidence = {
 
 export const slowInApiServer: LogKind = {
   id: 'api-server-slow',
-  title: 'slow in the API server',
+  title: 'slow API server request',
   severity: 'warning',
   means:
-    'A request to the API server of Kubernetes took more than half a second. Where etcd tells of nothing slow at that time, the time went elsewhere: into a large answer, a webhook or the API server itself.',
+    'A Kubernetes API request took more than 500 ms. If etcd logged nothing slow at that time, the cause is a large response, a webhook or the API server itself.',
 };
 
 export const restarted: LogKind = {
   id: 'restarted',
   title: 'restarted by systemd',
   severity: 'info',
-  means: 'Its restart counter says how often etcd has ended since a person or the host last started it.',
+  means: 'The restart counter shows how often etcd has exited since it was last started by hand or at boot.',
 };
 
 export const suppressed: LogKind = {
   id: 'suppressed',
-  title: 'lines not kept',
+  title: 'log lines dropped',
   severity: 'info',
-  means: 'The journal keeps only so many lines of a service in a short time.',
+  means: 'journald rate-limits the lines of a service.',
 };
 
 /** What comes from outside is bounded. */

@@ -21,7 +21,7 @@ export async function* readHostEndings(
   const ids = logPlacesOf(place).flatMap((one) => containersOf(host, one));
   const ended = ids.map((id) => endOf(host, id));
   for (const one of ended) if (typeof one === 'object' && (one.at ?? since) >= since) take(one);
-  const denied = ended.includes('denied') ? ['Only root can read how the container of etcd has ended.'] : [];
+  const denied = ended.includes('denied') ? ['Only root can read the exit status of the etcd container.'] : [];
   const takeKill = (line: OtherLine) => {
     const news = newsIn(line);
     if (news?.is === 'end' && news.witness.by === 'the kernel') take(news.witness);
@@ -90,7 +90,7 @@ function witnessBy({ at, exitCode, reason }: Status, id: string): Witness | unde
   const { outOfMemory, stopped } = endKinds;
   const kind = reason === 'OOMKilled' ? outOfMemory : reason === 'Unknown' ? stopped : kindOfCode(exitCode);
   const why = typeof reason === 'string' && /^\w{1,40}$/.test(reason) ? ` (${reason})` : '';
-  const text = `container ${id.slice(0, 13)} ended with code ${exitCode}${why}`;
+  const text = `container ${id.slice(0, 13)} exited with code ${exitCode}${why}`;
   return { by: 'the container runtime', role: 'status', at, exitCode, kind, text };
 }
 

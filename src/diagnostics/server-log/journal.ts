@@ -4,7 +4,7 @@ import type { LogSource } from './log-source.ts';
 
 /** The log of a systemd unit, or without one that of the kernel, since a time (wall ms), of the host whose `/` is mounted at `root`. */
 export function journalSource(unit: string | undefined, root: string, since: number): LogSource {
-  const name = unit === undefined ? "the kernel's log" : `the journal of ${unit}`;
+  const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
   // -k would leave out what was before the last start of the host.
   const whose = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
   const asked = [...whose, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
@@ -15,7 +15,7 @@ export function journalSource(unit: string | undefined, root: string, since: num
 const mostLines = 200_000;
 const limitMs = 20_000;
 
-export const whoSeesJournal = 'only root and members of the group systemd-journal see what services write into it';
+export const whoSeesJournal = 'only root and members of the systemd-journal group can read service logs';
 
 /** Newest line first. Fails at its end when not all could be read. */
 async function* readJournal(
@@ -32,7 +32,7 @@ async function* readJournal(
   const ended = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
   });
-  const missing = new Error(`${program} cannot be started here; where it can: ${byHand}`);
+  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${byHand}`);
   if (child.pid === undefined) throw missing;
   let [said, lines, isLate] = ['', 0, false];
   child.stderr.on('data', (text: Buffer) => {
@@ -56,13 +56,15 @@ async function* readJournal(
     const code = await ended;
     if (code === 'missing') throw missing;
     if (/not seeing messages from|insufficient permissions/.test(said)) throw new Error(whoSeesJournal);
-    if (code !== 0) throw new Error(said.trim().split('\n', 1)[0] || `journalctl ended with code ${code}`);
+    if (code !== 0) throw new Error(said.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
     if (lines >= mostLines)
       throw new Error(
-        `only its newest ${formatInteger(mostLines)} lines were read. Give a shorter --since, or read all of it: ${byHand}`,
+        `only its newest ${formatInteger(mostLines)} lines were read. Use a shorter --since, or read all of it: ${byHand}`,
       );
   } catch (error) {
-    throw isLate ? new Error(`its oldest part was not read within ${limitMs / 1000} s. All of it: ${byHand}`) : error;
+    throw isLate
+      ? new Error(`its oldest part was not read within ${limitMs / 1000} s. To read all of it: ${byHand}`)
+      : error;
   } finally {
     clearTimeout(late);
     signal?.removeEventListener('abort', stop);

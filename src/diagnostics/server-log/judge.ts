@@ -37,7 +37,7 @@ export function rowsOf(
       const share = isTold ? own.get(pattern) : undefined;
       return share === undefined ? [] : { ...share, label };
     });
-    const longest = all.seconds === undefined ? '' : `, the longest ${formatSeconds(all.seconds)}`;
+    const longest = all.seconds === undefined ? '' : `, longest ${formatSeconds(all.seconds)}`;
     const row = {
       ...all,
       pattern,
@@ -90,12 +90,12 @@ export function verdictOn(
   const names = (some: readonly Row[]) => some.map(({ name }) => name).join(', ');
   const isQuiet = first === undefined && down.length === 0;
   const parts = [
-    isQuiet && (missing === undefined ? `no trouble in ${recentWords}` : `${missing}; ${restText(earlier)}`),
+    isQuiet && (missing === undefined ? `no problems in ${recentWords}` : `${missing}; ${restText(earlier)}`),
     first?.told,
     others.length > 0 && `also: ${names(others)}`,
     down.length > 0 &&
       `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? onText(down) : ''}`,
-    earlier.length > 0 && `before that: ${names(earlier)}`,
+    earlier.length > 0 && `earlier: ${names(earlier)}`,
     !isQuiet && missing,
   ];
   const summary = parts.filter((part) => typeof part === 'string').join('; ');
@@ -103,7 +103,7 @@ export function verdictOn(
 }
 
 const restText = (earlier: readonly Row[]): string =>
-  `no trouble in ${earlier.length === 0 ? 'the rest' : `what was read of ${recentWords}`}`;
+  `no problems in ${earlier.length === 0 ? 'the rest' : `what was read of ${recentWords}`}`;
 
 const isStopped = ({ lastEnd }: MemberEvidence): boolean => lastEnd?.kind === endKinds.stopped;
 

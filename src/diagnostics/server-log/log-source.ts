@@ -162,7 +162,7 @@ function whyNoLog({ name, entry, kind, beginning }: LogContent): string | undefi
   // After logrotate's copytruncate a log may begin with zeros.
   if (isText(first) || isTextWithZeros(first) || (first.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name)))
     return undefined;
-  return name.endsWith('.wal') ? `it is a write log of etcd: etcdoc inspect ${path}` : 'it is no text file';
+  return name.endsWith('.wal') ? `it is an etcd WAL file: etcdoc inspect ${path}` : 'it is not a text file';
 }
 
 /** A loss of power leaves zeros in a log, and so do some exports. */

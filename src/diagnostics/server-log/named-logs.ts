@@ -27,7 +27,7 @@ export function namedLogs(paths: readonly string[]): FoundLogs {
         for (const name of readdirSync(path).toSorted()) {
           room -= 1;
           if (room < 0 || depth >= deepest)
-            return void gaps.add(`${named}: too much is in it: name a directory below it`);
+            return void gaps.add(`${named}: it contains too many files: pass a subdirectory`);
           visit(join(path, name), depth + 1, named);
         }
     } catch (error) {
@@ -36,7 +36,7 @@ export function namedLogs(paths: readonly string[]): FoundLogs {
   };
   for (const path of new Set(paths))
     if (path !== standardInput) visit(path, 0, path);
-    else if (isInputRead) gaps.add('standard input can be read only once: write it into a file, and name that');
+    else if (isInputRead) gaps.add('standard input can only be read once: save it to a file and pass that');
     else {
       isInputRead = true;
       sources.push(fileSource(path, undefined, false));

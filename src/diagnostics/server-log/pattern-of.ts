@@ -8,11 +8,10 @@ import { requestIn } from './request.ts';
 /** Any other message with which etcd ends. */
 export const fatal: LogPattern = {
   id: 'fatal',
-  title: 'etcd ended',
+  title: 'etcd exited',
   says: /^/,
   severity: 'critical',
-  means:
-    'etcd ended itself with this message. It says why; a member that is started again ends again until that is changed.',
+  means: 'etcd exited with this message, which gives the reason. It will exit again at each start until that is fixed.',
 };
 
 /** Any other message at the level of errors. */
@@ -21,16 +20,16 @@ export const otherError: LogPattern = {
   title: 'other error',
   says: /^/,
   severity: 'warning',
-  means: 'etcd calls these lines errors; they fit no other row.',
+  means: 'etcd logged these lines as errors, and they match no other row.',
 };
 
 /** What newer releases call an error each time they are stopped. */
 const closing: LogPattern = {
   id: 'closing',
-  title: 'port closed at a stop',
+  title: 'port closed at shutdown',
   says: /^setting up serving from embedded etcd failed.*(?:server closed|use of closed network connection)/i,
   severity: 'info',
-  means: 'etcd calls it an error, and writes it each time it is stopped.',
+  means: 'etcd logs this error at every shutdown. It is harmless.',
 };
 
 const byLevel: Readonly<Partial<Record<LogLine['level'], readonly LogPattern[]>>> = {

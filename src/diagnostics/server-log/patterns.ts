@@ -7,7 +7,7 @@ export const dataLost: LogPattern = {
   says: /tocommit\(\d+\) is out of range|has already been bootstrapped/,
   severity: 'critical',
   means:
-    'The others know this member with data that it has no more: its data directory is new, another one, or an older copy. No start mends that. Look for the one that it had: --data-dir, a volume that is not mounted. Without that one it has to leave the cluster and join anew, with --initial-cluster-state existing.',
+    'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that. Find the original directory (check --data-dir and unmounted volumes). If it is gone and the others have quorum, remove the member and add it again with --initial-cluster-state existing.',
 };
 
 export const started: LogPattern = {
@@ -16,7 +16,7 @@ export const started: LogPattern = {
   says: /starting an etcd server|^etcdmain: etcd Version:|^etcd Version:/i,
   severity: 'info',
   means:
-    'Each start of the process. Where nobody asked for them, its last lines before say why it ended. Without last words it was killed from outside: for memory (dmesg | grep -i oom), or after a probe that failed.',
+    'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
 };
 
 /** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
@@ -27,7 +27,7 @@ export const patterns: readonly LogPattern[] = [
     says: /no space left on device/i,
     severity: 'critical',
     means:
-      'The file system of the data directory is full and etcd cannot write its log. Make room there; delete nothing below member/.',
+      'The file system of the data directory is full, so etcd cannot write its WAL. Free space there. Do not delete anything under member/.',
   },
   dataLost,
   {
@@ -36,7 +36,7 @@ export const patterns: readonly LogPattern[] = [
     says: /too many open files/i,
     severity: 'critical',
     means:
-      'Its file descriptors are used up: it takes no connection, and ends when it needs a file. Raise the limit (LimitNOFILE). Who has the connections: etcdoc diagnose clients.',
+      'etcd ran out of file descriptors: it accepts no connections, and exits when it needs a file. Raise the limit (LimitNOFILE). To see the connections, run etcdoc diagnose clients.',
   },
   {
     id: 'damaged-file',
@@ -48,11 +48,11 @@ export const patterns: readonly LogPattern[] = [
     ),
     severity: 'critical',
     means:
-      'A file below the data directory is damaged, and mostly etcd does not start from it. Which one, and what to do: etcdoc inspect DATA-DIR.',
+      'A file in the data directory is damaged, which usually stops etcd from starting. To find it, run etcdoc inspect DATA-DIR.',
   },
   {
     id: 'corrupt',
-    title: 'different data',
+    title: 'data inconsistency',
     says: anyOf(
       /alarm raised.* CORRUPT|alarm CORRUPT raised|due to .*alarm:CORRUPT|alarm activated: CORRUPT|corrupt cluster/,
       /data inconsistency|hash mismatch|failed compaction hash check/,
@@ -60,7 +60,7 @@ export const patterns: readonly LogPattern[] = [
       /mismatched hashes|, expected hash \d|'s hash \d+ != |from member \w+, expected at most/,
     ),
     severity: 'critical',
-    means: 'A member holds other data than the rest. Compare all members: etcdoc diagnose hashkv.',
+    means: 'A member holds different data than the others. Compare all members with etcdoc diagnose hashkv.',
   },
   {
     id: 'no-space',
@@ -71,7 +71,7 @@ export const patterns: readonly LogPattern[] = [
     ),
     severity: 'critical',
     means:
-      'The database has reached its quota and writes are refused until it is compacted, defragmented and the alarm disarmed.',
+      'The database has reached its quota. etcd rejects writes until you compact, defragment and disarm the alarm.',
   },
   {
     id: 'cluster-mismatch',
@@ -79,7 +79,7 @@ export const patterns: readonly LogPattern[] = [
     says: /cluster id mismatch/i,
     severity: 'critical',
     means:
-      'A member of another cluster, or one with data of a former one, calls at the peer port. Compare its data directory and --initial-cluster.',
+      'A member of another cluster, or one with data from a former cluster, connects to the peer port. Check its data directory and --initial-cluster.',
   },
   {
     id: 'removed',
@@ -87,15 +87,15 @@ export const patterns: readonly LogPattern[] = [
     says: /the member has been permanently removed|removed itself from the cluster/i,
     severity: 'critical',
     means:
-      'This member was removed from the cluster, or the cluster was started anew without it (--force-new-cluster, a restore). It can join again with a new data directory; keep the old one until it is certain that the others have all data.',
+      'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore). It can rejoin with a new data directory. Keep the old one until you are sure that the others have all data.',
   },
   {
     id: 'unknown-flag',
-    title: 'flag not known',
+    title: 'unknown flag',
     says: /flag provided but not defined/,
     severity: 'critical',
     means:
-      'This release has no such flag, and etcd does not start with it. 3.6 removed those of the second API and of the proxy, 3.7 every --experimental-... flag. Take it out of the arguments.',
+      'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag. Remove it from the arguments.',
   },
   {
     id: 'slow-fsync',
@@ -104,23 +104,23 @@ export const patterns: readonly LogPattern[] = [
     severity: 'warning',
     took: { fields: ['took'], text: /sync duration of ([^\s,]+)/ },
     means:
-      'The disk took more than a second to write the log; etcd wants less than 10 ms (p99). Who writes there: etcdoc diagnose disk.',
+      'A WAL write took more than a second; etcd needs less than 10 ms (p99). To find other writers, run etcdoc diagnose disk.',
   },
   {
     id: 'late-heartbeat',
-    title: 'heartbeat sent late',
+    title: 'late heartbeat',
     says: /failed to send out heartbeat on time/i,
     severity: 'warning',
     took: { fields: ['exceeded-duration'], text: /timeout for ([^\s,)]+)/ },
     means:
-      'As leader it was too busy to send heartbeats: mostly a slow disk, else too little CPU. Followers then start an election.',
+      'The leader was too busy to send heartbeats, usually because of a slow disk or too little CPU. Followers then start an election.',
   },
   {
     id: 'slow-read-index',
-    title: 'waited for a read index',
+    title: 'slow read index',
     says: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
     severity: 'warning',
-    means: 'Reads through the leader had to wait for it: the network to the leader is slow, or there was none.',
+    means: 'Linearizable reads had to wait for the leader: the network to it is slow, or there was no leader.',
   },
   {
     id: 'slow-apply',
@@ -129,7 +129,7 @@ export const patterns: readonly LogPattern[] = [
     severity: 'warning',
     took: { fields: ['took'], text: /took too long [([]([^\s)\]]+)/ },
     means:
-      'A request took more than 100 ms in etcd itself: a slow disk, a large answer or too little CPU. Whose: etcdoc diagnose clients.',
+      'A request took more than 100 ms inside etcd, because of a slow disk, a large response or too little CPU. To find the client, run etcdoc diagnose clients.',
   },
   {
     id: 'slow-request',
@@ -137,16 +137,16 @@ export const patterns: readonly LogPattern[] = [
     says: /^request stats$/,
     severity: 'warning',
     took: { fields: ['time spent'] },
-    means: 'A client waited more than 300 ms for its answer. Who, and for what: etcdoc diagnose clients.',
+    means: 'A client waited more than 300 ms for a response. To find it, run etcdoc diagnose clients.',
   },
   {
     id: 'clock',
-    title: 'clock difference',
+    title: 'clock drift',
     says: /clock difference against peer|high clock drift/i,
     severity: 'warning',
     // Releases of 3.4 write each under the name of the other. etcd tells of a difference from a second on.
     took: { fields: ['clock-drift', 'rtt'], text: /too high \[([^\s\]]+)/, least: 1 },
-    means: 'The clocks of two members differ by more than a second. Compare them: chronyc tracking on both hosts.',
+    means: 'The clocks of two members differ by more than a second. Run chronyc tracking on both hosts.',
   },
   {
     id: 'lost-leader',
@@ -154,7 +154,7 @@ export const patterns: readonly LogPattern[] = [
     says: /lost leader \w+ at term/i,
     severity: 'warning',
     means:
-      'The leader has handed over, or no heartbeat came from it for the election timeout. Writes through this member wait until it has a leader again. If the others have kept theirs, look at the way between them, and see that --heartbeat-interval and --election-timeout are the same on all.',
+      'The leader stepped down, or sent no heartbeat within the election timeout. Writes through this member wait until it has a leader again. If the others kept their leader, check the network, and that --heartbeat-interval and --election-timeout match on all members.',
   },
   {
     id: 'lost-quorum',
@@ -162,7 +162,7 @@ export const patterns: readonly LogPattern[] = [
     says: /stepped down to follower since quorum is not active/i,
     severity: 'warning',
     means:
-      'It led, and heard nothing of half of the voters or more for the election timeout. Until a leader is elected nothing is written.',
+      'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
   },
   ...connectionPatterns,
   {
@@ -170,14 +170,15 @@ export const patterns: readonly LogPattern[] = [
     title: 'snapshot sent or received',
     says: /sending merged snapshot|start to send database snapshot|received and saved database snapshot/i,
     severity: 'info',
-    means: 'A member was so far behind that it needed the whole database: it was new, or away for long.',
+    means: 'A member lagged so far that it needed the whole database. It was new, or down for a long time.',
   },
   {
     id: 'election',
     title: 'leader elected',
     says: /raft\.node: \w+ (?:elected leader|changed leader)/i,
     severity: 'info',
-    means: 'One belongs to each start. More of them without a restart are the trouble that the other rows explain.',
+    means:
+      'One election per start is normal. Further elections without a restart are caused by the problems in the other rows.',
   },
   started,
 ];

@@ -28,8 +28,8 @@ export function findLog(places: readonly LogPlace[], { root }: HostPlace, since:
 export function noLogText(places: readonly LogPlace[]): string {
   const looked =
     places.length > 0
-      ? `Looked for ${places.map((one) => ('unit' in one ? `the journal of ${one.unit}` : one.files)).join(', ')}`
-      : 'It is seen neither in a file that etcd writes nor in the journal of a service';
+      ? `Searched ${places.map((one) => ('unit' in one ? `the journal of ${one.unit}` : one.files)).join(', ')}`
+      : 'etcd writes neither to a known file nor to the journal of a service';
   return `No log was found. ${looked}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
 }
 
@@ -50,7 +50,7 @@ function logFiles(pattern: string, root: string, since: number): FoundLogs {
     return bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
   });
   const all = shellWord(root === '/' ? pattern : root + pattern);
-  const limit = `Only the newest ${formatBytes(mostBytes)} of ${formatBytes(mostBytes - room)} were read. All of it: etcdoc diagnose logs --log-file ${all}`;
+  const limit = `Only the newest ${formatBytes(mostBytes)} of ${formatBytes(mostBytes - room)} were read. To read all of it: etcdoc diagnose logs --log-file ${all}`;
   // Oldest first, as the lines are.
   return { sources: sources.reverse(), limit: room < 0 ? limit : undefined };
 }

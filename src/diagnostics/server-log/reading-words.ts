@@ -9,10 +9,10 @@ import type { LogRead } from './read.ts';
 
 /** ★ Why lines were not understood, and what to do. */
 const unreadWords: Readonly<Record<UnreadWhy, string>> = {
-  pager: 'cut off by a pager: use journalctl --no-pager, and write it into a file',
-  cut: 'cut off: write the log into a file instead of copying it from a terminal',
-  'too-long': 'too long to be read: look at it with less',
-  form: 'in a form that is not known: give the log as etcd wrote it',
+  pager: 'truncated by a pager: use journalctl --no-pager and redirect to a file',
+  cut: 'truncated: save the log to a file instead of copying it from a terminal',
+  'too-long': 'too long to read: view it with less',
+  form: 'in an unknown format: pass the log as etcd wrote it',
 };
 
 /** What is missing of the log, in a few words; undefined when all was read. The trouble may stand there, so no verdict is then ok. */
@@ -21,7 +21,7 @@ export function missingText({ unread, dropped, failures }: LogRead): string | un
   const all = [
     count > 0 && `${plural(count, '# line')} could not be read`,
     dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
-    failures.length > 0 && 'not all of the log was read',
+    failures.length > 0 && 'the log was only partly read',
   ];
   return all.filter((text) => text !== false).join(', ') || undefined;
 }
@@ -34,21 +34,21 @@ const some = (names: readonly string[]): string =>
 export const missingNotes = ({ unread, dropped, failures }: LogRead): Conclusion['notes'] => [
   ...unread.map(
     ({ why, count, log, line }) =>
-      `Not counted: ${plural(count, '# line')} of etcd, ${count === 1 ? '' : 'from '}line ${line} of ${log}${count === 1 ? '' : ' on'}, ${unreadWords[why]}.`,
+      `Not counted: ${plural(count, '# line')} from etcd, ${count === 1 ? '' : 'starting at '}line ${line} of ${log}, ${unreadWords[why]}.`,
   ),
   dropped > 0 &&
-    `journald dropped ${plural(dropped, '# line')} of the service, so there was more than is counted here. It keeps more with a higher LogRateLimitBurst= in the unit.`,
+    `journald dropped ${plural(dropped, '# line')} of the service, so the real counts are higher. Raise LogRateLimitBurst= in the unit to keep more.`,
   ...failures.slice(0, mostNamed),
-  failures.length > mostNamed && `${failures.length - mostNamed} more files that were not read stand in -o json.`,
+  failures.length > mostNamed && `${failures.length - mostNamed} more unread files are listed in -o json.`,
 ];
 
 /** Why there is no line of etcd: what the one file is that was named, or that none was found. */
 export function noLineText(read: LogRead): string {
   const { names, noLogs, unread, window } = read;
   const [only] = names.length === 0 && noLogs.length === 1 ? noLogs : [];
-  if (only !== undefined) return `${only.name} is no log: ${only.why}`;
-  if (unread.length > 0) return "no line of etcd's log could be read";
-  return `no line of etcd's log was found${window.older > 0 ? ` since ${dayTime(window.since)}` : ''}`;
+  if (only !== undefined) return `${only.name} is not a log: ${only.why}`;
+  if (unread.length > 0) return 'no etcd log line could be read';
+  return `no etcd log line was found${window.older > 0 ? ` since ${dayTime(window.since)}` : ''}`;
 }
 
 /** Where it was read, or why nothing was, and what was left out as it was asked. */
@@ -62,35 +62,34 @@ export function readingNotes(read: LogRead, members: readonly string[], log: Log
     isEmpty &&
       names.some((name) => name.startsWith('the journal of ')) &&
       process.geteuid?.() !== 0 &&
-      `The journal may have more: ${whoSeesJournal}.`,
+      `The journal possibly has more: ${whoSeesJournal}.`,
     cut > 0 &&
-      `${plural(cut, '# line')} ${plural(cut, 'is', 'are')} cut off, and counted by what is left: figures may be missing. journalctl --no-pager cuts none.`,
+      `${plural(cut, '# line')} ${plural(cut, 'is', 'are')} truncated, so some figures can be missing. Use journalctl --no-pager.`,
     windowText(read, log),
     ...read.filledIn.slice(0, mostNamed),
     members.length > 1 &&
-      `Lines of ${members.length} members: ${some(members.toSorted())}.${read.isMixed ? ' Most do not say whose they are: name a file for each member, or use kubectl logs --prefix.' : ''}`,
+      `Lines from ${members.length} members: ${some(members.toSorted())}.${read.isMixed ? ' Most lines do not name their member. Pass one file per member, or use kubectl logs --prefix.' : ''}`,
     shown.length > 0 &&
       (withLines.length > 0 || failures.length === 0) &&
-      `Read: ${some(shown)}: ${plural(lines, '# line')} of etcd; times are UTC.`,
-    passed > 0 && `Passed over: ${plural(passed, '# file')} without a line of etcd.`,
+      `Read: ${some(shown)}: ${plural(lines, '# line')} from etcd; times are UTC.`,
+    passed > 0 && `Skipped: ${plural(passed, '# file')} without etcd log lines.`,
     read.doubted.length > 0 &&
-      `Nothing shows that etcd wrote ${some(read.doubted)}. A file counts as etcd's when it is the only one that is named.`,
+      `Nothing shows that etcd wrote ${some(read.doubted)}. Pass it as the only file to read it as an etcd log.`,
     withLines.length === 0 &&
       log.files === undefined &&
-      'Another log can be given with --log-file FILE, or - for standard input.',
+      'Pass another log with --log-file FILE, or - for standard input.',
   ];
 }
 
 function windowText({ window: { since, older, end }, lines }: LogRead, log: LogChoice): string | false {
   const left =
-    older === 0 ? 'no line is older' : `${plural(older, '# older line')} ${plural(older, 'is', 'are')} left out`;
+    older === 0 ? 'no line is older' : `${plural(older, '# older line')} ${plural(older, 'is', 'are')} ignored`;
   if (end === undefined || log.since === undefined || 'at' in log.since) {
-    if (lines === 0)
-      return older > 0 && `All ${plural(older, '# line')} of etcd in it are from before that time: see --since.`;
-    return log.since !== undefined && older > 0 && `Counted from ${dayTime(since)} on: ${left}.`;
+    if (lines === 0) return older > 0 && `All ${plural(older, '# line')} from etcd are older than that (see --since).`;
+    return log.since !== undefined && older > 0 && `Counted from ${dayTime(since)}: ${left}.`;
   }
   if (since < end - log.since.seconds * 1000)
-    return `Counted from ${dayTime(since)} on, which is more than --since asks for: so much of a pipe cannot be kept until its end is known. Name a file, or give --since a date.`;
+    return `Counted from ${dayTime(since)}, which is earlier than --since asks for, because a pipe cannot be buffered until its end. Pass a file, or give --since a date.`;
   return `--since counts back from the end of the log, ${dayTime(end)}: ${left}.`;
 }
 

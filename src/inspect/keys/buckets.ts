@@ -37,6 +37,6 @@ export function* entriesIn(bolt: BoltFile, wanted: string): Generator<readonly B
   });
   for (const _ of steps) if (page.length >= pageEntries) yield page.splice(0);
   if (!names.includes(wanted) && bolt.faults().count === 0)
-    throw new UsageError('--bucket', `there is no bucket ${wanted}`, suggestion(wanted, names));
+    throw new UsageError('--bucket', `bucket ${wanted} does not exist`, suggestion(wanted, names));
   yield page;
 }

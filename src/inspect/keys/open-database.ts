@@ -4,6 +4,7 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import { someOf } from '../../model/files/packed.ts';
+import { type FileFix, InputError } from '../../system/input/input-error.ts';
 import { openRegular } from '../../system/regular-file.ts';
 import { UsageError } from '../../text/errors.ts';
 import { noSnapshotLine } from '../snapshot/no-snapshot.ts';
@@ -38,17 +39,30 @@ export async function openDatabase(path: string, options: OpenOptions): Promise<
   return await openPacked(path, options);
 }
 
+/** The cause keeps the command apart from the reason, so that a report can print it as a step. */
+function withFix(reason: string, fix: FileFix): UsageError {
+  const cause = new InputError('refused', reason, fix);
+  return Object.assign(new UsageError(cause.message), { cause });
+}
+
 async function openPacked(path: string, options: UnpackOptions): Promise<OpenedDatabase> {
   const onLarge = (bytes: number, unpack: string): never => {
-    const what = `the snapshot in it has ${formatBytes(bytes)}, too much to be held in memory`;
-    throw new UsageError(path, what, 'unpack it first', unpack);
+    const what = `the snapshot in it is ${formatBytes(bytes)}, too large to hold in memory`;
+    throw withFix(`${path}: ${what}`, { where: 'unpack it first', command: unpack });
   };
   const { found, packed } = await unpackSnapshot(path, { ...options, onLarge });
   if (packed !== undefined && packed.others.length > 0) {
-    const what = `several snapshots are in it (${someOf([packed.entry ?? '', ...packed.others])})`;
-    throw new UsageError(path, what, 'unpack the one that you mean first', packed.unpack);
+    const what = `it contains several snapshots (${someOf([packed.entry ?? '', ...packed.others])})`;
+    const where = 'unpack the one that you need first';
+    throw packed.unpack === undefined
+      ? new UsageError(path, what, where)
+      : withFix(`${path}: ${what}`, { where, command: packed.unpack });
   }
-  if ('state' in found) throw new UsageError(path, noSnapshotLine(found));
+  if ('state' in found) {
+    const [step] = found.steps;
+    if (typeof step !== 'object' || step.where === undefined) throw new UsageError(path, noSnapshotLine(found));
+    throw withFix(`${path}: ${found.text}`, { ...step, where: step.where });
+  }
   const { bolt, outline } = found;
   const isDamaged = outline.checksum === 'wrong' || (outline.checksum === 'none' && packed?.fault !== undefined);
   return { bolt, problem: () => problemOf(bolt, path, isDamaged), [Symbol.dispose]: () => {} };
@@ -57,5 +71,5 @@ async function openPacked(path: string, options: UnpackOptions): Promise<OpenedD
 function problemOf(bolt: BoltFile, path: string, isDamaged: boolean): string | undefined {
   if (bolt.hasChanged())
     return `a running etcd wrote to ${path} meanwhile: take a snapshot (etcdoc snapshot FILE) and read that`;
-  return isDamaged || bolt.faults().count > 0 ? `${path} is damaged: etcdoc inspect tells where` : undefined;
+  return isDamaged || bolt.faults().count > 0 ? `${path} is damaged: run etcdoc inspect for details` : undefined;
 }

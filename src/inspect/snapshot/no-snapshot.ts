@@ -21,32 +21,32 @@ export const noSnapshotLine = ({ text, steps }: NoSnapshot): string =>
 
 export const damaged = (text: string): NoSnapshot => ({ state: 'damaged', text, steps: otherSnapshot });
 
-const nameOne = 'name a snapshot, a database or a data directory';
+const nameOne = 'pass a snapshot, a database or a data directory';
 
 export const other = (what: string, step: Step = nameOne): NoSnapshot => ({
   state: 'other',
-  text: `it is ${what}, and no snapshot of etcd`,
+  text: `it is ${what}, not an etcd snapshot`,
   steps: [step],
 });
 
 /** For a file that cannot be opened. The fix becomes a step, so that it can be pasted. */
 export const closed = (reason: string, fix?: Step): NoSnapshot => ({
   state: 'closed',
-  text: `not looked into: ${reason}`,
+  text: `not verified: ${reason}`,
   steps: fix ? [fix] : [],
 });
 
 type TextKind = { readonly has: RegExp; readonly name: string; readonly step?: (file: string) => Step };
 
-const failedCopy = () => 'if a snapshot was to be in this file, its download has failed: fetch it again';
+const failedCopy = () => 'if this should be a snapshot, the download failed: fetch it again';
 
 /** ★ Texts that people name in place of a snapshot, by what stands at their beginning. */
 const texts: readonly TextKind[] = [
-  { has: /^\s*<(?:!doctype html|html|head|body)/i, name: 'a page in HTML', step: failedCopy },
-  { has: /^\s*<(?:\?xml|Error>)/, name: 'a text in XML', step: failedCopy },
+  { has: /^\s*<(?:!doctype html|html|head|body)/i, name: 'an HTML page', step: failedCopy },
+  { has: /^\s*<(?:\?xml|Error>)/, name: 'an XML document', step: failedCopy },
   {
     has: /^\{.{0,200}"etcdoc\/recording\//,
-    name: 'a recording of etcdoc',
+    name: 'an etcdoc recording',
     step: (file) => ({ where: 'to read it', command: `etcdoc report ${file}` }),
   },
   { has: /^-----BEGIN [A-Z ]{0,30}(?:CERTIFICATE|KEY)/m, name: 'a certificate or a key' },
@@ -55,8 +55,8 @@ const texts: readonly TextKind[] = [
     name: 'a log',
     step: (file) => ({ where: 'to read it', command: `etcdoc diagnose logs --log-file ${file}` }),
   },
-  { has: /^\s*[{[]\s*["{]/, name: 'a text in JSON' },
-  { has: /^(?:---|(?:#.*\n|\n)*[\w.-]+:(?: .*)?\n[ \w.-]+:)/, name: 'a text in YAML' },
+  { has: /^\s*[{[]\s*["{]/, name: 'a JSON document' },
+  { has: /^(?:---|(?:#.*\n|\n)*[\w.-]+:(?: .*)?\n[ \w.-]+:)/, name: 'a YAML document' },
 ];
 
 const toldBy = 4096;
@@ -64,17 +64,18 @@ const toldBy = 4096;
 /** What a file is that begins so, and has neither a valid meta page nor a kind that is known. */
 export function noSnapshotIn(beginning: Buffer, path: string): NoSnapshot {
   if (beginning.length === 0) return damaged('the file is empty');
-  if (hasBoltPages(beginning)) return damaged('it is a database whose beginning is broken or cut off');
-  if (beginning.every((byte) => byte === 0)) return damaged('the file has only zeros where a database begins');
+  if (hasBoltPages(beginning)) return damaged('it is a database with a corrupt or truncated header');
+  if (beginning.every((byte) => byte === 0))
+    return damaged('the file has only zeros where the database header should be');
   if (!isText(beginning))
     return {
       state: 'closed',
-      text: 'not looked into: it is no database of etcd, and of no kind that etcdoc knows',
+      text: 'not verified: it is neither an etcd database nor a file type that etcdoc knows',
       steps: [`if it is an encrypted snapshot, decrypt it first; otherwise ${nameOne}`],
     };
   const text = decodeText(beginning.subarray(0, toldBy));
   const kind = texts.find(({ has }) => has.test(text));
-  return other(kind?.name ?? 'a text', kind?.step?.(shellWord(path)));
+  return other(kind?.name ?? 'a text file', kind?.step?.(shellWord(path)));
 }
 
 /** What a database of bolt is that etcd has not written. Undefined for one of etcd, and where its buckets cannot be read. */

@@ -85,7 +85,7 @@ const rankOf = ({ found, content }: Candidate): number =>
 
 function noneIn(names: Record<'closed' | 'other', string[]>, fault: string | undefined): NoSnapshot {
   if (fault !== undefined) return damaged(fault);
-  const steps = ['unpack the archive, and then what is in it'];
+  const steps = ['unpack the archive and the files in it'];
   if (names.closed.length > 0) return { ...closed(`${someOf(names.closed)} in it cannot be opened here`), steps };
   return other(`an archive ${names.other.length === 0 ? 'without files' : `of ${someOf(names.other)}`}`);
 }
@@ -99,7 +99,9 @@ async function lookAt(
 ): Promise<Looked> {
   const { kind, entry, packing } = content;
   if (kind !== undefined && kind.hasInside !== true)
-    return { found: other(kind.id === 'sqlite' ? `${kind.name}, as K3s has it where it runs no etcd` : kind.name) };
+    return {
+      found: other(kind.id === 'sqlite' ? `${kind.name}, which K3s uses when it does not run etcd` : kind.name),
+    };
   const { beginning, rest, failure } = await begin(content.bytes, signal);
   const [meta] = readMetas(beginning);
   let found: Streamed | NoSnapshot | undefined;

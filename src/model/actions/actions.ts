@@ -25,7 +25,7 @@ const readySeconds = 300;
 export const actions: readonly ActionEntry[] = [
   {
     id: 'rescue',
-    title: 'make room in a full database, and end the alarm',
+    title: 'free space in a full database and disarm the alarm',
     plan: (view, _, disk) => planRescue(view, disk),
   },
   {
@@ -33,21 +33,21 @@ export const actions: readonly ActionEntry[] = [
     title: 'defragment all members, the leader last',
     plan: (view, _, disk) => planDefragmentation(view, usualDefrag, disk),
   },
-  { id: 'compact', title: 'remove old revisions of the keys', plan: (view) => planCompaction(view, undefined) },
-  { id: 'disarm', title: 'end the alarm NOSPACE, once there is room', plan: (view) => planDisarm(view) },
+  { id: 'compact', title: 'compact old revisions', plan: (view) => planCompaction(view, undefined) },
+  { id: 'disarm', title: 'disarm the NOSPACE alarm once there is space', plan: (view) => planDisarm(view) },
   {
     id: 'move-leader',
-    title: 'hand the leadership to the chosen member, or the fittest',
+    title: 'move the leader to the selected member, or the healthiest follower',
     about: 'any member',
     plan: planMoveLeader,
   },
   {
     id: 'drain-ready',
-    title: 'prepare the chosen member to be taken down',
+    title: 'prepare the selected member for shutdown',
     about: 'member',
     plan: (view, member) =>
       member === undefined
-        ? { kind: 'refused', because: 'no member is chosen', first: 'choose one in the table with Up and Down' }
+        ? { kind: 'refused', because: 'no member is selected', first: 'select one in the table with Up and Down' }
         : planDrainReady(view, member, readySeconds),
   },
 ];

@@ -27,15 +27,15 @@ export function cautionsFor(
     ...roomOf(able, view, compaction, disk),
     // Measured with 3.4 and 3.5: a member that defragments goes on to take part in raft.
     isAlone
-      ? `All clients wait meanwhile${pause}: there is no other member.`
-      : 'The clients of a member wait while it is defragmented; those of the others go on.',
+      ? `All clients are blocked meanwhile${pause}, because there is no other member.`
+      : "A member's clients are blocked while it is defragmented. Other members keep serving.",
     ...(wholeCluster && !isAlone
-      ? [`It keeps its vote: as many members may fail meanwhile as at other times (${view.quorum.canLose}).`]
+      ? [`The member keeps voting, so the cluster still tolerates ${plural(view.quorum.canLose, '# failure')}.`]
       : []),
     ...(!isAlone && leader !== undefined && !moveLeader
-      ? [`No client can renew a lease while ${leader.label} is defragmented${pause}: it is the leader.`]
+      ? [`Leases cannot be renewed while the leader ${leader.label} is defragmented${pause}.`]
       : []),
-    ...(compaction ? ['Clients that read or watch from an older revision get an error, and begin anew.'] : []),
+    ...(compaction ? ['Clients that read or watch an older revision get an error and must start over.'] : []),
   ];
 }
 
@@ -65,12 +65,12 @@ function roomOf(
     ...(missing === undefined
       ? []
       : [
-          `${missing}. Free room there first${compaction ? ', unless the compaction makes the copy small enough' : ''}.`,
+          `${missing}. Free disk space first${compaction ? ', unless the compaction makes the copy small enough' : ''}.`,
         ]),
     ...(others.length === 0
       ? []
       : [
-          `${namesOf(others)} ${plural(others, 'needs', 'need')} room on disk for a copy of the data${size}: see df there first.`,
+          `${namesOf(others)} ${plural(others, 'needs', 'need')} disk space for a copy of the data${size}. Check df first.`,
         ]),
   ];
 }
@@ -79,11 +79,11 @@ function roomOf(
 export function afterFailure(label: string, version: string | undefined, problem: string): string {
   const left = 'member/snap/db.tmp.* in its data directory';
   if (!/no space left|quota exceeded/i.test(problem))
-    return `see that ${label} runs and that its disk has room: ${left} may be left of it`;
+    return `check that ${label} is running and has disk space: ${left} can be left over`;
   const ends = faultsOfDefrag(version ?? '').some(({ defragmenting }) => defragmenting === 'without room');
   return ends
-    ? `${label} runs ${version} and ends with the next write: free room on its disk, remove ${left}, and start it again`
-    : `free room on its disk, and remove ${left}`;
+    ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${left} and restart it`
+    : `free disk space and remove ${left}`;
 }
 
 /** How fast etcd copies a database when the disk is no hindrance; see docs/measurements.md. */

@@ -43,7 +43,7 @@ export function ruleVariables(sizes: {
 /** Reads a rule in the language of etcd-defrag. What can go wrong goes wrong here: a rule that was read can always be evaluated. */
 export function parseDefragRule(text: string): DefragRule | RuleProblem {
   if (text.length > longest)
-    return { message: `the rule has ${text.length} characters: write ${longest} or fewer`, at: longest };
+    return { message: `the rule has ${text.length} characters, but the limit is ${longest}`, at: longest };
   try {
     const term = parse(text, names);
     if (term.kind === 'condition') return { holds: term.value };

@@ -48,11 +48,11 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
   const skipped = chosen.flatMap((member) => whyLeftOut(member, request) ?? []);
   const able = chosen.filter((member) => whyLeftOut(member, request) === undefined);
   const [only, ...others] = able;
-  if (only === undefined) return refused(skipped.join('; ') || 'no member is chosen');
+  if (only === undefined) return refused(skipped.join('; ') || 'no member is selected');
   const isOne = others.length === 0;
   // A compaction can make the copy small enough.
   const noRoom = isOne && !request.compaction ? missingHere(only, view, disk) : undefined;
-  if (noRoom !== undefined) return refused(noRoom, 'free room there first');
+  if (noRoom !== undefined) return refused(noRoom, 'free disk space first');
   const steps: PlanStep[] = [
     ...(request.compaction ? [{ kind: 'compact' } as const] : []),
     ...able.map((member) => stepFor(member, view, request)),
@@ -62,7 +62,7 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
   ];
   return {
     action: 'defrag',
-    title: isOne ? `defragment ${only.label}` : `defragment ${able.length} members, one after the other`,
+    title: isOne ? `defragment ${only.label}` : `defragment ${able.length} members, one at a time`,
     steps: leaderLast(steps, view),
     skipped,
     cautions: cautionsFor(view, able, request, disk),
@@ -70,16 +70,19 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
     adapt: inTurn,
     next: (now, isDone) =>
       isDone && isOn(now, 'NOSPACE')
-        ? { where: 'the alarm NOSPACE is still on, and writes are refused until it is ended', command: 'etcdoc disarm' }
+        ? {
+            where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
+            command: 'etcdoc disarm',
+          }
         : undefined,
   };
 }
 
 function whyLeftOut(member: MemberView, { members, excludeLocalhost }: DefragRequest): string | undefined {
-  if (!isVoter(member)) return `${member.label} is left out: a learner refuses it`;
+  if (!isVoter(member)) return `${member.label} is skipped: learners reject defragmentation`;
   const isLocal = member.sample.clientUrls.every((url) => isLoopback(hostIn(url) ?? ''));
   if (members !== undefined || excludeLocalhost !== true || !isLocal) return undefined;
-  return `${member.label} is left out: it names a loopback address only`;
+  return `${member.label} is skipped: it advertises only a loopback address`;
 }
 
 function stepFor(member: MemberView, view: ClusterView, { due, moveLeader, needsRoom }: DefragRequest): DefragmentStep {

@@ -17,7 +17,7 @@ export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['N
   const [staying] = withoutAlarms(view, ...alarms).alarms;
   return {
     action: 'disarm',
-    title: `end ${alarmsNamed(alarms)}`,
+    title: `disarm ${alarmsNamed(alarms)}`,
     steps: [
       ...(compares ? ([{ kind: 'compare' }] as const) : []),
       { kind: 'disarm', alarms, below: fullRatio },
@@ -26,16 +26,18 @@ export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['N
     ],
     cautions: [
       ...(alarms.includes('NOSPACE') ? cautionsOfRoom(view) : []),
-      ...(staying === undefined ? [] : [`${capitalised(alarmText(staying))} stays on: etcd goes on refusing writes.`]),
+      ...(staying === undefined
+        ? []
+        : [`${capitalised(alarmText(staying))} stays active, so etcd keeps rejecting writes.`]),
       ...(alarms.length > 1 && new Set(view.members.map(keepsAlarmsApart)).size > 1
-        ? ['Stop the clients first: members before etcd 3.6 take writes a moment sooner than the others.']
+        ? ['Stop the clients first: members older than etcd 3.6 accept writes a moment before the others.']
         : []),
     ],
     confirm: confirmCluster(view),
     endsAtFailure: true,
     next: (now) =>
       compares && isOn(now, 'NOSPACE') && !isOn(now, 'CORRUPT')
-        ? { where: 'make room before a member is restarted', command: 'etcdoc rescue nospace' }
+        ? { where: 'free space before you restart a member', command: 'etcdoc rescue nospace' }
         : undefined,
   };
 }
@@ -43,20 +45,20 @@ export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['N
 /** Success would read as "writes work" while an alarm is on that was not named. */
 function noneToEnd(view: ClusterView): NoPlan {
   if (isOn(view, 'CORRUPT'))
-    return refused('alarm CORRUPT is on, and was not named: the data of the members differs', {
-      where: 'this ends it, and only when all members agree',
+    return refused('the CORRUPT alarm is active but was not named: the members hold different data', {
+      where: 'to disarm it, only if all members agree',
       command: `etcdoc ${disarmCorruptWords(view)}`,
     });
   if (isOn(view, 'NOSPACE'))
-    return refused('alarm NOSPACE is on, and was not named', { command: 'etcdoc disarm nospace' });
-  return nothingToDo('no alarm is on');
+    return refused('the NOSPACE alarm is active but was not named', { command: 'etcdoc disarm nospace' });
+  return nothingToDo('no alarm is active');
 }
 
 function whyNoRoom(view: ClusterView): NoPlan | undefined {
   const full = stillFull(view, { below: fullRatio });
   if (full.length === 0) return undefined;
-  return refused(`${full.join('; ')}: the alarm would soon be back`, {
-    where: 'make room first',
+  return refused(`${full.join('; ')}: the alarm would come back`, {
+    where: 'free space first',
     command: 'etcdoc rescue nospace',
   });
 }
@@ -64,11 +66,11 @@ function whyNoRoom(view: ClusterView): NoPlan | undefined {
 /** No room can be made while CORRUPT is on: NOSPACE that ends with it may end too early. */
 function cautionsOfRoom(view: ClusterView): string[] {
   const full = stillFull(view, { below: fullRatio });
-  if (full.length > 0) return [`${full.join('; ')}: the alarm NOSPACE comes back with the next write.`];
+  if (full.length > 0) return [`${full.join('; ')}: the NOSPACE alarm will come back with the next write.`];
   const isUnknown = view.members.some(
     ({ readings: { quotaBytes } }) => quotaBytes.value === undefined && !hasNoQuota(quotaBytes),
   );
   return isUnknown
-    ? ['The quota is not known of all members: the alarm comes back with the next write if one is still full.']
+    ? ['The quota of some members is unknown. If one is still full, the alarm will come back with the next write.']
     : [];
 }

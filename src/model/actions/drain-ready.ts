@@ -8,17 +8,21 @@ export function planDrainReady(view: ClusterView, member: MemberView, seconds: n
   const drain = canDrain(view).find(({ memberId }) => memberId === member.id);
   const can = drain?.answer === 'yes' || drain?.answer === 'after';
   if (drain === undefined || (drain.answer === 'unknown' && !drain.isTransient))
-    return { kind: 'unknown', because: drain?.reasons.join('; ') ?? 'no member answers', first: drain?.first[0] };
+    return {
+      kind: 'unknown',
+      because: drain?.reasons.join('; ') ?? 'all members are unreachable',
+      first: drain?.first[0],
+    };
   if (!can && !drain.isTransient) return refused(drain.reasons.join('; '), drain.first[0]);
   const leads = member.id === view.leader.id;
   const ready: PlanStep = { kind: 'ready', member: named(member), seconds, mayLead: false };
   return {
     action: 'drain-ready',
-    title: `prepare ${member.label} to be taken down`,
+    title: `prepare ${member.label} for shutdown`,
     // The leader is moved only when the others are sound: else a voter may not reach the new one.
     steps: leads ? [{ ...ready, mayLead: true }, { kind: 'move-leader', from: named(member) }, ready] : [ready],
     cautions: leads
-      ? ['Writes wait for some milliseconds while the leader is moved, and those in hand can fail once.']
+      ? ['Writes pause for a few milliseconds while the leader moves, and in-flight writes can fail.']
       : [],
     confirm: leads ? confirmMember(member) : undefined,
     endsAtFailure: true,
@@ -28,7 +32,7 @@ export function planDrainReady(view: ClusterView, member: MemberView, seconds: n
 /** For a member that is not taken down after all. */
 export const planRelease = (member: MemberView): ActionPlan => ({
   action: 'drain-ready',
-  title: `leave ${member.label} up`,
+  title: `keep ${member.label} up`,
   steps: [{ kind: 'release', member: named(member) }],
   cautions: [],
 });

@@ -32,8 +32,8 @@ export function whyNotDisarm(view: ClusterView, ended: readonly Alarm['type'][])
   const unfit = whyNotNow(withoutAlarms(view, 'CORRUPT'));
   const [staying] = withoutAlarms(view, ...ended).alarms;
   if (unfit !== undefined || staying === undefined || view.members.every(keepsAlarmsApart)) return unfit;
-  return refused(`${alarmText(staying)} is on, too: etcd before 3.6 would take writes in spite of it`, {
-    where: 'this ends both, and only when all members agree',
+  return refused(`${alarmText(staying)} is also active, and etcd before 3.6 would accept writes despite it`, {
+    where: 'to disarm both, only if all members agree',
     command: `etcdoc ${disarmCorruptWords(view)}`,
   });
 }
@@ -43,42 +43,42 @@ export function whyNotNow(view: ClusterView, but?: NamedMember): NoPlan | undefi
   const why = view.members.length === 0 ? whyRefused(view) : alarmsRefused(view)?.why;
   if (why !== undefined) return { kind: 'unknown', because: refusedText(why) };
   if (view.members.every(({ access }) => access === 'down')) return { kind: 'unknown', because: noAnswer(view) };
-  if (view.quorum.state === 'lost') return refused('there is no quorum', 'bring voters back, as etcdoc check says');
+  if (view.quorum.state === 'lost') return refused('there is no quorum', 'bring voters back (see etcdoc check)');
   // A full database is no hindrance: to compact, to defragment and to move the leader before its turn is how NOSPACE is ended. No member is
   // taken down meanwhile all the same: `canDrain` says no.
   const [alarm] = otherAlarms(view);
   if (alarm?.type === 'CORRUPT')
-    return refused('alarm CORRUPT is on: the data of the members differs', 'see etcdoc diagnose hashkv');
-  if (alarm !== undefined) return refused(unknownAlarmText(alarm), 'see etcdoc check');
+    return refused('the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv');
+  if (alarm !== undefined) return refused(unknownAlarmText(alarm), 'run etcdoc check');
   const unfit = view.members
     .filter((member) => isVoter(member) && member.id !== but?.id)
     .flatMap((one) => whyUnfit(one) ?? []);
-  if (unfit.length > 0) return refused(unfit.join('; '), 'see etcdoc check');
-  if (view.leader.id === undefined) return refused('no leader is known', 'ask again in a few seconds');
+  if (unfit.length > 0) return refused(unfit.join('; '), 'run etcdoc check');
+  if (view.leader.id === undefined) return refused('no leader is known', 'try again in a few seconds');
   return undefined;
 }
 
 /** For a question that no member answers: as etcd refuses us, or as nobody is there. */
 export function nobodyTells(view: ClusterView): NoPlan {
   const why = whyRefused(view);
-  return { kind: 'unknown', because: why === undefined ? 'no member answers' : refusedText(why) };
+  return { kind: 'unknown', because: why === undefined ? 'all members are unreachable' : refusedText(why) };
 }
 
 function noAnswer({ endpoints }: ClusterView): string {
   const why = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-  return why === '' ? 'no member answers' : `no member answers: ${why}`;
+  return why === '' ? 'all members are unreachable' : `all members are unreachable: ${why}`;
 }
 
 /** Why a member cannot take the leadership; undefined when it can. */
 export function whyNotLeader(member: MemberView, view: ClusterView): string | undefined {
-  if (!isVoter(member)) return `${member.label} is a learner: it has no vote and cannot lead`;
+  if (!isVoter(member)) return `${member.label} is a learner and cannot become the leader`;
   const why = whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
   if (why !== undefined) return why;
   const followers = countFollowers(member, view);
   if (followers >= view.quorum.needed) return undefined;
-  return `${member.label} reaches only ${followers} of ${view.quorum.voters} voters, itself included: to lead it needs ${view.quorum.needed}`;
+  return `${member.label} reaches only ${followers} of ${view.quorum.voters} voters, including itself, but a leader needs ${view.quorum.needed}`;
 }
 
 /** "m2 and m3 are more than 1,000 entries behind". */
 export const behindText = (members: readonly NamedMember[]): string =>
-  `${namesOf(members)} ${plural(members, 'is', 'are')} more than ${formatInteger(inStepEntries)} entries behind`;
+  `${namesOf(members)} ${plural(members, 'lags', 'lag')} by more than ${formatInteger(inStepEntries)} entries`;

@@ -89,13 +89,13 @@ export function lostEffects(
 }
 
 function calmText(outcomes: readonly StepOutcome[]): string {
-  if (outcomes.some(({ step }) => step.kind === 'defragment')) return 'no member had to be defragmented';
+  if (outcomes.some(({ step }) => step.kind === 'defragment')) return 'no member needed defragmentation';
   const done = outcomes.filter(({ how }) => how === 'done');
   const changes = done.filter(({ step }) => changesCluster(step));
   // What was waited for at the end is what the person wants to know.
   const last = done.filter((one) => one === done.at(-1) && !changes.includes(one));
   const told = done.length > 0 ? [...last, ...changes] : outcomes;
-  return told.length > 0 ? told.map(({ text }) => text).join('; ') : 'nothing had to be done';
+  return told.length > 0 ? told.map(({ text }) => text).join('; ') : 'there was nothing to do';
 }
 
 /** What was changed; undefined when nothing was. */

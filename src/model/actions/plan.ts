@@ -147,7 +147,7 @@ export const isPlan = (planned: ActionPlan | NoPlan): planned is ActionPlan => '
 
 /** The cluster is named by the first digits of its id: names of members are often the same in several clusters. */
 export function confirmCluster({ clusterId = '' }: Pick<ClusterView, 'clusterId'>): Confirmation {
-  return { word: clusterId.slice(0, 4), what: `the first digits of the cluster's id, ${clusterId}` };
+  return { word: clusterId.slice(0, 4), what: `the first digits of the cluster id ${clusterId}` };
 }
 
 export const confirmMember = ({ label }: NamedMember): Confirmation => ({

@@ -27,10 +27,10 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
   const { without = [] } = request;
   const here = whole.members.filter((member) => without.some(({ id }) => id === member.id) && !isUnavailable(member));
   if (here.length > 0)
-    return refused(`${namesOf(here)} ${plural(here, 'is', 'are')} there`, 'name only members that are away');
+    return refused(`${namesOf(here)} ${plural(here, 'is', 'are')} reachable`, 'list only members that are down');
   const view = withoutMembers(whole, without);
   if (without.length > 0 && mayStillFail(view) < 0)
-    return refused(`without ${namesOf(without)} there is no quorum`, 'bring voters back, as etcdoc check says');
+    return refused(`there is no quorum without ${namesOf(without)}`, 'bring voters back (see etcdoc check)');
   const hasAlarm = isOn(view, 'NOSPACE');
   const used = Math.max(0, ...view.members.flatMap(({ readings }) => readings.quotaUsedRatio.value ?? []));
   const disarm = hasAlarm ? { below: fullRatio } : undefined;
@@ -42,15 +42,15 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
   if (!isPlan(plan)) return orWithoutMore(plan, whole, request);
   if (!hasAlarm && used < worthRatio)
     return nothingToDo(
-      `no alarm NOSPACE is on, and ${used === 0 ? 'no member is known to be full' : `at most ${formatRatio(used)} of a quota are used`}`,
+      `the NOSPACE alarm is not active, and ${used === 0 ? 'no member is known to be full' : `at most ${formatRatio(used)} of the quota is used`}`,
     );
   const left = whole.members.filter((member) => !view.members.includes(member));
   return {
     ...plan,
     action: 'rescue',
-    title: 'make room in a full database',
+    title: 'free space in a full database',
     steps: [{ kind: 'contents' }, ...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
-    skipped: [...left.flatMap((member) => `${whyUnfit(member)}, and is left out`), ...(plan.skipped ?? [])],
+    skipped: [...left.flatMap((member) => `${whyUnfit(member)} and is skipped`), ...(plan.skipped ?? [])],
     cautions: left.length === 0 ? plan.cautions : [...cautionsWithout(view, left), ...plan.cautions],
     without,
     next: (now, isDone) => {
@@ -69,7 +69,7 @@ function orWithoutMore(plan: NoPlan, whole: ClusterView, request: RescueRequest)
   if (more.length === 0 || !isPlan(planRescue(whole, undefined, { without: all }))) return plan;
   const names = all.map(({ label }) => shellWord(label)).join();
   return refused(plan.because, {
-    where: `the others are a quorum, so that it can be done without ${namesOf(all)}`,
+    where: `the other members have quorum, so you can run it without ${namesOf(all)}`,
     command: `${command} --without ${names}`,
   });
 }
@@ -78,12 +78,12 @@ function cautionsWithout(view: ClusterView, left: readonly NamedMember[]): strin
   const spare = mayStillFail(view);
   return [
     spare === 0
-      ? 'Every member that is left is needed: if one more fails, the quorum is lost, and nothing can be read or written.'
-      : `Of the members that are left ${spare} may fail: with one more the quorum is lost.`,
+      ? 'All remaining members are needed. If one more fails, quorum is lost and reads and writes stop.'
+      : `The remaining members tolerate ${plural(spare, '# failure')}.`,
     `${capitalised(whenBack(left))}.`,
   ];
 }
 
 /** Each member raises the alarm by itself when it stores a write in a file that is larger than its quota. */
 const whenBack = (left: readonly NamedMember[]): string =>
-  `when ${namesOf(left)} ${plural(left, 'is', 'are')} back, the next write can raise the alarm again: run etcdoc rescue nospace once more then`;
+  `when ${namesOf(left)} ${plural(left, 'is', 'are')} back, the next write can raise the alarm again; if so, run etcdoc rescue nospace again`;

@@ -55,7 +55,7 @@ export const isHere = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterView):
 export function missingHere(member: MemberView, view: ClusterView, disk: DiskHere | undefined): string | undefined {
   const copy = member.readings.dbInUseBytes.value;
   if (disk === undefined || copy === undefined || !isHere(member, view) || copy <= disk.freeBytes) return undefined;
-  return `${member.label} has no room for a defragmentation: the copy of its data takes ${formatBytes(copy)}, and its disk can spare ${formatBytes(Math.max(0, disk.freeBytes))}`;
+  return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copy)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
 }
 
 /** "900M, 300M in use". */

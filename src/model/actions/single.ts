@@ -16,28 +16,27 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
   const unfit = whyNotNow(view, target);
   if (unfit !== undefined) return unfit;
   if (isOn(view, 'NOSPACE'))
-    return refused('alarm NOSPACE is on, and another leader does not end it', {
-      where: 'this ends it, and moves the leader where that helps',
+    return refused('the NOSPACE alarm is active, and moving the leader does not clear it', {
+      where: 'to clear it (this moves the leader if needed)',
       command: 'etcdoc rescue nospace',
     });
   const leader = view.members.find(({ id }) => id === view.leader.id);
-  if (leader === undefined)
-    return refused('the leader is not among the members that are asked', 'leave out --no-expand');
-  if (view.members.filter(isVoter).length === 1)
-    return refused(`${leader.label} is the only voter: nobody else can lead`);
-  if (target?.id === leader.id) return nothingToDo(`${leader.label} leads already`);
+  if (leader === undefined) return refused('the leader is not among the queried members', 'remove --no-expand');
+  if (view.members.filter(isVoter).length === 1) return refused(`${leader.label} is the only voter`);
+  if (target?.id === leader.id) return nothingToDo(`${leader.label} is already the leader`);
   const to = target ?? pickSuccessor(view);
-  if (to === undefined) return refused('no other voter is in step', 'see etcdoc check');
+  if (to === undefined) return refused('no other voter is caught up', 'run etcdoc check');
   const unable = whyNotLeader(to, view);
-  if (unable !== undefined) return refused(unable, 'name another voter, or none: then the fittest is taken');
+  if (unable !== undefined)
+    return refused(unable, 'name another voter, or omit the name to use the healthiest follower');
   return {
     action: 'move-leader',
     title: `move the leader from ${leader.label} to ${to.label}`,
     steps: [{ kind: 'move-leader', from: named(leader), to: named(to) }],
     cautions: [
-      'Writes wait for some milliseconds, and those in hand can fail once.',
+      'Writes pause for a few milliseconds, and in-flight writes can fail.',
       ...withoutLeader(to, view),
-      ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk: as the leader it would make every write slow.`] : []),
+      ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk and would slow down every write as the leader.`] : []),
     ],
     confirm: confirmMember(to),
   };
@@ -49,7 +48,7 @@ function withoutLeader(to: MemberView, view: ClusterView): string[] {
   const reached = reachedBy(to, voters, view);
   return voters
     .filter((one) => !reached.includes(one))
-    .map(({ label }) => `${label} and ${to.label} do not reach each other: ${label} would have no leader.`);
+    .map(({ label }) => `${label} and ${to.label} cannot reach each other, so ${label} would have no leader.`);
 }
 
 /** Removes old revisions; `revision` is the first that stays, the latest unless given. */
@@ -60,14 +59,14 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
   if (revision !== undefined && revision > latest)
     return refused(`revision ${formatInteger(revision)} does not exist yet: the latest is ${formatInteger(latest)}`);
   if ((revision ?? latest) <= compactRevision)
-    return nothingToDo(`it is compacted to revision ${formatInteger(compactRevision)} already`);
+    return nothingToDo(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
   return {
     action: 'compact',
     title: `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}`,
     steps: [{ kind: 'compact', revision }],
     cautions: [
-      'Clients that read or watch from an older revision get an error, and begin anew.',
-      'The files do not get smaller: their unused space is used again, or given back by etcdoc defrag.',
+      'Clients that read or watch an older revision get an error and must start over.',
+      'The database files do not shrink. etcd reuses the space, or etcdoc defrag frees it.',
     ],
     confirm: confirmCluster(view),
   };
@@ -83,20 +82,20 @@ export function planSnapshot(view: ClusterView, file: string | undefined, replac
   const [from] = able.toSorted((a, b) => rank(a) - rank(b));
   if (from === undefined) {
     if (whyRefused(view) === undefined && view.members.some(({ access }) => access !== 'down'))
-      return refused('only learners answer, and those give no snapshot');
+      return refused('only learners are reachable, and they do not serve snapshots');
     return nobodyTells(view);
   }
   const { healthy, needed } = view.quorum;
   const unfit =
-    whyUnfit(from) ?? (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters answer` : undefined);
+    whyUnfit(from) ?? (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined);
   return {
     action: 'snapshot',
     title: `take a snapshot of ${from.label}`,
     steps: [{ kind: 'snapshot', member: named(from), file, replace, bytes: from.readings.dbSizeBytes.value }],
     cautions: [
-      ...(unfit === undefined ? [] : [`It may not be the latest state: ${unfit}.`]),
+      ...(unfit === undefined ? [] : [`It is possibly not the latest state: ${unfit}.`]),
       ...(isOn(view, 'CORRUPT')
-        ? ['Alarm CORRUPT is on: the data of the members differs, and this is that of one of them.']
+        ? ["The CORRUPT alarm is active: the members hold different data, and this is one member's copy."]
         : []),
     ],
   };

@@ -76,12 +76,12 @@ const compact: StepKind<CompactStep> = {
   changes: true,
   name: () => 'the compaction',
   says: ({ revision }) =>
-    `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}: what older revisions hold is removed`,
+    `compact to ${revision === undefined ? 'the latest revision' : `revision ${formatInteger(revision)}`}, which deletes older revisions`,
   verdict: ({ revision }, { revision: latest, compactRevision = 0 }) => {
     const wanted = revision ?? latest;
     // etcd refuses to do it again.
     if (wanted === undefined || wanted > compactRevision) return on;
-    return skip(`it is compacted to revision ${formatInteger(compactRevision)} already`);
+    return skip(`the history is already compacted to revision ${formatInteger(compactRevision)}`);
   },
 };
 
@@ -90,31 +90,31 @@ const defragment: StepKind<DefragmentStep> = {
   takesAway: true,
   name: ({ member }) => `the defragmentation of ${member.label}`,
   says: ({ member, sizeBytes, inUseBytes, seconds, leads, handsOver, due }) => {
-    const condition = due === undefined ? '' : ` if the rule is true then (now it is ${due.now ? 'true' : 'false'})`;
+    const condition = due === undefined ? '' : ` if the rule is true at that point (now ${due.now ? 'true' : 'false'})`;
     const facts = [
       sizesText(sizeBytes, inUseBytes),
-      seconds === undefined ? '' : `its clients wait for about ${formatDuration(Math.max(1, seconds))}`,
-      leads && handsOver ? 'before, another voter takes the leadership' : '',
+      seconds === undefined ? '' : `its clients are blocked for about ${formatDuration(Math.max(1, seconds))}`,
+      leads && handsOver ? 'the leader is moved first' : '',
     ].filter((fact) => fact !== '');
     return `defragment ${member.label}${condition}${facts.length === 0 ? '' : `: ${facts.join('; ')}`}`;
   },
   verdict: ({ member, due, needsRoom }, view) => {
     const now = view.members.find(({ id }) => id === member.id);
-    if (now === undefined) return skip(`${member.label} is no member any more`);
-    if (!isVoter(now)) return skip(`${member.label} is a learner, and those refuse it`);
+    if (now === undefined) return skip(`${member.label} is no longer a member`);
+    if (!isVoter(now)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
     const voters = view.members.filter(isVoter);
     const behind = voters.filter((one) => !isInStep(one));
     if (behind.length > 0) return stop(behindText(behind));
     // All have the same data. One alone may not count yet what the compaction has freed.
     if (needsRoom && voters.every(isFullOfData))
       return stop(
-        `the data of ${member.label} alone fills its quota: delete what is not needed, or raise --quota-backend-bytes`,
+        `the live data of ${member.label} fills its quota: delete unneeded keys, or raise --quota-backend-bytes`,
       );
     if (due === undefined) return on;
     const isTrue = isDue(now, due, view);
     const sizes = sizesText(now.readings.dbSizeBytes.value, now.readings.dbInUseBytes.value);
     if (isTrue === undefined)
-      return stop(`the sizes of ${member.label} are not known, and so not whether the rule is true`);
+      return stop(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
     return isTrue ? on : skip(`the rule is false for ${member.label} (${sizes})`);
   },
   lost: ({ member }, { members }) => {
@@ -127,88 +127,88 @@ const defragment: StepKind<DefragmentStep> = {
 const moveLeader: StepKind<MoveLeaderStep> = {
   changes: true,
   takesAway: true,
-  name: ({ from }) => `the move of the leader from ${from.label}`,
-  says: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the fittest of the others'}`,
+  name: ({ from }) => `the leader transfer from ${from.label}`,
+  says: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the healthiest follower'}`,
   verdict: ({ from, to }, view) => {
     if (view.leader.id !== from.id) {
-      if (to === undefined || view.leader.id === to.id) return skip(`${from.label} leads no more`);
-      return stop(`by now ${view.leader.name ?? 'another member'} leads, and not ${from.label}`);
+      if (to === undefined || view.leader.id === to.id) return skip(`${from.label} is no longer the leader`);
+      return stop(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
     }
     const target = to === undefined ? pickSuccessor(view) : view.members.find(({ id }) => id === to.id);
-    const unfit = target === undefined ? 'no other voter is in step' : whyNotLeader(target, view);
+    const unfit = target === undefined ? 'no other voter is caught up' : whyNotLeader(target, view);
     return unfit === undefined ? on : stop(unfit);
   },
   lost: ({ to }, { leader }) =>
     to === undefined || leader.id === to.id
       ? undefined
-      : `${leader.id === undefined ? 'no leader is known by now' : `by now ${leader.name ?? 'another member'} leads`}, and not ${to.label}`,
+      : `${leader.id === undefined ? 'the leader is now unknown' : `the leader is now ${leader.name ?? 'another member'}`}, not ${to.label}`,
 };
 
 const disarm: StepKind<DisarmStep> = {
   changes: true,
   whyNot: ({ alarms }, view) => whyNotDisarm(view, alarms),
-  name: () => 'the end of the alarm',
-  says: ({ alarms }) => `end ${alarmsNamed(alarms)}, and no other one`,
+  name: () => 'disarming',
+  says: ({ alarms }) => `disarm only ${alarmsNamed(alarms)}`,
   verdict: (step, view) => {
-    if (!step.alarms.some((type) => isOn(view, type))) return skip(`no alarm ${step.alarms.join(' or ')} is on`);
+    if (!step.alarms.some((type) => isOn(view, type))) return skip(`no ${step.alarms.join(' or ')} alarm is active`);
     // No room can be made before CORRUPT has ended.
     const full = step.alarms.includes('CORRUPT') ? [] : stillFull(view, step);
-    return full.length === 0 ? on : stop(`${full.join('; ')}: the alarm would soon be back`);
+    return full.length === 0 ? on : stop(`${full.join('; ')}: the alarm would come back`);
   },
   lost: ({ alarms }, view) => alarms.filter((type) => isOn(view, type)).map(onAgain)[0],
 };
 
-const onAgain = (type: string): string => `the alarm ${type} is on again: every write is refused`;
+const onAgain = (type: string): string => `the ${type} alarm is active again, so all writes are rejected`;
 
 const tryWrite: StepKind<TryWriteStep> = {
   changes: true,
   name: () => 'the test write',
-  says: () => 'write a key and remove it again, to see that writes work',
+  says: () => 'write and delete a key to verify that writes work',
   lost: (_, view) => whyNoWrites(view),
 };
 
 function whyNoWrites({ alarms, quorum }: ClusterView): string | undefined {
   if (isOn({ alarms }, 'NOSPACE')) return onAgain('NOSPACE');
-  if (alarms[0] !== undefined) return `${alarmText(alarms[0])} is on by now: writes are refused`;
-  return quorum.state === 'lost' ? 'there is no quorum any more: no write works' : undefined;
+  if (alarms[0] !== undefined) return `${alarmText(alarms[0])} is now active, so writes are rejected`;
+  return quorum.state === 'lost' ? 'quorum is lost, so writes fail' : undefined;
 }
 
 // These steps change nothing in the cluster, so that they are done whatever its state is.
 
 const compare: StepKind<CompareStep> = {
-  name: () => 'the comparison of the data',
-  says: () => 'compare the data of all voters, and stop unless it is the same: each reads its database once',
+  name: () => 'the data comparison',
+  says: () => 'compare the data of all voters and stop if it differs (each reads its database once)',
 };
 
 const contents: StepKind<ContentsStep> = {
   optional: true,
-  name: () => 'the count of the keys',
+  name: () => 'the key count',
   says: () => 'count the keys, to see what fills the database',
 };
 
 const growth: StepKind<GrowthStep> = {
   optional: true,
-  name: () => 'the look at what is written',
+  name: () => 'the search for writers',
   says: ({ seconds }) =>
-    `watch for ${formatDuration(seconds)} what is written, to see who will fill it again and when; without a log on this host one member sends all writes for it`,
+    `watch writes for ${formatDuration(seconds)} to see who will fill it again and when (without a local WAL, one member sends all writes)`,
 };
 
 const ready: StepKind<ReadyStep> = {
   takesAway: true,
-  name: ({ member }) => `the wait until ${member.label} can be taken down`,
+  name: ({ member }) => `the wait until ${member.label} is safe to take down`,
   says: ({ member, seconds, mayLead }) =>
-    `wait until ${mayLead ? `the others can do without ${member.label}` : `${member.label} can be taken down: the others have to be in step`} (${formatDuration(seconds)} at most)`,
+    `wait until ${mayLead ? `the others keep quorum without ${member.label}` : `${member.label} is safe to take down and the others are caught up`} (${formatDuration(seconds)} at most)`,
 };
 
 const back: StepKind<BackStep> = {
   name: ({ member }) => `the wait for ${member.label}`,
   says: ({ member, seconds }) =>
-    `wait until ${member.label} has been down and is in step again (${formatDuration(seconds)} at most)`,
+    `wait until ${member.label} has restarted and caught up (${formatDuration(seconds)} at most)`,
 };
 
 const release: StepKind<ReleaseStep> = {
-  name: ({ member }) => `the release of ${member.label}`,
-  says: ({ member }) => `let others be treated again: ${member.label} is not taken down`,
+  name: ({ member }) => `the release of the lock for ${member.label}`,
+  says: ({ member }) => `release the maintenance lock: ${member.label} stays up`,
 };
 
 const snapshot: StepKind<SnapshotStep> = {
@@ -217,7 +217,7 @@ const snapshot: StepKind<SnapshotStep> = {
     `write a snapshot of ${member.label}${bytes === undefined ? '' : ` (${formatBytes(bytes)})`} to ${file ?? 'standard output'}`,
   verdict: ({ member }, { members }) => {
     const now = members.find(({ id }) => id === member.id);
-    return now === undefined || now.access === 'down' ? stop(`${member.label} does not answer`) : on;
+    return now === undefined || now.access === 'down' ? stop(`${member.label} is unreachable`) : on;
   },
 };
 

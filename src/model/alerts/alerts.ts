@@ -202,8 +202,8 @@ export function changeOf(before: AlertState | undefined, now: AlertState): Alert
 
 /** Says in one sentence that an alert is over; `seconds` is how long it lasted. */
 export function clearedText(alert: Alert, seconds: number): string {
-  if (alert.hasLeft) return 'is no member any more';
+  if (alert.hasLeft) return 'is no longer a member';
   const check = checkById(alert.check);
   const after = `after ${alert.wasFound && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
-  return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: over ${after}`;
+  return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
 }

@@ -37,7 +37,7 @@ export function eventsOf(
 }
 
 /** The line for the end of a notice. */
-export const noticeOver = (text: string): string => `over: ${text}`;
+export const noticeOver = (text: string): string => `resolved: ${text}`;
 
 const allAbout = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
   events.map((event) => ({ ...event, about }));
@@ -81,7 +81,7 @@ function membershipOf(sample: ClusterSample, before: ClusterSample): EventEntry[
   const others = sample.members.flatMap((member) => {
     const old = before.members.find(({ id }) => id === member.id);
     if (!old) {
-      const as = isLearner(member) ? ' as learner' : '';
+      const as = isLearner(member) ? ' as a learner' : '';
       return [
         line(member, `was added to the cluster${as}${unstarted(member) ? ', not started yet' : ''}`, 'was added'),
       ];
@@ -90,7 +90,7 @@ function membershipOf(sample: ClusterSample, before: ClusterSample): EventEntry[
     if (isLearner(old) && !isLearner(member))
       lines.push(line(member, 'was promoted from learner to voter', 'was promoted'));
     if (old.name !== member.name) {
-      lines.push(line(member, old.name === '' ? `started as ${member.name}` : `was called ${old.name} before`));
+      lines.push(line(member, old.name === '' ? `started as ${member.name}` : `was renamed from ${old.name}`));
     }
     return lines;
   });
@@ -114,8 +114,7 @@ function leaderOf(moment: Moment): EventEntry[] {
   const gap = changes.find((change) => change.sampleNumber > turn.from.sampleNumber && change.value.state === 'none');
   const without = gap ? ` after ${formatDuration(Math.max(0, moment.at - gap.at) / 1000)} without a leader` : '';
   const { from, to } = turn;
-  const who =
-    from.value.id === to.value.id ? `${to.value.name} elected again` : `${from.value.name} -> ${to.value.name}`;
+  const who = from.value.id === to.value.id ? `${to.value.name} re-elected` : `${from.value.name} -> ${to.value.name}`;
   const term = to.value.term === undefined ? '' : `, term ${to.value.term}`;
   // A change without a pause is what maintenance does; too many of them are an alert.
   const text = `leader changed: ${who}${without}`;
@@ -141,5 +140,5 @@ function alertLine(
 
 /** For an alert that returned: how often, and over what time; the text before it is about the last time only. */
 function returnsOf({ flaps, raisedAt, clearedAt = raisedAt }: Alert): string {
-  return flaps === 0 ? '' : `; came ${flaps + 1} times in ${formatDuration((clearedAt - raisedAt) / 1000)}`;
+  return flaps === 0 ? '' : `; fired ${flaps + 1} times in ${formatDuration((clearedAt - raisedAt) / 1000)}`;
 }

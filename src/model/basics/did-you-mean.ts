@@ -14,7 +14,7 @@ export function nearest(word: string, candidates: readonly string[]): string | u
 /** The ending of an error: which word was meant, or which ones exist. */
 export function suggestion(word: string, candidates: readonly string[]): string {
   const meant = nearest(word, candidates);
-  return meant === undefined ? `known are ${candidates.join(', ')}` : `did you mean ${meant}?`;
+  return meant === undefined ? `valid values are ${candidates.join(', ')}` : `did you mean ${meant}?`;
 }
 
 function editDistance(from: string, to: string): number {

@@ -15,4 +15,4 @@ export function withDetails(main: string, details: readonly Optional<string>[]):
 export const listForms = ({ text, shorter = [] }: Message): readonly string[] => [text, ...shorter];
 
 /** Removes the final period, so that a sentence can be part of a list. */
-export const trimPeriod = (sentence: string): string => sentence.replace(/\.$/, '');
+export const trimPeriod = (text: string): string => text.replace(/\.$/, '');

@@ -2,20 +2,20 @@ import type { Level } from './severity.ts';
 
 /** ★ Why a number is missing, in a sentence (`text`) and in a few words (`short`); `time` is how much more history it needs. */
 export const unknownReasons = {
-  down: { text: 'the member cannot be reached', short: 'down' },
+  down: { text: 'the member is unreachable', short: 'down' },
   'no-metrics': { text: 'its metrics cannot be read', short: 'no metrics' },
   'not-exposed': { text: 'not exposed by this version', short: 'not exposed by this version' },
-  'not-read': { text: 'its family is not among the metrics that were read', short: 'no such family' },
+  'not-read': { text: 'the metric family was not collected', short: 'no such family' },
   collecting: {
-    text: (time: string) => `needs ${time} more of history`,
-    short: (time: string) => `collecting, ${time} to go`,
+    text: (time: string) => `needs ${time} more history`,
+    short: (time: string) => `collecting, ${time} left`,
   },
   'no-peers': { text: 'it is the only member', short: 'no peers' },
-  'no-observations': { text: 'nothing happened to measure', short: 'nothing observed' },
-  'not-allowed': { text: 'etcd does not tell it to our user', short: 'not for our user' },
-  'not-asked': { text: 'not asked yet', short: 'not asked' },
-  'no-host': { text: 'it is not read on its host', short: 'not read on its host' },
-  'no-quota': { text: 'none: no quota is set', short: 'none: no quota is set' },
+  'no-observations': { text: 'no activity to measure', short: 'no activity' },
+  'not-allowed': { text: 'this user is not allowed to read it', short: 'permission denied' },
+  'not-asked': { text: 'not queried yet', short: 'not queried' },
+  'no-host': { text: 'needs etcdoc on that host', short: 'needs etcdoc on that host' },
+  'no-quota': { text: 'no quota is set', short: 'no quota is set' },
 } as const;
 
 /** Why a number is missing; said on screen and in reports instead of a pass. */

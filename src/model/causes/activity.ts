@@ -42,14 +42,14 @@ function drainAt(moment: Moment): Activity | undefined {
   const names = (moment.changes('cordoned').at(-1)?.value ?? [])
     .filter(({ since = 0 }) => since >= moment.at - activeSeconds * 1000)
     .map(({ name }) => name);
-  return names.length === 0 ? undefined : { kind: 'drain', names, text: `a drain of ${nodesText(names)}` };
+  return names.length === 0 ? undefined : { kind: 'drain', names, text: `drain of ${nodesText(names)}` };
 }
 
 function rolloutAt(moment: Moment): Activity | undefined {
   const writer = writesOver(moment, activeSeconds)?.writers.find(
     (one) => rolledOut.has(one.resource) && !followers.has(one.writer),
   );
-  return writer && { kind: 'rollout', names: writer.namespaces, writer, text: `a rollout of ${whatIsWritten(writer)}` };
+  return writer && { kind: 'rollout', names: writer.namespaces, writer, text: `rollout of ${whatIsWritten(writer)}` };
 }
 
 function uncordonAt(moment: Moment): Activity | undefined {
@@ -59,7 +59,7 @@ function uncordonAt(moment: Moment): Activity | undefined {
   const names = before.value
     .map(({ name }) => name)
     .filter((name) => written.some((node) => node.name === name && node.state === 'open'));
-  return names.length === 0 ? undefined : { kind: 'uncordon', names, text: `an uncordon of ${nodesText(names)}` };
+  return names.length === 0 ? undefined : { kind: 'uncordon', names, text: `uncordon of ${nodesText(names)}` };
 }
 
 const nodesText = (names: readonly string[]): string => (names.length > 3 ? `${names.length} nodes` : joinNames(names));

@@ -9,8 +9,8 @@ import { findingsOf, peerConnectionsOf } from './evidence.ts';
 /** The member list does not lead from here to the members. That says nothing of how they are. */
 export const addressUnknown: CauseRow = {
   id: 'address-unknown',
-  title: 'address not known',
-  reads: 'the client URLs in the member list, who answers where, etcd_network_active_peers of those that answer',
+  title: 'no reachable address',
+  reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   namedBy: ['address-unknown'],
   find: (context) => {
     const support = findingsOf(context, ['address-unknown']);
@@ -18,7 +18,7 @@ export const addressUnknown: CauseRow = {
     if (trouble === undefined || isMeant(context, trouble)) return [];
     const { text, unknown } = trouble;
     const { evidence, steps, dont } = adviceFor(trouble, context.view.members);
-    const [names, are] = [namesOf(unknown), plural(unknown, 'is', 'are')];
+    const names = namesOf(unknown);
     const isWell = unknown.length === 0;
     return {
       confidence: 'high',
@@ -26,8 +26,8 @@ export const addressUnknown: CauseRow = {
       effect:
         isWell || context.view.leader.id === undefined
           ? undefined
-          : `There is a quorum. The health of ${names} is not known from here.`,
-      dont: dont ?? (isWell ? undefined : `take a voter down while ${names} ${are} not known`),
+          : `The cluster has quorum. The health of ${names} is unknown.`,
+      dont: dont ?? (isWell ? undefined : `take a voter down while the health of ${names} is unknown`),
       support,
       evidence: [...evidence, ...signsOfLife(context, unknown)],
       steps,
@@ -49,20 +49,20 @@ function adviceFor(
   const errors = unknown.map(({ label, sample }) => `${label}: ${sample.statusError?.text}`);
   if (trouble.kind === 'advertised')
     return {
-      evidence: ['a client that follows the member list connects to its own host', ...errors.map(detail)],
+      evidence: ['clients that use the member list connect to their own host', ...errors.map(detail)],
       steps: [
-        ...trouble.members.map((member) => `on ${member.label}: set --advertise-client-urls=${ownUrlOf(member, all)}`),
-        'see that --listen-client-urls has that address, and restart the member',
-        unknown.length > 0 && 'until then give --endpoints with an address for each member',
+        ...trouble.members.map((member) => `Set --advertise-client-urls=${ownUrlOf(member, all)} on ${member.label}`),
+        'Add that address to --listen-client-urls, then restart the member',
+        unknown.length > 0 && 'Until then, pass one address per member with --endpoints',
       ],
-      dont: 'restart the next member before the last one is back',
+      dont: 'restart the next member before the previous one is back',
     };
   if (trouble.kind === 'shared')
     return {
       evidence: [
-        'no address in the member list leads from here to one of them alone',
+        'no address in the member list reaches one specific member from this host',
         detail(`they advertise ${joinNames(advertisedBy(trouble.members))}`),
-        'a connection to each is kept here; etcdctl may reach any of them',
+        'etcdoc keeps a connection to each member; etcdctl reaches a random one',
         ...errors,
       ],
       steps: otherWays,
@@ -73,19 +73,15 @@ function adviceFor(
     steps: [
       ...otherWays,
       first &&
-        onHost(
-          first,
-          `ss -ltn | grep ${clientPortOf(first)}`,
-          'if it should be reached: where it listens; then firewall rules',
-        ),
+        onHost(first, `ss -ltn | grep ${clientPortOf(first)}`, 'shows where etcd listens; then check the firewall'),
     ],
   };
 }
 
 const otherWays = [
-  'give --endpoints with an address for each member (a forwarded port each)',
-  'or look from the host of a member, or from its pod',
-  'or set --advertise-client-urls to addresses that work from here',
+  'Pass one address per member with --endpoints (forward a port for each)',
+  'Or run etcdoc on the host of a member, or in its pod',
+  'Or set --advertise-client-urls to addresses that this host can reach',
 ];
 
 const advertisedBy = (members: readonly MemberView[]): string[] => [
@@ -108,9 +104,9 @@ function signsOfLife(context: CauseContext, unknown: readonly MemberView[]): Pos
   const links = unknown.map(({ id }) => peerConnectionsOf(context, id).connectedPeers);
   const peers = [...new Set(links.flat())];
   if (links.some((connected) => connected.length === 0))
-    return [`nothing says that ${namesOf(unknown)} ${plural(unknown, 'is', 'are')} down`];
+    return [`there is no evidence that ${namesOf(unknown)} ${plural(unknown, 'is', 'are')} down`];
   return [
     `${joinNames(peers)} ${plural(peers, 'is', 'are')} connected to ${namesOf(unknown)}`,
-    detail('a member that is frozen may still count as connected'),
+    detail('a frozen member can still count as connected'),
   ];
 }

@@ -1,5 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { formatDuration, namesOf } from '../basics/format.ts';
+import { formatDuration, namesOf, plural } from '../basics/format.ts';
 import { isBeyondBound, worseSeverity } from '../basics/severity.ts';
 import { pickHealthySuccessor } from '../maintenance/successor.ts';
 import { isLate } from '../sample/lateness.ts';
@@ -24,9 +24,9 @@ import { diskChecks, memberConsequences } from './slow-disk.ts';
 /** Members are late, or silent, because their hosts do not let them run. A busy host alone is no fault. */
 export const busyHost: CauseRow = {
   id: 'busy-host',
-  title: 'no time to run',
+  title: 'resource starvation',
   reads:
-    'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio, hostSwapPagesPerSecond, of a member that is slow; from another host how long Status and the metrics page take',
+    'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
   chart: 'slow-requests',
   find: (context) => {
     const short = context.view.members.flatMap((member) => shortOf(context, member) ?? []);
@@ -120,9 +120,9 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
     confidence: isMeasured ? 'high' : 'medium',
     // A member that is gone is told first.
     severity: isOtherAway ? 'warning' : worst,
-    headline: headlineOf(context, members, shortage),
+    ...headlineOf(context, members, shortage),
     effect: isOver || silent.length > 0 ? undefined : effectOf(members, leads),
-    dont: silent.length > 0 ? 'take a voter down: etcd is not frozen, it runs too seldom' : undefined,
+    dont: silent.length > 0 ? 'take a voter down: etcd is starved, not frozen' : undefined,
     support,
     consequences,
     evidence: [
@@ -131,14 +131,11 @@ function causeOf(context: CauseContext, what: string, all: readonly Short[]): Po
       ...support.map(({ subjectName, text }) => detail(members.length > 1 ? `${subjectName}: ${text}` : text)),
     ],
     against: support.some(({ check }) => diskChecks.includes(check))
-      ? 'not its disk alone: the time of an fsync includes this wait'
+      ? 'not only the disk: fsync latency includes this wait'
       : undefined,
     steps: isOver
-      ? ["wait a minute: etcd's own numbers still show that time"]
-      : [
-          ...shortage.steps,
-          mayMove && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
-        ],
+      ? ["Wait a minute: etcd's metrics still include that period"]
+      : [...shortage.steps, mayMove && context.commands.moveLeader(successor, 'takes this host out of the write path')],
   };
 }
 
@@ -155,24 +152,27 @@ function roundTripsTo(context: CauseContext, short: readonly Short[]): readonly 
   );
 }
 
-function headlineOf({ view }: CauseContext, members: readonly MemberView[], shortage: Shortage): string {
+function headlineOf(
+  { view }: CauseContext,
+  members: readonly MemberView[],
+  shortage: Shortage,
+): Pick<PossibleCause, 'headline' | 'brief'> {
   const { lacks, what, endedSeconds } = shortage;
   const isAll = members.length > 2 && members.length === view.members.length;
   const who = isAll ? `All ${members.length} members` : namesOf(members);
-  const s = members.length === 1 ? 's' : '';
-  const probably = lacks === 'cpu, probably' ? ' probably' : '';
-  if (lacks === 'memory') return `etcd on ${namesOf(members)} has no time to run: ${what}.`;
+  const starved = `${lacks === 'cpu, probably' ? 'probably ' : ''}starved of CPU`;
+  if (lacks === 'memory') return { headline: `etcd on ${namesOf(members)} is short of memory: ${what}.` };
   if (endedSeconds !== undefined) {
-    const did = lacks === 'cpu, or a network' ? 'answered late' : `${probably} got too little CPU time`.trimStart();
-    return `${who} ${did} until ${formatDuration(Math.round(endedSeconds))} ago.`;
+    const state = lacks === 'cpu, or a network' ? 'responded slowly' : `${plural(members, 'was', 'were')} ${starved}`;
+    return { headline: `${who} ${state} until ${formatDuration(Math.round(endedSeconds))} ago.` };
   }
-  if (lacks === 'cpu, or a network') return `${who} answer${s} late: ${what}.`;
-  return `${who}${probably} get${s} too little CPU time${probably === '' ? `: ${what}` : ''}.`;
+  const brief = `${who} ${lacks === 'cpu, or a network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
+  return { headline: lacks === 'cpu, probably' ? `${brief}.` : `${brief}: ${what}.`, brief };
 }
 
 function effectOf(members: readonly MemberView[], leads: boolean): string {
-  if (members.length > 1) return 'Requests take long, and may fail.';
-  return leads ? 'It leads: every write waits for it.' : 'Its clients wait longer for their answers.';
+  if (members.length > 1) return 'Requests are slow and can fail.';
+  return leads ? 'It is the leader, so every write is slow.' : 'Its clients see slow responses.';
 }
 
 /** What was measured of a disk, the network or the load says more than a guess. So does a member that is well on a host that is as busy. */

@@ -9,16 +9,20 @@ const urgentSeconds = 7 * day;
 
 /** When every member refuses us, our own certificate is as likely to be wrong as theirs, so it is checked first. */
 const ownCertificateSteps = ({ commands }: CauseContext): readonly Step[] => [
-  'mend first what the error names: look at our own --cacert and --cert',
+  'Fix the certificate problem in the error. Check --cacert and --cert first',
   ...commands.ownCertificates,
-  { where: 'on a node of the cluster', command: 'etcdoc discover', remark: 'names the CA and the pair in use there' },
+  {
+    where: 'on a node of the cluster',
+    command: 'etcdoc discover',
+    remark: 'shows the CA and the client certificate to use',
+  },
 ];
 
 /** Certificates that have expired, expire soon, or are refused. */
 export const certificate: CauseRow = {
   id: 'certificate',
   title: 'certificate',
-  reads: 'certificates seen on the wire and found in files, TLS errors of members and endpoints',
+  reads: 'serving certificates, certificate files, TLS errors of members and endpoints',
   namedBy: ['cert-expiry'],
   find: (context) => {
     const { view } = context;
@@ -37,7 +41,7 @@ export const certificate: CauseRow = {
         confidence: 'high',
         severity: isHidden ? 'critical' : undefined,
         headline: `The TLS handshake with ${refused.length === 0 ? 'the endpoints' : refused.length === view.members.length ? 'every member' : namesOf(refused)} fails.`,
-        dont: 'restart a member: with a certificate that has expired it does not come back',
+        dont: 'restart a member: it cannot rejoin with an expired certificate',
         support: [
           ...expiryFindings,
           ...refused.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
@@ -51,11 +55,11 @@ export const certificate: CauseRow = {
           ...refused.map(({ label, sample }) => ({ name: label, text: sample.statusError?.text ?? '' })),
           ...endpoints.map(({ endpoint, error }) => ({ name: endpoint, text: error.text })),
         ]),
-        against: 'not a dead process: its port answers the handshake',
+        against: 'not a crash: the port responds to the handshake',
         steps: [
           ...(refused.length === view.members.length ? ownCertificateSteps(context) : []),
           !(refused.length === view.members.length && expiryFindings.length === 0) && context.commands.certificates,
-          'etcd reads renewed files at the next handshake; its peers use their own pair: look at that too',
+          'Check the peer certificates too. etcd loads renewed files at the next handshake',
         ],
       };
     }
@@ -69,13 +73,13 @@ export const certificate: CauseRow = {
         left <= 0
           ? 'A certificate in use has expired.'
           : Number.isFinite(left)
-            ? `A certificate in use ends in ${formatDuration(left)}.`
-            : 'A certificate in use ends soon.',
+            ? `A certificate in use expires in ${formatDuration(left)}.`
+            : 'A certificate in use expires soon.',
       effect:
         left <= 0
-          ? 'Whoever connects anew is refused; connections that are open go on.'
-          : 'All works until then; afterwards members and clients refuse each other.',
-      dont: 'restart a member before its certificates are renewed: it would not come back',
+          ? 'New connections are rejected. Open connections keep working.'
+          : 'After that, members and clients reject each other.',
+      dont: 'restart a member with an expired certificate: it cannot rejoin',
       support: expiryFindings,
       evidence: [
         ...expiryFindings.map(({ subjectName, text }) => `${subjectName}: ${text}`),
@@ -83,13 +87,13 @@ export const certificate: CauseRow = {
           ? []
           : expiring.map((one) =>
               one.left <= 0
-                ? `${one.member.label}: its serving certificate expired ${formatDuration(-one.left)} ago`
-                : `${one.member.label}: its serving certificate ends in ${formatDuration(one.left)}`,
+                ? `${one.member.label}: serving certificate expired ${formatDuration(-one.left)} ago`
+                : `${one.member.label}: serving certificate expires in ${formatDuration(one.left)}`,
             )),
       ],
       steps: [
+        left <= 0 ? 'Renew the certificate before any restart' : 'Renew the certificate before it expires',
         context.commands.certificates,
-        'renew before a restart: a member that restarts with an expired pair does not come back',
       ],
     };
   },

@@ -17,11 +17,14 @@ export const clockDrift: CauseRow = {
     return {
       about: onlyOne(members),
       confidence: 'medium',
-      headline: `The ${plural(members, 'clock')} of ${names} ${plural(members, 'is', 'are')} off.`,
-      effect: 'Reads and writes work. Leases and certificates are judged by these clocks.',
+      headline: `The ${plural(members, 'clock')} of ${names} ${plural(members, 'is', 'are')} out of sync.`,
+      effect: 'Reads and writes work. Lease expiry and certificate checks depend on the clock.',
       support,
       evidence: support.map(({ subjectName, text }) => `${subjectName}: ${text}`),
-      steps: members.map((member) => onHost(member, 'chronyc tracking; timedatectl')),
+      steps: [
+        `Fix time synchronization on ${names}`,
+        ...members.map((member) => onHost(member, 'chronyc tracking; timedatectl')),
+      ],
     };
   },
 };

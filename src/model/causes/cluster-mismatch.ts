@@ -39,18 +39,18 @@ export const clusterMismatch: CauseRow = {
   },
 };
 
-const changeNothing = 'remove a member or change a data directory before that is known';
+const changeNothing = 'remove a member or change a data directory until you know which cluster is in use';
 
 function severalClusters(finding: Finding): PossibleCause {
   return {
     confidence: 'high',
-    headline: `The endpoints lead to ${finding.value} clusters.`,
+    headline: `The endpoints belong to ${finding.value} different clusters.`,
     dont: changeNothing,
     support: [finding],
     evidence: [finding.text],
     steps: [
-      'find out which of them your clients use: --etcd-servers of kube-apiserver, the configuration of other clients',
-      'then give its endpoints alone, with --endpoints',
+      'Find out which cluster your clients use (for example, --etcd-servers of kube-apiserver)',
+      'Pass only the endpoints of that cluster with --endpoints',
     ],
   };
 }
@@ -71,25 +71,28 @@ function foreignEndpoint(
     about: { id: finding.subject, label: finding.subjectName },
     confidence: 'high',
     headline: seat
-      ? `${isNamed ? says.name : finding.subjectName} was added, but runs as a cluster of its own.`
+      ? `${isNamed ? says.name : finding.subjectName} was added, but is running as a separate cluster.`
       : `${finding.subjectName} belongs to another cluster.`,
     dont: isClear ? 'change anything on the members of this cluster' : changeNothing,
     support: [finding],
     consequences: isWhatIsMissing ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
     evidence: [
       seat && 'it was started with --initial-cluster-state new',
-      says && `that cluster: ${sizeText(says)}`,
+      says && `the other cluster: ${sizeText(says)}`,
       says ? detail(finding.text) : finding.text,
       seat === undefined &&
-        detail('a wrong endpoint in the list, or a member that was started as a cluster of its own by mistake'),
+        detail('either the endpoint is wrong, or a member was bootstrapped as a new cluster by mistake'),
     ],
-    against: 'not down: it answers, with another cluster id',
+    against: 'not down: it responds with a different cluster id',
     steps: [
-      seat === undefined && 'take it out of --endpoints, if it is meant to be another cluster',
+      seat === undefined && 'Remove it from --endpoints if it is meant to be a separate cluster',
       ...(isEmpty
         ? joinSteps(context, finding.subject, says, seat)
         : [
-            voter && { ...context.commands.etcdctl(voter, 'member list'), remark: 'is it a member of this one?' },
+            voter && {
+              ...context.commands.etcdctl(voter, 'member list'),
+              remark: 'shows whether it is a member of this cluster',
+            },
             keepsData(says),
           ]),
     ],
@@ -110,21 +113,21 @@ function displacedMember(
   return {
     about: member,
     confidence: 'high',
-    headline: `${member.label} runs as a cluster of its own.`,
+    headline: `${member.label} is running as a separate cluster.`,
     dont: 'take another voter down',
     support: findingsOf(context, ['member-down'], member.id),
     consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected'],
     evidence: [
-      'it was started without the data directory that it had',
+      'it was started without its data directory',
       member.sample.statusError?.text,
       says && `the other cluster: ${sizeText(says)}`,
     ],
-    against: 'not down: it answers, with another cluster id',
+    against: 'not down: it responds with a different cluster id',
     steps: [
-      `on ${member.label}: look for the data directory that it had: --data-dir, a disk that is not mounted. With that one it is a member again`,
+      `Restart ${member.label} with its original data directory. Check --data-dir and whether the disk is mounted`,
       ...(isEmpty && voter && healthy >= needed
         ? [
-            'only if that data is gone for good, remove the member, which the others go on without:',
+            'Only if that data is permanently lost, remove the member. The others keep quorum:',
             context.commands.etcdctl(voter, 'member remove', member.id),
             emptyingOf(member.sample.endpoint),
             ...addSteps(context, member.sample.name, member.sample.peerUrls),
@@ -136,7 +139,7 @@ function displacedMember(
 
 /** It names the place: on another host the same words would cost the data. */
 const emptyingOf = (endpoint: string) =>
-  `stop the etcd at ${endpoint}, and empty the data directory of that one: no key was ever written to it (revision 1)`;
+  `Stop etcd at ${endpoint} and empty its data directory. No key was ever written to it (revision 1)`;
 
 /** How an etcd to which nothing was ever written becomes a member: `seat` is its place in the member list, where it has one. */
 function joinSteps(
@@ -148,13 +151,13 @@ function joinSteps(
   const { name = '', peerUrls = [] } = says;
   const emptying = emptyingOf(endpoint);
   if (seat === undefined)
-    return [`if it should be a member of this cluster: ${emptying}`, ...addSteps(context, name, peerUrls)];
+    return [`If it should be a member of this cluster: ${emptying}`, ...addSteps(context, name, peerUrls)];
   if (context.commands.addsMembers) return [emptying, ...joinAnew(context)];
-  return [emptying, `start it again with ${joinFlags(context, seat, name)}`];
+  return [emptying, `Start it again with ${joinFlags(context, seat, name)}`];
 }
 
 /** Who has written to a cluster may need it, whatever it was started for. */
 const keepsData = (says: OtherCluster | undefined): string =>
   says?.revision === undefined
-    ? 'what it holds is not known: keep its data directory as it is'
-    : `it has data of its own (revision ${formatInteger(says.revision)}): keep its data directory, and find out first who writes there`;
+    ? 'Keep its data directory: its contents are unknown'
+    : `Keep its data directory and find out who writes to it: it has its own data (revision ${formatInteger(says.revision)})`;

@@ -15,11 +15,11 @@ export function limitShortage(moment: Moment, member: MemberView): Shortage | un
   const last = isMany ? many : some;
   const { stops, wait } = last.found;
   return {
-    what: 'the CPU limit is too low',
+    what: 'its CPU limit is too low',
     lacks: 'cpu',
     evidence: [
-      `the kernel stops ${member.label} at its CPU limit ${formatCount(stops)} times a second`,
-      ...(wait === undefined ? [] : [`each time it has work, it waits ${formatSeconds(wait)} for a processor`]),
+      `the kernel throttles ${member.label} at its CPU limit ${formatCount(stops)} times per second`,
+      ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
     ],
     steps: [takeLimitOff],
     looksLikeSlowDisk: accountsForDisk(member, wait ?? 0),
@@ -29,7 +29,7 @@ export function limitShortage(moment: Moment, member: MemberView): Shortage | un
   };
 }
 
-export const takeLimitOff = 'take the CPU limit off etcd: resources.limits.cpu, CPUQuota or --cpus';
+export const takeLimitOff = "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
 
 /** Whether this wait for each turn on a processor accounts for the times that etcd measures of its disk. */
 export const accountsForDisk = ({ readings }: MemberView, waitSeconds: number): boolean =>

@@ -8,7 +8,7 @@ import { rejoinSteps } from './lost-data.ts';
 /** The members hold different data. Either etcd has noticed and refuses writes, or only their revisions show it. */
 export const dataDiffers: CauseRow = {
   id: 'data-differs',
-  title: 'data differs',
+  title: 'data inconsistency',
   reads: 'alarms in Status.errors; revision and applied index of each member',
   namedBy: ['alarm-corrupt'],
   find: (context) => {
@@ -19,15 +19,16 @@ export const dataDiffers: CauseRow = {
     return {
       about: onlyOne(named),
       confidence: 'high',
-      headline: 'The members hold different data: etcd refuses every write.',
-      dont: 'end the alarm first: clients would go on with data that differs',
+      headline: 'The members hold different data: etcd rejects all writes.',
+      brief: 'The members hold different data',
+      dont: 'disarm the alarm first: clients would continue with inconsistent data',
       support,
       consequences: ['grpc-failed', 'proposals-failed', 'revision-lag'],
-      evidence: ['etcd has compared its members, and raised the alarm CORRUPT'],
+      evidence: ['etcd compared its members and raised the CORRUPT alarm'],
       steps: [
         commands.etcdoc('diagnose hashkv', 'shows which member differs'),
-        'replace that member, after a snapshot of it, and only if all others agree',
-        commands.etcdoc(disarmCorruptWords(view), 'ends the alarm, and only when all agree'),
+        'Take a snapshot of that member and replace it, but only if all other members agree',
+        commands.etcdoc(disarmCorruptWords(view), 'disarms the alarm, only if all members agree'),
       ],
     };
   },
@@ -51,7 +52,7 @@ function explainDivergence(context: CauseContext): PossibleCause[] {
       headline: only
         ? `${only.label} holds different data than the other members.`
         : `${namesOf(diverged)} hold different data.`,
-      effect: 'Clients get different results depending on the member that they ask.',
+      effect: 'Clients get different results depending on the member.',
       dont: only ? 'take another voter down, or make it the leader' : 'take a voter down',
       support: diverged.flatMap(({ id }) => findingsOf(context, ['revision-lag'], id)),
       consequences: ['revision-lag', 'quorum-margin'],
@@ -60,7 +61,7 @@ function explainDivergence(context: CauseContext): PossibleCause[] {
         commands.etcdoc('diagnose hashkv', 'confirms which member differs'),
         ...(only
           ? rejoinSteps(view, commands, only)
-          : ['take a snapshot of each member before you replace any of them']),
+          : ['Take a snapshot of each member before you replace any of them']),
       ],
     },
   ];

@@ -9,12 +9,12 @@ import { awayVoters, mayStillFail } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, highestReading, onlyOne, readingText } from './evidence.ts';
-import { limitObjects } from './limit-client.ts';
+import { holdsKubernetes, limitObjects } from './limit-client.ts';
 import { fillerText } from './who-writes.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
-const makeRoom = 'find what fills it; stop the writer, delete what is not needed';
+const makeRoom = 'Find what fills the database, stop the writer and delete unneeded keys';
 
 /** The database was full and etcd refuses writes. Once there is free space, only the alarm has to be disarmed. */
 export const quotaExhausted: CauseRow = {
@@ -36,25 +36,23 @@ export const quotaExhausted: CauseRow = {
     return {
       confidence: 'high',
       headline: hasSpace
-        ? 'etcd still refuses every write, although the database has space again.'
-        : 'The database is full: etcd refuses every write.',
-      dont: hasSpace ? undefined : 'disarm before the defragmentation: the alarm comes back at once',
+        ? 'The database has space again, but etcd still rejects writes.'
+        : 'The database is full: etcd rejects all writes.',
+      brief: hasSpace ? 'etcd still rejects writes' : 'The database is full',
+      dont: hasSpace ? undefined : 'disarm before you defragment: the alarm comes back immediately',
       support,
       consequences: [...spaceChecks, 'grpc-failed', 'proposals-failed', 'compaction-stalled', 'write-load'],
       evidence: [
         ...(hasSpace
-          ? ['the alarm NOSPACE stays on until it is disarmed']
-          : [fullText(member), fillerText(context), 'what is free in the file only a defragmentation returns']),
+          ? ['the NOSPACE alarm stays active until it is disarmed']
+          : [fullText(member), fillerText(context), 'only defragmentation frees unused space']),
         detail(support[0]?.text),
         ...context.view.members.flatMap(databaseSizeText).map(detail),
       ],
       steps: hasSpace
-        ? [
-            ...(whileAway ?? [commands.disarm('writes work again from here on')]),
-            detail('watch the size: it was full once'),
-          ]
+        ? [...(whileAway ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')]
         : [
-            ...(whileAway ?? [commands.rescue('makes room member by member, ends the alarm')]),
+            ...(whileAway ?? [commands.rescue('frees space member by member, then disarms the alarm')]),
             // Data that is wanted no defragmentation returns: the next writes would fill the database again.
             ...(mostlyFree ? [] : [makeRoom, commands.keyspace()]),
           ],
@@ -65,7 +63,7 @@ export const quotaExhausted: CauseRow = {
 /** The database is nearly full, or will be soon at the rate at which it grows. */
 export const quotaSoon: CauseRow = {
   id: 'quota-soon',
-  title: 'quota soon exhausted',
+  title: 'quota almost exhausted',
   reads: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
   find: (context) => {
@@ -83,39 +81,44 @@ export const quotaSoon: CauseRow = {
       context,
       support.some(({ check }) => check === 'quota-used'),
     );
-    const way = 'member by member, the leader last';
+
     return {
       about: onlyOne(support.length === 1 ? [member] : context.view.members),
       confidence: 'high',
       headline: usedUp
-        ? 'The database has reached its quota: writes are refused, or will be.'
+        ? 'The database has reached its quota.'
         : fullIn
-          ? `The database is ${fullIn}.`
-          : `The database is nearly full: ${formatRatio(value)} of its quota is used.`,
+          ? `The database will be ${fullIn}.`
+          : `The database is almost full: ${formatRatio(value)} of its quota is used.`,
       effect: usedUp
-        ? 'Reads work. Writes are refused, or will be with the next one.'
-        : 'Reads and writes work. When the quota is reached, etcd refuses every write.',
-      dont: mostlyFree ? 'raise the quota: most of the file is free space' : undefined,
+        ? 'Reads work. etcd rejects writes now, or from the next write on.'
+        : 'Reads and writes work. At the quota, etcd rejects all writes.',
+      dont: mostlyFree ? 'raise the quota: most of the file is unused' : undefined,
       support,
       consequences: spaceChecks,
       evidence: [
         fullText(member),
-        fullIn && `${fullIn} if it goes on growing so`,
+        fullIn && `${fullIn} at the current growth rate`,
         fillerText(context),
         ...context.view.members.flatMap(databaseSizeText).map(detail),
       ],
-      against: mostlyFree ? 'not data: most of the file is free space' : undefined,
+      against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
       steps: [
         ...(mostlyFree
           ? []
           : [
-              'find what grows, limit that client, and delete what is not needed',
+              'Find what is growing, limit that client and delete unneeded keys',
               commands.keyspace(),
               ...limitObjects(context),
             ]),
         // Without the API the alarm is not known; if it is not on yet, the next write raises it.
-        ...(whileAway ?? [usedUp ? commands.rescue(`makes room ${way}, and ends the alarm`) : commands.defrag(way)]),
-        !mostlyFree && detail('raise --quota-backend-bytes (8 GiB at most is advised) only if the data is wanted'),
+        ...(whileAway ?? [
+          usedUp
+            ? commands.rescue('frees space and disarms the alarm')
+            : commands.defrag('one member at a time, the leader last'),
+        ]),
+        !mostlyFree &&
+          detail('Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)'),
       ],
     };
   },
@@ -136,19 +139,21 @@ export const noCompaction: CauseRow = {
     const growth = highestReading(members, 'dbGrowthBytesPerSecond');
     return {
       confidence: 'high',
-      headline: 'Nothing compacts old revisions: the database grows with every write.',
+      headline: 'Compaction is not running: the database grows with every write.',
+      brief: 'Compaction is not running',
       effect: `Reads and writes work until ${members.some(({ readings }) => hasNoQuota(readings.quotaBytes)) ? 'a disk is full' : 'the quota is reached'}.`,
       support,
       consequences: ['growth-forecast', 'db-size'],
       evidence: [
         support[0]?.text,
-        kept !== undefined && `${formatInteger(kept)} revisions kept`,
+        kept !== undefined && `${formatInteger(kept)} revisions retained`,
         growth && readingText(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
-        'on Kubernetes: kube-apiserver --etcd-compaction-interval (5m) must not be 0, and one apiserver must reach etcd',
-        'elsewhere: etcd --auto-compaction-mode=periodic --auto-compaction-retention=1h',
-        ...(roomWhileAway(context, false) ?? [context.commands.compact('once, by hand')]),
+        holdsKubernetes(context)
+          ? 'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0'
+          : 'Start etcd with --auto-compaction-mode=periodic --auto-compaction-retention=1h. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead',
+        ...(roomWhileAway(context, false) ?? [context.commands.compact('compacts once')]),
       ],
     };
   },
@@ -168,12 +173,12 @@ export const fragmentation: CauseRow = {
     return {
       about: onlyOne(members),
       confidence: 'high',
-      headline: `Most of the database file of ${namesOf(members)} is free space.`,
+      headline: `Most of the database file of ${namesOf(members)} is unused.`,
       support,
       evidence: members.flatMap(databaseSizeText),
-      against: 'not the data: what is in use is far smaller than the file',
+      against: 'not live data: the size in use is far below the file size',
       steps: roomWhileAway(context, false) ?? [
-        context.commands.defrag('one member after the other; its clients wait meanwhile'),
+        context.commands.defrag('one member at a time; its clients wait meanwhile'),
       ],
     };
   },
@@ -183,8 +188,8 @@ export const fragmentation: CauseRow = {
 function fullText({ label, readings }: MemberView): string | undefined {
   const { dbSizeBytes, quotaBytes, dbInUseRatio } = readings;
   if (dbSizeBytes.value === undefined) return undefined;
-  const quota = quotaBytes.value === undefined ? '' : ` of its quota of ${formatBytes(quotaBytes.value)}`;
-  const data = dbInUseRatio.value === undefined ? '' : `; ${formatRatio(dbInUseRatio.value)} of that is data`;
+  const quota = quotaBytes.value === undefined ? '' : ` of its ${formatBytes(quotaBytes.value)} quota`;
+  const data = dbInUseRatio.value === undefined ? '' : `; ${formatRatio(dbInUseRatio.value)} of that is in use`;
   return `${label} uses ${formatBytes(dbSizeBytes.value)}${quota}${data}`;
 }
 
@@ -199,7 +204,7 @@ function databaseSizeText(member: MemberView): string[] {
 /** Nothing else is done while another alarm is on, too. */
 function afterOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
   const [other] = otherAlarms(view);
-  return other && [`end ${alarmText(other)} first, as its finding says`];
+  return other && [`Resolve ${alarmText(other)} first (see its finding)`];
 }
 
 /** How room is made while voters are away, when no member may be defragmented as at other times. Undefined while all are there. */
@@ -207,9 +212,9 @@ function roomWhileAway({ view, commands }: CauseContext, isUrgent: boolean): rea
   const away = awayVoters(view);
   if (away.length === 0) return undefined;
   const names = namesOf(away);
-  if (mayStillFail(view) < 0) return [`bring ${names} back first: without a quorum nothing is compacted or written`];
-  if (!isUrgent) return [`bring ${names} back first, then compact and defragment`];
+  if (mayStillFail(view) < 0) return [`Bring ${names} back first: compaction needs quorum`];
+  if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];
   const without = away.map(({ label }) => shellWord(label)).join();
-  const remark = `makes room in the others, and ends the alarm; better with ${names} back`;
+  const remark = `frees space on the other members and disarms the alarm; safer with ${names} back`;
   return [commands.etcdoc(`rescue nospace --without ${without}`, remark)];
 }

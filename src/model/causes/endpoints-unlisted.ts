@@ -11,8 +11,8 @@ import { addSteps } from './join-steps.ts';
 /** Endpoints that a person gave, and at which no member answers: the list is wrong, or the cluster has forgotten members. */
 export const endpointsUnlisted: CauseRow = {
   id: 'endpoints-unlisted',
-  title: 'endpoints of no member',
-  reads: 'the endpoints that were given, their errors, and the member list',
+  title: 'endpoints not in the member list',
+  reads: 'the given endpoints, their errors, and the member list',
   namedBy: ['unlisted-endpoint'],
   find: (context) => {
     const { view, moment } = context;
@@ -31,7 +31,7 @@ export const endpointsUnlisted: CauseRow = {
   },
 };
 
-type Told = Pick<PossibleCause, 'headline' | 'effect' | 'evidence' | 'steps' | 'dont'>;
+type Told = Pick<PossibleCause, 'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont'>;
 
 /** The cluster may be as it is meant to be. */
 function wrongList(
@@ -44,13 +44,13 @@ function wrongList(
     headline: `${unlistedText(view, unlisted.length)}.`,
     evidence: [
       ...errorsOf(unlisted),
-      'the address may be wrong, or its member was removed from the member list',
-      detail('clients that have the same list lose time there, or fail'),
+      'either the address is wrong, or its member was removed',
+      detail('clients with the same endpoint list see delays or errors'),
     ],
     steps: [
-      `correct the list, here and in the clients: the members are at ${own.join(',')}`,
-      voter && { ...commands.etcdctl(voter, 'member list'), remark: 'is a member missing?' },
-      'if one is missing: keep its data directory until it is certain that all data is here',
+      `Correct the endpoint list, here and in your clients. The members are at ${own.join(',')}`,
+      voter && { ...commands.etcdctl(voter, 'member list'), remark: 'shows whether a member is missing' },
+      'If a member is missing, keep its data directory until you are sure that this cluster has all data',
     ],
   };
 }
@@ -62,22 +62,23 @@ function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly 
   const places = unlisted.map(({ endpoint }) => ({ label: hostIn(endpoint) ?? endpoint, sample: { endpoint } }));
   const [first] = places;
   return {
-    headline: `${label} is alone: ${unlistedText(view, unlisted.length)}.`,
+    headline: `${label} is the only member: ${unlistedText(view, unlisted.length)}.`,
+    brief: `${label} is the only member`,
     effect: `Reads and writes work through ${label}. If it fails, etcd stops.`,
-    dont: 'delete the data of the others: they may have writes that it lacks',
+    dont: 'delete the data of the other nodes: they can hold writes that this member lacks',
     evidence: [
       voter.sample.flags?.forcesNewCluster
         ? `${label} was started with --force-new-cluster`
-        : `${label} may have been started with --force-new-cluster, or restored`,
+        : `${label} was possibly started with --force-new-cluster, or restored from a snapshot`,
       ...errorsOf(unlisted),
-      'or the others were removed, and the list is old',
+      'or the other members were removed and the endpoint list is out of date',
     ],
     steps: [
-      onHost(voter, 'ps -o args= -C etcd | grep -o force-new-cluster | sort', 'or in its config'),
-      'take that flag out: at each start it makes the member forget all others',
+      onHost(voter, 'ps -o args= -C etcd | grep -o force-new-cluster | sort', 'also check its config file'),
+      'Remove that flag: with it, the member drops all other members at every start',
       commands.etcdoc('snapshot backup.db', undefined, voter),
       first && detail(commands.logs(first)),
-      `only if ${label} has all data that is needed: move the data directories of the others aside, and add one after the other`,
+      `Only if ${label} has all the data you need, move the data directories of the other nodes aside and add them one at a time`,
       ...addAgain(context, voter, first?.sample.endpoint ?? ''),
     ],
   };
@@ -94,6 +95,6 @@ function addAgain(context: CauseContext, voter: MemberView, endpoint: string): r
 /** Most errors name the address themselves. */
 const errorsOf = (unlisted: readonly EndpointSample[]): readonly Optional<Detailed<string>>[] =>
   unlisted.map(({ endpoint, error }, at) => {
-    const text = error.text.includes(endpoint.replace(/^\w+:\/\//, '')) ? error.text : `${endpoint}: ${error.text}`;
+    const text = `${endpoint}: ${error.text}`;
     return at < namedEndpoints ? text : detail(text);
   });

@@ -17,8 +17,8 @@ const memberConsequences = [
 /** A voter that stores no new entry, although it answers and follows the leader: its disk hangs, or large messages do not reach it. */
 export const entriesNotStored: CauseRow = {
   id: 'entries-not-stored',
-  title: 'entries not stored',
-  reads: 'standstillSeconds; what the leader sends to a member and what arrives there; fsyncs that end',
+  title: 'replication stalled',
+  reads: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
   namedBy: ['no-new-entry', 'nothing-committed'],
   find: (context) => {
@@ -40,7 +40,8 @@ function oneMember(context: CauseContext, member: MemberView): PossibleCause {
   return {
     about: member,
     confidence: found.why === undefined ? 'medium' : 'high',
-    headline: `${member.label} stores no new entry for ${seconds}${headlines[found.why ?? 'unknown']}.`,
+    headline: `${member.label} has stored no new entry for ${seconds}${headlines[found.why ?? 'unknown']}.`,
+    brief: `${member.label} has stored no new entry for ${seconds}`,
     effect: `Reads and writes work, but not through ${member.label}.${quorum.canLose === 0 ? ' If one more voter fails, writes stop.' : ''}`,
     dont: others.length === 0 ? undefined : `take down ${namesOf(others, 'or')}`,
     // Its clients wait, too, when its database is on that disk.
@@ -53,9 +54,9 @@ function oneMember(context: CauseContext, member: MemberView): PossibleCause {
 }
 
 const headlines = {
-  lost: ': large messages do not reach it (MTU)',
-  disk: ': its disk does not finish an fdatasync',
-  unknown: ', though the others go on',
+  lost: ': large packets are dropped (MTU)',
+  disk: ': fdatasync hangs on its disk',
+  unknown: ' while the others advance',
 } as const;
 
 /** No follower stores what the leader sends, so that nothing is committed. */
@@ -71,8 +72,9 @@ function wholeLog(context: CauseContext): PossibleCause {
     severity: 'critical',
     // Nobody is behind when nothing is committed.
     chart: 'load',
-    headline: `No write is committed: too few members store what ${leader.name ?? 'the leader'} sends.`,
-    dont: 'restart a member before that is known',
+    headline: `No writes are committed: too few members replicate from ${leader.name ?? 'the leader'}.`,
+    brief: 'No writes are committed',
+    dont: 'restart a member until you know the cause',
     support: findingsOf(context, ['nothing-committed']),
     consequences: [...memberConsequences, 'no-new-entry'],
     evidence: [
@@ -110,19 +112,19 @@ function whyNotStored(context: CauseContext, member: MemberView, standstill: num
   const steps = { lost: lostSteps(leader, member), disk: diskSteps(member) };
   if (leader === undefined || !sent || arrived === undefined)
     return { why: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
-  const bytes = `${leader.label} sends ${member.label} ${formatBytes(sent)} a second, and ${formatBytes(arrived)} arrive`;
+  const bytes = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
   if (arrived < sent * arrivedShare)
     return {
       why: 'lost',
-      text: 'small messages pass, large ones do not (MTU)',
+      text: 'small packets arrive, large ones do not (MTU)',
       evidence: [bytes],
       steps: steps.lost,
     };
   if (fsyncs === 0)
     return {
       why: 'disk',
-      text: 'its disk does not finish an fdatasync',
-      evidence: [`${bytes}; no fsync has ended there`],
+      text: 'fdatasync hangs on its disk',
+      evidence: [`${bytes}; no fsync has completed`],
       steps: steps.disk,
     };
   return { why: undefined, evidence: [bytes], steps: [...steps.disk, ...steps.lost] };
@@ -130,10 +132,10 @@ function whyNotStored(context: CauseContext, member: MemberView, standstill: num
 
 const lostSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
   leader && pingLarge(leader, member),
-  'give the tunnel or the network interface between them the smaller MTU',
+  'Lower the MTU of the tunnel or network interface between them',
 ];
 
 const diskSteps = (member: MemberView): readonly Step[] => [
-  onHost(member, 'dmesg | tail', 'errors of its disk, or storage that is away'),
-  onHost(member, 'iostat -x 1', 'requests that do not end'),
+  onHost(member, 'dmesg | tail', 'look for disk errors or detached storage'),
+  onHost(member, 'iostat -x 1', 'look for stuck requests'),
 ];

@@ -34,19 +34,19 @@ function keepsEtcdWaiting({ moment, view }: CauseContext, member: MemberView): S
   const busy = lacksProcessors(member, member.readings.hostCpuRatio.value);
   return {
     ...busy,
-    evidence: [`each time ${member.label} has work, it waits ${formatSeconds(wait)} for a processor`, ...busy.evidence],
+    evidence: [`${member.label} waits ${formatSeconds(wait)} for a CPU each time it is runnable`, ...busy.evidence],
     looksLikeSlowDisk: accountsForDisk(member, wait),
   };
 }
 
 function lacksProcessors(member: MemberView, busy: number | undefined): Shortage {
   return {
-    what: 'the host is busy',
+    what: 'the host is overloaded',
     lacks: 'cpu',
-    evidence: busy === undefined ? [] : [`the processors of the host work ${formatRatio(busy)} of the time`],
+    evidence: busy === undefined ? [] : [`host CPU usage is ${formatRatio(busy)}`],
     steps: [
-      onHost(member, 'top', 'who takes the processors'),
-      'move that work to another host, or let etcd go first: resources.requests.cpu of its pod, or CPUWeight of its service',
+      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service)',
+      onHost(member, 'top', 'shows what uses the CPU'),
     ],
   };
 }
@@ -56,7 +56,7 @@ function swapsEtcd(member: MemberView): Shortage | undefined {
   const [faults, bytes] = [majorFaultsPerSecond.value ?? 0, swappedBytes.value ?? 0];
   const swaps = lacksMemory(member);
   if (swaps === undefined || faults < least.faultsPerSecond || bytes === 0) return undefined;
-  const own = `${formatBytes(bytes)} of etcd lie in swap, and it waits for a disk to bring ${formatCount(faults)} pages a second`;
+  const own = `${formatBytes(bytes)} of etcd's memory is swapped out, with ${formatCount(faults)} major page faults per second`;
   return { ...swaps, evidence: [own, ...swaps.evidence], looksLikeSlowDisk: true };
 }
 
@@ -64,12 +64,12 @@ function lacksMemory(member: MemberView): Shortage | undefined {
   const pages = member.readings.hostSwapPagesPerSecond.value ?? 0;
   if (pages < least.swapPagesPerSecond) return undefined;
   return {
-    what: 'the host swaps',
+    what: 'the host is swapping',
     lacks: 'memory',
-    evidence: [`the host moves ${formatCount(pages)} pages a second to and from swap`],
+    evidence: [`the host swaps ${formatCount(pages)} pages per second`],
     steps: [
-      onHost(member, 'top -o %MEM', 'who takes the memory'),
-      'move that work to another host, or add memory; MemorySwapMax=0 keeps the service of etcd out of swap',
+      'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
+      onHost(member, 'top -o %MEM', 'shows what uses the memory'),
     ],
   };
 }
@@ -80,12 +80,12 @@ export function guessedShortage(member: MemberView): Shortage | undefined {
   const [stolen, busy] = [hostCpuStolenRatio.value ?? 0, hostCpuRatio.value ?? 0];
   if (stolen >= least.stolenRatio)
     return {
-      what: 'other virtual machines take it',
+      what: 'CPU steal is high',
       lacks: 'cpu',
-      evidence: [`${formatRatio(stolen)} of the time of its processors is stolen`],
+      evidence: [`CPU steal time is ${formatRatio(stolen)}`],
       steps: [
-        onHost(member, 'top', 'st is the stolen time'),
-        'give this machine processors of its own, or move it; in a cloud, see whether its CPU credits are used up',
+        'Give this VM dedicated CPUs, or move it. In a cloud, check its CPU credits',
+        onHost(member, 'top', 'st is the steal time'),
       ],
     };
   const swaps = swappedBytes.value === undefined ? lacksMemory(member) : undefined;

@@ -7,7 +7,7 @@ import { leaderOrVoter } from './evidence.ts';
 import { initialClusterFlag } from './initial-cluster.ts';
 
 /** With the words of etcd, which are why people look. */
-export const noOtherLearner = 'it keeps other learners out: "too many learner members in cluster"';
+export const noOtherLearner = 'it blocks other learners ("too many learner members in cluster")';
 
 export const joinAnew = ({ commands, view }: CauseContext): readonly Step[] =>
   commands.joinAnew('its host', leaderOrVoter(view));
@@ -16,7 +16,7 @@ export const joinAnew = ({ commands, view }: CauseContext): readonly Step[] =>
 export function joinFlags({ view }: CauseContext, seat: MemberView, name: string): string {
   // etcd knows the others by their peer URLs: one without a name may be given any.
   const members = view.members.map(({ id, label, sample }) => ({ ...sample, name: id === seat.id ? name : label }));
-  const flag = initialClusterFlag(members) ?? 'the --initial-cluster that member add has printed';
+  const flag = initialClusterFlag(members) ?? 'the --initial-cluster value that member add printed';
   return `--initial-cluster-state existing and ${flag}`;
 }
 
@@ -37,7 +37,7 @@ export function addSteps(context: CauseContext, name: string, peerUrls: readonly
         '--learner',
         `--peer-urls=${urls}`,
       ),
-    'start it again with what this has printed, and promote it once it has caught up',
+    'Start it with the settings that member add printed, and promote it once it has caught up',
   ];
 }
 

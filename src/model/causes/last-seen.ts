@@ -68,23 +68,26 @@ function lastAnswerBeforeEnd(moment: Moment, id: string): Moment | undefined {
 const lackOfRoom = (member: MemberView, free: number): Lack => ({
   isNow: false,
   what: `only ${formatBytes(free)} free on its disk`,
-  why: `${formatBytes(free)} free under its data directory; each new log file takes 64 MB`,
-  steps: [onHost(member, 'df -h', 'which disk is full'), 'make room there; delete nothing below member/'],
+  why: `${formatBytes(free)} is free under its data directory; each new WAL file needs 64 MB`,
+  steps: [
+    `Free disk space on ${member.label}. Do not delete anything under member/`,
+    onHost(member, 'df -h', 'shows which disk is full'),
+  ],
 });
 
 const lackOfFiles = (member: MemberView, ratio: number): Lack => ({
   isNow: false,
   what: `${formatRatio(ratio)} of its file descriptors in use`,
-  why: 'etcd ends when it can open no file, and each connection takes one',
+  why: 'etcd exits when it runs out of file descriptors, and each connection uses one',
   steps: [
-    'raise its limit of open files: LimitNOFILE of its service',
-    onHost(member, 'etcdoc diagnose clients', 'once it runs: who connects'),
+    'Raise its open file limit (LimitNOFILE of its service)',
+    onHost(member, 'etcdoc diagnose clients', 'once etcd is running, shows who connects'),
   ],
 });
 
 const lackOfMemory = (member: MemberView, ratio: number): Lack => ({
   isNow: false,
-  what: `${formatRatio(ratio)} of the memory of its host in use`,
-  why: 'the kernel ends a large process when the memory runs out',
-  steps: [findKill(member, 'was it killed for memory?'), onHost(member, 'top -o %MEM', 'who takes the memory')],
+  what: `${formatRatio(ratio)} of its host's memory in use`,
+  why: 'the kernel kills a large process when memory runs out',
+  steps: [findKill(member, 'shows an OOM kill'), onHost(member, 'top -o %MEM', 'shows what uses the memory')],
 });

@@ -36,15 +36,17 @@ export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): 
   const silent = gone.filter(({ sample }) => sample.statusError?.code !== 'port-closed').map((member) => member.label);
   return {
     save: [
-      `${label} still has ${has}: save that now${own?.save ? '' : ', with etcdoc snapshot'}`,
-      ...(own?.save ?? [remarked(placed, `up to revision ${formatInteger(revision)}; it needs no quorum`)]).map(detail),
+      `Back up ${label} now${own?.save ? '' : ' with etcdoc snapshot'}: it still has ${has}`,
+      ...(own?.save ?? [remarked(placed, `up to revision ${formatInteger(revision)}; works without quorum`)]).map(
+        detail,
+      ),
     ],
     newCluster: [
       silent.length > 0 &&
-        `find out on the hosts of ${joinNames(silent)} whether etcd runs there: what is silent from here may be a quorum that we do not see`,
-      `only if ${namesOf(gone)} cannot come back with ${plural(gone, 'its', 'their')} data: make a new cluster of what ${label} has, and restore no older snapshot:`,
+        `Check on the hosts of ${joinNames(silent)} whether etcd is running: members that are unreachable from here can still form a quorum`,
+      `Last resort, only if ${namesOf(gone)} cannot come back with ${plural(gone, 'its', 'their')} data: create a new cluster from the data of ${label}. Do not restore an older snapshot:`,
       ...(own?.steps ?? restoreSteps(context, best, others, gone)),
-      commands.etcdoc('diagnose hashkv', 'at the end: all members must hold the same data', best),
+      commands.etcdoc('diagnose hashkv', 'final check: all members must hold the same data', best),
     ],
   };
 }
@@ -87,16 +89,16 @@ function restoreSteps(
     {
       // etcdutl came with 3.5.
       command: `${isAtLeast('3.5.0') ? 'etcdutl' : 'etcdctl'} snapshot restore backup.db ${flags.filter(isGiven).join(' ')}`,
-      remark: 'the old data directory stays as it is',
+      remark: 'leaves the old data directory untouched',
     },
-    `stop etcd on ${namesOf([best, ...others])}. On ${best.label} rename its data directory, put ${newDirectory} in its place with the same owner, start it, and see that all is there`,
-    !bumps && 'restart its clients, such as kube-apiserver: their caches may be ahead of the data',
-    'then add the others anew, one at a time, and start none of them with its old data: they would be the old cluster again',
+    `Stop etcd on ${namesOf([best, ...others])}. On ${best.label}, rename the data directory, put ${newDirectory} in its place with the same owner, start etcd and verify the data`,
+    !bumps && 'Restart its clients, such as kube-apiserver: their caches can be ahead of the data',
+    'Add the other members again, one at a time. Do not start any with its old data: they would form the old cluster again',
     commands.addsMembers
-      ? 'join their hosts to the control plane as new ones: that adds them to etcd'
+      ? 'Join their hosts to the control plane as new nodes, which adds them to etcd'
       : remarked(
           commands.etcdctl(best, 'member add', next?.name || 'NAME', '--learner', urls),
-          'start it with what this prints, --initial-cluster-state existing too; promote it once it has caught up',
+          'start the member with the printed settings, including --initial-cluster-state existing; promote it once it has caught up',
         ),
   ];
 }

@@ -9,7 +9,7 @@ import { registry } from '../metrics/registry.ts';
 import { hasLatePage, hasLateStatus, isLate } from '../sample/lateness.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
-import { accountsForDisk, fastFsyncSeconds, takeLimitOff } from './cpu-limit.ts';
+import { accountsForDisk, fastFsyncSeconds } from './cpu-limit.ts';
 import { lastFound, type Shortage } from './shortage.ts';
 
 /**
@@ -20,7 +20,7 @@ export function inferredShortage(moment: Moment, member: MemberView): Shortage |
   const last = lastLateness(moment, member.id);
   if (last === undefined) return undefined;
   const { answers, inside } = last.found;
-  const late = `${member.label} answers unevenly: ${answers}`;
+  const late = `response times of ${member.label} vary: ${answers}`;
   const common = {
     looksLikeSlowDisk: inside !== undefined || accountsForDisk(member, 0),
     endedSeconds: last.endedSeconds,
@@ -28,19 +28,32 @@ export function inferredShortage(moment: Moment, member: MemberView): Shortage |
   if (inside !== undefined)
     return {
       ...common,
-      what: 'every answer is late',
+      what: 'all responses are slow',
       lacks: 'cpu, probably',
       needsNoFinding: true,
       evidence: [late, ...inside],
-      steps: [showStops(member), `if that of etcd grows, ${takeLimitOff}`, showBusyHost(member)],
+      steps: [
+        showStops(member),
+        "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota or --cpus)",
+        showBusyHost(member),
+      ],
     };
-  const ping = { where: 'from here', command: `ping -c 20 ${peerHostOf(member)}`, remark: 'lost or late: the network' };
+  const ping = {
+    where: 'from here',
+    command: `ping -c 20 ${peerHostOf(member)}`,
+    remark: 'loss or high latency points to the network',
+  };
   return {
     ...common,
-    what: 'too little CPU time, or a bad network',
+    what: 'CPU starvation or a bad network',
     lacks: 'cpu, or a network',
-    evidence: [late, 'its metrics page, which would tell the two apart, does not come in time'],
-    steps: [showStops(member), `if that of etcd grows, ${takeLimitOff}`, ping, showBusyHost(member)],
+    evidence: [late, 'its metrics, which would show the difference, time out'],
+    steps: [
+      showStops(member),
+      "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota or --cpus)",
+      ping,
+      showBusyHost(member),
+    ],
   };
 }
 
@@ -49,10 +62,11 @@ const showStops = (member: MemberView): CommandStep =>
   onHost(
     member,
     "grep -rs 'nr_throttled [1-9]' /sys/fs/cgroup --include=cpu.stat",
-    "twice; etcd's group is in /proc/PID/cgroup",
+    "run it twice; etcd's cgroup is in /proc/PID/cgroup",
   );
 
-const showBusyHost = (member: MemberView): CommandStep => onHost(member, 'top', 'else: who takes the processors; st');
+const showBusyHost = (member: MemberView): CommandStep =>
+  onHost(member, 'top', 'otherwise check CPU usage and steal time');
 
 const lookedAtSeconds = 20;
 /** A CPU limit stops a process for the rest of a period of 100 ms. */
@@ -73,7 +87,7 @@ const lastLateness = lastFound((then, id) => {
   const [shortest, longest] = [Math.min(...times), Math.max(...times.slice(1))];
   if (longest < Math.max(2 * shortest, shortest + leastSpreadSeconds)) return undefined;
   const pages = samples.flatMap(({ metrics }) => metrics?.seconds ?? []);
-  const page = pages.length === 0 ? 'no metrics in time' : `metrics ${formatSeconds(Math.max(...pages))}`;
+  const page = pages.length === 0 ? 'metrics timed out' : `metrics ${formatSeconds(Math.max(...pages))}`;
   const answers = `Status ${formatSeconds(shortest)} to ${formatSeconds(longest)}, ${page}`;
   const inside = slowInside(then, id);
   const isErratic = times.length >= 4 && longest >= 4 * shortest && isMostly(({ metrics }) => !metrics, 0.7);
@@ -102,12 +116,12 @@ function slowInside(moment: Moment, id: string): readonly string[] | undefined {
     registry.backendCommitP99.recipe,
   ].map(read);
   const [late] = [
-    beats > 0 && `${formatCount(beats)} heartbeats a second are late`,
-    applies > 0 && `${formatCount(applies)} requests a second are slow`,
+    beats > 0 && `${formatCount(beats)} heartbeats per second are late`,
+    applies > 0 && `${formatCount(applies)} requests per second are slow`,
     commit >= lateCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
   ].filter(isGiven);
   const disk = fsync === undefined ? '' : `not its disk (fsync ${formatSeconds(fsync)}), `;
   return late === undefined
     ? undefined
-    : [`not the network alone: inside etcd ${late}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
+    : [`not only the network: inside etcd, ${late}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
 }

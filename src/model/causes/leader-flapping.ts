@@ -18,7 +18,7 @@ const electionChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99
 export const leaderFlapping: CauseRow = {
   id: 'leader-flapping',
   title: 'leader flapping',
-  reads: 'leader changes, late heartbeats, restarts, absences, slow disks and links of 15 minutes',
+  reads: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
   chart: 'round-trip',
   namedBy: ['leader-changes'],
   find: (context) => {
@@ -41,30 +41,31 @@ export const leaderFlapping: CauseRow = {
     return {
       confidence: withoutMetrics.length > 0 || unexplained ? 'low' : 'medium',
       headline: unexplained
-        ? `The leader changed ${howOften(support[0]?.value ?? 0)}, and nothing seen explains an election.`
-        : 'The leader changes again and again.',
-      effect: 'Reads and writes work, but for a moment at each change.',
-      dont: unexplained ? undefined : 'restart the leader: that is one more election',
+        ? `The leader changed ${howOften(support[0]?.value ?? 0)} for no visible reason.`
+        : 'The leader keeps changing.',
+      effect: 'Reads and writes work, with a short pause at each change.',
+      dont: unexplained ? undefined : 'restart the leader: that causes another election',
       support,
       consequences: [
         ...(['no-leader', 'heartbeat-failures', 'proposals-failed', 'proposals-pending', 'linearizable-read'] as const),
       ],
       evidence: [
-        unexplained && 'a person or a tool may have moved it (etcdctl move-leader)',
+        unexplained && 'a person or a tool possibly moved it (etcdctl move-leader)',
         support[0]?.text,
-        reasons.length > 0 && `seen meanwhile: ${reasons.join(', ')}`,
+        reasons.length > 0 && `in the same period: ${reasons.join(', ')}`,
         recentLeaders.length > 1 && `leaders: ${recentLeaders.join(', ')}`,
-        withoutMetrics.length > 0 && `no metrics from ${withoutMetrics.join(', ')}: disk and RTT there are unknown`,
+        withoutMetrics.length > 0 &&
+          `no metrics from ${withoutMetrics.join(', ')}, so disk latency and RTT are unknown`,
       ],
-      against: disk ? `not a disk now (${readingText(disk.member, 'walFsyncP99')} at most)` : undefined,
+      against: disk ? `not the disks at present (${readingText(disk.member, 'walFsyncP99')} at most)` : undefined,
       steps: [
         former &&
           unexplained &&
-          context.commands.logs(former, '"leadership transfer" there: it was moved, not elected'),
+          context.commands.logs(former, '"leadership transfer" means that it was moved, not elected'),
         leader && !unexplained && context.commands.logs(leader),
-        'compare with restarts, moves of leadership and CPU steal (top, %st) on each host at those times',
+        'Compare the times with restarts, leader moves and CPU steal (top, %st) on each host',
         context.commands.etcdoc('diagnose network'),
-        !unexplained && 'then --election-timeout at least ten round trips',
+        !unexplained && 'Set --election-timeout to at least ten times the RTT',
       ],
     };
   },
@@ -81,8 +82,8 @@ function reasonsOf(context: CauseContext): string[] {
     const wasAway = changes.some(({ value }, at) => value === 'down' && (changes[at + 1]?.at ?? view.at) > from);
     return [
       secondsSinceRestart(moment, id) < countedSeconds && `${label} restarted`,
-      wasAway && `${label} did not answer for a time`,
-      late && `${label} sent ${formatInteger(late)} heartbeats late`,
+      wasAway && `${label} was temporarily unreachable`,
+      late && `${label} sent ${formatInteger(late)} late heartbeats`,
     ].filter((text) => typeof text === 'string');
   });
   const over = alerts.filter(

@@ -30,18 +30,18 @@ export const learnerNotPromoted: CauseRow = {
       return {
         about: member,
         confidence: 'high',
-        headline: `The learner ${member.label} has caught up, and is not promoted.`,
-        effect: `Reads and writes work, with ${plural(voters, '# voter')} and not ${voters + 1}.`,
+        headline: `Learner ${member.label} has caught up but is not promoted.`,
+        effect: `Reads and writes work, with ${plural(voters, '# voter')} instead of ${voters + 1}.`,
         support,
         evidence: [
-          `it has run as a learner${waited}, and has no vote`,
-          commands.addsMembers && 'a distribution promotes the learners that it adds: its log says why it has not',
+          `it has been a learner${waited} and cannot vote`,
+          commands.addsMembers && 'the distribution promotes the learners it adds; its log shows why it has not',
           noOtherLearner,
-          detail(`its id is ${member.id}, its raft index ${member.sample.status?.raftIndex}`),
+          detail(`member id ${member.id}, raft index ${member.sample.status?.raftIndex}`),
         ],
         steps: [
           commands.etcdctl(leader, 'member promote', member.id),
-          voters === 1 && 'then add a third member: with two voters the loss of either stops all writes',
+          voters === 1 && 'Add a third member next: with two voters, losing either one stops all writes',
         ],
       };
     });

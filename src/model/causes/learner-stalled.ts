@@ -8,7 +8,7 @@ import { findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
 const standstillSeconds = 15;
 
 /** While it receives a snapshot, its raft index stands still, too. */
-const onlyWithoutSnapshot = 'only if it stays so, and its log tells of no snapshot that it receives, remove it:';
+const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incoming snapshot, remove it:';
 
 /** A learner that makes no progress; one that catches up does. */
 export const learnerStalled: CauseRow = {
@@ -32,25 +32,25 @@ export const learnerStalled: CauseRow = {
         about: member,
         confidence: stuck || still >= 4 * standstillSeconds || disconnectedPeers.length > 0 ? 'high' : 'medium',
         severity: 'warning',
-        headline: `The learner ${member.label} makes no progress.`,
-        effect: 'Reads and writes work: a learner has no vote. It cannot be promoted.',
+        headline: `Learner ${member.label} is not catching up.`,
+        effect: 'Reads and writes work, because a learner does not vote. It cannot be promoted.',
         support,
         ownConsequences: ['follower-lag', 'revision-lag', 'peer-disconnected', 'member-unstarted'],
         evidence: [
-          `raft index ${index} for ${formatDuration(still)}`,
-          `${formatCount(lag)} entries behind the furthest member`,
+          `its raft index has been ${index} for ${formatDuration(still)}`,
+          `it lags by ${formatCount(lag)} entries`,
           disconnectedPeers.length > 0 && `${disconnectedPeers.join(', ')}: no active connection to it`,
         ],
-        against: 'not catching up: its raft index does not move',
+        against: 'not just slow: its raft index is not advancing',
         steps: [
           context.commands.logs(member),
-          'look at its link to the leader (port 2380) and at its disk',
+          'Check its disk and its connection to the leader (port 2380)',
           // A learner would refuse this call.
           ...(voter
             ? [
                 onlyWithoutSnapshot,
                 context.commands.etcdctl(voter, 'member remove', member.id),
-                detail('then add it again, with an empty data directory: the voters have all data'),
+                detail('Add it again with an empty data directory: the voters have all data'),
               ]
             : []),
         ],

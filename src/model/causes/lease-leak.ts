@@ -13,8 +13,8 @@ import { findingsOf, leaderOrVoter } from './evidence.ts';
 /** A client that takes new leases all the time and ends none. */
 export const leaseLeak: CauseRow = {
   id: 'lease-leak',
-  title: 'leases that nobody ends',
-  reads: 'the finding lease-leak, and the calls of LeaseGrant at each member',
+  title: 'lease leak',
+  reads: 'the lease-leak finding, and LeaseGrant calls per member',
   namedBy: ['lease-leak'],
   find: (context) => {
     const { view, moment } = context;
@@ -26,22 +26,23 @@ export const leaseLeak: CauseRow = {
     const life = formatDuration(Math.round(pile.liveSeconds));
     return {
       confidence: 'high',
-      headline: `${pileText(pile)}: a client leaks them.`,
-      effect: 'Reads and writes work. Each lease takes memory on every member.',
+      headline: `A client is leaking leases: ${pileText(pile)}.`,
+      brief: 'A client is leaking leases',
+      effect: 'Reads and writes work. Each lease uses memory on every member.',
       support,
       consequences: ['write-load', 'growth-forecast'],
       evidence: [
-        `${formatPerSecond(pile.perSecond)} more, each for ${life}: as with a new lease for each request`,
-        `counted ${spanText(pile)}${asked.length > 0 ? `; asked for at ${namesOf(asked)}` : ''}`,
+        `leases grow by ${formatPerSecond(pile.perSecond)} with a TTL of ${life}, typical of one lease per request`,
+        `counted ${spanText(pile)}${asked.length > 0 ? `; requested from ${namesOf(asked)}` : ''}`,
         detail(
-          `at this rate ${formatCount(pile.perSecond * pile.liveSeconds)} are there at once, and more if they are kept alive`,
+          `at this rate ${formatCount(pile.perSecond * pile.liveSeconds)} exist at once, or more if they are kept alive`,
         ),
       ],
       steps: [
-        member && onHost(member, 'etcdoc diagnose clients', 'who is connected there'),
-        'have that client use one lease for many keys, or revoke each after use',
-        `until then stop it, if you can: its leases run out by themselves in ${life}`,
-        detail('a new leader gives every lease its whole time again, unless etcd has lease checkpoints'),
+        member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
+        'Change the client to share one lease among keys, or to revoke each lease after use',
+        `Stop the client until then, if you can: its leases expire in ${life}`,
+        detail('Avoid leader changes: a new leader resets every TTL unless lease checkpoints are enabled'),
       ],
       dont: revokeAll,
     };
@@ -52,14 +53,14 @@ export const leaseLeak: CauseRow = {
 const leftOver = (finding: Finding): PossibleCause => ({
   confidence: 'medium',
   headline: `${finding.text}.`,
-  effect: 'Their number does not grow now. Each lease takes memory on every member.',
+  effect: 'The number of leases is not growing now. Each lease uses memory on every member.',
   support: [finding],
-  evidence: ['as when a client has taken a new lease for each request, unless there are as many clients'],
-  steps: ['have that client use one lease for many keys; those that nobody renews run out by themselves'],
+  evidence: ['this is typical of one lease per request, unless there are that many clients'],
+  steps: ['Change the client to share one lease among keys. Leases that are not renewed expire on their own'],
   dont: revokeAll,
 });
 
-const revokeAll = 'revoke all leases: the keys and locks of other clients go with theirs';
+const revokeAll = 'revoke all leases: that deletes the keys and locks of other clients too';
 
 const lastSeconds = 10;
 

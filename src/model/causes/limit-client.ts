@@ -8,18 +8,18 @@ type Steps = readonly Optional<Detailed<Step>>[];
 export const limitRate = (context: CauseContext): Steps => [
   detail(
     holdsKubernetes(context)
-      ? 'to slow a client of Kubernetes down, give its service account a FlowSchema whose PriorityLevelConfiguration has few shares (API Priority and Fairness)'
-      : 'etcd cannot slow one client down: limit the rate in that program; for a client of Kubernetes, by a FlowSchema (API Priority and Fairness)',
+      ? 'To throttle a Kubernetes client, give its service account a FlowSchema whose PriorityLevelConfiguration has few shares (API Priority and Fairness)'
+      : 'Limit the rate in the client, because etcd has no per-client rate limit. On Kubernetes, use a FlowSchema (API Priority and Fairness)',
   ),
 ];
 
 /** How a client of Kubernetes is kept from making ever more objects. */
 export const limitObjects = (context: CauseContext): Steps => [
   holdsKubernetes(context) &&
-    detail('to limit how many objects a namespace may have, give it a ResourceQuota, such as count/configmaps: 1000'),
+    detail('To limit the objects in a namespace, add a ResourceQuota such as count/configmaps: 1000'),
 ];
 
-const holdsKubernetes = ({ view }: CauseContext): boolean =>
+export const holdsKubernetes = ({ view }: CauseContext): boolean =>
   view.members.some(({ sample }) => sample.node !== undefined) || (view.writes?.writers.some(inNamespace) ?? false);
 
 const inNamespace = ({ namespaces }: WriterView): boolean => namespaces.length > 0;

@@ -12,12 +12,12 @@ export function rejoinSteps(view: Facts, commands: Commands, member: MemberView)
   const voter = leaderOrVoter({ ...view, members: others });
   const well = others.filter(({ role, sample }) => role !== 'learner' && seesLeader(sample) === true);
   if (voter === undefined || well.length < view.quorum.needed)
-    return ['it can join anew only while the others have a quorum: bring those back first'];
+    return ['Bring the other members back first: a member can rejoin only while they have quorum'];
   const { name, peerUrls, learner } = member.sample;
   const removal = [
-    'only if that data is gone for good, remove the member, which the others go on without; note all steps first:',
+    'Only if its data is permanently lost, replace the member. The others keep quorum. Read all steps first:',
     commands.stopEtcd(member),
-    'move what is left of its data directory aside',
+    'Move what is left of its data directory aside',
     commands.etcdctl(voter, 'member remove', member.id),
   ];
   if (commands.addsMembers) return [...removal, ...commands.joinAnew(member.label, voter)];
@@ -25,6 +25,6 @@ export function rejoinSteps(view: Facts, commands: Commands, member: MemberView)
   return [
     ...removal,
     commands.etcdctl(voter, 'member add', name, ...(learner ? ['--learner'] : []), `--peer-urls=${peerUrls.join(',')}`),
-    `start it with --initial-cluster-state existing and ${flag ?? 'the --initial-cluster that member add has printed'}`,
+    `Start it with --initial-cluster-state existing and ${flag ?? 'the --initial-cluster value that member add printed'}`,
   ];
 }

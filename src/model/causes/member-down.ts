@@ -20,7 +20,7 @@ export const memberDown: CauseRow = {
   id: 'member-down',
   title: 'member down',
   reads:
-    'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of the others, and what was last seen of its host',
+    'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of its peers, and the last readings of its host',
   namedBy: ['member-down'],
   find: (context) => [
     ...missingMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
@@ -42,12 +42,18 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
   const lostOften = lostOftenText(context, member);
   const mayLoop = !recent && (hasFailedToStart || isLostAgainAndAgain(context, member));
   const { state, logs } = context.commands;
+  const start = isHostUnreachable(member.sample.statusError)
+    ? `Bring the host of ${member.label} back online`
+    : `Start etcd on ${member.label} with its existing data directory`;
   return {
     about: member,
     confidence: recent ? 'low' : disconnectedPeers.length > 0 ? 'high' : 'medium',
     severity: recent ? 'info' : undefined,
     headline: `${member.label} ${isStopping ? 'is shutting down' : endText(member, lack, { recent, mayLoop })}.`,
-    dont: mayLoop ? 'take another voter down' : 'take another voter down, or remove a member that has its data',
+    brief: isStopping
+      ? undefined
+      : `${member.label} is ${member.sample.statusError?.code === 'port-closed' && !recent ? 'down' : 'unreachable'}`,
+    dont: mayLoop ? 'take another voter down' : 'take another voter down, or remove a member that still has its data',
     support: findingsOf(context, ['member-down'], member.id),
     consequences: missingMember,
     ownConsequences: ['disk-space'],
@@ -55,29 +61,22 @@ function endedMember(context: CauseContext, member: MemberView): PossibleCause {
       lack?.why,
       hasFailedToStart && endsText(context, seen),
       mayLoop && lostOften,
-      member.sample.statusError?.text ?? 'no answer',
+      member.sample.statusError?.text ?? 'no response',
       lastAnswerText(member),
-      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection too`,
+      disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)} also lost the connection`,
       !mayLoop && detail(lostOften),
     ],
     against:
       member.sample.statusError?.code === 'port-closed'
-        ? 'not frozen: its host refuses the connection at once'
+        ? 'not frozen: its host refuses connections immediately'
         : undefined,
     steps: lack
-      ? [...lack.steps, logs(member), startAgain]
+      ? [...lack.steps, start, logs(member)]
       : mayLoop
         ? lastWordsSteps(context, member)
-        : [
-            state(member),
-            logs(member),
-            startAgain,
-            'if it ends again at once, or its data is gone: its log says what to do',
-          ],
+        : [start, state(member), logs(member), 'If it crashes again or its data is gone, its log shows why'],
   };
 }
-
-const startAgain = 'start it again with the data directory it has';
 
 function endText(
   { sample }: MemberView,
@@ -85,9 +84,9 @@ function endText(
   { recent, mayLoop }: { recent: boolean; mayLoop: boolean },
 ): string {
   if (lack !== undefined) return lack.isNow ? `is down: ${lack.what}` : `went down with ${lack.what}`;
-  if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or cut off';
-  if (recent) return 'does not answer: a restart, or a failure';
-  return mayLoop ? 'is down, and may end again at each start' : 'is down';
+  if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
+  if (recent) return 'is unreachable: restarting or failed';
+  return mayLoop ? 'is down and possibly crash-looping' : 'is down';
 }
 
 /** Twice the longest pause of kubelet. */
@@ -105,7 +104,7 @@ const isLostAgainAndAgain = ({ moment }: CauseContext, { id, ageSeconds }: Membe
 export const memberHung: CauseRow = {
   id: 'member-hung',
   title: 'member hung',
-  reads: 'Status of each member within its deadline, etcd_network_active_peers of the others',
+  reads: 'Status timeouts of each member, etcd_network_active_peers of its peers',
   namedBy: ['member-down'],
   find: (context) =>
     missingMembers(context, isSilent).map((member) => {
@@ -120,28 +119,29 @@ export const memberHung: CauseRow = {
         confidence: recent ? 'low' : connected ? 'high' : 'medium',
         severity: recent ? 'info' : undefined,
         headline: joining
-          ? `${member.label} was just added and takes the data of the others.`
+          ? `${member.label} was just added and is copying the database.`
           : starts
             ? `${member.label} is starting.`
-            : `${member.label} does not respond: it may be frozen, or its host off or cut off.`,
+            : `${member.label} is not responding: frozen, powered off or cut off.`,
+        brief: joining || starts ? undefined : `${member.label} is not responding`,
         dont: joining ? undefined : 'take another voter down',
         support: findingsOf(context, ['member-down'], member.id),
         consequences: missingMember,
         evidence: [
-          shortage && `etcd has no time to run: ${shortage.what}`,
+          shortage && `etcd is starved: ${shortage.what}`,
           ...(shortage?.evidence ?? []).map(detail),
-          member.sample.statusError?.text ?? 'no answer',
+          member.sample.statusError?.text ?? 'no response',
           lastAnswerText(member),
           connected && `${joinNames(connectedPeers)}: connected to it`,
           disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: lost the connection`,
         ],
-        against: starts ? undefined : 'not a process that exited: nothing refuses the connection',
+        against: starts ? undefined : 'not an exited process: connections are not refused',
         steps: [
           ...(shortage?.steps ?? []),
-          { where: 'from here', command: `ping -c 3 ${peerHostOf(member)}`, remark: 'does the host answer at all?' },
-          onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T: stopped, D: waiting for its disk'),
+          { where: 'from here', command: `ping -c 3 ${peerHostOf(member)}`, remark: 'shows whether the host responds' },
+          onHost(member, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
           onHost(member, 'iostat -x 1 3; dmesg | tail'),
-          'kill and start it again only when the host is well',
+          'Kill and restart etcd only once the host is healthy',
         ],
       });
     }),
@@ -171,4 +171,4 @@ const isRecent = ({ view }: CauseContext, { ageSeconds }: MemberView, grace: num
   ageSeconds !== undefined && ageSeconds - view.intervalSeconds / 2 < grace;
 
 const lastAnswerText = ({ ageSeconds }: MemberView): string =>
-  ageSeconds === undefined ? 'it has not answered since we look' : `last answer ${formatDuration(ageSeconds)} ago`;
+  ageSeconds === undefined ? 'down since before etcdoc started' : `last response ${formatDuration(ageSeconds)} ago`;

@@ -22,9 +22,8 @@ import { findingsOf, peerConnectionsOf } from './evidence.ts';
 /** etcd serves no client before it has found its cluster, though its port is open: whatever keeps it from its peers looks like silence. */
 export const memberStarting: CauseRow = {
   id: 'member-starting',
-  title: 'member waits for its peers',
-  reads:
-    'the peer port and the client port of a member that is silent, its metrics, etcd_network_active_peers of the others',
+  title: 'waiting for peers',
+  reads: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
   namedBy: ['member-down', 'endpoint-down'],
   find: (context) => {
     const { view } = context;
@@ -48,8 +47,10 @@ export const memberStarting: CauseRow = {
       headline: headlineOf(waiting, gone, places),
       effect: isServed
         ? undefined
-        : `${isOne ? 'It serves' : 'They serve'} no client until a quorum of voters is together.`,
-      dont: isServed ? 'take another voter down' : 'restore a snapshot or delete data before the others were started',
+        : `${isOne ? 'It serves' : 'They serve'} no clients until a quorum of voters is connected.`,
+      dont: isServed
+        ? 'take another voter down'
+        : 'restore a snapshot or delete data before you have started the others',
       support: isServed ? waiting.flatMap(({ id }) => findingsOf(context, ['member-down'], id)) : silences(context),
       consequences: whatWaitingBrings(context, waiting),
       evidence: [
@@ -122,7 +123,7 @@ function headlineOf(
 ): string {
   const who =
     waiting.length > 1 && waiting.length === places.length ? `All ${places.length} members` : namesOfPlaces(waiting);
-  const waits = waiting.length === 1 ? `${who} has started and waits for` : `${who} have started and wait for`;
+  const waits = `${who} ${plural(waiting, 'is', 'are')} waiting for`;
   const isNamed = gone.length > 0 && gone.length < 3 && gone.every(({ name, label }) => name === label);
   if (!isNamed) return `${waits} ${plural(waiting, 'its', 'their')} peers.`;
   const areDown = gone.every(({ error }) => error?.kind === 'refused');
@@ -143,30 +144,30 @@ const hasJustStarted = (context: CauseContext, place: AskedPlace): boolean =>
 
 function waitedText(context: CauseContext, place: AskedPlace): string | undefined {
   const seconds = waitedSeconds(context, place);
-  return seconds ? `${place.name} has waited for at least ${formatDuration(seconds)}` : undefined;
+  return seconds ? `${place.name} has been waiting for at least ${formatDuration(seconds)}` : undefined;
 }
 
 const signOf = ({ name, peerPort }: AskedPlace): string =>
   peerPort && waitsForPeers(peerPort)
-    ? `not frozen: ${name} answers on its peer port ${portOf(peerPort.url, 2380)}, but serves no client yet`
-    : `not frozen: the metrics of ${name} answer, and it has seen no leader since its start`;
+    ? `not frozen: ${name} responds on its peer port ${portOf(peerPort.url, 2380)} but does not serve clients yet`
+    : `not frozen: ${name} serves metrics and has seen no leader since it started`;
 
 function knownPeersText({ member, peerPort, name }: AskedPlace): string | undefined {
   const known = member ? undefined : peerPort?.members;
   const listed = known?.map((peer) => `${peer.name} at ${peer.peerUrls.map(addressIn).join(' or ')}`.trimStart());
-  return listed && `the member list of ${name}: ${listed.join(', ')}`;
+  return listed && `member list of ${name}: ${listed.join(', ')}`;
 }
 
 function certificateText({ member, peerPort, name }: AskedPlace): string | undefined {
   const names = member ? undefined : peerPort?.certificate?.names;
   return (
     names &&
-    `the peer certificate of ${name} is for ${joinNames(names) || 'no address'}: peers refuse it if its peer URL has another host`
+    `the peer certificate of ${name} is valid for ${joinNames(names) || 'no address'}; peers reject it if its peer URL has a different host`
   );
 }
 
 const startOthers = ({ commands }: CauseContext, gone: readonly AskedPlace[]): Step[] => [
-  `start ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with the data ${plural(gone, 'directory it has', 'directories they have')}`,
+  `Start etcd on ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with ${plural(gone, 'its existing data directory', 'their existing data directories')}`,
   ...gone.slice(0, 1).flatMap((place) => [commands.state(place), commands.logs(place)]),
 ];
 
@@ -177,12 +178,16 @@ function findPeers({ commands }: CauseContext, place: AskedPlace, places: readon
   const other = others.find((url) => url !== undefined && url !== own);
   return [
     ...(places.length === 1
-      ? ['see whether the other members run (--endpoints with all of them); start those that do not']
+      ? [
+          'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
+        ]
       : []),
-    ...(other === undefined ? [] : [onHost(place, connectTo(other), 'does it reach its peers?')]),
-    ...(own === undefined ? [] : [onHost('from the other members', connectTo(own), 'do they reach it?')]),
+    ...(other === undefined ? [] : [onHost(place, connectTo(other), 'tests the connection to its peers')]),
+    ...(own === undefined
+      ? []
+      : [onHost('from the other members', connectTo(own), 'tests the connection from its peers')]),
     commands.logs(place),
-    `look at firewall rules${own?.startsWith('http:') ? '' : ', peer certificates'} and the peer URLs; it serves by itself once it reaches a quorum`,
+    `Check firewall rules${own?.startsWith('http:') ? '' : ', peer certificates'} and peer URLs. The member starts serving once it reaches a quorum`,
   ];
 }
 

@@ -35,13 +35,13 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
   const urls = sample.peerUrls.join(',');
   const flags =
     !commands.addsMembers &&
-    `to start it: --name NAME, --initial-advertise-peer-urls ${shellWord(urls)}, ${joinFlags(context, member, 'NAME')}`;
+    `Start it with --name NAME, --initial-advertise-peer-urls ${shellWord(urls)}, ${joinFlags(context, member, 'NAME')}`;
   const host = { label: hostIn(sample.peerUrls[0] ?? '') ?? 'its host', sample };
   return {
     about: member,
     confidence: 'high',
     severity: isJoining ? 'info' : undefined,
-    headline: `${isVoter ? 'Voter' : 'Learner'} ${id} was added, ${isJoining ? 'and has not started yet' : 'but has never started'}.`,
+    headline: `${isVoter ? 'Voter' : 'Learner'} ${id} was added ${isJoining ? 'and has not started yet' : 'but never started'}.`,
     dont: isVoter && !stopsWrites ? 'take another voter down' : undefined,
     support: [finding],
     consequences: [
@@ -50,17 +50,20 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
       ...(areAllAwaited(view, moment) ? (['unlisted-endpoint'] as const) : []),
     ],
     evidence: [
-      isVoter ? `it counts for the quorum already: ${needed} of ${voters} voters are needed` : noOtherLearner,
+      isVoter ? `it already counts toward quorum: ${needed} of ${voters} voters are needed` : noOtherLearner,
       detail(`its peer URL in the member list is ${urls}`),
-      hasNoLeader(view) && 'without a quorum no member can be removed',
+      hasNoLeader(view) && 'members cannot be removed without quorum',
     ],
     steps: [
       commands.addsMembers
-        ? `let the host of its peer URL ${urls} finish joining`
-        : `start etcd at ${urls}, with --initial-cluster-state existing`,
+        ? `Let the host at ${urls} finish joining`
+        : `Start etcd at ${urls} with --initial-cluster-state existing`,
       ...(stopsWrites ? [flags, ...newClusterSteps(context)] : [removal(context, member), detail(flags)]),
       detail(
-        commands.logs(host, 'if etcd runs there: it may copy the data, reach no peer, or be a cluster of its own'),
+        commands.logs(
+          host,
+          'if etcd is running there, it is copying data, cannot reach its peers, or is a separate cluster',
+        ),
       ),
     ],
   };
@@ -68,7 +71,7 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
 
 function removal({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
   const leader = view.members.find(({ role }) => role === 'leader');
-  return leader && saidBefore('or, only if no etcd is to run there', commands.etcdctl(leader, 'member remove', id));
+  return leader && saidBefore('or, only if that member is not needed', commands.etcdctl(leader, 'member remove', id));
 }
 
 /** The only voter that has ever run has all data, and can go on alone. */
@@ -77,10 +80,10 @@ function newClusterSteps({ view, commands }: CauseContext): readonly Optional<St
   const started = view.members.filter(({ role }) => role !== 'unstarted' && role !== 'learner');
   if (voter === undefined || started.length > 1) return [];
   return [
-    `only if no etcd can run at that URL: save the data, and let ${voter.label} go on alone`,
+    `Only if etcd cannot run at that URL, back up the data and let ${voter.label} continue alone`,
     commands.etcdoc('snapshot backup.db', undefined, voter),
     ...(commands.newCluster(voter)?.steps ?? [
-      `start ${voter.label} once with --force-new-cluster, then take that flag out again and restart it: it keeps its data`,
+      `Start ${voter.label} once with --force-new-cluster, then remove the flag and restart it. It keeps its data`,
     ]),
   ];
 }

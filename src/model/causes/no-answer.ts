@@ -11,8 +11,8 @@ import { lacksOf } from './last-seen.ts';
 /** No member answers: either all are down or the network from here is cut. Quorum is unknown then, not lost. */
 export const noAnswer: CauseRow = {
   id: 'no-answer',
-  title: 'no answer at all',
-  reads: 'Status and /metrics of each member, and what fails at the endpoints',
+  title: 'cluster unreachable',
+  reads: 'Status and /metrics of each member, and endpoint errors',
   namedBy: ['endpoint-down', 'member-down', 'stale'],
   find: (context) => {
     const { members } = context.view;
@@ -31,12 +31,16 @@ export const noAnswer: CauseRow = {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
       headline: `${capitalised(whoDoesNotAnswer(context, asked))}.`,
-      effect: 'Whether etcd works is not known from here.',
-      dont: 'restore a snapshot or delete data before the members were started again',
+      effect: 'The state of etcd is unknown.',
+      dont: 'restore a snapshot or delete data before you have tried to start the members',
       support,
       consequences: [...missingMember, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
       evidence: [...lacks.reasons, meaningOf(asked, failure), errorCounts(asked), lastAnswer(started)],
-      steps: [...lacks.steps, ...stepsOf(context, asked, failure), lastStep(context)],
+      // Starting etcd is the cure only if known members refuse connections.
+      steps:
+        failure === 'refused' && context.view.clusterId !== undefined
+          ? [...lacks.steps, lastStep(context), ...stepsOf(context, asked, failure)]
+          : [...lacks.steps, ...stepsOf(context, asked, failure), lastStep(context)],
     };
   },
 };
@@ -52,10 +56,10 @@ const failureKinds: Readonly<Partial<Record<ErrorKind, FailureKind>>> = {
 };
 
 const meanings: Readonly<Record<FailureKind, string>> = {
-  refused: 'connections are refused at once, so either etcd is stopped there, or these are not its addresses',
-  silent: 'nothing answers or refuses, so either we are cut off from there, or the hosts or processes are frozen',
-  unresolved: 'the names do not resolve here, which says nothing of etcd itself',
-  mixed: 'either etcd is down there, or we cannot get to it',
+  refused: 'connections are refused, so etcd is not running or the addresses are wrong',
+  silent: 'connections time out, so this host is cut off, or the hosts or processes are frozen',
+  unresolved: 'the names do not resolve on this host, which says nothing about etcd',
+  mixed: 'etcd is down or unreachable from this host',
 };
 
 /** Only a peer port that is silent, too, rules out a member that waits for its peers. */
@@ -63,8 +67,8 @@ function meaningOf(asked: readonly FailedPlace[], failure: FailureKind): string 
   const mayWait = asked.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
   if (!mayWait) return meanings[failure];
   return failure === 'silent'
-    ? 'nothing answers or refuses: we are cut off from there, or etcd is frozen, or starting and waiting for its peers'
-    : `${meanings[failure]}; what is silent may be frozen, or starting and waiting for its peers`;
+    ? 'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers'
+    : `${meanings[failure]}; a member that times out can be frozen or waiting for its peers`;
 }
 
 function failureKindOf(asked: readonly FailedPlace[]): FailureKind {
@@ -74,10 +78,10 @@ function failureKindOf(asked: readonly FailedPlace[]): FailureKind {
 
 function whoDoesNotAnswer({ view }: CauseContext, asked: readonly FailedPlace[]): string {
   if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
-    return asked.length === 1 ? 'the only member does not answer' : `none of ${asked.length} members answers`;
+    return asked.length === 1 ? 'the only member is unreachable' : `all ${asked.length} members are unreachable`;
   return asked.length === 1
-    ? 'the one endpoint asked does not answer, and who else there is is not known'
-    : `none of the ${asked.length} endpoints answers`;
+    ? 'the endpoint is unreachable, and other members are unknown'
+    : `all ${asked.length} endpoints are unreachable`;
 }
 
 /** "2 refused: connection refused (nothing listens on h:2379); 1 in silence: ...". */
@@ -92,17 +96,17 @@ function errorCounts(asked: readonly FailedPlace[]): string {
 
 const words: Readonly<Partial<Record<ErrorKind, string>>> = {
   refused: 'refused',
-  timeout: 'in silence',
-  dns: 'by name',
-  tls: 'by TLS',
+  timeout: 'timed out',
+  dns: 'unresolved',
+  tls: 'with a TLS error',
 };
 
 function lastAnswer(members: readonly MemberView[]): string | undefined {
   const ages = members.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   if (members.length === 0) return undefined;
   return ages.length === 0
-    ? 'nobody has answered since we look'
-    : `last answer of any ${formatDuration(Math.min(...ages))} ago`;
+    ? 'down since before etcdoc started'
+    : `last response ${formatDuration(Math.min(...ages))} ago`;
 }
 
 /**
@@ -118,20 +122,21 @@ function stepsOf(context: CauseContext, asked: readonly FailedPlace[], failure: 
   const path = {
     where: 'from here and from another host',
     command: `nc -vz ${host} ${port}`,
-    remark: 'open there alone: only we are cut off',
+    remark: 'if only the other host connects, this host is cut off',
   };
   if (failure === 'refused') return [...process, !here && path];
   if (failure === 'unresolved')
     return [
-      { where: 'from here', command: `getent hosts ${host}`, remark: 'mend DNS, or give addresses with --endpoints' },
+      { where: 'from here', command: `getent hosts ${host}`, remark: 'fix DNS, or pass IP addresses with --endpoints' },
     ];
   return [!here && path, ...process];
 }
 
 function lastStep({ view }: CauseContext): string {
   const { needed, voters } = view.quorum;
-  if (view.clusterId === undefined) return 'ask other members: --endpoints of one that answers finds the rest';
+  if (view.clusterId === undefined)
+    return 'Try other members with --endpoints: one reachable member is enough to find the rest';
   return voters === 1
-    ? 'start it with the data directory it has; restore nothing before that was tried'
-    : `start members with the data directories they have, ${needed} of ${voters} voters are a quorum; delete and restore nothing before that was tried`;
+    ? 'Start etcd with its existing data directory'
+    : `Start etcd with its existing data directory on at least ${needed} of the ${voters} voters`;
 }

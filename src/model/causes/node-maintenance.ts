@@ -3,7 +3,6 @@ import { formatDuration } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { secondCordon } from '../checks/nodes-cordoned.ts';
 import { followsFromReboot, whyNotAlone } from '../checks/planned-reboot.ts';
-import { shellWord } from '../commands/command-line.ts';
 import { downForText, rebootOf, stepsOf } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
@@ -30,8 +29,8 @@ export const plannedReboot: CauseRow = {
           (one) =>
             followsFromReboot(one, findings, view) || (one.check === 'peer-disconnected' && one.severity === 'info'),
         ),
-        evidence: [cordonText(context, member), `it becomes an alarm after ${formatDuration(finding.threshold ?? 0)}`],
-        steps: ['wait until it is back', uncordon(context, member)],
+        evidence: [cordonText(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
+        steps: ['Wait until it is back', uncordon(context, member)],
       };
     }),
 };
@@ -53,12 +52,12 @@ export const nodesCordoned: CauseRow = {
       dont: 'reboot any node now',
       support,
       evidence: [
-        `a cordon comes before a reboot, and etcd needs ${needed} of its ${voters} voters`,
+        `a cordon usually precedes a reboot, and etcd needs ${needed} of its ${voters} voters`,
         ...found.surplus.map((member) => cordonText(context, member)),
       ],
       steps: [
         ...found.surplus.map((member) => uncordon(context, member)),
-        'if no person has cordoned it, stop what upgrades or reboots the nodes',
+        'If nobody cordoned it by hand, stop the tool that upgrades or reboots the nodes',
       ],
     };
   },
@@ -74,7 +73,7 @@ export function asFailedReboot(context: CauseContext, member: MemberView, cause:
     confidence: 'high',
     severity: undefined,
     headline: `${member.label} has been down ${downForText(context.view, steps)}.`,
-    evidence: [`its node is cordoned as for a reboot, but ${why}`, ...cause.evidence],
+    evidence: [`its node is cordoned for a reboot, but ${why}`, ...cause.evidence],
   };
 }
 
@@ -84,4 +83,4 @@ function cordonText({ view }: CauseContext, member: MemberView): string {
 }
 
 const uncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
-  commands.kubectl(`uncordon ${shellWord(stepsOf(view, member)?.node ?? member.label)}`);
+  commands.uncordon(stepsOf(view, member)?.node ?? member.label);

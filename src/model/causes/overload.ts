@@ -22,7 +22,7 @@ export const overload: CauseRow = {
   id: 'overload',
   title: 'overload',
   reads:
-    'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores, proposalsPending, with walFsyncP99 and peerRttP99 well',
+    'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
   chart: 'slow-requests',
   find: (context) =>
     context.view.members.flatMap((member) => {
@@ -50,11 +50,12 @@ export const overload: CauseRow = {
         confidence: slow && reads && walFsyncP99.value !== undefined ? 'high' : 'medium',
         severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
         headline: reads
-          ? `${member.label} is busy with large reads: ${formatBytes(sent)}/s go to its clients.`
-          : `${member.label} has more to do than it can${writer ? `: ${writerText(writer)}` : ''}.`,
+          ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
+          : `${member.label} is overloaded${writer ? `: ${writerText(writer)}` : ''}.`,
+        brief: `${member.label} is ${reads ? 'busy with large reads' : 'overloaded'}`,
         effect: slow
           ? 'Reads and writes work, but requests take longer than 100 ms.'
-          : 'Reads and writes work. That is more than a gigabit link carries.',
+          : 'Reads and writes work. That rate exceeds a gigabit link.',
         support,
         ownConsequences: [
           ...([
@@ -83,10 +84,14 @@ export const overload: CauseRow = {
         steps: [
           ...stopWriter(context, writer),
           reads
-            ? onHost(member, 'etcdoc diagnose clients', 'who reads so much: lists without limit, caches that restart')
-            : onHost(member, 'top', 'CPU, %st; fewer or smaller requests help'),
+            ? onHost(
+                member,
+                'etcdoc diagnose clients',
+                'shows the heavy readers, such as unpaginated lists or restarting caches',
+              )
+            : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),
           context.commands.logs(member, '"apply request took too long" names the request'),
-          leads && 'spread clients over all endpoints; give etcd CPU of its own',
+          leads && 'Spread clients over all endpoints, and give etcd dedicated CPU',
           ...limitRate(context),
         ],
       };

@@ -21,7 +21,8 @@ const certainSeconds = 8;
 export const partition: CauseRow = {
   id: 'partition',
   title: 'partition',
-  reads: 'who sees the leader, who hears whom (etcd_network_active_peers, link heartbeats), Status of the members',
+  reads:
+    'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
   find: (context) => {
     if (context.view.quorum.state === 'lost') return votersWithoutLeader(context);
@@ -61,16 +62,16 @@ function cutOffMember(context: CauseContext, member: MemberView): PossibleCause 
     ownConsequences: ['follower-lag', 'revision-lag', 'apply-backlog', 'linearizable-read', 'grpc-failed'],
     consequences: [...missingMember, 'split-view', 'proposals-failed'],
     evidence: [
-      leaderlessSeconds !== undefined && `no leader seen there for ${lastedAt(context.moment, leaderlessSeconds)}`,
+      leaderlessSeconds !== undefined && `it has seen no leader for ${lastedAt(context.moment, leaderlessSeconds)}`,
       disconnectedPeers.length > 0 && `${joinNames(disconnectedPeers)}: no active connection to it`,
-      `it answers us in ${Math.max(1, Math.round((member.sample.status?.rttSeconds ?? 0) * 1000))} ms`,
+      `it responds to etcdoc in ${Math.max(1, Math.round((member.sample.status?.rttSeconds ?? 0) * 1000))} ms`,
     ],
-    against: 'not a crash: its process answers and has not restarted',
+    against: 'not a crash: its process responds and has not restarted',
     steps: [
-      fromOthers(member, 'and back: a rule may drop one direction'),
-      `on ${member.label}: look at firewall rules, routes and the peer certificate`,
+      `Restore the network between ${member.label} and its peers: check firewall rules, routes and the peer certificate`,
+      fromOthers(member, 'test both directions'),
       context.commands.logs(member),
-      'it rejoins by itself once the path is open',
+      'Do not restart it: it rejoins on its own once the network is back',
     ],
   };
 }
@@ -85,18 +86,18 @@ function cutOffFollowers(context: CauseContext): PossibleCause[] {
   return [...pairs.values()].map(([one, other]) => ({
     confidence: 'medium',
     headline: `${one.label} and ${other.label} cannot reach each other.`,
-    effect: 'Reads and writes work while the leader lives; an election may fail.',
-    dont: `stop the leader before they reach each other again`,
+    effect: 'Reads and writes work while the leader is up. An election could fail.',
+    dont: 'stop the leader until they can reach each other',
     support: [
       ...findingsOf(context, ['peer-disconnected'], one.id),
       ...findingsOf(context, ['peer-disconnected'], other.id),
     ],
     evidence: findingsOf(context, ['peer-disconnected']).map(({ subjectName, text }) => `${subjectName}: ${text}`),
-    against: 'not a crash: both answer us and see the leader',
+    against: 'not a crash: both respond and see the leader',
     steps: [
+      `Restore the network between ${one.label} and ${other.label}: check firewall rules, routes and peer certificates`,
       onHost(one, `nc -vz ${peerAddress(other)}`),
       onHost(other, `nc -vz ${peerAddress(one)}`),
-      'firewall rules, routes and peer certificates between these two; do not stop the leader before that is mended',
     ],
   }));
 }
@@ -127,17 +128,18 @@ function unreachableFromHere(context: CauseContext, member: MemberView): Possibl
     about: member,
     confidence: 'medium',
     severity: 'warning',
-    headline: `${member.label} cannot be reached from here, but its peers are connected to it.`,
+    headline: `${member.label} is unreachable from here, but its peers are connected to it.`,
+    brief: `${member.label} is unreachable from here`,
     support: findingsOf(context, ['member-down'], member.id),
     consequences: ['quorum-margin'],
     evidence: [
       `${joinNames(connectedPeers)}: connected to it`,
-      `from here: ${member.sample.statusError?.text ?? 'no answer'}`,
+      `from here: ${member.sample.statusError?.text ?? 'no response'}`,
     ],
-    against: 'not a crash: its peers still hold connections to it',
+    against: 'not a crash: its peers are still connected to it',
     steps: [
       { where: 'from here', command: `nc -vz ${peerHostOf(member)} ${clientPortOf(member)}` },
-      onHost(member, `ss -ltn | grep ${clientPortOf(member)}`, 'also its --listen-client-urls, and firewall rules'),
+      onHost(member, `ss -ltn | grep ${clientPortOf(member)}`, 'also check --listen-client-urls and firewall rules'),
     ],
   };
 }
@@ -165,19 +167,19 @@ function votersWithoutLeader(context: CauseContext): PossibleCause | [] {
   return {
     confidence: 'medium',
     severity: 'critical',
-    headline: 'The members elect no leader: they cannot reach each other.',
-    dont: 'restart members or delete data: the way between them is what is broken',
+    headline: 'The members cannot reach each other to elect a leader.',
+    dont: 'restart members or delete data: the problem is the network',
     support: findingsOf(context, ['quorum-lost']),
     consequences: [...missingMember, 'linearizable-read'],
     evidence: voters.map((member) => {
       const { disconnectedPeers } = peerConnectionsOf(context, member.id);
-      return `${member.label} answers us${disconnectedPeers.length > 0 ? `, but ${joinNames(disconnectedPeers)} lost it` : ''}`;
+      return `${member.label} responds${disconnectedPeers.length > 0 ? `, but ${joinNames(disconnectedPeers)} lost the connection to it` : ''}`;
     }),
-    against: 'not a crash: every process answers',
+    against: 'not a crash: every process responds',
     steps: [
+      'Restore the network between the members: check firewall rules, routes and peer certificates',
       ...voters.slice(0, 2).map((member) => fromOthers(member)),
       ...voters.slice(0, 1).map((member) => pingLarge('from the other members', member)),
-      'look at firewall rules, routes and peer certificates between the members; restart nothing yet',
     ],
   };
 }

@@ -32,7 +32,7 @@ export function unreachableAtPeerUrl(context: CauseContext, member: MemberView):
   if (!refuses && !staysUnreached(context, member, others)) return undefined;
   const voter = leaderOrVoter(view);
   const found = peerPort?.foundAt;
-  const listens = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'its peer port is PORT below');
+  const listens = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below');
   const update = voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${newPeerUrl(sample, refuses)}`);
   const isMoved = refuses || found !== undefined;
   return {
@@ -40,25 +40,27 @@ export function unreachableAtPeerUrl(context: CauseContext, member: MemberView):
     confidence: 'high',
     severity: 'warning',
     headline: refuses
-      ? `${label} runs, but does not listen at its address in the member list.`
-      : `${label} cannot be reached by its peers at its address in the member list.`,
-    effect: `Reads and writes work. A snapshot for ${label} would not arrive.`,
+      ? `${label} is running but not listening on its peer URL.`
+      : `Peers cannot reach ${label} at its peer URL.`,
+    effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
     support: others.flatMap((other) => findingsOf(context, ['peer-disconnected'], other.id)),
     evidence: [
-      refuses && `${addressIn(peerPort.url)} refuses connections, while its API answers`,
-      found && `etcd answers to peers at ${found}`,
+      refuses && `${addressIn(peerPort.url)} refuses connections, although the client port responds`,
+      found && `etcd serves peers at ${found}`,
       `${namesOf(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
       refuses ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
     ],
-    against: refuses ? undefined : 'not down: it answers us',
+    against: refuses ? undefined : 'not down: it responds to etcdoc',
     steps: [
-      !refuses && fromOthers(member, 'refused: it listens elsewhere; silence: a firewall drops this direction'),
+      !refuses &&
+        fromOthers(member, 'refused means it listens elsewhere; a timeout means a firewall drops this direction'),
       !found &&
         (refuses
           ? listens
-          : onHost(member, 'ss -ltnp', 'where etcd listens for its peers; compare --listen-peer-urls')),
-      update && remarked(update, `if it has moved for good${isMoved ? '' : ': its new address, as the others see it'}`),
-      isMoved && `else set --listen-peer-urls of ${label} back; if that is as it was, look for a firewall rule`,
+          : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls')),
+      update &&
+        remarked(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
+      isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
     ],
   };
 }

@@ -45,14 +45,12 @@ export const peerCertificate: CauseRow = {
         ...[...Map.groupBy(all, ({ why }) => why)].map(
           ([why, ones]) => `${named(ones.map(({ place }) => place))}: ${why}`,
         ),
-        waiting.length > 0 && `${named(waiting)}: started, and waiting for peers before any client is served`,
+        waiting.length > 0 && `${named(waiting)}: waiting for peers, not serving clients yet`,
         all.some(({ lacking }) => lacking?.includes('clientAuth')) &&
-          detail(
-            'where a member has a second peer certificate as a client, that one counts, and is not seen from here',
-          ),
+          detail('a member with a separate peer client certificate uses that one, which etcdoc cannot see'),
       ],
       steps: [
-        `make a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}; etcd reads it without a restart`,
+        `Issue a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}. etcd loads it without a restart`,
         commands.certificates !== showExpiry && commands.certificates,
         showCertificate(first.place, shownBy[fault.kind]),
         detail(commands.logs(first.place)),
@@ -70,7 +68,7 @@ const whose = (alike: readonly Placed[], places: readonly AskedPlace[]): string 
 
 function ofSeveral({ kind, lacking = [] }: CertificateFault, alike: readonly Placed[]): string {
   if (kind === 'address') return "lack their members' addresses";
-  if (kind === 'issuer') return 'are of different CAs';
+  if (kind === 'issuer') return 'are signed by different CAs';
   if (kind === 'time') return alike.every(({ isExpired }) => isExpired) ? 'have expired' : 'are not valid now';
   const isSame = alike.every((one) => one.lacking?.join() === lacking.join());
   return isSame ? `lack ${joinNames(lacking)}` : 'lack serverAuth or clientAuth';
@@ -78,7 +76,7 @@ function ofSeveral({ kind, lacking = [] }: CertificateFault, alike: readonly Pla
 
 function effectOf(places: readonly AskedPlace[], waiting: readonly AskedPlace[]): string | undefined {
   return waiting.length > 1 && waiting.length === places.length
-    ? 'The members refuse each other, and serve no client.'
+    ? 'The members reject each other and serve no clients.'
     : undefined;
 }
 
@@ -91,5 +89,5 @@ const shownBy: Readonly<Record<CertificateFault['kind'], string>> = {
 
 const showCertificate = (place: AskedPlace, what: string): CommandStep => ({
   command: `openssl s_client -connect ${shellWord(addressIn(peerUrlOf(place) ?? ''))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
-  remark: 'shows the one in use',
+  remark: 'shows the certificate in use',
 });

@@ -6,7 +6,7 @@ import type { CauseRow } from './cause-row.ts';
 export const proxySet: CauseRow = {
   id: 'proxy-set',
   title: 'proxy in the environment',
-  reads: 'HTTPS_PROXY and NO_PROXY of the shell that started etcdoc, the endpoints of the members that answer',
+  reads: 'HTTPS_PROXY and NO_PROXY of the shell that started etcdoc, and the endpoints of reachable members',
   find: ({ commands: { proxied, exports }, view: { versions } }) => {
     if (proxied === undefined || exports === undefined) return [];
     const { variable, hosts } = proxied;
@@ -16,10 +16,10 @@ export const proxySet: CauseRow = {
       confidence: 'high',
       severity: 'info',
       headline: `etcdctl${isOld ? ' 3.5 and later' : ''} in this shell goes through a proxy${isOld ? '' : `: ${variable}`}.`,
-      effect: 'The members answer etcdoc, which goes straight to them.',
+      effect: 'etcdoc connects directly, and the members respond.',
       support: [],
       evidence: [
-        'unless the proxy reaches etcd, it ends with "context deadline exceeded"',
+        'unless the proxy can reach etcd, etcdctl fails with "context deadline exceeded"',
         `${variable} is set, and NO_PROXY does not cover ${joinNames(hosts)}`,
       ],
       steps: [{ command: exports, remark: 'adds the members to NO_PROXY' }],

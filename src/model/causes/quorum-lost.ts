@@ -1,4 +1,4 @@
-import { joinNames, plural } from '../basics/format.ts';
+import { joinNames, namesOf, plural } from '../basics/format.ts';
 import { lastedAt } from '../history/lasted.ts';
 import { trueForSeconds } from '../history/member-history.ts';
 import { answered, isLearner } from '../sample/access.ts';
@@ -29,15 +29,19 @@ export const quorumLost: CauseRow = {
     const [names, verb] = [gone.map(({ label }) => label), plural(gone, 'refuses', 'refuse')];
     const errors = gone.map(
       (member) =>
-        `${member.label}: ${member.sample.statusError?.text ?? 'no answer'}${downForText(context, member.id)}`,
+        `${member.label}: ${member.sample.statusError?.text ?? 'no response'}${downForText(context, member.id)}`,
     );
     const lacks = lacksOf(context, gone);
+    const areDown = gone.every((member) => currentState(member).kind === 'down');
+    const who =
+      missing >= gone.length ? namesOf(gone) : missing === 1 ? namesOf(gone, 'or') : `${missing} of ${namesOf(gone)}`;
     // Enough voters that cannot talk to each other need the network, and no new cluster.
     const wayOut = missing > 0 ? lastWayOut(context, gone) : undefined;
     return {
-      confidence: gone.every((member) => currentState(member).kind === 'down') ? 'high' : 'medium',
+      confidence: areDown ? 'high' : 'medium',
       severity: 'critical',
-      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${plural(gone, 'is', 'are')} ${gone.every((member) => currentState(member).kind === 'down') ? 'down' : 'gone'}.`,
+      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${plural(gone, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.`,
+      brief: 'Quorum is lost',
       dont: 'delete a data directory or remove a member',
       support,
       consequences: [
@@ -48,16 +52,17 @@ export const quorumLost: CauseRow = {
       ],
       evidence: [
         ...lacks.reasons,
-        ...(isRefused ? [`${joinNames(names)} ${verb} connections: etcd does not run there`] : errors),
-        `${left} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ': they elect no leader'}`,
+        ...(isRefused ? [`${joinNames(names)} ${verb} connections: etcd is not running`] : errors),
+        `${left} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
         ...(isRefused ? errors.map(detail) : []),
       ],
       steps: [
-        ...(wayOut?.save ?? []),
         ...lacks.steps,
-        missing <= 0 && 'look at the network between the voters that are left',
+        missing > 0 && (isRefused ? `Start etcd on ${who} to restore quorum` : `Bring ${who} back to restore quorum`),
+        ...(wayOut?.save ?? []),
+        missing <= 0 && 'Check the network between the remaining voters',
         ...first.flatMap((member) => [context.commands.state(member), context.commands.logs(member)]),
-        missing > 0 && detail(`${missing === 1 ? 'one voter back is' : `${missing} voters back are`} a quorum again`),
+
         ...(wayOut?.newCluster ?? []).map(detail),
       ],
     };

@@ -9,8 +9,8 @@ import { findingsOf } from './evidence.ts';
 /** Clients whose requests etcd refuses, with the errors that they get. */
 export const requestsRefused: CauseRow = {
   id: 'requests-refused',
-  title: 'requests refused',
-  reads: 'the finding requests-refused, and whether the cluster has users',
+  title: 'requests rejected',
+  reads: 'the requests-refused finding, and whether authentication is enabled',
   namedBy: ['requests-refused'],
   find: (context) => {
     const support = findingsOf(context, ['requests-refused']);
@@ -32,10 +32,10 @@ export const requestsRefused: CauseRow = {
         ...refused.map((one) => detail(seldomText(one))),
       ],
       against: most.isUnsure
-        ? 'etcd does not count why a watch ends: the clients may end them, or send too many pings ("too_many_pings")'
+        ? 'etcd does not record why a watch ends: clients can also cancel them, or send too many pings ("too_many_pings")'
         : undefined,
       steps: [
-        member && onHost(member, 'etcdoc diagnose clients', 'who is connected there'),
+        member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
         ...errors.map((id) => advice[id]),
         detail(errors.includes('tooLarge') && raiseLimit),
       ],
@@ -46,33 +46,33 @@ export const requestsRefused: CauseRow = {
 const quoted = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
 
 const errorTexts = ({ errors, isUnsure }: Refused): readonly string[] =>
-  errors.map((id, at) => `${at > 0 ? 'or' : `clients ${isUnsure ? 'may get' : 'get'}`} ${quoted(id)}`);
+  errors.map((id, at) => `${at > 0 ? 'or' : `clients ${isUnsure ? 'probably get' : 'get'}`} ${quoted(id)}`);
 
 const countText = ({ count, seconds, methods, members }: Refused): string =>
-  `${formatInteger(count)} calls of ${joinNames(methods)} in ${formatDuration(Math.round(seconds))}, at ${namesOf(members)}`;
+  `${formatInteger(count)} ${joinNames(methods)} calls in ${formatDuration(Math.round(seconds))} on ${namesOf(members)}`;
 
 function seldomText({ seldom }: Refused): string | undefined {
   const messages = seldom.map(quoted);
   return messages.length === 0
     ? undefined
-    : `etcd counts ${joinNames(messages)} as the same: the client's log says which`;
+    : `etcd counts ${joinNames(messages)} under the same code; the client's log shows which error it is`;
 }
 
 const raiseLimit =
-  'a higher limit needs a restart of every member, one after the other; a large request holds up all others while it is written';
+  'Restart the members one at a time to apply a higher limit. A large request delays all others while it is written';
 
 /** ★ What helps against each error. */
 const advice: Readonly<Record<ClientErrorId, string>> = {
-  tooLarge: 'write less at once, or raise --max-request-bytes (1.5 MiB unless set)',
-  tooManyOperations: 'split the transaction, or raise --max-txn-ops (128 unless set)',
-  duplicateKey: 'have that client write each key once in a transaction',
-  noKey: 'have that client name a key in each request',
-  noUser: 'give that client a user and a password, or a client certificate of a user',
-  wrongPassword: "give that client the right password: etcd's log names the user",
-  invalidToken: 'have that client log in again: a token ends (--auth-token-ttl), and with a restart',
-  denied: 'give the role of its user these keys, if it is to have them: etcdctl role grant-permission',
-  leaseNotFound: 'have that client take a new lease when its own has run out, or restart it',
-  longLease: 'have that client ask for a lease of at most 9,000,000,000 seconds',
-  compacted: 'have that client read anew and go on from that revision, or restart it',
-  futureRevision: 'if etcd has gone back to older data, restart all its clients',
+  tooLarge: 'Send smaller requests, or raise --max-request-bytes (default 1.5 MiB)',
+  tooManyOperations: 'Split the transaction, or raise --max-txn-ops (default 128)',
+  duplicateKey: 'Change the client to write each key only once per transaction',
+  noKey: 'Change the client to send a key with each request',
+  noUser: 'Give the client a user and password, or a client certificate for a user',
+  wrongPassword: "Correct the client's password. etcd's log names the user",
+  invalidToken: 'Make the client log in again. Tokens expire after --auth-token-ttl and at a restart',
+  denied: "Grant the user's role access to these keys, if it should have it: etcdctl role grant-permission",
+  leaseNotFound: 'Make the client request a new lease after expiry, or restart it',
+  longLease: 'Make the client request a TTL of at most 9,000,000,000 seconds',
+  compacted: 'Make the client read again and resume from the new revision, or restart it',
+  futureRevision: 'If etcd was restored to older data, restart all its clients',
 };

@@ -29,11 +29,11 @@ export const restart: CauseRow = {
         headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
         support,
         evidence: [
-          lack?.isNow === false && `it ended with ${lack.what}`,
+          lack?.isNow === false && `it exited with ${lack.what}`,
           finding.text,
           ranForText(context, member, restarts.slice(-1)),
         ],
-        steps: [context.commands.logs(member, 'if nobody meant it: OOM kill, panic, failed probe')],
+        steps: [context.commands.logs(member, 'if unplanned, look for an OOM kill, a panic or a failed probe')],
       };
     }),
 };
@@ -50,6 +50,7 @@ export function restartLoop(context: CauseContext, member: MemberView): Possible
     confidence: 'high',
     severity: missing.length > 0 ? undefined : 'warning',
     headline: `${label} keeps restarting${lack === undefined ? '' : `${lack.isNow ? ':' : ', with'} ${lack.what}`}.`,
+    brief: `${label} keeps restarting`,
     dont: 'take another voter down',
     support: [...missing, ...findingsOf(context, ['member-restarted'], id)],
     consequences: missingMember,
@@ -74,13 +75,13 @@ export function lastWordsSteps({ commands, view, moment }: CauseContext, member:
     endsOf(moment, member.id).again.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
   return [
     commands.logs(member),
-    onHost(member, 'df -h', 'on "no space left": make room'),
-    findKill(member, 'no last words: memory, or a probe'),
+    onHost(member, 'df -h', 'on "no space left", free disk space'),
+    findKill(member, 'no error in the log suggests an OOM kill or a failed probe'),
     ...(hasData ? [] : [saysDataIsLost, ...rejoinSteps(view, commands, member)]),
   ];
 }
 
-const saysDataIsLost = 'if its log has "tocommit" or "bootstrapped", it has lost its data';
+const saysDataIsLost = 'If its log shows "tocommit" or "bootstrapped", it has lost its data';
 
 /** "its process ended 4 times in 12s". */
 export function endsText({ moment }: CauseContext, seen: readonly End[]): string {
@@ -88,17 +89,20 @@ export function endsText({ moment }: CauseContext, seen: readonly End[]): string
   const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
   const often = `${howOften(seen.length)} in the last ${formatDuration(seconds)}`;
   return seen.some(({ by }) => by === 'address')
-    ? `its address accepted connections and refused them again ${often}`
-    : `its process ended ${often}`;
+    ? `its port opened and closed again ${often}`
+    : `its process exited ${often}`;
 }
 
 /** What the counters of its peers tell, also of the time before we looked. */
 export function lostOftenText({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
   const lost = lostOftenBy(moment, id);
-  return lost && `${labelById(view.members, lost.peer.id)} has lost it ${howOften(lost.times)} since its own start`;
+  return (
+    lost &&
+    `${labelById(view.members, lost.peer.id)} has lost the connection to it ${howOften(lost.times)} since starting`
+  );
 }
 
 const mostRuns = 5;
 
 const ranForText = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly Restart[]): string =>
-  `before that it was seen running for ${joinNames(restarts.map((restart) => formatDuration(answeredSecondsBefore(moment, id, restart))))}`;
+  `before that it ran for ${joinNames(restarts.map((restart) => formatDuration(answeredSecondsBefore(moment, id, restart))))}`;

@@ -32,7 +32,7 @@ export const runawayWriter: CauseRow = {
     const fed = highestReading(context.view.members, 'clientReceivedBytesPerSecond');
     const writer = mainWriter(context.moment);
     const stop = stopWriter(context, writer);
-    const connected = fed && onHost(fed.member, 'etcdoc diagnose clients', 'who is connected there');
+    const connected = fed && onHost(fed.member, 'etcdoc diagnose clients', 'shows the connected clients');
     const usual = rate && formatPerSecond(rate.usual);
     return {
       confidence: jumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
@@ -40,19 +40,20 @@ export const runawayWriter: CauseRow = {
       headline: writer
         ? `${writerText(writer)}: ${writerShare(writer)}.`
         : jumped
-          ? `Something writes ${formatPerSecond(runaway.now)}; ${usual} was usual.`
-          : `Writes come faster than ${load.some(({ isOwnLimit }) => isOwnLimit) ? 'your limit allows' : 'etcd is made for'}.`,
-      effect: 'Reads and writes work. Every write makes the database grow.',
+          ? `The write rate is ${formatPerSecond(runaway.now)}, up from ${usual}.`
+          : `The write rate is above ${load.some(({ isOwnLimit }) => isOwnLimit) ? 'your threshold' : 'what etcd is designed for'}.`,
+      brief: writer && writerText(writer),
+      effect: 'Reads and writes work. Every write grows the database.',
       support,
       consequences: [...loadChecks, 'growth-forecast'],
       evidence: [
-        writer && usual !== undefined && `${usual} was usual before`,
+        writer && usual !== undefined && `the usual rate is ${usual}`,
         writer && keysText(writer, repeats),
         leader && quotaText(leader),
         detail(rate && rateText(rate, formatPerSecond, ' revisions')),
         detail(load[0]?.text),
-        detail(fed && `${fed.member.label} takes in ${formatBytes(fed.value)}/s from clients, the most of all`),
-        detail(growth && growth.value > 0 && `database grows by ${formatBytes(growth.value * 60)}/min`),
+        detail(fed && `${fed.member.label} receives the most client traffic, ${formatBytes(fed.value)}/s`),
+        detail(growth && growth.value > 0 && `the database grows by ${formatBytes(growth.value * 60)}/min`),
       ],
       steps: [
         ...(stop.length > 0
@@ -60,7 +61,7 @@ export const runawayWriter: CauseRow = {
           : [
               leader && context.commands.writers(leader),
               connected,
-              'limit or stop that client before the database is full',
+              'Throttle or stop that client before the database is full',
             ]),
         ...limitRate(context),
         ...(repeats ? [] : limitObjects(context)),
@@ -76,12 +77,12 @@ const oftenPerSecond = 0.5;
 function keysText({ objects, keys: [first] }: WriterView, repeats: boolean): string | undefined {
   if (first === undefined) return undefined;
   const some = objects >= mostObjects ? `${mostObjects} objects or more` : `${objects} objects`;
-  const count = repeats || first.writesPerSecond >= oftenPerSecond ? `${some} again and again` : some;
+  const count = repeats || first.writesPerSecond >= oftenPerSecond ? `${some} repeatedly` : some;
   return objects === 1 ? `always the same object: ${first.key}` : `${count}, such as ${first.key}`;
 }
 
 function quotaText({ readings }: MemberView): string {
   const { value } = readings.quotaUsedRatio;
   if (hasNoQuota(readings.quotaUsedRatio)) return 'no quota is set: the database can fill the disk';
-  return `${value === undefined ? 'an unknown part' : formatRatio(value)} of the quota is used`;
+  return `${value === undefined ? 'an unknown share' : formatRatio(value)} of the quota is used`;
 }

@@ -5,7 +5,7 @@ import { findingsOf } from './evidence.ts';
 /** Members that were set up from one file, or without --name. */
 export const sameName: CauseRow = {
   id: 'same-name',
-  title: 'members of one name',
+  title: 'duplicate member name',
   reads: 'member list',
   namedBy: ['same-name'],
   find: (context) => {
@@ -16,12 +16,12 @@ export const sameName: CauseRow = {
     return {
       confidence: 'high',
       headline: `${finding.text}.`,
-      effect: 'etcd does not mind. Who goes by the name may restart the wrong one.',
+      effect: 'etcd is not affected, but an operator could restart the wrong member.',
       support,
       evidence: [members.map(({ label, sample }) => `${label} is at ${sample.peerUrls.join(', ')}`).join('; ')],
-      steps: ['give each a --name of its own, and restart them one after the other'],
+      steps: ['Give each member a unique --name, and restart them one at a time'],
       // The data directory is named for the member, unless it is given.
-      dont: 'change --name where no --data-dir is set: etcd would not find its data',
+      dont: 'change --name without setting --data-dir: etcd would not find its data',
     };
   },
 };

@@ -57,8 +57,8 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
   const [fsync, commit] = [isOutOfBounds(member, 'walFsyncP99'), isOutOfBounds(member, 'backendCommitP99')];
   const rtt = member.readings.peerRttP99;
   const ruledOut = [
-    rtt.level === 'ok' && rtt.value !== undefined ? `the network (round trips ${formatSeconds(rtt.value)})` : undefined,
-    others && 'the load (the others keep up with it)',
+    rtt.level === 'ok' && rtt.value !== undefined ? `the network (RTT ${formatSeconds(rtt.value)})` : undefined,
+    others && 'the load (the other members keep up)',
   ].filter((one) => one !== undefined);
   const leads = member.role === 'leader';
   const successor = leads ? pickHealthySuccessor(context.view) : undefined;
@@ -83,14 +83,15 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     ],
     against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
     steps: [
+      successor && context.commands.moveLeader(successor, 'takes this disk out of the write path'),
       {
-        ...onHost(member, 'etcdoc diagnose disk', 'how busy it is, who else writes there'),
+        ...onHost(member, 'etcdoc diagnose disk', 'shows disk utilization and other writers'),
         byHand: [
           onHost(member, 'iostat -x 1', "await and %util of etcd's disk"),
-          onHost(member, 'pidstat -d 1', 'who else writes there'),
+          onHost(member, 'pidstat -d 1', 'shows other writers'),
         ],
       },
-      successor && context.commands.moveLeader(successor, `writes wait for ${successor.label} instead`),
+      detail(`Move other I/O off the disk of ${member.label}, or give etcd a faster disk`),
     ],
   };
 }
@@ -103,7 +104,7 @@ const isOnlyBeyondOwnLimit = (support: readonly Finding[]): boolean =>
   });
 
 const ownLimitWords = (disksAre: string) => ({
-  headline: `${disksAre} slower than your limit allows.`,
+  headline: `${disksAre} slower than your threshold.`,
   effect: 'Reads and writes work.',
 });
 
@@ -128,9 +129,9 @@ function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleC
     ...(isOnlyBeyondOwnLimit(support)
       ? ownLimitWords(disksAre)
       : {
-          headline: `${disksAre} slow at once.`,
-          effect: 'Reads and writes work, but every write waits.',
-          dont: 'take a voter down until this is over',
+          headline: `${disksAre} slow.`,
+          effect: 'Reads and writes work, but every write is slow.',
+          dont: 'take a voter down until the disks recover',
         }),
     support,
     consequences: [...memberConsequences, ...slowLeader],
@@ -138,11 +139,11 @@ function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleC
       ...slow.map(
         (member) => `${member.label}: ${readingTexts(member, ['walFsyncP99', 'backendCommitP99']).join(', ')}`,
       ),
-      detail('shared storage, one host for all, or more writes than they can take'),
+      detail('likely causes: shared storage, a shared host, or too many writes'),
     ],
     steps: [
       onHost(`on each host, ${worst?.member.label ?? 'the slowest'} first`, 'iostat -x 1'),
-      'ask what the volumes have in common: one datastore, one backup window, one snapshot job',
+      'Check what the volumes share: a datastore, a backup window or a snapshot job',
     ],
   };
 }
@@ -155,15 +156,15 @@ function diskWithoutMetrics(context: CauseContext): PossibleCause[] {
     return {
       about: member,
       confidence: 'low',
-      headline: `${member.label} falls behind.`,
+      headline: `${member.label} is lagging.`,
       support,
       evidence: [
         ...readingTexts(member, ['raftIndexLag', 'applyBacklog']),
-        'no metrics from it: whether its disk, its CPU or its link is slow only these would tell',
+        'it exposes no metrics, so the cause (disk, CPU or network) is unknown',
       ],
       steps: [
         onHost(member, 'iostat -x 1 3; top'),
-        'make its metrics reachable (--metrics-urls, or etcdoc serve on that host), then look again',
+        'Expose its metrics (--metrics-urls, or etcdoc serve on that host), then check again',
       ],
     };
   });
@@ -173,15 +174,15 @@ function diskWithoutMetrics(context: CauseContext): PossibleCause[] {
 function slowText({ readings }: MemberView, others: number | undefined): string {
   const { walFsyncP99, backendCommitP99 } = readings;
   if (walFsyncP99.value === undefined || walFsyncP99.level === 'ok')
-    return `its commits take ${formatSeconds(backendCommitP99.value ?? 0)} (p99)`;
-  const compared = others === undefined ? '' : `, the others' at most ${formatSeconds(others)}`;
-  return `its fsync takes ${formatSeconds(walFsyncP99.value)}${compared} (p99)`;
+    return `commit p99 is ${formatSeconds(backendCommitP99.value ?? 0)}`;
+  const compared = others === undefined ? '' : ` (other members: ${formatSeconds(others)} at most)`;
+  return `fsync p99 is ${formatSeconds(walFsyncP99.value)}${compared}`;
 }
 
 /** Whether the other voters can go on without it when one more of them fails. */
 function slowDiskEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
-  if (member.role === 'leader') return 'It leads: every write waits for this disk.';
-  if (member.role === 'learner') return 'Reads and writes work: a learner has no vote.';
+  if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
+  if (member.role === 'learner') return 'Reads and writes work, because a learner does not vote.';
   const fast = otherVoters(members, member).filter((one) => !isOutOfBounds(one, 'walFsyncP99')).length;
   if (fast < quorum.needed) return 'Reads work. Every write waits for a slow disk.';
   return fast - 1 < quorum.needed
@@ -192,7 +193,7 @@ function slowDiskEffect({ view: { quorum, members } }: CauseContext, member: Mem
 function dontDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
   const others = otherVoters(members, member);
   const names = others.length > 3 ? 'another voter' : namesOf(others, 'or');
-  return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} keeps up`;
+  return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} recovers`;
 }
 
 function ledRecently({ view }: CauseContext, { id }: MemberView): boolean {

@@ -34,12 +34,12 @@ export const slowNetwork: CauseRow = {
       ...subject,
       confidence: observations < 2 ? 'low' : observations < 4 || diskSlow ? 'medium' : 'high',
       headline,
-      effect: 'Reads and writes work, but every write takes a round trip.',
+      effect: 'Reads and writes work, but every write needs a round trip.',
       support: findingsOf(context, ['peer-rtt-p99']),
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',
       consequences: [...slowLeader, 'peer-disconnected', 'follower-lag', 'revision-lag'],
       evidence: slow.slice(0, 4).map(rttText),
-      against: disk ? `not a disk (fsync p99 at most ${formatSeconds(disk.value)})` : undefined,
+      against: disk ? `not the disks (fsync p99 at most ${formatSeconds(disk.value)})` : undefined,
       steps: [
         ...slow
           .slice(0, 2)
@@ -47,9 +47,9 @@ export const slowNetwork: CauseRow = {
         onHost(
           'on both ends',
           'ss -ti',
-          'a saturated uplink, a lossy port, a tunnel or a moved virtual machine show as retrans',
+          'retransmits point to a saturated uplink, a lossy port, a tunnel or a migrated VM',
         ),
-        'raise --heartbeat-interval and --election-timeout only if the distance is real and lasting',
+        'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
       ],
     };
   },

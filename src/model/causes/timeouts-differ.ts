@@ -15,7 +15,7 @@ export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
   reads:
-    'leader changes that each member has counted, against the term and the counts of the others; the flags of each',
+    'leader changes counted by each member, compared with the term and the other members; the flags of each member',
   chart: 'round-trip',
   namedBy: ['leader-lost', 'election-timeout'],
   find: (context) => {
@@ -32,8 +32,8 @@ export const timeoutsDiffer: CauseRow = {
     return {
       about: one,
       confidence: isSure && losses.length > 0 ? 'high' : 'medium',
-      headline: `${names} ${losses.length === 0 ? 'may lose' : one ? 'alone keeps losing' : 'keep losing'} the leader: ${isSure ? 'the timeouts differ' : 'timeouts may differ'}.`,
-      effect: `Reads and writes work; those through ${names} wait at each loss.`,
+      headline: `${names} ${losses.length === 0 ? 'can lose' : one ? 'keeps losing' : 'keep losing'} the leader: ${isSure ? 'the timeouts differ' : 'the timeouts possibly differ'}.`,
+      effect: `Reads and writes work. Requests through ${names} stall at each loss.`,
       support,
       consequences: [
         'leader-changes',
@@ -42,17 +42,17 @@ export const timeoutsDiffer: CauseRow = {
       ],
       evidence: [
         ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
-        !isSure && `the election timeout there may be shorter than the heartbeat interval of ${leader.label}`,
-        !isSure && `or the network of ${names} loses packets`,
+        !isSure && `its election timeout is possibly shorter than the heartbeat interval of ${leader.label}`,
+        !isSure && `or the network of ${names} drops packets`,
       ],
-      against: losses.length === 0 ? undefined : `not an election: ${leader.label} goes on leading`,
+      against: losses.length === 0 ? undefined : `not an election: ${leader.label} is still the leader`,
       steps: [
+        'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time',
         onHost('on each host', showFlags),
-        'give all members the same --heartbeat-interval and --election-timeout; restart one at a time',
         detail(
-          'where ps shows neither: ETCD_HEARTBEAT_INTERVAL and ETCD_ELECTION_TIMEOUT, or the config file; unless set they are 100 and 1000',
+          'If ps shows neither flag, check ETCD_HEARTBEAT_INTERVAL, ETCD_ELECTION_TIMEOUT and the config file. The defaults are 100 and 1000 ms',
         ),
-        losses.length > 0 && `if they are the same already, look at the network of ${names}`,
+        losses.length > 0 && `If they already match, check the network of ${names}`,
         detail(context.commands.etcdoc('diagnose network')),
       ],
     };

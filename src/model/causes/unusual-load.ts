@@ -25,7 +25,7 @@ const silentWrites = 0.2;
 /** More writes than usual, for example while nodes are drained. */
 export const writeBurst: CauseRow = {
   id: 'write-burst',
-  title: 'more writes than usual',
+  title: 'write burst',
   reads: 'revisions per second now and before, walFsyncP99',
   find: (context) => (runawayRate(context.moment, context.alerts) ? [] : burst(context, formatPerSecond, 'writes')),
 };
@@ -33,7 +33,7 @@ export const writeBurst: CauseRow = {
 /** More data read than usual, for example by a client that lists everything again and again. */
 export const readBurst: CauseRow = {
   id: 'read-burst',
-  title: 'more reads than usual',
+  title: 'read burst',
   reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
   find: (context) => burst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
 };
@@ -60,11 +60,11 @@ export const clientsGone: CauseRow = {
       support: [],
       confidence: isUnused ? 'high' : 'medium',
       headline: isUnused
-        ? 'etcd is well, but nobody uses it: is the API server down?'
-        : `Hardly anybody writes since ${clockTime(context.view.at - seconds * 1000)}: who uses etcd may be down.`,
+        ? 'etcd is healthy but has no clients. Is the API server down?'
+        : `Writes almost stopped at ${clockTime(context.view.at - seconds * 1000)}: the clients are possibly down.`,
       since: context.view.at - seconds * 1000,
       evidence: [rateText(rate, formatPerSecond, ' revisions'), isUnused && 'all watchers are gone'],
-      steps: [context.commands.kubectl('get --raw /readyz', 'is the API server well?')],
+      steps: [context.commands.kubectl('get --raw /readyz', 'checks the API server')],
     };
   },
 };
@@ -73,7 +73,7 @@ function burst(context: CauseContext, format: (value: number) => string, what: '
   const found = burstOf(context.moment, what);
   if (found === undefined) return [];
   const { rate, since } = found;
-  const times = found.times === undefined ? '' : `, ${found.times} times the usual,`;
+  const times = found.times === undefined ? '' : ` (${found.times}x the usual rate)`;
   const disk = highestReading(context.view.members, 'walFsyncP99');
   const activity = what === 'writes' ? activityAt(context.moment)?.text : undefined;
   const writer = what === 'writes' && activity === undefined ? mainWriter(context.moment) : undefined;
@@ -94,7 +94,7 @@ function burst(context: CauseContext, format: (value: number) => string, what: '
     }),
     since,
     evidence: [rateText(rate, format), disk && `WAL fsync p99 ${formatSeconds(disk.value)} at most`],
-    steps: ['nothing while a drain, a rollout or a backup is under way; else look who does it'],
+    steps: ['No action is needed during a drain, rollout or backup. Otherwise find the client'],
   };
 }
 
@@ -117,8 +117,8 @@ function burstHeadline({ activity, mostly, what, rate, times, since, fsync, take
   const lead = activity === undefined ? '' : `${activity}: `;
   const who = mostly === undefined ? '' : `, ${mostly}`;
   const disk = fsync === undefined ? '' : `; fsync p99 ${formatSeconds(fsync)}`;
-  const often = times === '' ? ',' : times;
-  return `${capitalised(`${lead}${what}`)} ${rate}${often} since ${clockTime(since).slice(0, 5)}${who}${disk}${takes ? ': etcd takes it' : ''}.`;
+
+  return `${capitalised(`${lead}${what}`)} at ${rate}${times} since ${clockTime(since).slice(0, 5)}${who}${disk}${takes ? '; no impact' : ''}.`;
 }
 
 const hasWarnings = ({ findings }: CauseContext): boolean => findings.some(({ severity }) => severity !== 'info');

@@ -22,8 +22,8 @@ export const upgradeInProgress: CauseRow = {
       text: `upgrade in progress${direction === undefined ? ', or a downgrade' : ''}: ${membersAt(context, lowest)}`,
       next:
         direction === undefined
-          ? 'go on one member at a time the way that was begun, each well before the next'
-          : 'go on one member at a time, each well before the next; go not back once all run the new version',
+          ? 'Continue in the same direction, one member at a time. Wait until each is healthy'
+          : 'Continue one member at a time, and wait until each is healthy. Do not roll back once all run the new version',
     });
   },
 };
@@ -36,11 +36,11 @@ export const downgradeInProgress: CauseRow = {
   namedBy: ['downgrade-enabled'],
   find: (context) => {
     const direction = versionDirectionOf(context.moment, context.view);
-    const highest = context.view.versions.at(-1) ?? 'the later version';
+    const highest = context.view.versions.at(-1) ?? 'the newer version';
     if (direction !== 'downgrade') return unusedDowngrade(context);
     const running = versionChangeInProgress(context, {
       text: `downgrade in progress: ${membersAt(context, highest)}`,
-      next: 'go on one member at a time, each well before the next; upgrade none of those that are done',
+      next: 'Continue one member at a time, and wait until each is healthy. Do not upgrade the finished ones',
     });
     return [unusedDowngrade(context), running].flat();
   },
@@ -53,16 +53,16 @@ function unusedDowngrade(context: CauseContext): PossibleCause | [] {
   if (support.length === 0 || member === undefined) return [];
   return {
     confidence: 'high',
-    headline: `A downgrade to ${target} is enabled and not begun.`,
+    headline: `A downgrade to ${target} is enabled but has not started.`,
     support,
     evidence: [
       support[0]?.text,
-      `it works as ${target} until that is cancelled`,
+      `the cluster operates as ${target} until the downgrade is cancelled`,
       `members run ${context.view.versions.join(', ')}`,
     ],
     steps: [
-      { ...context.commands.etcdctl(member, 'downgrade cancel'), remark: 'if nobody wants it any more' },
-      `if it is wanted: install ${target} on one member after the other, each well before the next`,
+      { ...context.commands.etcdctl(member, 'downgrade cancel'), remark: 'if the downgrade is no longer wanted' },
+      `To downgrade, install ${target} on one member at a time, and wait until each is healthy`,
     ],
   };
 }

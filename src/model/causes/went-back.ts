@@ -9,8 +9,8 @@ import { findingsOf, leaderOrVoter } from './evidence.ts';
 /** The cluster holds less than it did while we looked: it was restored, emptied, or made a cluster of one. */
 export const wentBack: CauseRow = {
   id: 'went-back',
-  title: 'data went back',
-  reads: 'revision, keys and voters, now and in the samples before',
+  title: 'data rolled back',
+  reads: 'revision, key count and voters, now and in earlier samples',
   namedBy: ['went-back'],
   find: (context) => {
     const support = findingsOf(context, ['went-back']);
@@ -22,12 +22,12 @@ export const wentBack: CauseRow = {
       confidence: 'high',
       headline: `${capitalised(wentBackText(back))}: ${reason}.`,
       support,
+      brief: capitalised(wentBackText(back)),
       consequences: back.what === 'voters' ? ['force-new-cluster'] : [],
       evidence: [
         `${heldText(before)}; ${heldText(after)}`,
-        before.clusterId !== after.clusterId &&
-          `the id of the cluster was ${before.clusterId}, and is ${after.clusterId}`,
-        detail(`this is told for ${formatDuration(toldSeconds)}: what was done about it cannot be seen from here`),
+        before.clusterId !== after.clusterId && `the cluster id changed from ${before.clusterId} to ${after.clusterId}`,
+        detail(`this is reported for ${formatDuration(toldSeconds)}, because etcdoc cannot see whether it was handled`),
       ],
       ...advice,
     };
@@ -38,19 +38,19 @@ type Advice = Pick<PossibleCause, 'effect' | 'steps' | 'dont'> & { readonly reas
 
 const adviceOf: Readonly<Record<WentBack['what'], (context: CauseContext, back: WentBack) => Advice>> = {
   revision: (context, { after }) => ({
-    reason: after.revision <= 1n ? 'the data is empty' : 'an older snapshot',
-    effect: 'Reads and writes work. Clients hold what is gone, and miss changes.',
+    reason: after.revision <= 1n ? 'the database is empty' : 'an older snapshot was restored',
+    effect: 'Reads and writes work. Client caches hold lost data and miss changes.',
     steps: [
       restartClients(context),
-      'if nobody meant it, look for the data directory of before, and keep it',
+      'If this was not intended, find the previous data directory and keep it',
       detail(
-        'when you restore the next time, give etcdutl --bump-revision 1000000000 --mark-compacted: clients then read anew',
+        'For future restores, pass --bump-revision 1000000000 --mark-compacted to etcdutl, so that clients reload their data',
       ),
     ],
   }),
   keys: (context) => ({
-    reason: 'an older snapshot',
-    effect: 'Reads and writes work. Clients may hold what is gone.',
+    reason: 'an older snapshot was restored',
+    effect: 'Reads and writes work. Client caches can hold lost data.',
     steps: [restartClients(context)],
   }),
   voters: (context, { before, after }) => {
@@ -60,10 +60,12 @@ const adviceOf: Readonly<Record<WentBack['what'], (context: CauseContext, back: 
     return {
       reason: 'a new cluster was forced',
       steps: [
-        left && context.commands.state(left, '--force-new-cluster must go before it starts again'),
-        context.commands.addsMembers ? `let the hosts of ${who} join anew` : `add ${who} anew, one after the other`,
+        left && context.commands.state(left, 'remove --force-new-cluster before its next start'),
+        context.commands.addsMembers
+          ? `Join the hosts of ${who} to the cluster again`
+          : `Add ${who} again, one at a time`,
       ],
-      dont: `start ${who} with the data of before: that is the old cluster`,
+      dont: `start ${who} with the old data: that recreates the old cluster`,
     };
   },
   deleted: (context, { before }) => {
@@ -71,8 +73,8 @@ const adviceOf: Readonly<Record<WentBack['what'], (context: CauseContext, back: 
     return {
       reason: 'they were deleted',
       steps: [
-        member && { ...context.commands.snapshot(member), remark: 'if nobody meant it: now' },
-        `until the next compaction, etcdctl get with --rev=${before.revision} still reads them`,
+        member && { ...context.commands.snapshot(member), remark: 'run it now if this was not intended' },
+        `Read the deleted keys with etcdctl get --rev=${before.revision} before the next compaction`,
       ],
     };
   },
@@ -80,8 +82,8 @@ const adviceOf: Readonly<Record<WentBack['what'], (context: CauseContext, back: 
 
 const restartClients = ({ view }: CauseContext): string =>
   view.controlPlane === undefined
-    ? 'restart every client of etcd; on Kubernetes first each kube-apiserver, then controllers, schedulers and kubelets'
-    : 'restart each kube-apiserver, then controllers, schedulers and kubelets';
+    ? 'Restart every etcd client. On Kubernetes, restart each kube-apiserver first, then controllers, schedulers and kubelets'
+    : 'Restart each kube-apiserver, then controllers, schedulers and kubelets';
 
 /** "18:41:44: revision 171, 170 keys". */
 const heldText = ({ at, revision, keys }: Held): string =>

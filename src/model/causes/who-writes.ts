@@ -17,12 +17,12 @@ const plainName = /^[A-Za-z0-9][\w.@/-]{0,62}$/;
  */
 export function stopWriter({ commands }: CauseContext, found: WriterView | undefined): readonly Step[] {
   if (found?.writer === undefined || ownWriters.test(found.writer)) return [];
-  if (!plainName.test(found.writer)) return ['stop that client, or make it write less'];
+  if (!plainName.test(found.writer)) return ['Stop or throttle that client'];
   return [
+    `Stop or throttle ${found.writer}`,
     ...(found.namespaces.length > 0
-      ? [commands.kubectl(`get all -A | grep ${shellWord(found.writer)}`, 'where it may run')]
+      ? [commands.kubectl(`get all -A | grep ${shellWord(found.writer)}`, 'finds where it runs')]
       : []),
-    `stop ${found.writer}, or make it write less`,
   ];
 }
 
@@ -42,5 +42,5 @@ export function fillerText({ moment }: CauseContext): string | undefined {
   const share = first.bytesPerSecond / filled;
   if (share < leastShare) return undefined;
   const who = first.writer === undefined ? '' : ` by ${first.writer}`;
-  return `${whatIsWritten(first)}${who}: ${formatBytes(first.bytesPerSecond * 60)} a minute, ${formatRatio(share)} of what was written in ${formatDuration(writes.seconds)}`;
+  return `${whatIsWritten(first)}${who}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;
 }

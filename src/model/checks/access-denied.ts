@@ -7,7 +7,7 @@ import type { Check, CheckFinding } from './check.ts';
 export const accessDeniedCheck: Check = {
   id: 'access-denied',
   title: 'access denied',
-  reads: 'what etcd answers to those who may not ask',
+  reads: 'authentication errors from etcd',
   // Each change of users and roles makes etcd forget who we are, until we log in again.
   forSeconds: 10,
   evaluate: (facts) => {
@@ -15,10 +15,10 @@ export const accessDeniedCheck: Check = {
     if (error === undefined) return [];
     const { why, remedy } = refusalOf(error);
     const { severity, text } = missingOf(facts);
-    return { severity, text: `${refusedText(why)}: ${text}`, remedy, source: error.text };
+    return { severity, text: `${refusedText(why)}: ${text}`, shorter: [refusedText(why)], remedy, source: error.text };
   },
   unmeasured: () => [],
-  cleared: () => 'etcd tells us its Status',
+  cleared: () => 'etcd allows Status again',
 };
 
 /** What is not known for that reason. */

@@ -6,13 +6,13 @@ import type { Check } from './check.ts';
 
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
-  title: 'address not known',
-  reads: 'the client URLs in the member list, who answers where, etcd_network_active_peers of those that answer',
+  title: 'no reachable address',
+  reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   evaluate: ({ members }) => {
     const trouble = addressTroubleOf(members);
     if (trouble === undefined) return [];
     const { kind, text, unknown } = trouble;
-    const rest = kind === 'unreachable' ? 'health not known' : `${namesOf(unknown)} cannot be asked from here`;
+    const rest = kind === 'unreachable' ? 'health unknown' : `${namesOf(unknown)} cannot be queried from here`;
     return {
       severity: unknown.length > 0 ? 'warning' : 'info',
       value: unknown.length,
@@ -20,9 +20,9 @@ export const addressUnknownCheck: Check = {
       text: unknown.length > 0 ? `${text}; ${rest}` : text,
       remedy:
         kind === 'advertised'
-          ? 'Set --advertise-client-urls of each member to an address of its own host, and restart one after the other.'
-          : 'Give --endpoints with an address for each member, or look from the host of a member.',
-      source: 'the member list, and who answers at each address',
+          ? 'Set --advertise-client-urls of each member to an address of its own host, and restart them one at a time.'
+          : 'Pass one address per member with --endpoints, or run etcdoc on the host of a member.',
+      source: 'the member list, and the member id behind each address',
     };
   },
 };
@@ -43,13 +43,17 @@ export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble
   if (shared !== undefined)
     return {
       kind: 'shared',
-      text: `${shared.address} leads to ${namesOf(shared.members)} in turn`,
+      text: `${shared.address} alternates between ${namesOf(shared.members)}`,
       ...shared,
       unknown,
     };
   if (unknown.length === 0) return undefined;
   const where = plural(unknown, 'its address', 'their addresses');
-  return { kind: 'unreachable', text: `${namesOf(unknown)} cannot be reached from here at ${where}`, unknown };
+  return {
+    kind: 'unreachable',
+    text: `${namesOf(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${where}`,
+    unknown,
+  };
 }
 
 /** "m1, m2 and m3 all advertise http://localhost:2379". */

@@ -28,7 +28,7 @@ export function isNewerThanAdvisories(version: string): boolean {
   return compareVersions(version, same ?? advisoriesReviewed.releases.at(-1) ?? '') > 0;
 }
 
-const fromBefore34 = `Take a snapshot, then upgrade minor release by minor release, each time to its latest patch release, to ${minorOf(oldestSupported)} at least.`;
+const fromBefore34 = `Take a snapshot, then upgrade one minor release at a time, each to its latest patch, to at least ${minorOf(oldestSupported)}.`;
 
 /** ★ The advisories, newest first. A release is not listed only because it is old. */
 export const advisories: readonly Advisory[] = [
@@ -37,8 +37,8 @@ export const advisories: readonly Advisory[] = [
     releases: [['3.6.0', '3.6.11']],
     beside: '3.7.0',
     severity: 'warning',
-    text: 'an upgrade to 3.7 from a release before 3.6.11 is not known to work member by member',
-    remedy: 'Upgrade no further member to 3.7: bring all others to 3.6.11 or later first.',
+    text: 'a rolling upgrade to 3.7 from a release before 3.6.11 is not known to work',
+    remedy: 'Stop upgrading to 3.7. Upgrade the remaining members to 3.6.11 or later first.',
     source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
   },
   {
@@ -48,7 +48,7 @@ export const advisories: readonly Advisory[] = [
     severity: 'warning',
     text: 'an upgrade to 3.6 from a release before 3.5.26 can bring removed members back and stop the cluster',
     remedy:
-      'Upgrade no further member to 3.6: bring all others to 3.5.26 or later first, and see that they are healthy.',
+      'Stop upgrading to 3.6. Upgrade the remaining members to 3.5.26 or later first, and verify that they are healthy.',
     source: 'etcd.io/blog/2025/zombie_members_upgrade',
   },
   {
@@ -57,7 +57,7 @@ export const advisories: readonly Advisory[] = [
     beside: '3.6.0',
     severity: 'warning',
     text: 'an upgrade to 3.6 from a release before 3.5.20 can turn promoted voters back into learners and fail',
-    remedy: 'Upgrade no further member to 3.6: bring all others to 3.5.26 or later first.',
+    remedy: 'Stop upgrading to 3.6. Upgrade the remaining members to 3.5.26 or later first.',
     source: 'etcd.io/blog/2025/upgrade_from_3.5_to_3.6_issue',
   },
   {
@@ -65,16 +65,16 @@ export const advisories: readonly Advisory[] = [
     releases: [['3.5.0', '3.5.6']],
     defragmenting: 'always',
     severity: 'warning',
-    text: 'a crash during an online defragmentation can leave this release with data that differs from the other members',
-    remedy: 'Upgrade to the latest 3.5; until then defragment only offline (etcdutl defrag on a stopped member).',
+    text: 'a crash during online defragmentation can leave a member with inconsistent data',
+    remedy: 'Upgrade to the latest 3.5. Until then, defragment only offline (etcdutl defrag on a stopped member).',
     source: 'etcd CHANGELOG-3.5 (3.5.6), pull request 14730',
   },
   {
     date: '2022-11-02',
     releases: [['3.4.0', '3.4.22']],
     severity: 'warning',
-    text: 'releases of 3.4 before 3.4.22 can lose or damage data, and are not recommended for production',
-    remedy: 'Upgrade to the latest 3.4, then minor release by minor release.',
+    text: '3.4 releases before 3.4.22 can lose or corrupt data and are not recommended for production',
+    remedy: 'Upgrade to the latest 3.4, then one minor release at a time.',
     source: 'etcd CHANGELOG: production recommendation',
   },
   {
@@ -93,7 +93,7 @@ export const advisories: readonly Advisory[] = [
     ],
     when: ['single'],
     severity: 'warning',
-    text: 'a crash can lose writes that were confirmed, as there is only one member',
+    text: 'a crash of a single-member cluster can lose acknowledged writes',
     remedy: 'Upgrade to the latest patch release of the same minor release.',
     source: 'etcd issue 14370, pull requests 14423, 14424',
   },
@@ -101,8 +101,8 @@ export const advisories: readonly Advisory[] = [
     date: '2022-04-20',
     releases: [['3.5.0', '3.5.3']],
     severity: 'critical',
-    text: 'a crash under load can leave 3.5.0 to 3.5.2 with data that differs from the other members',
-    remedy: 'Upgrade to the latest 3.5 at once, then compare the data of all members (etcdoc diagnose hashkv).',
+    text: 'a crash under load can leave 3.5.0 to 3.5.2 with inconsistent data',
+    remedy: 'Upgrade to the latest 3.5 immediately, then compare the data of all members (etcdoc diagnose hashkv).',
     source: 'etcd postmortem v3.5-data-inconsistency',
   },
   {
@@ -113,7 +113,7 @@ export const advisories: readonly Advisory[] = [
     ],
     defragmenting: 'always',
     severity: 'warning',
-    text: 'a defragmentation can damage the data of this release',
+    text: 'defragmentation can corrupt data in this release',
     remedy: fromBefore34,
     source: 'etcd CHANGELOG-3.2 (3.2.29), CHANGELOG-3.3 (3.3.19), pull request 11613',
   },
@@ -124,7 +124,7 @@ export const advisories: readonly Advisory[] = [
       ['3.2.0', '3.2.10'],
     ],
     severity: 'critical',
-    text: 'this release can damage its database file, and so lose data',
+    text: 'this release can corrupt its database file and lose data',
     remedy: fromBefore34,
     source: 'etcd pull requests 8813, 8902',
   },

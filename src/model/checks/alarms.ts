@@ -21,7 +21,7 @@ const alarmCheck = (
     if (raised.length === 0) return [];
     const by = raised.flatMap(({ memberName }) => (memberName === '' ? [] : [memberName]));
     const names = [...new Set(raised.map(alarmName))].join(', ');
-    const text = `alarm ${names} ${by.length === 0 ? 'is on' : `raised by ${by.join(', ')}`}: ${told.effect(facts)}`;
+    const text = `alarm ${names} ${by.length === 0 ? 'is active' : `raised by ${by.join(', ')}`}: ${told.effect(facts)}`;
     return { severity: 'critical', text, remedy, source };
   },
   // Metrics tell only of some alarms: one that they do not show may still be on.
@@ -32,22 +32,22 @@ const alarmCheck = (
 export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',
   effect: (facts) => `no writes; ${worksWhileFull(facts)}`,
-  remedy: 'Make room and end the alarm (etcdoc rescue nospace), then find what filled the database.',
+  remedy: 'Free space and disarm the alarm (etcdoc rescue nospace), then find what filled the database.',
   source: 'etcd maintenance guide: space quota',
 });
 
 export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
   effect: () => 'no writes; members disagree on data',
-  remedy: `${remedies['alarm-corrupt']} Only when all agree, end the alarm: etcdoc disarm corrupt.`,
+  remedy: `${remedies['alarm-corrupt']} Disarm the alarm only when all members agree: etcdoc disarm corrupt.`,
   source: 'etcd data corruption guide',
 });
 
 export const alarmUnknownCheck = alarmCheck('alarm-unknown', 'UNKNOWN', {
   title: 'unknown alarm',
-  effect: () => 'it is not known here, and etcd may refuse writes',
-  remedy: 'Look up in the release notes of etcd what it means, and how it ends.',
-  source: 'etcd refuses writes while an alarm is on',
+  effect: () => 'etcdoc does not know this alarm, and etcd possibly rejects writes',
+  remedy: 'Look up this alarm and how to disarm it in the etcd release notes.',
+  source: 'etcd rejects writes while an alarm is active',
 });
 
 /** These refuse every transaction while the database is over its quota, also one that only deletes (pull requests 14254 and 14884). */
@@ -65,5 +65,5 @@ export function worksWhileFull({ versions, alarms }: Pick<Facts, 'versions' | 'a
   const refusing = versions.filter((version) => affects(refusingTransactions, version));
   const [oldest] = refusing.toSorted(compareVersions);
   if (oldest === undefined) return 'reads and deletes still work';
-  return `reads still work; etcd ${oldest} refuses the deletes of Kubernetes while the database is over its quota`;
+  return `reads still work; etcd ${oldest} rejects Kubernetes deletes while the database is over its quota`;
 }

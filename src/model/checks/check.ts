@@ -132,7 +132,7 @@ export function needsHistory(seconds: number): Exclude<Reason, string | number> 
   return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), reason: 'collecting', secondsLeft };
 }
 
-const noApi = { reason: 'no-api', text: 'no member answers the API' } as const;
+const noApi = { reason: 'no-api', text: 'the API of all members is unreachable' } as const;
 const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
 export const noMetrics = unknownReasons['no-metrics'].text;
@@ -159,23 +159,23 @@ export const usualUnmeasured = ({ metric }: Check): NonNullable<Check['unmeasure
 
 /** What to do about a finding, for the check and for each rule set that has a rule for the same fault. */
 export const remedies = {
-  'member-down':
-    "Look at the member's process and log on its host, and at the way there; do not stop another voter now.",
+  'member-down': "Check the member's process, log and network. Do not stop another voter.",
   'quorum-lost':
-    'Bring voters back before anything else. Only when their data is gone for good, take a snapshot of a voter that is left, and restore that one.',
+    'Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.',
   'leader-changes':
-    'If nobody moved the leader, look at its disk and CPU and at the peer network: late heartbeats bring elections.',
+    'If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections.',
   'even-members':
-    'Add a member, so that the number of voters is odd. Or remove one: that which is gone for good, if there is one, else only while all answer.',
+    'Add a member to get an odd number of voters. Or remove one: a permanently lost member if there is one, otherwise only while all are healthy.',
   'too-many-members':
-    'Remove one member after the other until five or seven are left: first those that are gone for good, others only while all answer.',
-  'client-url-without-tls': 'Give it https in --advertise-client-urls and --listen-client-urls, then restart it.',
-  'growth-forecast': 'Find what writes, and see that compaction runs; then make room (etcdoc defrag --cluster).',
-  fragmentation: 'Defragment in a quiet hour, member by member, the leader last (etcdoc defrag --cluster).',
-  'defrag-in-flight': 'Wait for it to end before touching another member.',
+    'Remove members one at a time until five or seven remain: permanently lost ones first, others only while all are healthy.',
+  'client-url-without-tls': 'Use https in --advertise-client-urls and --listen-client-urls, then restart the member.',
+  'growth-forecast':
+    'Find the writer and verify that compaction is running, then free space (etcdoc defrag --cluster).',
+  fragmentation: 'Defragment during low traffic, one member at a time, the leader last (etcdoc defrag --cluster).',
+  'defrag-in-flight': 'Wait for it to finish before you touch another member.',
   'learner-stuck':
-    'While it receives a snapshot it stands still, too. Only if its log tells of none, remove it, and add it again with an empty data directory: the voters have all data.',
+    'A learner also stalls while it receives a snapshot. Only if its log shows none, remove it and add it again with an empty data directory: the voters have all data.',
   'alarm-corrupt':
-    'Compare the data of all members (etcdoc diagnose hashkv). Only a member that differs from all others, while these agree, is to be replaced: take a snapshot of it before it is removed.',
-  learner: 'Promote it once it has caught up; K3s and RKE2 do so themselves.',
+    'Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree, and take a snapshot of it first.',
+  learner: 'Promote it once it has caught up. K3s and RKE2 do that automatically.',
 } as const satisfies Partial<Record<CheckId, string>>;

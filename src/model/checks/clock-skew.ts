@@ -19,7 +19,7 @@ export const clockSkewCheck: Check = {
   thresholdUnit: 'seconds',
   shows: ({ sample: { metrics } }) =>
     metrics?.clock &&
-    `${formatSeconds(metrics.clock.offsetSeconds)} from ours, give or take ${formatSeconds(metrics.clock.errorSeconds)}`,
+    `${formatSeconds(metrics.clock.offsetSeconds)} offset from this host (+/- ${formatSeconds(metrics.clock.errorSeconds)})`,
   levels: { warning: 1 },
   forSeconds: 10,
   clearSeconds: 30,
@@ -40,9 +40,9 @@ export const clockSkewCheck: Check = {
         ...passed,
         value: Math.abs(offset),
         unit: 'seconds',
-        text: `clock is ${formatSeconds(Math.abs(offset))} ${offset > 0 ? 'ahead of' : 'behind'} the others, ${formatSeconds(apart)} at least`,
-        remedy: 'Look at chrony or ntpd on its host; leases and certificates go by the clock, raft does not.',
-        source: 'etcd warns of peers whose clock is more than 1 s off',
+        text: `clock is ${formatSeconds(Math.abs(offset))} ${offset > 0 ? 'ahead of' : 'behind'} the other members (at least ${formatSeconds(apart)})`,
+        remedy: 'Check chrony or ntpd on its host. Leases and certificates depend on the clock; raft does not.',
+        source: 'etcd warns about peers whose clock is off by more than 1 s',
       };
     });
   },
@@ -52,9 +52,9 @@ export const clockSkewCheck: Check = {
       : unmeasuredMembers(facts, (member) => {
           if (!member.sample.metrics) return noMetrics;
           const range = offsetRangeOf(context.moment, member);
-          if (!range) return 'its answers carry no date';
+          if (!range) return 'its responses have no Date header';
           const error = (range.high - range.low) / 2;
-          return error > (context.bounds.warning ?? 1) ? `known only to ${formatSeconds(error)}` : undefined;
+          return error > (context.bounds.warning ?? 1) ? `only accurate to ${formatSeconds(error)}` : undefined;
         }),
   unknown: (_, member) => member !== undefined && !member.sample.metrics?.clock,
 };

@@ -16,7 +16,7 @@ const notOfDistribution = ({ ofDistribution }: Looked): boolean | undefined => (
 
 /** ★ What a fault or an advice needs of a cluster. */
 const rows = {
-  users: { words: 'the cluster has users', holds: hasUsers },
+  users: { words: 'authentication is enabled', holds: hasUsers },
   leases: { words: 'clients use leases', holds: hasLeases },
   several: {
     words: 'the cluster has several members',
@@ -35,7 +35,7 @@ const rows = {
     words: '--client-crl-file and --listen-client-http-urls are set',
     holds: (cluster) => (usesTls(cluster) === false ? false : notOfDistribution(cluster)),
   },
-  otherClients: { words: 'others than Kubernetes write to the cluster', holds: notOfDistribution },
+  otherClients: { words: 'clients other than Kubernetes write to the cluster', holds: notOfDistribution },
   v2: { words: 'etcd was ever started with --enable-v2 or --proxy*', holds: notOfDistribution },
 } as const satisfies Readonly<Record<string, Row>>;
 

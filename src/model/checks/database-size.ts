@@ -35,7 +35,7 @@ export const fragmentationCheck: Check = {
       ...passed,
       value: share,
       unit: 'ratio',
-      text: `only ${formatRatio(share)} of ${formatBytes(size)} in use < ${formatRatio(passed.threshold)}: a defragmentation returns ${formatBytes(size - used)}`,
+      text: `only ${formatRatio(share)} of ${formatBytes(size)} in use < ${formatRatio(passed.threshold)}; defragmentation would free ${formatBytes(size - used)}`,
       remedy: remedies.fragmentation,
       source: 'etcd mixin etcdDatabaseHighFragmentationRatio',
     };
@@ -83,7 +83,8 @@ export const growthCheck: Check = {
       const { value, unknown } = member.readings.quotaBytes;
       // Without a quota there is nothing to reach.
       if (hasNoQuota({ unknown })) return undefined;
-      if (value === undefined) return unknown?.reason === 'not-exposed' ? 'it tells no quota' : 'its quota is unknown';
+      if (value === undefined)
+        return unknown?.reason === 'not-exposed' ? 'it reports no quota' : 'its quota is unknown';
       const { secondsLeft } = growthOf(context.moment, member.id);
       return secondsLeft > 0 ? secondsLeft : undefined;
     }),
@@ -115,14 +116,14 @@ export const compactionCheck: Check = {
       ...passed,
       value: age.seconds,
       unit: 'seconds',
-      text: `${age.ever ? `no compaction for ${formatDuration(age.seconds)}` : `no compaction since the start ${formatDuration(age.seconds)} ago`}, ${formatCount(kept)} revisions kept`,
+      text: `${age.ever ? `no compaction for ${formatDuration(age.seconds)}` : `no compaction since startup ${formatDuration(age.seconds)} ago`}, ${formatCount(kept)} revisions retained`,
       remedy:
-        'On Kubernetes look at the log of the API servers, which compact; elsewhere set --auto-compaction-retention.',
+        'On Kubernetes, check the logs of the API servers, which run compaction. Elsewhere, set --auto-compaction-retention.',
       source: 'kube-apiserver compacts every five minutes (--etcd-compaction-interval)',
     };
   },
   unmeasured: (facts, context) => {
-    if (facts.members.every(({ sample }) => !sample.metrics)) return unmeasuredCluster('no member shows its metrics');
+    if (facts.members.every(({ sample }) => !sample.metrics)) return unmeasuredCluster('no member exposes metrics');
     const age = lastCompactionOf(context.moment, facts);
     if (age === undefined)
       return unmeasuredCluster({ reason: 'not-exposed', text: 'not exposed by this version (since 3.5.0)' });
@@ -131,7 +132,7 @@ export const compactionCheck: Check = {
     return facts.revisionPerSecond === undefined ? unmeasuredCluster('needs a second sample') : [];
   },
   unknown: (facts) => facts.members.every(({ sample }) => !sample.metrics),
-  cleared: () => 'compaction runs again',
+  cleared: () => 'compaction is running again',
 };
 
 /** `atLeast`: no compaction was seen for this long, and the last one may be longer ago. */

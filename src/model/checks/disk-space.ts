@@ -11,8 +11,8 @@ export const littleRoom = { warning: 512 * mebibyte, critical: 128 * mebibyte, b
 
 export const diskSpaceCheck: Check = {
   id: 'disk-space',
-  title: 'disk nearly full',
-  reads: 'free bytes of the file systems of the data directory and the log, on the host of each member',
+  title: 'low disk space',
+  reads: "free space under the data directory and the WAL, read on each member's host",
   levels: littleRoom,
   clearSeconds: 10,
   shows: (member) => (isKnown(member) ? `${formatBytes(freeBytesOf(member.sample.host) ?? 0)} free` : undefined),
@@ -24,18 +24,18 @@ export const diskSpaceCheck: Check = {
       ...breach,
       value: free,
       unit: 'bytes',
-      text: `its disk is ${free < mebibyte ? 'full' : 'nearly full'}: ${formatBytes(free)} free`,
-      remedy: 'Make room on the disk of its data directory; delete nothing below member/.',
-      source: 'etcd takes 64 MB for each new file of its log, and ends without them',
+      text: `disk is ${free < mebibyte ? 'full' : 'almost full'}: ${formatBytes(free)} free`,
+      remedy: 'Free space on the disk of its data directory. Do not delete anything under member/.',
+      source: 'etcd needs 64 MB for each new WAL file, and exits without it',
     };
   },
-  notApplicable: (members) => (members.some(isKnown) ? undefined : 'the disk of no member is read on its host'),
+  notApplicable: (members) => (members.some(isKnown) ? undefined : "needs etcdoc on a member's host"),
   unmeasured: ({ members }) =>
     members
       .filter((member) => members.some(isKnown) && !isKnown(member) && member.role !== 'unstarted')
       .map(({ id, label }) => ({ subject: id, subjectName: label, text: unknownReasons['no-host'].text })),
   unknown: (_, member) => member !== undefined && !isKnown(member),
-  cleared: () => 'its disk has room again',
+  cleared: () => 'disk has free space again',
 };
 
 const isKnown = ({ sample }: MemberView): boolean => freeBytesOf(sample.host) !== undefined;

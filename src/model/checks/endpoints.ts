@@ -14,8 +14,8 @@ import { namedEndpoints } from './unlisted-endpoints.ts';
 
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
-  title: 'nobody answers',
-  reads: 'the endpoints given or discovered, and all members',
+  title: 'cluster unreachable',
+  reads: 'the given or discovered endpoints, and all members',
   evaluate: ({ members, endpoints }) => {
     if (members.length > 0) return noMemberAnswers(members);
     // Who refuses our user has answered, which access-denied tells.
@@ -23,19 +23,19 @@ export const endpointDownCheck: Check = {
     const errors = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`);
     return {
       severity: 'critical',
-      text: `no endpoint answers: ${firstFew(errors, namedEndpoints, '; ')}`,
-      remedy: 'Look whether etcd runs there, and at the address and the certificates we ask with (etcdoc discover).',
+      text: `all endpoints are unreachable: ${firstFew(errors, namedEndpoints, '; ')}`,
+      remedy: 'Check that etcd is running, and check the address and client certificates (etcdoc discover).',
       source: 'the member list cannot be read',
     };
   },
   unmeasured: () => [],
-  cleared: (_, after) => `somebody answers again ${after}`,
+  cleared: (_, after) => `cluster is reachable again ${after}`,
 };
 
 export const staleCheck: Check = {
   id: 'stale',
-  title: 'stale reading',
-  reads: 'answers of all members',
+  title: 'stale data',
+  reads: 'responses of all members',
   evaluate: ({ freshness, members }, { moment }) => {
     const answered = moment.changes('anyAnswered').at(-1);
     if (freshness.state !== 'stale' || members.length === 0 || !answered) return [];
@@ -44,13 +44,13 @@ export const staleCheck: Check = {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `no member has answered for ${formatDuration(seconds)}: what is known is that old`,
-      remedy: 'Look at the members, and at the way from here to them: nothing said here of them is of now.',
-      source: 'three intervals without an answer',
+      text: `no member has responded for ${formatDuration(seconds)}, so the data is stale`,
+      remedy: 'Check the members and the network from this host to them.',
+      source: 'three intervals without a response',
     };
   },
   unmeasured: () => [],
-  cleared: (_, after) => `a member answers again ${after}`,
+  cleared: (_, after) => `a member is responding again ${after}`,
 };
 
 /** Each member that does not answer has a finding of its own; this one says that none is left. */
@@ -60,9 +60,8 @@ function noMemberAnswers(members: readonly MemberView[]): CheckFinding | [] {
   return {
     severity: 'critical',
     value: 0,
-    text: `no member answers (0 of ${started.length}): quorum cannot be confirmed from here`,
-    remedy:
-      'Find out first whether only we are cut off: ask from another host. Delete no data and restore nothing before that is known.',
+    text: `all ${started.length} members are unreachable, so quorum cannot be confirmed`,
+    remedy: 'Check from another host whether only this host is cut off. Do not delete or restore data until you know.',
     source: 'Status and /metrics of all members',
   };
 }
@@ -75,29 +74,30 @@ export const clusterMismatchCheck: Check = {
     // Of a member whose place another cluster has taken member-down says it.
     const others = foreignClustersOf(facts).filter(({ seat }) => seat === undefined || seat.role === 'unstarted');
     const isKnown = others.some(({ says }) => says !== undefined);
-    return isKnown && !isThisClearlyMeant(facts, others) ? severalClusters(facts, others) : others.map(foreignCluster);
+    return isKnown && !isThisClearlyMeant(facts, others)
+      ? severalClusters(facts, others)
+      : others.map((other) => foreignCluster(other, facts));
   },
 };
 
-function foreignCluster({ endpoints, says, seat }: ForeignCluster): CheckFinding {
-  const [{ endpoint, error }, ...more] = endpoints;
+function foreignCluster({ endpoints, says, seat }: ForeignCluster, { clusterId }: Facts): CheckFinding {
+  const [{ endpoint }, ...more] = endpoints;
   return {
     subjectType: 'endpoint',
     subject: endpoint,
     subjectName: endpoint,
     severity: 'critical',
     text: [
-      // The subject of the finding already names the endpoint.
-      error.text.replace(`${endpoint} `, ''),
+      `belongs to another cluster (${says ? `${says.id}, ` : ''}this one is ${clusterId})`,
       says && `: ${sizeText(says)}`,
       more.length > 0 && `; so ${plural(more, 'does', 'do')} ${more.map((one) => one.endpoint).join(', ')}`,
-      seat && `; ${seat.label} was added for it and has never started`,
+      seat && `; ${seat.label} was added for it and never started`,
     ]
       .filter((part) => typeof part === 'string')
       .join(''),
     remedy: seat
-      ? 'It was started with --initial-cluster-state new: it has to join this cluster with existing. Change nothing on the other members.'
-      : 'Take the endpoint out of the list, or look at why this member belongs to another cluster.',
+      ? 'Rejoin it with --initial-cluster-state existing: it was started with new. Do not change the other members.'
+      : 'Remove the endpoint from the list, or find out why it belongs to another cluster.',
     source: 'cluster id in every response header',
   };
 }
@@ -107,9 +107,9 @@ function severalClusters(facts: Facts, others: readonly ForeignCluster[]): Check
   return {
     severity: 'critical',
     value: others.length + 1,
-    text: `the endpoints lead to ${others.length + 1} clusters: ${clusterTexts(facts, others).join('; ')}`,
+    text: `the endpoints belong to ${others.length + 1} different clusters: ${clusterTexts(facts, others).join('; ')}`,
     remedy:
-      'Find out which of them your clients use, and give only its endpoints. Change none of them before that is known.',
+      'Find out which cluster your clients use, and pass only its endpoints. Do not change either cluster until you know.',
     source: 'cluster id in every response header',
   };
 }

@@ -17,7 +17,7 @@ export const withFilesUsedUp = (check: Check): Check => ({
     const value = lastReading(context.moment, member.id, 'openFdsRatio', longestSeconds);
     if (value === undefined || !exceededBound(value, context.levelsOf('openFdsRatio') ?? {})) return undefined;
     const { remedy = '', source = '' } = registry.openFdsRatio.check ?? {};
-    const text = `no file descriptor is left; ${formatRatio(value)} were last counted`;
+    const text = `out of file descriptors (${formatRatio(value)} were in use at the last reading)`;
     return { severity: 'critical', value, unit: 'ratio', text, remedy, source };
   },
 });

@@ -5,24 +5,24 @@ import { type Check, remedies, withoutMetrics } from './check.ts';
 
 export const defragInFlightCheck: Check = {
   id: 'defrag-in-flight',
-  title: 'defragmentation in flight',
+  title: 'defragmentation in progress',
   reads: 'defragInFlight',
   metric: 'defragInFlight',
   ofMember: (member) => {
     if (!hasIssue(member, 'defragmenting')) return undefined;
     return {
       severity: 'warning',
-      text: 'is being defragmented: its clients wait until that is done',
+      text: 'is being defragmented; its clients are blocked until it finishes',
       remedy: remedies['defrag-in-flight'],
       source: 'etcd_disk_defrag_inflight',
     };
   },
-  cleared: (_, after) => `defragmentation done ${after}`,
+  cleared: (_, after) => `defragmentation finished ${after}`,
 };
 
 export const snapshotInFlightCheck: Check = {
   id: 'snapshot-in-flight',
-  title: 'snapshot in flight',
+  title: 'snapshot transfer',
   reads:
     'snapshotsInFlight, etcd_network_snapshot_receive_inflights_total, etcd_server_snapshot_apply_in_progress_total',
   ofMember: (member) => {
@@ -31,8 +31,8 @@ export const snapshotInFlightCheck: Check = {
     return {
       severity: 'info',
       text,
-      remedy: 'Nothing while it ends within minutes; if it repeats, the member falls behind faster than it catches up.',
-      source: 'etcd sends its whole database to a member that is too far behind',
+      remedy: 'No action is needed if it finishes within minutes. If it repeats, the member cannot keep up.',
+      source: 'etcd sends its whole database to a member that lags too far',
     };
   },
   unmeasured: (facts) => withoutMetrics(facts),
@@ -40,11 +40,11 @@ export const snapshotInFlightCheck: Check = {
 
 function snapshotText(member: MemberView): string | undefined {
   const sends = (member.readings.snapshotsInFlight.value ?? 0) > 0;
-  return sends ? 'sends a snapshot to a member that is too far behind' : takesSnapshot(member);
+  return sends ? 'is sending a snapshot to a lagging member' : takesSnapshot(member);
 }
 
 /** Describes how far a member is with the snapshot that it gets from the leader. */
 export function takesSnapshot({ sample }: MemberView): string | undefined {
   const phase = findSnapshotPhase(sample);
-  return phase && (phase === 'installing' ? 'installs a snapshot' : 'receives a snapshot');
+  return phase && (phase === 'installing' ? 'is installing a snapshot' : 'is receiving a snapshot');
 }

@@ -19,13 +19,13 @@ const withoutSupport: readonly Fault[] = [
   {
     date: '2026-06-01',
     releases: [['3.4.0', oldestSupported]],
-    text: 'no fault that was found since 2026-06-01 is mended',
+    text: 'bugs found since 2026-06-01 are not fixed',
     source: 'etcd.io/blog/2026/june-patch-release',
   },
   {
     date: '2021-10-15',
     releases: [['3.0.0', '3.4.0']],
-    text: 'no release before 3.4 was mended after 2021, and most of their faults are not listed here',
+    text: 'releases before 3.4 have had no fixes since 2021, and most of their bugs are not listed here',
     source: 'etcd CHANGELOG-3.3 (3.3.27)',
   },
 ];
@@ -36,12 +36,12 @@ const withoutSupport: readonly Fault[] = [
  * `advisories` for those that do. A fault that no release mends is not here, as there is nothing to upgrade to.
  */
 export const harms: readonly Harm[] = [
-  canCause('damage data', dataFaults),
+  canCause('corrupt data', dataFaults),
   canCause('stop a member', stops),
-  canCause('give wrong answers', wrongAnswers),
-  canCause('let in who has no right', rightsFaults),
-  canCause('refuse what should work', refusals),
-  { words: 'has no support', faults: withoutSupport },
+  canCause('return wrong results', wrongAnswers),
+  canCause('allow unauthorized access', rightsFaults),
+  canCause('reject valid requests', refusals),
+  { words: 'is unsupported', faults: withoutSupport },
 ];
 
 /** The known faults of a release, by the harm they can do. */

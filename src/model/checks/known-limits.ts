@@ -19,9 +19,9 @@ export const largeQuotaCheck: Check = {
       value,
       threshold: largestQuotaBytes,
       unit: 'bytes',
-      text: `its quota is ${formatBytes(value)}; etcd advises ${formatBytes(largestQuotaBytes)} at most`,
+      text: `quota is ${formatBytes(value)}; etcd recommends at most ${formatBytes(largestQuotaBytes)}`,
       remedy:
-        'Keep the database below 8 GiB if you can. A larger one needs as much memory, and takes longer to start, to defragment and to send to a new member.',
+        'Keep the database below 8 GiB if you can. A larger one needs more memory, and takes longer to start, defragment and send to a new member.',
       source: 'etcd documentation, system limits',
     };
   },
@@ -47,8 +47,8 @@ export const manyWatchersCheck: Check = {
       unit: 'count',
       text: `${formatInteger(value)} watchers; about ${formatInteger(mostWatchers)} are known to work well`,
       remedy:
-        'Look for a client that opens watches and never ends them. One watch on a prefix does the work of many on its keys; etcd grpc-proxy joins equal ones.',
-      source: 'a rule of thumb for a machine with two processors, from the talk "Debugging etcd" (KubeCon 2018)',
+        'Look for a client that opens watches and never closes them. One prefix watch replaces many key watches, and etcd grpc-proxy merges identical ones.',
+      source: 'a rule of thumb for two CPUs, from the talk "Debugging etcd" (KubeCon 2018)',
     };
   },
 };

@@ -20,14 +20,13 @@ export const followerLagCheck: Check = {
     return {
       ...breach,
       unit: 'entries',
-      text: `${formatCount(breach.value)} entries behind the furthest member > ${formatCount(breach.threshold ?? 0)}`,
-      remedy: "Look at this member's disk and CPU and at its link to the leader.",
-      source: 'etcd snapshots a follower that falls behind by more than the entries it keeps (5000 by default)',
+      text: `raft lag ${formatCount(breach.value)} entries > ${formatCount(breach.threshold ?? 0)}`,
+      remedy: "Check this member's disk, CPU and connection to the leader.",
+      source: 'etcd sends a snapshot to a follower that lags by more than the retained entries (5000 by default)',
     };
   },
   unknown: (_, member) => member !== undefined && member.readings.raftIndexLag.value === undefined,
-  cleared: ({ max }, after) =>
-    `caught up ${after}${max === undefined ? '' : ` (was ${formatCount(max)} entries behind)`}`,
+  cleared: ({ max }, after) => `caught up ${after}${max === undefined ? '' : ` (max lag ${formatCount(max)} entries)`}`,
 };
 
 export const revisionLagCheck: Check = {
@@ -37,7 +36,7 @@ export const revisionLagCheck: Check = {
   forSeconds: 5,
   clearSeconds: 10,
   ofMember: (member, { levelsOf }, facts) => {
-    const source = 'header revision in the Status of each member, read within one tick';
+    const source = 'header revision in the Status of each member, read in one poll';
     const breach = breachOf(member.readings.revisionLag, levelsOf('revisionLag'));
     const gap = measureRevisionGap(member, facts);
     if (hasIssue(member, 'diverged'))
@@ -46,7 +45,7 @@ export const revisionLagCheck: Check = {
         value: Math.abs(gap),
         threshold: 0,
         unit: 'entries',
-        text: `${formatCount(Math.abs(gap))} revisions ${gap > 0 ? 'ahead' : 'behind'} although it has applied the same log: its data differs`,
+        text: `${formatCount(Math.abs(gap))} revisions ${gap > 0 ? 'ahead' : 'behind'} at the same applied index, so its data differs`,
         remedy: remedies['alarm-corrupt'],
         source,
       };
@@ -55,8 +54,8 @@ export const revisionLagCheck: Check = {
     return {
       ...breach,
       unit: 'entries',
-      text: `${formatCount(breach.value)} revisions behind the furthest member > ${formatCount(breach.threshold ?? 0)}`,
-      remedy: "Look at this member's disk and CPU: it applies more slowly than the others.",
+      text: `revision lag ${formatCount(breach.value)} > ${formatCount(breach.threshold ?? 0)}`,
+      remedy: "Check this member's disk and CPU: it applies entries more slowly than the others.",
       source,
     };
   },
@@ -74,7 +73,7 @@ function measureRevisionGap({ id, sample: { status } }: MemberView, { members }:
 
 export const noNewEntryCheck: Check = {
   id: 'no-new-entry',
-  title: 'no new entry',
+  title: 'replication stalled',
   reads: 'standstillSeconds',
   metric: 'standstillSeconds',
   forSeconds: 5,
@@ -88,19 +87,19 @@ export const noNewEntryCheck: Check = {
       ...breach,
       severity: takesSnapshot(member) ? 'warning' : breach.severity,
       unit: 'seconds',
-      text: `has taken no new entry for ${lastedAt(moment, breach.value)}${behind ? `, ${formatCount(behind)} behind` : ''}, while the others go on`,
+      text: `has stored no new entry for ${lastedAt(moment, breach.value)}${behind ? ` (lag ${formatCount(behind)})` : ''} while the others advance`,
       remedy:
-        'Take no other voter down: it counts for no quorum. Look at its disk, and whether large packets of the leader reach it.',
-      source: 'the raft log of a voter that is well moves on with that of the leader',
+        'Check its disk, and whether large packets from the leader reach it. Do not take another voter down: this one does not count toward quorum.',
+      source: "a healthy voter's raft log advances with the leader's",
     };
   },
   unknown: (_, member) => member !== undefined && member.readings.standstillSeconds.value === undefined,
-  cleared: (_, after) => `takes new entries again ${after}`,
+  cleared: (_, after) => `is storing entries again ${after}`,
 };
 
 export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
-  title: 'nothing is committed',
+  title: 'commits stalled',
   reads: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
   evaluate: ({ commitsNothingSince, at, leader }, { moment }) => {
     if (commitsNothingSince === undefined) return [];
@@ -109,8 +108,8 @@ export const nothingCommittedCheck: Check = {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `${leader.name ?? 'the leader'} was given writes, and nothing has been committed for ${lastedAt(moment, seconds)}`,
-      remedy: 'Look at the disks of the followers, and whether large packets of the leader reach them.',
+      text: `${leader.name ?? 'the leader'} has pending writes, but nothing has been committed for ${lastedAt(moment, seconds)}`,
+      remedy: "Check the followers' disks, and whether large packets from the leader reach them.",
       source: 'a write is committed when a quorum has stored it',
     };
   },

@@ -15,8 +15,8 @@ const overSeconds = 150;
 
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
-  title: 'one member loses its leader',
-  reads: 'leader changes that each member has counted, the term, start times; without metrics the Status',
+  title: 'member keeps losing the leader',
+  reads: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   ofMember: (member, { moment }, { members }) => {
     const leader = members.find(({ role }) => role === 'leader');
     if (leader === undefined || member.role !== 'follower') return undefined;
@@ -27,16 +27,16 @@ export const leaderLostCheck: Check = {
       value: losses.count,
       threshold: manyLosses,
       unit: 'count',
-      text: `lost the leader ${howOften(losses.count)} in ${formatDuration(Math.round(losses.seconds))}, while the others kept it`,
+      text: `lost the leader ${howOften(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
       remedy:
-        'Give all members the same --heartbeat-interval and --election-timeout. If they have, look at the network of this member.',
-      source: 'etcd tuning guide: both values are the same for all members',
+        "Set the same --heartbeat-interval and --election-timeout on all members. If they already match, check this member's network.",
+      source: 'etcd tuning guide: use the same values on all members',
     };
   },
   // The Status shows only the losses that a sample happens to meet.
   unmeasured: withoutMetrics,
   unknown: (_, member) => member?.access === 'down',
-  cleared: () => 'keeps its leader again',
+  cleared: () => 'no longer loses the leader',
 };
 
 /** The losses that we saw, or those that the counters prove; undefined where they are few, or may be long over. */

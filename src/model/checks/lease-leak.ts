@@ -5,14 +5,14 @@ import type { Facts } from '../view/derive-view.ts';
 import { type LeaseCounts, leaseCounter, leaseCountsOf } from '../view/leases.ts';
 import { type Check, type CheckFinding, noMetrics, unmeasuredCluster } from './check.ts';
 
-const source = 'clients that are well end about as many leases as they take';
+const source = 'well-behaved clients revoke about as many leases as they request';
 
 /** Leases that pile up: many more are granted than end, and for longer than clients take to start. */
 export const leaseLeakCheck: Check = {
   id: 'lease-leak',
-  title: 'leases that nobody ends',
+  title: 'lease leak',
   reads:
-    'leases granted and not ended while their number grows, by etcd_debugging_lease_granted_total, etcd_debugging_lease_revoked_total and etcd_debugging_lease_ttl_total',
+    'growth of granted minus revoked leases (etcd_debugging_lease_granted_total, etcd_debugging_lease_revoked_total, etcd_debugging_lease_ttl_total)',
   levels: { warning: 500 },
   evaluate: (facts, { moment, bounds: { warning = Infinity, critical = Infinity } }) => {
     const pile = pileOfLeases(facts, moment);
@@ -25,16 +25,17 @@ export const leaseLeakCheck: Check = {
       unit: 'count',
       text: `${pileText(pile)}, ${spanText(pile)}`,
       remedy:
-        'Find the client (etcdoc diagnose clients), and have it use one lease for many keys, or revoke each after use.',
+        'Find the client (etcdoc diagnose clients). Change it to share one lease among keys, or to revoke each lease after use.',
       source,
     };
   },
   unmeasured: ({ members }, { moment }) => {
     if (leaseCounter(members) !== undefined) return moment.before ? [] : unmeasuredCluster(leastWatchedSeconds);
-    return unmeasuredCluster(members.some(({ sample }) => sample.metrics) ? 'leases were not counted' : noMetrics);
+    return unmeasuredCluster(members.some(({ sample }) => sample.metrics) ? 'lease metrics are missing' : noMetrics);
   },
   unknown: ({ members }) => leaseCounter(members) === undefined,
-  cleared: ({ max = 0 }) => `leases no longer pile up (max ${formatInteger(max)}); each stays until it runs out`,
+  cleared: ({ max = 0 }) =>
+    `leases no longer accumulate (max ${formatInteger(max)}); existing ones remain until they expire`,
 };
 
 /** So many long leases that have not ended are worth a word, also where nobody has seen them come. */
@@ -52,9 +53,8 @@ function leftOver({ members }: Facts, moment: Moment): CheckFinding | [] {
     severity: 'info',
     value,
     unit: 'count',
-    text: `${pileText(all)} since the start of ${counter.label}, on average for ${formatDuration(Math.round(liveSeconds))}`,
-    remedy:
-      'If there are not as many clients, one has taken a lease for each request. Those that nobody renews run out by themselves.',
+    text: `${pileText(all)} since ${counter.label} started, with a mean TTL of ${formatDuration(Math.round(liveSeconds))}`,
+    remedy: 'Look for a client that requests one lease per request. Leases that are not renewed expire on their own.',
     source,
   };
 }
@@ -70,10 +70,10 @@ export type Pile = Pick<LeaseCounts, 'granted' | 'ended'> & {
 
 /** "23,825 leases granted and none ended" */
 export const pileText = ({ granted, ended }: Pick<Pile, 'granted' | 'ended'>): string =>
-  `${formatInteger(granted - ended)} leases granted and ${ended === 0 ? 'none' : 'not'} ended`;
+  `${formatInteger(granted - ended)} leases granted and ${ended === 0 ? 'none' : 'not'} revoked`;
 
 export const spanText = ({ since }: Pile): string =>
-  typeof since === 'string' ? `since the start of ${since}` : `in ${formatDuration(Math.round(since))}`;
+  typeof since === 'string' ? `since ${since} started` : `in ${formatDuration(Math.round(since))}`;
 
 /** An API server of Kubernetes takes a few leases a minute. */
 const leastPerSecond = 2;

@@ -28,8 +28,8 @@ function failedRead(member: MemberView): CheckFinding | undefined {
   return {
     severity: 'critical',
     text: `linearizable read failed: ${error.text}`,
-    remedy: 'Look at quorum and leader: this member cannot confirm a read, so clients of it wait or fail.',
-    source: 'what clients ask: a read that the leader confirms',
+    remedy: 'Check quorum and the leader: this member cannot confirm reads, so its clients wait or fail.',
+    source: 'a linearizable read, as clients send it',
   };
 }
 
@@ -40,8 +40,8 @@ function slowRead(member: MemberView, { levelsOf }: CheckContext): CheckFinding 
       ...breach,
       unit: 'seconds',
       text: `linearizable read took ${formatSeconds(breach.value)} > ${formatSeconds(breach.threshold ?? 0)}`,
-      remedy: "Look at the leader's disk and load and at this member's link to it.",
-      source: 'what clients ask: a read that the leader confirms',
+      remedy: "Check the leader's disk and load, and this member's connection to it.",
+      source: 'a linearizable read, as clients send it',
     }
   );
 }

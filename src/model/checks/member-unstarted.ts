@@ -17,13 +17,13 @@ export const memberUnstartedCheck: Check = {
     const isHarmless = isLearner(member.sample) || facts.quorum.canLose > 0;
     return {
       severity: isHarmless && isJustAdded(moment, member.id) ? 'info' : 'warning',
-      text: `was added with the peer URL ${member.sample.peerUrls.join(', ')}, but has never started; ${isLearner(member.sample) ? 'meanwhile etcd takes no other learner' : 'it counts as a voter already'}`,
+      text: `was added with peer URL ${member.sample.peerUrls.join(', ')} but never started; ${isLearner(member.sample) ? 'it blocks other learners' : 'it already counts as a voter'}`,
       remedy: unstartedRemedy(facts, member, etcdctl),
       source: 'etcd runtime reconfiguration guide',
     };
   },
   unknown: (facts, member) => member !== undefined && runsElsewhere(facts, member),
-  cleared: () => 'is no longer an unstarted member',
+  cleared: () => 'has started or was removed',
 };
 
 /** From `member add` until etcd runs there, when all goes well. */
@@ -36,9 +36,9 @@ export const isJustAdded = (moment: Moment, id: string): boolean =>
 
 /** A member that takes the data of the others for the first time has no name yet, either. */
 function unstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
-  const start = 'Start etcd there, with --initial-cluster-state existing.';
+  const start = 'Start etcd on that host with --initial-cluster-state existing.';
   const leader = members.find(({ role }) => role === 'leader');
   return leader === undefined
     ? start
-    : saidBefore(`${start} Only if no etcd is to run there, remove the member`, etcdctl(leader, 'member remove', id));
+    : saidBefore(`${start} Only if the member is not needed, remove it`, etcdctl(leader, 'member remove', id));
 }

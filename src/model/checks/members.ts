@@ -21,10 +21,10 @@ export const memberDownCheck: Check = {
     if (notAsked(sample))
       return {
         severity: 'warning',
-        text: `not asked: ${error ?? 'etcdoc cannot'}`,
+        text: `not queried: ${error ?? 'local error'}`,
         remedy:
-          'Raise the limit of open files for etcdoc, or look what else uses them up here; this says nothing of etcd.',
-        source: 'the error of our own system',
+          "Raise etcdoc's open file limit, or find what exhausts file descriptors on this host. This is not an etcd problem.",
+        source: 'an error on the host that runs etcdoc',
       };
     // access-denied, address-unknown and member-unstarted report these.
     if (state.kind === 'unknown' || state.kind === 'never-started') return undefined;
@@ -36,8 +36,8 @@ export const memberDownCheck: Check = {
     if (facts.clusterId === undefined || !hasIssue(member, 'api-unreachable')) return undefined;
     return {
       severity: 'warning',
-      text: `its metrics answer, but its API does not: ${error ?? 'no answer'}`,
-      remedy: 'Look at its client port, certificate and listen-client-urls: clients that use it fail as we do.',
+      text: `metrics are reachable, but the API is not: ${error ?? 'no response'}`,
+      remedy: 'Check its client port, certificate and --listen-client-urls. Its clients fail the same way.',
       source: 'Status of the member',
     };
   },
@@ -48,31 +48,30 @@ function describeAbsence(
   member: MemberView,
   { clusterId }: Facts,
 ): Pick<Finding, 'text' | 'shorter' | 'remedy' | 'source'> {
-  const { sample, trouble = 'no answer' } = member;
+  const { sample, trouble = 'no response' } = member;
   const { kind } = currentState(member);
   const source = 'etcd mixin etcdMembersDown';
   if (isStarting(member, 'waiting-for-peers'))
     return {
       text: trouble,
-      remedy: 'Look at its way to its peers and at the peer certificates; do not stop another voter now.',
-      source: 'etcd serves no client before it has found its cluster',
+      remedy: 'Check its peer network and the peer certificates. Do not stop another voter.',
+      source: 'etcd serves no clients until it has joined its cluster',
     };
   if (kind === 'starting' || kind === 'stopping')
     return {
       text: trouble,
-      remedy: 'Wait until it serves clients again, and do not stop another voter until then.',
+      remedy: 'Wait until it serves clients again. Do not stop another voter until then.',
       source,
     };
   if (kind === 'hung')
     return {
       text: `hung: ${whyHung(sample)}`,
-      remedy:
-        'Its port is open or silent, the process does not answer: look at the process state, its disk and the way there; do not stop another voter now.',
+      remedy: 'Check the process state, its disk and the network. Do not stop another voter.',
       source,
     };
   // Without a member list only the metrics page was ever asked.
   const shown = (clusterId === undefined && sample.metricsError) || sample.statusError;
-  const reason = shown?.text ?? 'no answer';
+  const reason = shown?.text ?? 'no response';
   return { text: `unreachable: ${reason}`, shorter: [reason], remedy: remedies['member-down'], source };
 }
 
@@ -91,7 +90,7 @@ export const memberRestartedCheck: Check = {
       value: seconds,
       unit: 'seconds',
       text: `restarted ${formatDuration(seconds)} ago${upgrade}`,
-      remedy: 'Nothing to do if that was meant; else look for the reason in its log (OOM kill, panic, probe).',
+      remedy: 'If the restart was unplanned, check its log for an OOM kill, a panic or a failed probe.',
       source: 'process_start_time_seconds',
     };
   },
@@ -109,14 +108,14 @@ export const metricsUnavailableCheck: Check = {
     const had = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     return {
       severity: had ? 'warning' : 'info',
-      text: `${had ? 'metrics no longer answer' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not asked yet'}`,
+      text: `${had ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
       remedy:
-        'etcd-expose-metrics: true on RKE2 or K3s, --listen-metrics-urls on a reachable address elsewhere, --metrics-urls here, or etcdoc serve on its host.',
-      source: 'disk latency, RTT and rates exist only as metrics',
+        'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls, or run etcdoc serve on its host.',
+      source: 'disk latency, RTT and rates are only available as metrics',
     };
   },
   unmeasured: (facts) =>
     unmeasuredMembers(facts, ({ sample }) => (metricsNotAsked(sample) ? unknownReasons['not-asked'].text : undefined)),
   unknown: (_, member) => member?.access === 'down',
-  cleared: (_, after) => `metrics answer again ${after}`,
+  cleared: (_, after) => `metrics are reachable again ${after}`,
 };

@@ -38,7 +38,7 @@ export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
     unknown: (_, member) => unreadReasons.has(member && readingOf(member, metric).unknown?.reason),
     cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
       const worst = value < threshold ? worstText('min', min, unit) : worstText('max', max, unit);
-      return `${title} is well again ${after}${worst}`;
+      return `${title} is back to normal ${after}${worst}`;
     },
   };
 }

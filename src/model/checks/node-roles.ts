@@ -9,7 +9,7 @@ const hasNoNodes = (members: readonly MemberView[]): boolean =>
 export const nodeRolesCheck: Check = {
   id: 'node-roles',
   title: 'members and control-plane nodes',
-  reads: 'member list; the nodes with the role etcd, or where no member has it, control-plane',
+  reads: 'member list; nodes with the etcd role, or else the control-plane role',
   evaluate: ({ controlPlane, members }) => {
     if (
       controlPlane?.roleNodes === undefined ||
@@ -21,10 +21,10 @@ export const nodeRolesCheck: Check = {
     const used = members.flatMap(({ sample }) => sample.node?.name ?? []);
     const unused = names.filter((name) => !used.includes(name));
     const said = [
-      ...(unused.length === 0 ? [] : [`no member is known on ${nodesText(unused)} with the role ${role}`]),
+      ...(unused.length === 0 ? [] : [`no member was found on ${nodesText(unused)} with the ${role} role`]),
       ...members.flatMap(({ label, role: vote, sample: { node } }) => {
-        if (node === undefined) return vote === 'unstarted' ? [] : [`no node is known for the member ${label}`];
-        return names.includes(node.name) ? [] : [`the node of the member ${label} does not have the role ${role}`];
+        if (node === undefined) return vote === 'unstarted' ? [] : [`no node was found for member ${label}`];
+        return names.includes(node.name) ? [] : [`the node of member ${label} does not have the ${role} role`];
       }),
     ];
     if (said.length === 0) return [];
@@ -32,20 +32,18 @@ export const nodeRolesCheck: Check = {
       severity: 'info',
       text: said.join('; '),
       remedy:
-        'Nothing while a node joins or leaves, or if the cluster is built so. Else finish what was begun: a node that is gone for good has to leave both Kubernetes and etcd.',
-      source: 'the labels node-role.kubernetes.io of the nodes in etcd',
+        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd.',
+      source: 'the node-role.kubernetes.io labels of the nodes in etcd',
     };
   },
   unmeasured: ({ controlPlane, members }) =>
-    controlPlane?.roleNodes !== undefined || hasNoNodes(members)
-      ? []
-      : unmeasuredCluster('the roles of the nodes were not read'),
-  notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a node' : undefined),
+    controlPlane?.roleNodes !== undefined || hasNoNodes(members) ? [] : unmeasuredCluster('node roles were not read'),
+  notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a Kubernetes node' : undefined),
 };
 
 const mostNames = 5;
 
 function nodesText(names: readonly string[]): string {
-  if (names.length === 1) return `the node ${names[0]}`;
-  return names.length > mostNames ? `${names.length} nodes` : `the nodes ${joinNames(names)}`;
+  if (names.length === 1) return `node ${names[0]}`;
+  return names.length > mostNames ? `${names.length} nodes` : `nodes ${joinNames(names)}`;
 }

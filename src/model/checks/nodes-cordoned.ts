@@ -22,7 +22,7 @@ export const nodesCordonedCheck: Check = {
       source: 'etcd fault tolerance: (n-1)/2 failures',
     };
   },
-  cleared: () => 'no second node is cordoned any more',
+  cleared: () => 'at most one node is cordoned now',
 };
 
 type SecondCordon = {
@@ -43,7 +43,9 @@ export function secondCordon(facts: Facts): SecondCordon | undefined {
   const stopsWrites = due.length > 0 && going > 1 && facts.quorum.voters - going < facts.quorum.needed;
   if (up.length === 0 || (cordoned.length < 2 && !stopsWrites)) return undefined;
   const surplus = away.length > 0 ? up : up.filter((member) => member !== due[0]);
-  const why = stopsWrites ? `without ${going === 2 ? 'both' : 'them all'}, writes stop` : 'one node at a time';
+  const why = stopsWrites
+    ? `writes stop if ${going === 2 ? 'both' : 'all of them'} go down`
+    : 'maintain one node at a time';
   const text = `${namesAre(up)} cordoned ${away.length > 0 ? `while ${namesAre(away)} down` : 'at the same time'}`;
   return { text, remedy: `Uncordon ${namesOf(surplus)}: ${why}.`, surplus, stopsWrites };
 }

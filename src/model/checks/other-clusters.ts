@@ -60,7 +60,7 @@ export function sizeText(cluster: ClusterWeight): string {
   const data = neverWritten(cluster)
     ? 'no key was ever written to it'
     : revision === undefined
-      ? 'its revision is not known'
+      ? 'its revision is unknown'
       : `revision ${formatInteger(revision)}`;
   return voters === undefined ? data : `${plural(voters, '# voter')}, ${data}`;
 }

@@ -22,10 +22,10 @@ export const checksOfMetric = (metric: AnyMetricId): readonly CheckId[] =>
   [judgeOf(metric), isInRegistry(metric) ? betterChecks[metric] : undefined].filter((id) => id !== undefined);
 
 /** What to do about the finding of any such limit. */
-export const limitRemedy = 'See on its chart when that began, and look at what changed then.';
+export const limitRemedy = "Find the start in the metric's chart, and check what changed at that time.";
 
 /** Where a bound is from that the configuration has set. */
-const ownSource = 'your own limit, in the configuration';
+const ownSource = 'your threshold in the config file';
 
 const limitCheck = (id: LimitId): Check =>
   levelCheck(limitedMetric(id) as AnyMetricId, { id, remedy: limitRemedy, source: ownSource });
@@ -51,7 +51,7 @@ export function isToldBetter({ check, subject }: Finding, findings: readonly Fin
 /** The finding, which says so where the bound that it is beyond is one of the configuration. */
 export function namingOwnLimit(finding: Finding, thresholds: Thresholds | undefined): Finding {
   if (thresholds === undefined || !isBeyondOwnLimit(finding, thresholds)) return finding;
-  return { ...finding, isOwnLimit: true, text: `${finding.text} (your limit)`, source: ownSource };
+  return { ...finding, isOwnLimit: true, text: `${finding.text} (your threshold)`, source: ownSource };
 }
 
 function isBeyondOwnLimit({ check, severity, threshold }: Finding, thresholds: Thresholds): boolean {

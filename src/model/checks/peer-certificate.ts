@@ -12,7 +12,8 @@ import type { Check } from './check.ts';
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',
   title: 'peer certificate',
-  reads: 'the certificate on the peer port of each member, asked only while one is silent or lacks a leader or a peer',
+  reads:
+    "the certificate on each member's peer port, read only while a member is unresponsive or lacks a leader or a peer",
   evaluate: (facts, { moment }) => {
     const faulty = faultyCertificates(facts, moment);
     const isCritical = faulty.length > 0 && askedPlaces(facts).some(isKeptOut);
@@ -22,16 +23,16 @@ export const peerCertificateCheck: Check = {
       subjectName: name,
       severity: isCritical ? 'critical' : 'warning',
       text: `its peer certificate ${joinNames(faults.map(({ what }) => what))}`,
-      remedy: `Make a new one ${joinNames(faults.map(({ wanted }) => wanted))}; etcd reads the new files by itself.`,
+      remedy: `Issue a new certificate ${joinNames(faults.map(({ wanted }) => wanted))}. etcd loads the new files without a restart.`,
       source: 'the certificate on its peer port',
     }));
   },
   unmeasured: () => [],
   notApplicable: (members) =>
     members.length > 0 && members.every(({ sample }) => sample.peerUrls[0]?.startsWith('http:'))
-      ? 'the members use no TLS between them'
+      ? 'peers do not use TLS'
       : undefined,
-  cleared: () => 'its peer certificate keeps no member out any more',
+  cleared: () => 'its peer certificate no longer blocks a member',
 };
 
 /** Whether it serves no client, or sees no leader. */
@@ -91,7 +92,7 @@ function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usa
       kind: 'time',
       isExpired: at > notAfter,
       what: at > notAfter ? `expired on ${dayOf(notAfter)}` : `is not valid before ${minuteOf(notBefore)}`,
-      why: `valid from ${minuteOf(notBefore)} to ${minuteOf(notAfter)}${at > notAfter ? '' : ': compare the clocks'}`,
+      why: `valid from ${minuteOf(notBefore)} to ${minuteOf(notAfter)}${at > notAfter ? '' : '; check the clocks'}`,
       wanted: 'that is valid now',
     });
   // Without a member list it is not known at which address its peers ask it.
@@ -99,15 +100,15 @@ function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usa
     faults.push({
       kind: 'address',
       what: `lacks its address ${host}`,
-      why: `made for ${joinNames(names) || 'no address'}, but its peer URL is ${peerPort.url}`,
-      wanted: `with ${host} among its names`,
+      why: `valid for ${joinNames(names) || 'no address'}, but its peer URL is ${peerPort.url}`,
+      wanted: `with ${host} in its SANs`,
     });
   if (lacking.length > 0)
     faults.push({
       kind: 'usage',
       lacking,
       what: `lacks ${joinNames(lacking)}`,
-      why: `made for ${usages[0] ?? 'other uses'} only; a member is server and client of its peers`,
+      why: `valid for ${usages[0] ?? 'other uses'} only, but a member is both server and client to its peers`,
       wanted: 'with serverAuth and clientAuth',
     });
   return faults;
@@ -123,9 +124,14 @@ function otherIssuer(place: AskedPlace, places: readonly AskedPlace[], moment: M
   if (isUsual(own) || !others.every(isUsual)) return undefined;
   const why =
     own.issuer === usual.issuer
-      ? `issued by ${own.issuer} as those of the others are, but with another key`
-      : `issued by ${own.issuer}, those of the others by ${usual.issuer}`;
-  return { place, faults: [{ kind: 'issuer', what: 'is of another CA', why, wanted: 'from the CA of the others' }] };
+      ? `issued by ${own.issuer} like the others, but signed with a different key`
+      : `issued by ${own.issuer}, the others by ${usual.issuer}`;
+  return {
+    place,
+    faults: [
+      { kind: 'issuer', what: 'is signed by a different CA', why, wanted: 'signed by the same CA as the others' },
+    ],
+  };
 }
 
 /** Whether its peer port was of no interest a moment ago: an ordinary start may still be going on. */

@@ -26,7 +26,7 @@ export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
   title: 'peer disconnected',
   reads:
-    'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total of each member, for the members listed',
+    'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total, for listed members',
   // Failed sends per second (etcd mixin etcdMembersDown).
   levels: { warning: 0.01 },
   forSeconds: 5,
@@ -40,7 +40,7 @@ export const peerDisconnectedCheck: Check = {
 };
 
 const peerRemedy =
-  'Look at the network between the two on the peer port, both ways, and at their peer certificates; then at the log of both.';
+  'Check the peer port between the two members in both directions, then their peer certificates and logs.';
 
 /**
  * Listed peers to which the member reports no connection. Removed peers keep their series until the member restarts,
@@ -59,7 +59,7 @@ function closedConnections(moment: Moment, member: MemberView, { members }: Fact
     severity: alive.length > 0 ? 'warning' : 'info',
     value: down.length,
     unit: 'count',
-    text: `no connection to ${namesOf(down)}${alive.length > 0 ? '' : ', which cannot be reached from here either'}`,
+    text: `no connection to ${namesOf(down)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
     remedy: peerRemedy,
     source: 'etcd_network_active_peers',
   };
@@ -73,7 +73,7 @@ function missingHeartbeats(moment: Moment, member: MemberView, facts: Facts): Ch
     severity: 'warning',
     value: peers.length,
     unit: 'count',
-    text: `hears nothing from ${namesOf(peers)}, while both follow the leader`,
+    text: `receives nothing from ${namesOf(peers)}, although both follow the leader`,
     remedy: peerRemedy,
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };
@@ -117,7 +117,7 @@ function failedSends(member: MemberView, facts: Facts, { moment, bounds }: Check
     ...passed,
     value: worst,
     unit: 'perSecond',
-    text: `sends to ${namesOf(peers)} fail, ${formatPerSecond(worst)}`,
+    text: `sends to ${namesOf(peers)} fail at ${formatPerSecond(worst)}`,
     remedy: peerRemedy,
     source: 'etcd mixin etcdMembersDown (0.01/s)',
   };
@@ -161,7 +161,7 @@ export const splitViewCheck: Check = {
   unmeasured: ({ members }, { moment }) => {
     if (members.length < 2) return [];
     if (members.filter(({ access }) => access !== 'down').length < 2)
-      return unmeasuredCluster('needs the answers of two members');
+      return unmeasuredCluster('needs responses from two members');
     const seen = moment.historySeconds();
     if (seen === 0) return unmeasuredCluster('needs a second sample');
     return seen >= steadySeconds ? [] : unmeasuredCluster(steadySeconds - seen);
@@ -192,8 +192,8 @@ function compareAnswers(
     value: groups.size,
     unit: 'count',
     text: parts.map(([answer, of]) => `${of.map(({ label }) => label).join(', ')} ${answer}`).join('; '),
-    remedy: 'Look at the peer network between these members, both ways, and at their peer URLs and certificates.',
-    source: 'Status of each member, read within one tick',
+    remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
+    source: 'Status of each member, read in one poll',
   };
 }
 

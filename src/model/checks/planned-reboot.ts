@@ -25,8 +25,7 @@ export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
     members.flatMap(({ id, label, sample: { nodeProblem: text } }) =>
       text === undefined ? [] : [{ subject: id, subjectName: label, text }],
     ),
-  notApplicable: (members) =>
-    members.some(({ sample }) => sample.node) ? undefined : 'no node of Kubernetes is known',
+  notApplicable: (members) => (members.some(({ sample }) => sample.node) ? undefined : 'no Kubernetes node was found'),
 };
 
 /** While it finds something, the absence of the member is no alarm; when it stops before the member is back, `member-down` is one. */
@@ -34,7 +33,7 @@ export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
   reads: 'Status of each member and its node',
-  thresholdUnit: 'seconds that a reboot may take, learned unless given',
+  thresholdUnit: 'seconds of downtime, learned unless set',
   levels: {},
   quiet: true,
   silent: true,
@@ -49,8 +48,8 @@ export const plannedRebootCheck: Check = {
       value,
       threshold,
       unit: 'seconds',
-      text: `is rebooting, as planned, ${downForText(facts, steps)}`,
-      remedy: 'Wait until it is back, then uncordon its node; take no other voter down meanwhile.',
+      text: `is rebooting as planned, down ${downForText(facts, steps)}`,
+      remedy: 'Wait until it is back, then uncordon its node. Do not take another voter down.',
       source: 'its node was cordoned before it went down',
     };
   },
@@ -72,8 +71,8 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
   if (facts.quorum.state === 'lost' || others.length < facts.quorum.needed) return 'there is no quorum without it';
   const cordoned = cordonedVoters(facts);
   for (const other of others) {
-    if (isUnavailable(other) || hasIssue(other, 'stalled')) return `${other.label} is missing too`;
-    if (cordoned.includes(other)) return `${other.label} is cordoned too`;
+    if (isUnavailable(other) || hasIssue(other, 'stalled')) return `${other.label} is also down`;
+    if (cordoned.includes(other)) return `${other.label} is also cordoned`;
     if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
   }
   return undefined;

@@ -23,11 +23,12 @@ export const quorumLostCheck: Check = {
     if (state !== 'lost') return [];
     const silent = unanswered(facts);
     const hidden = silent.filter(({ sample }) => sample.statusError?.kind === 'timeout').length;
-    const sight = hidden >= needed ? '; those that time out may still form one out of our sight' : '';
+    const sight =
+      hidden >= needed ? '; the members that time out could still form a quorum that etcdoc cannot reach' : '';
     const why =
       countAnswering(facts) === voters
-        ? 'all answer but elect no leader'
-        : `${countAnswering(facts)} of ${voters} voters answer, ${needed} needed`;
+        ? 'all voters respond but elect no leader'
+        : `${countAnswering(facts)} of ${voters} voters respond, ${needed} needed`;
     return {
       severity: 'critical',
       value: countAnswering(facts),
@@ -38,12 +39,12 @@ export const quorumLostCheck: Check = {
       source: 'etcd mixin etcdInsufficientMembers',
     };
   },
-  cleared: (_, after) => `quorum regained ${after}`,
+  cleared: (_, after) => `quorum restored ${after}`,
 };
 
 export const quorumMarginCheck: Check = {
   id: 'quorum-margin',
-  title: 'quorum without margin',
+  title: 'no fault tolerance',
   reads: 'Status of the voters',
   evaluate: ({ quorum, clusterId }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
@@ -52,7 +53,7 @@ export const quorumMarginCheck: Check = {
     const most = healthy + unknown;
     if (clusterId === undefined || state === 'lost' || healthy === 0 || most >= voters || most > needed) return [];
     const short = most < needed;
-    const besides = unknown === 0 ? '' : `, ${unknown} not known`;
+    const besides = unknown === 0 ? '' : `, ${unknown} unknown`;
     return {
       severity: short ? 'critical' : 'warning',
       value: healthy,
@@ -61,13 +62,13 @@ export const quorumMarginCheck: Check = {
       text: short
         ? `only ${healthy} of ${voters} voters are healthy${besides}, ${needed} needed`
         : `one more failure stops all writes: ${healthy} of ${voters} voters healthy${besides}`,
-      remedy: 'Bring the missing voter back before any other maintenance; stop no other member.',
+      remedy: 'Bring the missing voter back before any other maintenance. Do not stop another member.',
       source: 'etcd fault tolerance: (n-1)/2 failures',
     };
   },
   // While quorum is lost there is no margin either, so the alert continues.
   unknown: ({ quorum }) => quorum.state !== 'ok',
-  cleared: (_, after) => `quorum has margin again ${after}`,
+  cleared: (_, after) => `fault tolerance restored ${after}`,
 };
 
 export const noLeaderCheck: Check = {
@@ -83,7 +84,8 @@ export const noLeaderCheck: Check = {
       value: seconds,
       unit: 'seconds',
       text: `no leader${seconds > 0 ? ` for ${lastedAt(moment, seconds)}` : ''}: ${noLeaderText(facts)}`,
-      remedy: 'An election takes a few seconds; if it lasts, look at the peer network and at the voters that are down.',
+      remedy:
+        'An election takes a few seconds. If it takes longer, check the peer network and the voters that are down.',
       source: 'etcd mixin etcdNoLeader',
     };
   },
@@ -95,20 +97,23 @@ export const noLeaderCheck: Check = {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `sees no leader for ${lastedAt(moment, seconds)}, while others follow ${leader.name ?? 'one'}`,
-      remedy: 'Look at the peer network of this member, both ways, and at its peer certificate; restart nothing yet.',
+      text: `has seen no leader for ${lastedAt(moment, seconds)} while the others follow ${leader.name ?? 'one'}`,
+      remedy:
+        "Check this member's peer network in both directions, and its peer certificate. Do not restart anything yet.",
       source: 'etcd mixin etcdNoLeader',
     };
   },
-  cleared: ({ subject }, after) => `${subject === 'cluster' ? 'a leader is back' : 'sees the leader again'} ${after}`,
+  cleared: ({ subject }, after) =>
+    `${subject === 'cluster' ? 'a leader was elected' : 'sees the leader again'} ${after}`,
 };
 
 function noLeaderText(facts: Facts): string {
   const { clusterId, quorum, members } = facts;
-  if (clusterId !== undefined) return `${countAnswering(facts)} of ${quorum.voters} voters answer and none sees one`;
+  if (clusterId !== undefined)
+    return `${countAnswering(facts)} of ${quorum.voters} voters respond and none sees a leader`;
   const asked = members.filter(({ sample }) => answered(sample));
   const texts = asked.map((member) => `${member.label} sees none${connectionText(member)}`);
-  return `${texts.join('; ')}; what other members see is not known here`;
+  return `${texts.join('; ')}; the view of the other members is unknown`;
 }
 
 /** For a member that is asked alone: to how many peers it is connected. */

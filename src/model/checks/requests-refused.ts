@@ -6,9 +6,9 @@ import { leastWatchedSeconds, type Refused, refusedNow } from './refusals.ts';
 /** Requests that etcd refuses again and again for a fault of the client. */
 export const requestsRefusedCheck: Check = {
   id: 'requests-refused',
-  title: 'requests refused',
+  title: 'requests rejected',
   reads:
-    'grpc_server_handled_total by method and code; keepalives that were answered and renewed no lease; watches that ended without an event',
+    'grpc_server_handled_total by method and code; keepalives that renewed no lease; watches that ended without an event',
   quiet: true,
   evaluate: (facts, { moment }) => {
     const refused = refusedNow(facts, moment);
@@ -18,8 +18,8 @@ export const requestsRefusedCheck: Check = {
       value: refused.reduce((sum, { count, seconds }) => sum + count / seconds, 0),
       unit: 'perSecond',
       text: refused.map((one) => refusedText(one)).join('; '),
-      remedy: 'Find the client (etcdoc diagnose clients): its own log has the error, and the request.',
-      source: 'what the members count of their answers',
+      remedy: 'Find the client (etcdoc diagnose clients). Its log shows the error and the request.',
+      source: 'response codes counted by the members',
     };
   },
   unmeasured: (facts, { moment }) => {
@@ -29,7 +29,7 @@ export const requestsRefusedCheck: Check = {
       return secondsLeft > 0 ? secondsLeft : undefined;
     });
   },
-  cleared: () => 'requests are no longer refused',
+  cleared: () => 'requests are no longer rejected',
 };
 
 /** "cp-1 refuses 7 writes/s: too large or too many operations" */
@@ -41,6 +41,6 @@ export function refusedText(
   const [many, time] = rate < 0.75 ? [60 * rate, 'min'] : [rate, 's'];
   const howMany = `${formatCount(Math.round(many))} ${calls}/${time}`;
   const why = joinNames(errors.map(wordsOf), 'or');
-  if (isUnsure) return `${howMany} end without an event: perhaps ${why}`;
-  return `${members.length === 1 ? namesOf(members) : 'etcd'} refuses ${howMany}: ${why}`;
+  if (isUnsure) return `${howMany} end without an event, possibly due to: ${why}`;
+  return `${members.length === 1 ? namesOf(members) : 'etcd'} rejects ${howMany}: ${why}`;
 }

@@ -5,7 +5,7 @@ import type { Check } from './check.ts';
 /** etcd tells its members apart by their ids, and does not mind. People and their scripts do. */
 export const sameNameCheck: Check = {
   id: 'same-name',
-  title: 'members of one name',
+  title: 'duplicate member name',
   reads: 'member list',
   evaluate: (facts) => {
     const groups = sharedNames(facts).map(([name, members]) => `${members.length} members are named ${name}`);
@@ -13,7 +13,7 @@ export const sameNameCheck: Check = {
     return {
       severity: 'info',
       text: groups.join(', '),
-      remedy: 'Give each a --name of its own, and restart them one after the other; keep each --data-dir as it is.',
+      remedy: 'Give each member a unique --name, and restart them one at a time. Keep each --data-dir unchanged.',
       source: 'etcd configuration: the name must be unique',
     };
   },

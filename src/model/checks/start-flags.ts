@@ -9,7 +9,7 @@ const ofCommandLine: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
   unknown: (_, member) => member?.access === 'down',
 };
 
-const notKnown = 'the command line is not known';
+const notKnown = 'the command line is unknown';
 
 /** What etcd takes where nothing is set. */
 const usual = { heartbeatMs: 100, electionMs: 1000 };
@@ -33,19 +33,20 @@ function tooSlowFor(member: MemberView, { members }: Facts): readonly MemberView
 
 export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
-  title: 'election timeout too short for the others',
-  reads: '--heartbeat-interval and --election-timeout in the command line of each member, by /debug/vars',
+  title: 'election timeout too short',
+  reads: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
   ...ofCommandLine,
   ofMember: (member, _, facts) => {
     const slow = tooSlowFor(member, facts);
     if (slow.length === 0) return undefined;
-    const own = `${electionOf(member)} ms${member.sample.flags?.electionMs === undefined ? ' (no flag)' : ''}`;
+    const own = `${electionOf(member)} ms${member.sample.flags?.electionMs === undefined ? ' (default)' : ''}`;
     const theirs = `${Math.max(...slow.map(heartbeatOf))} ms`;
     return {
       severity: 'warning',
-      text: `has the election timeout ${own}, ${namesOf(slow)} the heartbeat interval ${theirs}`,
-      remedy: 'Give all members the same --heartbeat-interval and --election-timeout, and restart one at a time.',
-      source: 'etcd tuning guide: both values are the same for all members',
+      text: `has an election timeout of ${own}, but the heartbeat interval of ${namesOf(slow)} is ${theirs}`,
+      remedy:
+        'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time.',
+      source: 'etcd tuning guide: use the same values on all members',
     };
   },
 };
@@ -53,15 +54,15 @@ export const electionTimeoutCheck: Check = {
 export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
-  reads: 'the command line of each member, by /debug/vars',
+  reads: 'the command line of each member, from /debug/vars',
   ...ofCommandLine,
   ofMember: ({ sample }) =>
     sample.flags?.forcesNewCluster
       ? {
           severity: 'warning',
-          text: 'was started with --force-new-cluster: with that flag each start makes it forget all other members',
-          remedy: 'Take the flag out of its unit or manifest. This ends when it has been started without it.',
-          source: 'etcd configuration: an unsafe flag, for one start',
+          text: 'was started with --force-new-cluster, which drops all other members at every start',
+          remedy: 'Remove the flag from its unit or manifest. The finding clears after a restart without it.',
+          source: 'etcd configuration: an unsafe flag, meant for a single start',
         }
       : undefined,
 };

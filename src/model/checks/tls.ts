@@ -33,15 +33,15 @@ export const certExpiryCheck: Check = {
     ),
   notApplicable: (members) =>
     members.length > 0 && members.every(({ sample }) => sample.endpoint.startsWith('http:'))
-      ? 'no member is asked over TLS'
+      ? 'no member is queried over TLS'
       : undefined,
   unknown: (_, member) => member !== undefined && member.sample.servingCertNotAfter === undefined,
-  cleared: () => 'has a certificate that lasts',
+  cleared: () => 'certificate was renewed',
 };
 
 /** A container that mounts a single file keeps the version of that file from its start. */
 const mountRemedy =
-  'Where it was renewed already, a container that mounts this file by itself still has the old one: restart the pod.';
+  'If it is already renewed, restart the pod: a container that mounts the single file still sees the old one.';
 
 function expiryOf(what: string, notAfter: number | undefined, { at }: Facts, bounds: Levels): CheckFinding | undefined {
   if (notAfter === undefined) return undefined;
@@ -58,7 +58,7 @@ function expiryOf(what: string, notAfter: number | undefined, { at }: Facts, bou
         ? `${what} expired ${formatDuration(-left)} ago (${date})`
         : `${what} expires in ${formatDuration(left)} (${date})`,
     remedy:
-      'Renew it before that day: kubeadm certs renew, a restart of RKE2 or K3s, or your own CA; etcd reads a new file by itself.',
+      'Renew it before it expires (kubeadm certs renew, a restart of RKE2 or K3s, or your own CA). etcd loads the new file without a restart.',
     source: 'the certificate itself',
   };
 }
@@ -67,20 +67,20 @@ function expiryOf(what: string, notAfter: number | undefined, { at }: Facts, bou
 export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
-  reads: 'the client URLs in the member list, and where members are asked',
+  reads: 'the client URLs in the member list, and the endpoints in use',
   ofMember: (member, _, { members }) => {
     const urls = withoutTls(member.sample.clientUrls);
     const usesTls = members.some(({ sample }) => [sample.endpoint, ...sample.clientUrls].some(isSecure));
     if (urls.length === 0 || !usesTls) return undefined;
     return {
       severity: 'warning',
-      text: `tells clients to use ${urls.join(', ')}, though this cluster is used with TLS: passwords and data would go in clear text`,
+      text: `advertises ${urls.join(', ')} although the cluster uses TLS, so clients would send passwords and data unencrypted`,
       remedy: remedies['client-url-without-tls'],
       source: 'member list',
     };
   },
   unknown: ({ members }) => members.length === 0,
-  cleared: () => 'tells clients to use https',
+  cleared: () => 'advertises https',
 };
 
 const isSecure = (url: string) => url.startsWith('https:');

@@ -14,8 +14,8 @@ export const namedEndpoints = 3;
 /** Only of endpoints that a person gave: what etcdoc found by itself may be old. */
 export const unlistedEndpointCheck: Check = {
   id: 'unlisted-endpoint',
-  title: 'endpoint of no member',
-  reads: 'the endpoints that were given, and the member list',
+  title: 'endpoint not in the member list',
+  reads: 'the given endpoints and the member list',
   forSeconds: 10,
   evaluate: (facts, { moment }) => {
     const names = unlistedEndpoints(facts, moment).map(({ endpoint }) => endpoint);
@@ -26,16 +26,16 @@ export const unlistedEndpointCheck: Check = {
       value: names.length,
       text: `${unlistedText(facts, names.length)}: ${firstFew(names, namedEndpoints)}`,
       remedy:
-        'If a member ran there, it was removed, or this cluster was restored or started with --force-new-cluster and has forgotten it: keep its data directory until it is certain that all data is here. Else take the endpoint out of the list.',
+        'Remove the endpoint from the list. If a member ran there, keep its data directory until you are sure that this cluster has all data: it was removed, or the cluster was restored or started with --force-new-cluster.',
       source: 'member list',
     };
   },
-  cleared: () => 'each given endpoint answers again, or is no longer asked',
+  cleared: () => 'all given endpoints respond again or were removed from the list',
 };
 
 /** "2 of 3 given endpoints lead to no member". */
 export const unlistedText = ({ given = [] }: Facts, count: number): string =>
-  `${count} of ${given.length} given endpoints ${plural(count, 'leads', 'lead')} to no member`;
+  `${count} of ${given.length} endpoints ${plural(count, 'is', 'are')} not in the member list`;
 
 /** Errors that say nothing against the endpoint, or that another check tells. */
 const toldElsewhere: ReadonlySet<ErrorKind> = new Set(['auth', 'local', 'cluster-mismatch']);

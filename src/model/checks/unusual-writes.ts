@@ -39,10 +39,10 @@ export const unusualWritesCheck: Check = {
       threshold: rate.usual * runawayFactor,
       unit: 'perSecond',
       text: writer
-        ? `${writerText(writer)} (${now} in all, ${usual} was usual)`
-        : `${now} written${toSame}, ${usual} was usual`,
-      remedy: 'Find the client (etcdoc diagnose writers), and limit or stop it.',
-      source: 'the rate before, in this cluster',
+        ? `${writerText(writer)} (${now} total, usually ${usual})`
+        : `write rate ${now}${toSame}, usually ${usual}`,
+      remedy: 'Find the client (etcdoc diagnose writers), and throttle or stop it.',
+      source: "this cluster's earlier write rate",
     };
   },
   unmeasured: (facts, { moment }) => {
@@ -53,7 +53,7 @@ export const unusualWritesCheck: Check = {
   },
   unknown: ({ revision }) => revision === undefined,
   // When they began is not known to the second: they are found after half a minute, where they are few.
-  cleared: ({ max = 0 }) => `writes are as usual again (max ${formatPerSecond(max)})`,
+  cleared: ({ max = 0 }) => `write rate is back to normal (max ${formatPerSecond(max)})`,
 };
 
 /** After this long nothing is left of the time before: the rate has become the usual one. */
@@ -122,12 +122,12 @@ export const writeLoadCheck: Check = {
       value: rate,
       threshold: from,
       unit: 'perSecond',
-      text: `${formatPerSecond(rate)} written >= ${formatPerSecond(from)}`,
-      remedy: 'Look at who writes; few clusters need so much for long.',
+      text: `write rate ${formatPerSecond(rate)} >= ${formatPerSecond(from)}`,
+      remedy: 'Find the writers (etcdoc diagnose writers). Few clusters need this rate for long.',
       source: 'etcdctl check perf: 1,000/s is a medium load, 8,000/s a large one',
     };
   },
-  unmeasured: (facts) => (writesOf(facts) === undefined ? unmeasuredCluster('needs a second sample of a member') : []),
+  unmeasured: (facts) => (writesOf(facts) === undefined ? unmeasuredCluster('needs a second sample') : []),
   unknown: (facts) => writesOf(facts) === undefined,
 };
 

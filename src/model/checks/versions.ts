@@ -12,19 +12,19 @@ const versionChanges: Readonly<
   Record<VersionDirection | 'unknown', Readonly<Record<'name' | 'finish' | 'apart', string>>>
 > = {
   upgrade: {
-    name: 'an upgrade is under way',
-    finish: 'Finish the upgrade; the cluster works at the lowest version until then.',
-    apart: 'Upgrade one minor release at a time; bring the lowest members up first.',
+    name: 'an upgrade is in progress',
+    finish: 'Finish the upgrade. The cluster operates at the lowest version until then.',
+    apart: 'Upgrade one minor release at a time, starting with the oldest members.',
   },
   downgrade: {
-    name: 'a downgrade is under way',
-    finish: 'Finish the downgrade, one member at a time; the cluster works at the lowest version.',
-    apart: 'Downgrade one minor release at a time; bring the highest members down first.',
+    name: 'a downgrade is in progress',
+    finish: 'Finish the downgrade, one member at a time. The cluster operates at the lowest version.',
+    apart: 'Downgrade one minor release at a time, starting with the newest members.',
   },
   unknown: {
-    name: 'an upgrade or a downgrade is under way',
-    finish: 'Bring all members to one version; the cluster works at the lowest until then.',
-    apart: 'Go one minor release at a time: up with the lowest members first, or down with the highest.',
+    name: 'an upgrade or downgrade is in progress',
+    finish: 'Bring all members to one version. The cluster operates at the lowest version until then.',
+    apart: 'Change one minor release at a time: upgrade the oldest members first, or downgrade the newest.',
   },
 };
 
@@ -63,19 +63,19 @@ export const downgradeEnabledCheck: Check = {
     return {
       severity: 'warning',
       text: `a downgrade to ${minorOf(target)} is enabled, but no member runs ${minorOf(target)}`,
-      remedy: `Cancel it (etcdctl downgrade cancel), or install ${minorOf(target)} on one member after the other.`,
+      remedy: `Cancel it (etcdctl downgrade cancel), or install ${minorOf(target)} on one member at a time.`,
       source: 'etcd downgrade guides; downgradeInfo in Status',
     };
   },
   notApplicable: (members) =>
     members.every(({ version }) => version !== undefined && compareVersions(version, '3.6.0') < 0)
-      ? 'only 3.6 and later tell'
+      ? 'needs etcd 3.6 or later'
       : undefined,
 };
 
 export const versionAdvisoryCheck: Check = {
   id: 'version-advisory',
-  title: 'known-bad release',
+  title: 'version advisory',
   reads: 'version of each member and a dated table of advisories',
   ofMember: ({ version }, { moment }, facts) => {
     // Advisories on an upgrade between two versions do not apply to a downgrade.
@@ -91,9 +91,9 @@ export const versionAdvisoryCheck: Check = {
   },
   unmeasured: (facts) =>
     unmeasuredMembers(facts, ({ version }) => {
-      if (version === undefined) return 'it does not tell its version';
+      if (version === undefined) return 'it does not report its version';
       return isNewerThanAdvisories(version)
-        ? `its release is newer than the advisories known here, of ${advisoriesReviewed.date}`
+        ? `its release is newer than etcdoc's advisories (${advisoriesReviewed.date})`
         : undefined;
     }),
   unknown: (_, member) => member !== undefined && member.version === undefined,

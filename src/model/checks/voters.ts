@@ -24,8 +24,8 @@ export const evenMembersCheck: Check = {
       value: voters,
       unit: 'count',
       text: two
-        ? '2 voters: the loss of either stops all writes, so they are worse than one'
-        : `${voters} voters survive no more failures than ${voters - 1}`,
+        ? '2 voters are less reliable than 1: losing either stops all writes'
+        : `${voters} voters tolerate no more failures than ${voters - 1}`,
       remedy: remedies[voters > 7 ? 'too-many-members' : 'even-members'],
       source: 'etcd FAQ: why an odd number of members',
     };
@@ -46,7 +46,7 @@ export const tooManyMembersCheck: Check = {
       ...passed,
       value: voters,
       unit: 'count',
-      text: `${voters} voters > ${passed.threshold}: each write waits for more of them`,
+      text: `${voters} voters > ${passed.threshold}, which slows down every write`,
       remedy: remedies['too-many-members'],
       source: 'etcd FAQ: at most seven members',
     };
@@ -78,13 +78,13 @@ export const learnerCheck: Check = {
       unit: 'entries',
       text:
         lag > caughtUpEntries
-          ? `learner, ${formatCount(lag)} entries behind`
-          : 'learner that has caught up: no vote until it is promoted',
+          ? `learner, lagging by ${formatCount(lag)} entries`
+          : 'learner has caught up and cannot vote until it is promoted',
       remedy:
         lag > caughtUpEntries || leader === undefined
           ? remedies.learner
           : saidBefore(
-              'Promote it, as K3s and RKE2 do themselves',
+              'Promote it (K3s and RKE2 do that automatically)',
               context.etcdctl(leader, 'member promote', member.id),
             ),
       source: 'etcd learner design',
@@ -111,8 +111,8 @@ export const learnerStuckCheck: Check = {
       ...passed,
       value: stuck,
       unit: 'seconds',
-      text: `learner makes no progress for ${formatDuration(stuck)}, ${formatCount(lag)} entries behind`,
-      remedy: `Look at its log and at its link to the leader. ${remedies['learner-stuck']}`,
+      text: `learner has made no progress for ${formatDuration(stuck)} and lags by ${formatCount(lag)} entries`,
+      remedy: `Check its log and its connection to the leader. ${remedies['learner-stuck']}`,
       source: 'K3s and RKE2 evict a learner after five minutes without progress',
     };
   },

@@ -7,16 +7,16 @@ import { type Check, unmeasuredWithoutApi } from './check.ts';
 /** The revision, the keys and the voters, held against those that were seen before. */
 export const wentBackCheck: Check = {
   id: 'went-back',
-  title: 'data went back',
-  reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in the samples before',
+  title: 'data rolled back',
+  reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
   evaluate: (_, { moment }) => {
     const back = wentBackAt(moment);
     if (back === undefined) return [];
     const { severity, remedy } = kinds[back.what];
-    return { severity, text: wentBackText(back), remedy, source: 'what the leader told before' };
+    return { severity, text: wentBackText(back), remedy, source: "the leader's earlier responses" };
   },
   unmeasured: unmeasuredWithoutApi,
-  cleared: () => 'that the data went back is told no longer; whether its clients were restarted is not known',
+  cleared: () => 'the rollback is no longer reported; whether clients were restarted is unknown',
 };
 
 export const wentBackAt = (moment: Moment): WentBack | undefined => moment.changes('wentBack').at(-1)?.value;
@@ -39,26 +39,26 @@ const keysOf = ({ keys = 0 }: Held): number => keys;
 const kinds: Readonly<Record<WentBack['what'], Kind>> = {
   revision: {
     severity: 'critical',
-    said: 'the data went back from revision',
+    said: 'the revision dropped from',
     count: ({ revision }) => revision,
-    remedy: 'Restart every client of etcd: they hold what is gone, and miss changes.',
+    remedy: 'Restart every etcd client: their caches hold lost data and miss changes.',
   },
   keys: {
     severity: 'warning',
-    said: 'the keys went back from',
+    said: 'the key count dropped from',
     count: keysOf,
-    remedy: 'Restart every client of etcd: they may hold what is gone.',
+    remedy: 'Restart every etcd client: their caches can hold lost data.',
   },
   voters: {
     severity: 'warning',
-    said: 'the voters went back from',
+    said: 'the number of voters dropped from',
     count: ({ voters }) => voters.length,
-    remedy: 'See that --force-new-cluster is not set any more, then add the other members anew.',
+    remedy: 'Make sure that --force-new-cluster is no longer set, then add the other members again.',
   },
   deleted: {
     severity: 'info',
-    said: 'the keys went back from',
+    said: 'the key count dropped from',
     count: keysOf,
-    remedy: 'If nobody meant it, save a snapshot now: it has them until the next compaction.',
+    remedy: 'If this was not intended, save a snapshot now: it contains the keys until the next compaction.',
   },
 };

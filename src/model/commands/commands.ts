@@ -52,6 +52,7 @@ export type Commands = {
   readonly writers: (member: CommandPlace) => CommandStep;
   /** Runs kubectl, or what takes its place. */
   readonly kubectl: (words: string, remark?: string) => CommandStep;
+  readonly uncordon: (node: string) => CommandStep;
   /** Show the certificates that etcdoc itself uses; empty without any. */
   readonly ownCertificates: readonly CommandStep[];
   /** The step as it is done where hosts have no shell. */
@@ -111,7 +112,7 @@ export function commandsFor(
       command: `${askPassword(reach)}${`${variables} ${call}`.trimStart()} ${words}`,
       short: `${call} ${words}`,
       needsExports: true,
-      ...(row.lacksEtcdctl && { where: `with an etcdctl that you bring, as ${row.name} has none` }),
+      ...(row.lacksEtcdctl && { where: `with your own etcdctl (${row.name} does not include one)` }),
       ...(reach.isNotForEtcdctl && { where: `${placeOf(first).where ?? ''} ${withPlainCopies}`.trimStart() }),
     };
   }
@@ -161,7 +162,9 @@ export function commandsFor(
     action,
     byHand,
   });
-  const disarmByHand = () => [remarked(etcdctlOn(leader, 'alarm disarm'), 'ends all: only if no other alarm is on')];
+  const disarmByHand = () => [
+    remarked(etcdctlOn(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
+  ];
   const kubectl = (words: string, remark?: string): CommandStep => ({
     ...(!row.addsMembers && row.kubectl === undefined && { where: 'on Kubernetes' }),
     command: `${row.kubectl?.(reach) ?? 'kubectl'} ${words}`,
@@ -187,16 +190,20 @@ export function commandsFor(
       action: { id: 'snapshot' },
       byHand: [row.snapshot?.(member) ?? etcdctl([member], 'snapshot save backup.db')],
     }),
-    keyspace: () => ({ ...etcdoc('diagnose keyspace', 'what there is most of'), byHand: [kubectl(countObjects)] }),
+    keyspace: () => ({
+      ...etcdoc('diagnose keyspace', 'shows the largest resources'),
+      byHand: [kubectl(countObjects)],
+    }),
     writers: (member) => ({
-      ...onHost(member, 'etcdoc diagnose writers', 'who writes, and what'),
+      ...onHost(member, 'etcdoc diagnose writers', 'shows who writes what'),
       byHand: [
         row === anyHost
           ? etcdctl([member], watchWords(revisions), [], 'timeout 5 etcdctl')
-          : kubectl(countRequests, 'twice: the difference is of now'),
+          : kubectl(countRequests, 'run it twice and compare'),
       ],
     }),
     kubectl,
+    uncordon: (node) => kubectl(`${row.uncordon ?? 'uncordon'} ${shellWord(node)}`),
     ownCertificates: [reach.ca, reach.cert].flatMap((path) =>
       path === undefined ? [] : { command: `openssl x509 -noout -subject -issuer -enddate -in ${shellWord(path)}` },
     ),
@@ -207,11 +214,9 @@ export function commandsFor(
     certificates: row.certificates,
     addsMembers: row.addsMembers,
     stopEtcd: (member) =>
-      row.rejoin ? onHost(member, row.rejoin.stop, 'stops its etcd') : `stop the etcd of ${member.label}`,
+      row.rejoin ? onHost(member, row.rejoin.stop, 'stops its etcd') : `Stop etcd on ${member.label}`,
     joinAnew: (who, peer) =>
-      row.rejoin?.join(who, peer) ?? [
-        `join ${who} to this cluster as a new node: the distribution adds the member itself`,
-      ],
+      row.rejoin?.join(who, peer) ?? [`Join ${who} to the cluster as a new node. The distribution adds the member`],
     newCluster: (left) =>
       row.newCluster && { save: row.newCluster.save?.(left), steps: row.newCluster.steps(left, reach) },
     findsMember: distribution !== undefined,
@@ -230,7 +235,7 @@ const nowhere: CommandPlace = { label: 'NODE', sample: { endpoint: '' } };
 const countObjects = "get --raw /metrics | grep -E '^apiserver_(storage|resource)_objects' | sort -k2 -gr | head";
 const countRequests = `get --raw /metrics | grep -E '^apiserver_request_total.*verb="(POST|PUT|PATCH|DELETE)"' | sort -k2 -gr | head`;
 
-const withPlainCopies = 'with plain copies of the TLS files (etcdoc env says how)';
+const withPlainCopies = 'with unencrypted copies of the TLS files (see etcdoc env)';
 
 /**
  * Without a known endpoint etcdctl runs on the host of the member and asks the member there; where that is ambiguous,
@@ -238,7 +243,7 @@ const withPlainCopies = 'with plain copies of the TLS files (etcdoc env says how
  */
 function placeOf(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
   const { endpoint } = member.sample;
-  if (endpoint === endpointPlaceholder) return { remark: 'put in the client URL of the member for ENDPOINT' };
+  if (endpoint === endpointPlaceholder) return { remark: "replace ENDPOINT with the member's client URL" };
   const host = endpointOf(member) === undefined ? hostIn(endpoint) : undefined;
   return host === undefined || isLoopback(host) ? {} : { where: `on ${host}` };
 }

@@ -30,6 +30,8 @@ export type Distribution = {
   readonly bringsEtcd?: boolean | undefined;
   /** How kubectl is called on its hosts, where the word alone does not find it. */
   readonly kubectl?: ((found: ConnectionSettings) => string) | undefined;
+  /** The subcommand that uncordons a node, if it is not kubectl's. */
+  readonly uncordon?: string;
   /** How etcdctl is called in the pod of etcd. */
   readonly etcdctl?:
     | ((asked: readonly Setting[], member: CommandPlace, found: ConnectionSettings) => string)
@@ -65,7 +67,7 @@ export function hostStep(row: Distribution, what: 'log' | 'state', place: Comman
 export function logStep(row: Distribution, place: CommandPlace, remark: string | undefined): CommandStep {
   const lines = { ...hostStep(row, 'log', place), remark: remark ?? row.logRemark };
   if (remark !== undefined || row.onNode !== undefined) return lines;
-  return { ...onHost(place, 'etcdoc diagnose logs', 'its errors, how it last ended'), byHand: [lines] };
+  return { ...onHost(place, 'etcdoc diagnose logs', 'shows errors and the last exit reason'), byHand: [lines] };
 }
 
 function logCommand(place: LogPlace | undefined): string {

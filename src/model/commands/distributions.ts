@@ -46,7 +46,7 @@ const kubeadm: Distribution = {
   name: 'kubeadm',
   logs: [podLogs],
   state: 'crictl ps -a --name etcd',
-  certificates: { where: 'host by host, each time with a restart of etcd', command: 'kubeadm certs renew all' },
+  certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
   bringsEtcd: true,
   etcdctl: inPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
@@ -77,7 +77,7 @@ const rancher = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution =
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   state: `systemctl status ${unit}`,
   certificates: {
-    where: 'server by server',
+    where: 'one server at a time',
     command: `systemctl stop ${unit} && ${id} certificate rotate && systemctl start ${unit}`,
   },
   backups: { directories: [], beside: 'snapshots' },
@@ -112,14 +112,14 @@ export const distributions = {
   },
   k3s: { ...rancher('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
-  minikube: { ...kubeadm, name: 'minikube', certificates: 'minikube start renews those that have expired' },
+  minikube: { ...kubeadm, name: 'minikube', certificates: 'Run minikube start, which renews expired certificates' },
   kind: { ...kubeadm, name: 'kind' },
   'eks-anywhere': {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
     state: anyHost.state,
     certificates: {
-      where: 'where the cluster is managed',
+      where: 'on the admin machine',
       command: 'eksctl anywhere renew certificates -f FILE',
     },
   },
@@ -128,12 +128,12 @@ export const distributions = {
     logs: [{ unit: 'k0scontroller', isShared: true }],
     state: 'systemctl status k0scontroller; k0s status',
     certificates: {
-      where: 'controller by controller, as a start renews them',
+      where: 'one controller at a time (a restart renews them)',
       command: 'systemctl restart k0scontroller',
     },
     // It writes to the directory in which it is called.
     backups: { directories: [...usualBackups, '/root'] },
-    snapshot: () => ({ command: 'k0s backup', remark: 'into this directory, with the keys of the certificates' }),
+    snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
     newCluster: k0sRecovery,
     rejoin: k0sJoin,
     addsMembers: true,
@@ -149,12 +149,12 @@ export const distributions = {
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
     state: "crictl ps -a --name '^etcd$'",
     certificates: {
-      where: 'the etcd operator renews them; whether it can',
+      where: 'the etcd operator renews them; check its status',
       command: 'oc get clusteroperator etcd',
     },
     backups: {
       directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...usualBackups],
-      elsewhere: 'they are taken on one control-plane host, which may be another one',
+      elsewhere: 'OpenShift writes them to one control-plane host, possibly another one',
     },
     snapshot: (place) => ({
       command: `oc debug node/${nodeOf(place)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
@@ -163,6 +163,7 @@ export const distributions = {
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'oc',
+    uncordon: 'adm uncordon',
     // The container has the files in its environment.
     etcdctl: (asked, member) =>
       `oc exec -n openshift-etcd etcd-${nodeOf(member)} -c etcdctl -- ${asked.length > 0 ? `env ${asVariables(asked)} ` : ''}etcdctl`,
@@ -170,8 +171,9 @@ export const distributions = {
   microshift: {
     ...service('MicroShift', 'microshift-etcd.scope'),
     bringsEtcd: true,
-    certificates: 'MicroShift renews them when it starts: systemctl restart microshift',
+    certificates: 'Restart MicroShift, which renews them: systemctl restart microshift',
     kubectl: () => 'oc --kubeconfig /var/lib/microshift/resources/kubeadmin/kubeconfig',
+    uncordon: 'adm uncordon',
     lacksEtcdctl: true,
   },
   kops: {
@@ -181,12 +183,12 @@ export const distributions = {
       { files: '/var/log/etcd.log' },
     ],
     state: 'crictl ps -a --name etcd-manager',
-    certificates: 'etcd-manager renews them when it starts: restart its container, host by host',
+    certificates: 'Restart the etcd-manager container, one host at a time. It renews them at startup',
     backups: {
       directories: [],
-      elsewhere: 'etcd-manager writes them to the backup store of the cluster, not to this host',
+      elsewhere: "etcd-manager writes them to the cluster's backup store, not to this host",
     },
-    newCluster: byItsGuide('etcd-manager goes back to a backup of its store, which may be older'),
+    newCluster: byItsGuide('etcd-manager restores a backup from its store, which can be older'),
     addsMembers: true,
     bringsEtcd: true,
     lacksEtcdctl: true,
@@ -197,12 +199,12 @@ export const distributions = {
     showsLog: 'logs etcd --tail 200',
     state: 'service etcd',
     onNode: (place, what) => ({ command: talosctl(place, what) }),
-    shell: 'in a pod by kubectl debug -n kube-system node/NODE',
+    shell: 'in a pod from kubectl debug -n kube-system node/NODE',
     certificates: {
-      where: 'Talos renews them itself; to have it at once, node by node',
+      where: 'Talos renews them automatically; to force it, one node at a time',
       command: 'talosctl -n NODE reboot',
     },
-    backups: { directories: [], elsewhere: 'talosctl writes them to the host on which it is called' },
+    backups: { directories: [], elsewhere: 'talosctl writes them to the host where you run it' },
     snapshot: (place) => ({ command: talosctl(place, 'etcd snapshot backup.db') }),
     newCluster: talosRecovery,
     addsMembers: true,
@@ -212,7 +214,7 @@ export const distributions = {
   },
   'k8s-snap': {
     ...service('Canonical Kubernetes', 'snap.k8s.etcd'),
-    newCluster: byItsGuide('k8sd keeps a database of its own, which has lost its quorum with the same nodes'),
+    newCluster: byItsGuide('k8sd has its own database, which lost quorum with the same nodes'),
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'k8s kubectl',

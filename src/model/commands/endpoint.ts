@@ -60,7 +60,7 @@ export const pingLarge = (from: Parameters<typeof onHost>[0], member: MemberView
   onHost(
     from,
     `ping -c 3 -M do -s 1400 ${peerHostOf(member)}`,
-    'no answer, but one with -s 1000: the MTU is too large',
+    'if this fails but -s 1000 works, the MTU is too large',
   );
 
 /** Calls talosctl on the node of a member. A loopback address would lead to whatever node talosctl is set up for. */

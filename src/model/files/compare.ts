@@ -30,7 +30,7 @@ export function compareFiles(found: readonly Judged[]): Comparison {
   if (unread.length === 0) return { ...verdictOn(positions), positions };
   const known = positions.filter(({ path, level }) => !unread.includes(path) && level !== 'critical');
   const rest = known.length > 1 ? ` Of the others: ${verdictOn(known).headline}` : '';
-  const headline = `Which has the newest data is not known: the keys of ${joinNames(unread)} were not read. -v tells why.${rest}`;
+  const headline = `The newest copy is unknown, because the keys of ${joinNames(unread)} were not read (use -v to see why).${rest}`;
   return { level: 'unknown', headline, positions };
 }
 
@@ -45,7 +45,7 @@ function verdictOn(positions: readonly Position[]): Verdict {
   const clusters = new Set(positions.flatMap(({ clusterId }) => clusterId ?? []));
   if (clusters.size > 1)
     return warning(
-      `These are of ${clusters.size} different clusters, ${[...clusters].join(' and ')}: what they hold cannot be compared.`,
+      `These are from ${clusters.size} different clusters, ${[...clusters].join(' and ')}, and cannot be compared.`,
     );
   const sound = positions.filter(({ level }) => level !== 'critical');
   const [newest, ...others] = sound.filter(({ revision }) => revision !== undefined);
@@ -53,11 +53,11 @@ function verdictOn(positions: readonly Position[]): Verdict {
   const stranger = others.find((other) => areStrangers(newest, other));
   if (stranger !== undefined)
     return warning(
-      `${newest.path} and ${stranger.path} have no member in common: they are of different clusters, or one was restored. What they hold cannot be compared.`,
+      `${newest.path} and ${stranger.path} have no member in common and cannot be compared. They are from different clusters, or one was restored.`,
     );
   if (others.some((other) => isRestored(newest, other)))
     return warning(
-      'Entries and revisions contradict each other: one of these was restored from a snapshot. Which one is the newest only their history tells.',
+      'Entries and revisions contradict each other, so one of these was restored from a snapshot. Only their history can show which is newest.',
     );
   const same = others.filter((other) => newestFirst(newest, other) === 0);
   const data = `entry ${formatInteger(newest.committed ?? 0)} and revision ${formatInteger(newest.revision ?? 0)}`;
@@ -66,7 +66,7 @@ function verdictOn(positions: readonly Position[]): Verdict {
       ? `${[newest, ...same].map(({ path }) => path).join(' and ')} have the same data, up to ${data}: recover from one of them.`
       : `${newest.path} has the newest data, up to ${data}: recover from it.`;
   const ahead = positions.find((one) => one.level === 'critical' && newestFirst(one, newest) < 0);
-  return ahead ? warning(`${headline} ${ahead.path} goes further, but is damaged.`) : { level: 'ok', headline };
+  return ahead ? warning(`${headline} ${ahead.path} is newer, but damaged.`) : { level: 'ok', headline };
 }
 
 function positionOf({ inspected, judgement: { level } }: Judged): Position {
@@ -90,9 +90,10 @@ const areStrangers = (one: Position, other: Position): boolean =>
 
 /** Logs alone tell who is ahead, and not more. */
 function withoutDatabase(newest: Position | undefined): Verdict {
-  if (newest?.committed === undefined) return { level: 'critical', headline: 'None of these can be recovered from.' };
+  if (newest?.committed === undefined)
+    return { level: 'critical', headline: 'None of these can be used for recovery.' };
   return warning(
-    `The log in ${newest.path} goes furthest, up to entry ${formatInteger(newest.committed)}. Nothing can be recovered from a log without its database: name the data directories.`,
+    `The WAL in ${newest.path} is the newest, up to entry ${formatInteger(newest.committed)}. Recovery also needs its database, so pass the data directories.`,
   );
 }
 

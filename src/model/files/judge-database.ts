@@ -1,4 +1,4 @@
-import { formatBytes, formatInteger } from '../basics/format.ts';
+import { formatBytes, formatInteger, plural } from '../basics/format.ts';
 import { worstFirst } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
 import type { Database, Outline } from './database.ts';
@@ -15,30 +15,30 @@ export function judgeDatabase(database: Database, around: readonly FileNote[] = 
   if (level === 'critical')
     return { level, headline: `This ${what} is damaged. ${contentOf(database)} can still be read.`, notes };
   const content = `${contentOf(database)} at revision ${formatInteger(database.revision)}`;
-  if (database.changed) return { level: 'unknown', headline: `This database is in use: some ${content}.`, notes };
-  const checksum = isSnapshot ? ', with the right checksum' : '';
-  return { level, headline: `This ${what} is whole: ${content}${checksum}.`, notes };
+  if (database.changed) return { level: 'unknown', headline: `This database is in use: about ${content}.`, notes };
+  const checksum = isSnapshot ? ', checksum verified' : '';
+  return { level, headline: `This ${what} is intact: ${content}${checksum}.`, notes };
 }
 
 /** The same of one that was only streamed. `unpack`: the command that makes a plain file of it. */
 export function judgeOutline(outline: Outline, around: readonly FileNote[], unpack: string | undefined): FileJudgement {
   const unread: FileNote = {
     severity: 'info',
-    text: 'Its pages and keys were not read: it is too large to be held in memory.',
+    text: 'Its pages and keys were not read, because it is too large to hold in memory.',
     steps: [
       unpack === undefined
-        ? 'for those, save it as a file and inspect that'
-        : { where: `for those, unpack it (${formatBytes(outline.neededBytes)}) and inspect that`, command: unpack },
+        ? 'to read them, save it as a file and inspect that'
+        : { where: `to read them, unpack it (${formatBytes(outline.neededBytes)}) and inspect that`, command: unpack },
     ],
   };
   const notes = worstFirst([...around, ...notesOf([...outlineRules, oneMeta], outline), unread]);
   const level = levelOf(notes);
   if (level === 'critical') return { level, headline: 'This snapshot is damaged.', notes };
   return outline.checksum === 'right'
-    ? { level, headline: 'This snapshot is whole: it has its full length and the right checksum.', notes }
+    ? { level, headline: 'This snapshot is intact: its length and checksum are correct.', notes }
     : {
         level: 'unknown',
-        headline: 'This database has its full length, but no checksum that shows it to be whole.',
+        headline: 'This database has its full length, but no checksum to verify it.',
         notes,
       };
 }
@@ -52,13 +52,13 @@ const outlineRules: readonly FileRule<Outline>[] = [
   ({ fileBytes, neededBytes }) =>
     fileBytes < neededBytes && {
       severity: 'critical',
-      text: `The file ends too early: it has ${formatBytes(fileBytes)} of ${formatBytes(neededBytes)}.`,
+      text: `The file is truncated: it has ${formatBytes(fileBytes)} of ${formatBytes(neededBytes)}.`,
       steps: otherSnapshot,
     },
   ({ checksum }) =>
     checksum === 'wrong' && {
       severity: 'critical',
-      text: 'Its content does not fit its checksum: it has changed since it was taken.',
+      text: 'Its checksum does not match, so it changed after it was taken.',
       steps: otherSnapshot,
     },
 ];
@@ -66,7 +66,7 @@ const outlineRules: readonly FileRule<Outline>[] = [
 const oneMeta: FileRule<Outline> = ({ metas }) =>
   metas !== 2 && {
     severity: 'warning',
-    text: 'One of the two pages at its beginning is broken. etcd starts with the other one, which may lack the last writes.',
+    text: 'One of its two meta pages is corrupt. etcd starts from the other one, which can lack the last writes.',
   };
 
 /** ★ What can be the matter with a database. */
@@ -76,10 +76,10 @@ const rules: readonly FileRule<Database>[] = [
     const [first] = faults.first;
     // etcd uses pages again while it runs.
     if (first === undefined || changed) return undefined;
-    const count = faults.count === 1 ? 'One page is' : `${formatInteger(faults.count)} pages are`;
+
     return {
       severity: 'critical',
-      text: `${count} broken, first page ${first.page}: ${first.text}.`,
+      text: `${plural(faults.count, '# page is', '# pages are')} corrupt, first page ${first.page}: ${first.text}.`,
       steps: otherSnapshot,
     };
   },
@@ -87,7 +87,7 @@ const rules: readonly FileRule<Database>[] = [
     if (changed)
       return {
         severity: 'warning',
-        text: 'It was written while it was read: its numbers are not exact, and damage cannot be told.',
+        text: 'It changed while it was read, so the numbers are approximate and damage cannot be detected.',
         steps: readSnapshot,
       };
     return lock && { severity: 'info', text: lockText(lock), steps: readSnapshot };
@@ -99,11 +99,11 @@ const rules: readonly FileRule<Database>[] = [
     const [what, which] = names.length === 1 ? ['an alarm', 'the alarm is'] : ['alarms', 'all of them are'];
     return {
       severity: 'warning',
-      text: `It holds ${what}: ${names.join(', ')}. A member that starts from it refuses writes until ${which} disarmed.`,
+      text: `It contains ${what}: ${names.join(', ')}. A member that starts from it rejects writes until ${which} disarmed.`,
       steps: [
-        ...(names.includes('NOSPACE') ? [{ where: 'after the start', command: 'etcdoc disarm' }] : []),
+        ...(names.includes('NOSPACE') ? [{ where: 'after it has started', command: 'etcdoc disarm' }] : []),
         ...(names.includes('CORRUPT')
-          ? [{ where: 'after the start, to see whether all members agree', command: 'etcdoc diagnose hashkv' }]
+          ? [{ where: 'after it has started, to check that all members agree', command: 'etcdoc diagnose hashkv' }]
           : []),
       ],
     };

@@ -9,14 +9,14 @@ export function judgeLog(log: Log): FileJudgement {
   const notes = notesOf(rules, log).map(withSteps(replaceMember(log.memberId)));
   const level = levelOf(notes);
   if (losesWrites(log))
-    return { level, headline: 'This log is damaged: etcd must not start from it, it would lose writes.', notes };
-  if (level === 'critical') return { level, headline: 'This log is damaged: etcd does not start from it.', notes };
+    return { level, headline: 'This WAL is damaged. Do not start etcd from it: it would lose writes.', notes };
+  if (level === 'critical') return { level, headline: 'This WAL is damaged. etcd does not start from it.', notes };
   const { entries, committed, term } = log;
-  if (entries === 0) return { level, headline: 'This log is whole, and has no entries yet.', notes };
+  if (entries === 0) return { level, headline: 'This WAL is intact and has no entries yet.', notes };
   const count = plural(entries, '# entry', '# entries');
   return {
     level,
-    headline: `This log is whole: ${count}, committed up to ${formatInteger(committed)} in term ${term}.`,
+    headline: `This WAL is intact: ${count}, committed up to ${formatInteger(committed)} in term ${term}.`,
     notes,
   };
 }
@@ -29,10 +29,10 @@ export const brokenRecord = ({ first }: Log['broken']): BrokenRecord | undefined
 export const losesWrites = ({ broken }: Log): boolean => brokenRecord(broken)?.kind === 'length';
 
 const reasons: Readonly<Record<BrokenRecord['kind'], string>> = {
-  torn: 'it was written only in part',
-  checksum: 'its content does not fit its checksum',
-  end: 'nothing behind it in this file can be read',
-  length: 'its length is damaged, and etcd would cut off the whole records behind it',
+  torn: 'it was only partly written',
+  checksum: 'its checksum does not match',
+  end: 'nothing after it in this file can be read',
+  length: 'its length is corrupt, and etcd would truncate the intact records after it',
 };
 
 /** ★ What can be the matter with a log. */
@@ -40,10 +40,10 @@ const rules: readonly FileRule<Log>[] = [
   ({ broken }) => {
     const first = brokenRecord(broken);
     if (first === undefined) return undefined;
-    const count = broken.count === 1 ? 'One record is' : `${formatInteger(broken.count)} records are`;
+
     return {
       severity: 'critical',
-      text: `${count} broken, the first at byte ${formatInteger(first.at)} of ${first.file}: ${reasons[first.kind]}.`,
+      text: `${plural(broken.count, '# record is', '# records are')} corrupt, the first at byte ${formatInteger(first.at)} of ${first.file}: ${reasons[first.kind]}.`,
     };
   },
   ({ gaps, snapshots, broken }) => {
@@ -54,13 +54,11 @@ const rules: readonly FileRule<Log>[] = [
       gap.from === gap.to
         ? `Entry ${formatInteger(gap.from)} is missing`
         : `Entries are missing: ${formatInteger(gap.from)} to ${formatInteger(gap.to)}`;
-    return { severity: 'critical', text: `${which}. A file of the log may have been deleted.` };
+    return { severity: 'critical', text: `${which}. A WAL file was possibly deleted.` };
   },
   ({ broken }) => {
     const torn = broken.first.find(({ kind }) => kind === 'torn');
-    return (
-      torn && { severity: 'info', text: 'Its last record was written only in part: etcd cuts it off when it starts.' }
-    );
+    return torn && { severity: 'info', text: 'Its last record was only partly written. etcd truncates it at startup.' };
   },
   ({ lock }) => lock && { severity: 'info', text: lockText(lock) },
 ];

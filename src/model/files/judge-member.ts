@@ -1,4 +1,4 @@
-import { formatInteger } from '../basics/format.ts';
+import { formatInteger, plural } from '../basics/format.ts';
 import { worstFirst } from '../basics/severity.ts';
 import { compareVersions } from '../sample/versions.ts';
 import type { Database } from './database.ts';
@@ -25,12 +25,11 @@ export function judgeMember(member: StoredMember): FileJudgement {
   ]).map(withSteps(replaceMember(written?.memberId)));
   const level = levelOf(notes);
   if (both && (isAhead(both) || losesWrites(both.log)))
-    return { level: 'critical', headline: 'This member must not start from these files: it would lose writes.', notes };
+    return { level: 'critical', headline: 'Do not start this member from these files: it would lose writes.', notes };
   if (level === 'critical') return { level, headline: 'This member cannot start from these files.', notes };
   if (both === undefined)
-    return { level: 'unknown', headline: 'It cannot be told whether this member can start from these files.', notes };
-  if (holdsNothing(both))
-    return { level, headline: 'These files hold nothing of the cluster: no entry, and no member.', notes };
+    return { level: 'unknown', headline: 'It is unknown whether this member can start from these files.', notes };
+  if (holdsNothing(both)) return { level, headline: 'These files contain no entries and no members.', notes };
   const lock = both.database.lock ?? both.log.lock;
   if (lock !== undefined || both.database.changed) return running(both, lock, notes);
   return { level, headline: `This member can start: ${readyText(both)}.`, notes };
@@ -42,14 +41,14 @@ function running({ database }: Both, lock: FileLock | undefined, notes: readonly
   if (database.changed) return { level: 'unknown', headline: `${who}.`, notes };
   // That somebody has the files open is said by now.
   const others = notes.filter(({ text }) => lock === undefined || ![lockText(lock), lockText({})].includes(text));
-  return { level: levelOf(notes), headline: `${who}, and its files are whole.`, notes: others };
+  return { level: levelOf(notes), headline: `${who}, and its files are intact.`, notes: others };
 }
 
 function readyText({ database, log }: Both): string {
   const missing = log.committed - (database.index ?? 0);
   const revision = `revision ${formatInteger(database.revision)}`;
-  if (missing <= 0) return `its database has all that its log says is committed, up to ${revision}`;
-  return `its database is at ${revision}, and it will apply ${missing === 1 ? 'one more entry' : `${formatInteger(missing)} more entries`} from its log`;
+  if (missing <= 0) return `its database has every committed WAL entry, up to ${revision}`;
+  return `its database is at ${revision}, and it will apply ${plural(missing, '# more entry', '# more entries')} from its WAL`;
 }
 
 const missing: readonly FileRule<StoredMember>[] = [
@@ -57,8 +56,8 @@ const missing: readonly FileRule<StoredMember>[] = [
   ({ log }) =>
     log === undefined && {
       severity: 'warning',
-      text: 'There is no log here. Where etcd runs with --wal-dir it is elsewhere; otherwise this member has lost it.',
-      steps: [{ where: 'where it is elsewhere', command: 'etcdoc inspect DATA-DIR --wal-dir WAL-DIR' }],
+      text: 'The WAL is missing. Either etcd runs with --wal-dir, or this member has lost it.',
+      steps: [{ where: 'if it is elsewhere', command: 'etcdoc inspect DATA-DIR --wal-dir WAL-DIR' }],
     },
 ];
 
@@ -99,7 +98,7 @@ const rules: readonly FileRule<Both>[] = [
   (both) =>
     holdsNothing(both) && {
       severity: 'warning',
-      text: 'That is in order only for a member that was just added. One that has run before has lost its data, and ends at each start with "tocommit ... is out of range": look for the directory that it had, or a volume that is not mounted. The steps below are for data that is gone for good.',
+      text: 'That is normal only for a member that was just added. A member that ran before has lost its data, and exits at each start with "tocommit ... is out of range". Look for its original directory or an unmounted volume. Use the steps below only if the data is permanently lost.',
       steps: replaceMember(both.log.memberId),
     },
   (both) => {
@@ -107,7 +106,7 @@ const rules: readonly FileRule<Both>[] = [
     return (
       next !== undefined && {
         severity: 'critical',
-        text: `The log goes on with entry ${formatInteger(next)}, and no snapshot of raft for what was before it can be used.${needsFiles(both.database) ? ' etcd 3.6 and earlier need its file in snap/.' : ''}`,
+        text: `The WAL continues at entry ${formatInteger(next)}, and there is no usable raft snapshot for the earlier entries.${needsFiles(both.database) ? ' etcd 3.6 and earlier need its file in snap/.' : ''}`,
       }
     );
   },
@@ -119,14 +118,14 @@ const rules: readonly FileRule<Both>[] = [
       index < start &&
       !both.member.received.includes(start) && {
         severity: 'critical',
-        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the log goes on from ${formatInteger(start)}. It may come from another time than the log.`,
+        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. The two are possibly from different times.`,
       }
     );
   },
   (both) =>
     isAhead(both) && {
       severity: 'critical',
-      text: `The database is ahead of the log: it has entries up to ${formatInteger(both.database.index ?? 0)}, and the log ends at ${formatInteger(both.log.last ?? 0)}. etcd would start, and ${isBefore('3.6', both.database) ? '' : 'answer no client and '}leave out new writes until it is past that entry.`,
+      text: `The database is ahead of the WAL: it has entries up to ${formatInteger(both.database.index ?? 0)}, and the WAL ends at ${formatInteger(both.log.last ?? 0)}. etcd would start, and ${isBefore('3.6', both.database) ? '' : 'serve no clients and '}skip new writes until it is past that entry.`,
     },
   ({ database, member: { snapshots } }) => {
     const first = snapshots.find(({ whole }) => !whole);
@@ -134,7 +133,7 @@ const rules: readonly FileRule<Both>[] = [
       first &&
       needsFiles(database) && {
         severity: 'warning',
-        text: `A snapshot of raft is broken: ${first.name}. etcd uses an older one instead.`,
+        text: `A raft snapshot is corrupt: ${first.name}. etcd uses an older one instead.`,
       }
     );
   },

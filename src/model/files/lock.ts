@@ -2,4 +2,4 @@
 export type FileLock = { readonly process?: number | undefined };
 
 export const lockText = ({ process }: FileLock): string =>
-  `${process === undefined ? 'A process' : `Process ${process}`} has it open and may write to it.`;
+  `${process === undefined ? 'A process' : `Process ${process}`} has it open and can write to it.`;

@@ -32,22 +32,20 @@ export function someOf(names: readonly string[]): string {
 export function packedNotes(packed: Packed | undefined, snapshot?: Outline): FileNote[] {
   if (packed === undefined) return [];
   const { entry, fault, others, closed, logFiles } = packed;
-  const steps = ['for the rest, unpack the archive and inspect what was in it'];
+  const steps = ['to check the rest, unpack the archive and inspect its files'];
   const info = (text: string): FileNote => ({ severity: 'info', text, steps });
   const notes: (FileNote | false)[] = [
     fault !== undefined && {
       // The checksum shows that the fault lies behind the snapshot.
       severity: snapshot?.checksum === 'right' ? 'warning' : 'critical',
-      text: `The file cannot be unpacked to its end: ${fault}.`,
+      text: `The file cannot be fully unpacked: ${fault}.`,
       steps: otherSnapshot,
     },
     others.length > 0 &&
-      info(`Of ${others.length + 1} snapshots in the archive only ${entry} was looked at, not ${someOf(others)}.`),
-    closed.length > 0 && info(`Not looked into, as it cannot be opened here: ${someOf(closed)}.`),
+      info(`The archive has ${others.length + 1} snapshots. Only ${entry} was verified, not ${someOf(others)}.`),
+    closed.length > 0 && info(`Not verified, because it cannot be opened here: ${someOf(closed)}.`),
     logFiles > 0 &&
-      info(
-        'The log of a data directory is in the archive too, and was not looked at: whether a member can start from it is not known.',
-      ),
+      info('The archive also contains a WAL, which was not verified. Whether a member can start from it is unknown.'),
   ];
   return notes.filter((note) => note !== false);
 }

@@ -122,10 +122,10 @@ function goingOnWords(down: readonly string[], findings: readonly Finding[], { v
   const causes = view.causes.filter(({ cause }) => absenceCauses.has(cause));
   const has = (id: CauseId) => causes.some(({ cause }) => cause === id);
   const who = fewNames(down, 'members');
-  if (has('no-answer')) return wordsOf('no member answers', []);
+  if (has('no-answer')) return wordsOf('cluster unreachable', []);
   if (has('quorum-lost')) return wordsOf('quorum lost', [down.length > 0 && `${who} down`, 'no writes']);
   if (down.length === 0) return wordsOf(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
-  const state = has('member-down') ? 'down' : 'not answering';
+  const state = has('member-down') ? 'down' : 'not responding';
   const finding = findings.find(isMemberDown);
   return wordsOf(`${who} ${state}`, [finding?.shorter?.[0] ?? finding?.text]);
 }
@@ -138,17 +138,19 @@ function endedWords(absence: Absence, { view }: Now): Words | undefined {
   const writes =
     causes.has('quorum-lost') && !absence.pauseSeconds ? 'writes stopped' : writesText(absence.pauseSeconds);
   if (isOutage(absence) && !(isAll && hasRestarted)) {
-    if (!causes.has('quorum-lost')) return wordsOf(hasRestarted ? `${who} restarted` : 'no member answered', []);
+    if (!causes.has('quorum-lost')) return wordsOf(hasRestarted ? `${who} restarted` : 'cluster was unreachable', []);
     return wordsOf('quorum was lost', [names.size > 0 && `${who} down`, writes]);
   }
   if (names.size === 0) return undefined;
-  const gone = causes.has('member-down') ? `${plural(names.size, 'was', 'were')} down` : 'did not answer';
+  const gone = causes.has('member-down')
+    ? `${plural(names.size, 'was', 'were')} down`
+    : `${plural(names.size, 'was', 'were')} unresponsive`;
   const times = names.size > 1 ? 1 : hasRestarted ? Math.max(...restarts.values()) : count;
   const short = `${who} ${hasRestarted ? 'restarted' : gone}${times > 1 ? ` ${times} times` : ''}`;
   const how = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const away =
     longestSeconds > 0 &&
     times <= count &&
-    `away ${absence.wasFound ? 'at least ' : count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
+    `${hasRestarted ? 'down' : 'lasted'} ${absence.wasFound ? 'at least ' : count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
   return wordsOf(short, [version && `now ${version}`, away, writes], `${short}${how}`);
 }

@@ -22,13 +22,13 @@ export type Load = {
 
 /** "w-01 and w-02 drained: 70 writes/s, 30 times the usual; etcd took it" */
 export function loadWords(load: Load): Words {
-  const { kind, peak, thread, writer } = load;
+  const { kind, peak, writer } = load;
   const [short, what = short] = titles[kind](load);
   if (peak === undefined) return { short, text: what };
   const size = kind === 'reads' ? `${formatBytes(peak.rate)}B/s` : `${formatCount(peak.rate)} writes/s`;
-  const times = peak.times === undefined ? '' : `, ${peak.times} times the usual`;
+  const times = peak.times === undefined ? '' : `, ${peak.times}x the usual rate`;
   const isWell = !load.hadTrouble && kind !== 'runaway';
-  const verdict = isWell ? `; etcd ${thread.endedAt === undefined ? 'takes' : 'took'} it` : '';
+  const verdict = isWell ? '; no impact' : '';
   const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${whatIsWritten(writer)}` : '';
   const main = `${what}: ${size}`;
   return { short, text: main + times + verdict + written, shorter: [main + verdict, main] };
@@ -46,9 +46,9 @@ const titles: Readonly<Record<Load['kind'], (load: Load) => readonly [short: str
       `${writer?.resource} ${thread.endedAt === undefined ? 'rolling' : 'rolled'} out${where}`,
     ];
   },
-  writes: ({ writer }) => ['a burst of writes', `a burst of writes${writer?.writer ? ` by ${writer.writer}` : ''}`],
-  runaway: ({ writer }) => [writer?.writer ? `runaway writer ${writer.writer}` : 'a runaway writer'],
-  reads: () => ['a heavy reader'],
+  writes: ({ writer }) => ['write burst', `write burst${writer?.writer ? ` by ${writer.writer}` : ''}`],
+  runaway: ({ writer }) => [writer?.writer ? `runaway writer ${writer.writer}` : 'runaway writer'],
+  reads: () => ['read burst'],
 };
 
 /** Names as clouds give them would leave no room for what was done. */

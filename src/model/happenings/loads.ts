@@ -88,7 +88,7 @@ export function createLoads(threads: Threads): Loads {
     if (!cause) return;
     if (!silence || !isRecent(silence, Math.max(cause.since ?? at, silence.endedAt ?? at))) {
       silence = threads.open('silence', 'load', cause.since ?? at);
-      silence.words = wordsOf('clients gone', ['hardly any writes']);
+      silence.words = wordsOf('clients gone', ['almost no writes']);
     }
     silence.endedAt = undefined;
     if (isUnusedCluster(cause)) silence.words = wordsOf('clients gone', ['no watchers', 'no writes']);

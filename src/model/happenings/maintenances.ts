@@ -90,12 +90,12 @@ function maintenanceWords(one: Maintenance): Words {
   const { name, steps, thread } = one;
   const uncordoned = steps.uncordonedAt !== undefined && 'uncordoned';
   const drained = steps.drainedAt !== undefined && 'drained';
-  if (steps.unplanned) return wordsOf(`${name} cordoned`, ['it had failed before', uncordoned]);
+  if (steps.unplanned) return wordsOf(`${name} cordoned`, ['it had already failed', uncordoned]);
   if (steps.backAt !== undefined) return rebootedWords(one);
   if (steps.isUpgrade && !isDown(steps)) return wordsOf(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
   if (!isDown(steps))
     return wordsOf(`${name} cordoned${drained ? ', drained' : ''}`, [uncordoned && 'uncordoned without a reboot']);
-  if (thread.severity !== 'info') return wordsOf(`${name} down`, ['its reboot does not go as planned']);
+  if (thread.severity !== 'info') return wordsOf(`${name} down`, ['the reboot is not going as planned']);
   const down = steps.foundDown ? 'down before etcdoc started' : 'down';
   return wordsOf(`${name} rebooting as planned`, ['cordoned', drained, down, uncordoned]);
 }
@@ -103,11 +103,11 @@ function maintenanceWords(one: Maintenance): Words {
 function rebootedWords({ name, steps, thread, pauseSeconds, leader, lostQuorum }: Maintenance): Words {
   const seconds = awaySeconds(steps);
   const hasHandedOver = steps.led && leader !== undefined && leader !== name;
-  const words = wordsOf(`${name} rebooted${thread.severity === 'info' ? ' as planned' : ' with alarm'}`, [
-    seconds !== undefined && `away ${wholeSeconds(seconds)}`,
+  const words = wordsOf(`${name} rebooted${thread.severity === 'info' ? ' as planned' : ' with an alert'}`, [
+    seconds !== undefined && `down ${wholeSeconds(seconds)}`,
     // An election between two samples stops the writes unseen.
     !((steps.led || lostQuorum) && pauseSeconds === 0) && writesText(pauseSeconds),
   ]);
-  const more = [hasHandedOver && `it led, ${leader} leads since`, goesOn(steps) && 'still cordoned'];
+  const more = [hasHandedOver && `leader moved to ${leader}`, goesOn(steps) && 'still cordoned'];
   return { short: words.short, text: [words.text, ...more].filter(Boolean).join('; '), shorter: listForms(words) };
 }

@@ -30,5 +30,5 @@ export function pauseSince(at: number, moment: Moment): number | undefined {
 /** What became of the writes, by the seconds of their pause; nothing where that is not known. */
 export function writesText(pauseSeconds: number | undefined): string | undefined {
   if (pauseSeconds === undefined) return undefined;
-  return pauseSeconds === 0 ? 'writes went on' : `no writes for ${wholeSeconds(pauseSeconds)}`;
+  return pauseSeconds === 0 ? 'writes continued' : `no writes for ${wholeSeconds(pauseSeconds)}`;
 }

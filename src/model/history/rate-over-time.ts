@@ -113,7 +113,7 @@ export function secondsWhile({ blocks, blockSeconds }: RateOverTime, holds: (rat
 
 /** "48/s revisions now, 5/s over 10m00s before". */
 export const rateText = (rate: RateOverTime, format: (value: number) => string, what = ''): string =>
-  `${format(rate.now)}${what} now, ${format(rate.usual)} over ${formatDuration(rate.usualSeconds)} before`;
+  `${format(rate.now)}${what} now, ${format(rate.usual)} in the previous ${formatDuration(rate.usualSeconds)}`;
 
 /** A revision grows by so much per second, over so many seconds; it falls when a backup is restored. */
 type Growth = { readonly perSecond: number; readonly seconds: number };

@@ -67,7 +67,7 @@ export function canDrainOne(facts: Facts, member: MemberView, commands?: Command
     return { ...subject, answer: 'yes', reasons, brief: reasons[0] ?? '', first: [], isTransient: true };
   const successor = pickSuccessor(facts);
   const move = successor && (commands ?? commandsFor(undefined, undefined, facts)).moveLeader(successor);
-  const brief = 'it leads: moving the leader first spares an election';
+  const brief = 'it is the leader; move the leader first to avoid an election';
   const first = [move ?? 'move the leader to another voter'];
   return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
 }
@@ -89,10 +89,10 @@ export function drainsNamed(drains: readonly Drain[], name: string): Drain[] {
 }
 
 function explainYes(facts: Facts, member: MemberView): string[] {
-  if (member.state.kind === 'never-started') return ['it has never started: nothing stops with it'];
-  if (!isVoter(member)) return ['a learner has no vote: quorum does not need it'];
+  if (member.state.kind === 'never-started') return ['it never started, so nothing depends on it'];
+  if (!isVoter(member)) return ['a learner does not count toward quorum'];
   const left = describeVotersLeft(facts, member);
-  if (isDownAlready(member)) return [`it is down already; ${left}`];
+  if (isDownAlready(member)) return [`it is already down; ${left}`];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const listNames = (wanted: Access) =>
     others.flatMap(({ access, label }) => (access === wanted ? label : [])).join(', ');
@@ -102,7 +102,7 @@ function explainYes(facts: Facts, member: MemberView): string[] {
   return [
     left,
     nodeProblem && `a cordon of ${withoutNode.map(({ label }) => label).join(', ')} would not be seen (${nodeProblem})`,
-    withoutMetrics && `the disks of ${withoutMetrics} are not known (no metrics)`,
-    withoutApi && `only the metrics of ${withoutApi} answer, not the API`,
+    withoutMetrics && `the disks of ${withoutMetrics} are not verified (no metrics)`,
+    withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
   ].flatMap((text) => text || []);
 }

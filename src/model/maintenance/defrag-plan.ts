@@ -52,14 +52,14 @@ function skip({ id: memberId, label, readings }: MemberView, because: string): D
 }
 
 function stepOrReason(member: MemberView): DefragStep | string {
-  if (member.role === 'learner') return 'a learner: it refuses the call';
-  if (member.role === 'unstarted') return 'it has never started';
-  if (member.access === 'down') return 'it does not answer';
+  if (member.role === 'learner') return 'a learner rejects the request';
+  if (member.role === 'unstarted') return 'it never started';
+  if (member.access === 'down') return 'it is unreachable';
   const sizeBytes = member.readings.dbSizeBytes.value;
   const inUseBytes = member.readings.dbInUseBytes.value;
   if (sizeBytes === undefined || inUseBytes === undefined) return 'its sizes are unknown';
   const because = reason(sizeBytes, inUseBytes, member.readings.quotaUsedRatio.value);
-  if (because === undefined) return 'not worth it: too little space is unused';
+  if (because === undefined) return 'too little space is unused';
   const { id: memberId, label } = member;
   const leader = member.role === 'leader';
   return { memberId, label, leader, sizeBytes, inUseBytes, returnsBytes: Math.max(0, sizeBytes - inUseBytes), because };
@@ -75,18 +75,18 @@ function reason(sizeBytes: number, inUseBytes: number, quotaUsed: number | undef
 
 function warningsOf(view: ClusterView, steps: readonly DefragStep[]): readonly string[] {
   const warnings: string[] = [];
-  if (view.quorum.state !== 'ok') warnings.push('There is no quorum: do not defragment now.');
+  if (view.quorum.state !== 'ok') warnings.push('The cluster has no quorum. Do not defragment now.');
   for (const member of view.members) {
     if (member.access === 'down' || member.role === 'unstarted')
       warnings.push(
-        `${member.label} does not answer: bring it back first, so that clients have another member while one defragments.`,
+        `${member.label} is unreachable. Bring it back first, so that clients have another member during defragmentation.`,
       );
   }
   if (view.quorum.voters === 1 && steps.length > 0)
-    warnings.push('There is no other member: all clients wait while it defragments.');
+    warnings.push('This is the only member, so all clients are blocked during defragmentation.');
   for (const step of steps) {
     if (step.returnsBytes < step.sizeBytes * littleReturned)
-      warnings.push(`${step.label} would give back almost nothing: compact or delete first.`);
+      warnings.push(`${step.label} would free almost nothing. Compact or delete keys first.`);
   }
   return warnings;
 }

@@ -25,7 +25,7 @@ import { findVoterProblem, isDownAlready } from './voter-problems.ts';
  */
 export function drainBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
   if (facts.freshness.state === 'stale' || facts.members.every(({ access }) => access === 'down'))
-    return [unknown('no-answer', 'no member answers: nothing is known of the cluster now', 'see etcdoc check')];
+    return [unknown('no-answer', 'all members are unreachable, so the cluster state is unknown', 'run etcdoc check')];
   if (member.state.kind === 'never-started') return [];
   if (facts.quorum.state === 'lost')
     return [no('no-quorum', 'there is no quorum', 'bring voters back before any maintenance')];
@@ -38,12 +38,12 @@ export function drainBlockers(facts: Facts, member: MemberView): readonly Blocke
   return rules.flatMap((rule) => rule(subject) ?? []).toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** "1 sound voter of 3 would be left, 2 needed" */
+/** "1 healthy voter of 3 would remain, 2 needed" */
 export function describeVotersLeft(facts: Facts, member: MemberView): string {
   const left = facts.members.filter((other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other));
   const { voters, needed } = facts.quorum;
   const atMost = left.some(isRecentlyStarted) ? 'at most ' : '';
-  return `${atMost}${plural(left, '# sound voter')} of ${voters} would be left, ${needed} needed`;
+  return `${atMost}${plural(left, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
 }
 
 /** The member in question, the other voters, and the healthy ones among those. */
@@ -69,29 +69,33 @@ function rank({ id, answer, isTransient }: Blocker): number {
   return isTransient ? 6 : 3;
 }
 
-const waitAndAsk = 'wait until this is over, then ask again';
-const askAgain = 'ask again in a few seconds';
+const waitAndAsk = 'wait until that finishes, then try again';
+const askAgain = 'try again in a few seconds';
 
 /** Without these facts none of the rules can be evaluated. */
 function findMissingBasis(facts: Facts): Blocker | undefined {
   if (facts.clusterId === undefined)
     return unknown(
       'member-list',
-      'the member list is not known, and so not how many voters are left',
-      'ask by the API too',
+      'the member list is unknown, so the remaining voters cannot be counted',
+      'pass a client endpoint with --endpoints',
     );
   const refusal = facts.alarms.length === 0 ? alarmsRefused(facts) : undefined;
-  if (refusal !== undefined)
-    return unknown('alarms', `not known whether an alarm is on: ${refusal.why}`, refusal.remedy);
+  if (refusal !== undefined) return unknown('alarms', `alarms cannot be read: ${refusal.why}`, refusal.remedy);
   if (facts.quorum.state === 'unknown' || facts.leader.id === undefined)
-    return unknown('no-leader', 'no leader is known now: an election, or too few voters answer', askAgain, true);
+    return unknown(
+      'no-leader',
+      'no leader is known: an election is running, or too few voters respond',
+      askAgain,
+      true,
+    );
   if (facts.quorum.voters > 1) return undefined;
   const onlyVoter = no(
     'only-voter',
-    'the only voter: etcd stops with it',
+    'it is the only voter, so etcd would stop',
     'add members, or take a snapshot and accept the outage',
   );
-  return { ...onlyVoter, brief: 'etcd stops with its only voter' };
+  return { ...onlyVoter, brief: 'etcd has only one voter' };
 }
 
 function checkLock({ facts, member }: Subject): Blocker | undefined {
@@ -116,14 +120,14 @@ function checkVoterCount({ facts, member, others, healthy }: Subject): Blocker |
     return problem ? { ...problem, label: other.label } : [];
   });
   const texts = problems.map(({ label, text }) => `${label} ${text}`);
-  const prefix = isDownAlready(member) ? 'it is down already, but its host may be what brings it back; ' : '';
+  const prefix = isDownAlready(member) ? 'it is already down, but its host could be needed to bring it back; ' : '';
   return {
     ...no(
       `voters ${problems.map(({ label }) => label)}`,
       prefix + [describeVotersLeft(facts, member), texts.join(', ')].filter(Boolean).join(': '),
       problems.length === 0
-        ? 'add a voter before this one goes'
-        : 'wait until the other voters are sound, or mend them',
+        ? 'add a voter before you take this one down'
+        : 'wait until the other voters are healthy, or fix them',
       problems.filter(({ isTransient }) => isTransient).length >= missing,
     ),
     brief: problems[0] ? `${problems[0].label} ${problems[0].brief ?? problems[0].text}` : 'writes would stop',
@@ -136,22 +140,22 @@ function checkPeerLinks({ facts, member, healthy }: Subject): Blocker | undefine
   if (settled.length < facts.quorum.needed || largestGroup(settled, facts).length >= facts.quorum.needed)
     return undefined;
   const pairs = cutOffPairs(settled, facts).map(([one, other]) => `${one.label} and ${other.label}`);
-  const reason = `${pairs.join(', ')} do not reach each other: without ${member.label} there would be no quorum`;
-  return no('peer-links', reason, 'mend the network between them on the peer port');
+  const reason = `${pairs.join(', ')} cannot reach each other, so there would be no quorum without ${member.label}`;
+  return no('peer-links', reason, 'fix the peer network between them');
 }
 
 function checkUnknownVoters({ facts }: Subject): readonly Blocker[] {
   const unreachable = facts.members.filter((voter) => isVoter(voter) && lacksAddress(voter.sample));
   const doubtful = facts.members.filter((voter) => isVoter(voter) && voter.mayHaveDiverged);
   return [
-    listUnaskedVoters(facts).length > 0 && unknown('unasked', describeUnasked(facts), 'leave out --no-expand'),
+    listUnaskedVoters(facts).length > 0 && unknown('unasked', describeUnasked(facts), 'remove --no-expand'),
     unreachable.length > 0 &&
       unknown(
         'no-address',
-        `${namesOf(unreachable)} cannot be asked from here`,
-        'give --endpoints with an address for each member, and ask again',
+        `${namesOf(unreachable)} cannot be queried from here`,
+        'pass one address per member with --endpoints, and try again',
       ),
-    doubtful.length > 0 && unknown('divergence', `${namesOf(doubtful)} may hold different data`, askAgain, true),
+    doubtful.length > 0 && unknown('divergence', `the data of ${namesOf(doubtful)} possibly differs`, askAgain, true),
   ].filter((blocker) => blocker !== false);
 }
 
@@ -169,7 +173,7 @@ function checkUptime({ facts, healthy }: Subject): Blocker | undefined {
 
 function checkAlarms({ facts }: Subject): readonly Blocker[] {
   return [...new Set(facts.alarms.map(alarmName))].map((name) =>
-    no('alarm', `alarm ${name} is on: clear it first`, 'clear the alarm as etcdoc check says, then ask again'),
+    no('alarm', `alarm ${name} is active`, 'resolve the alarm (see etcdoc check), then try again'),
   );
 }
 
@@ -178,10 +182,10 @@ function checkClusterActivity({ facts, others }: Subject): readonly Blocker[] {
   const hasSnapshotTransfer = facts.members.some((one) => hasIssue(one, 'snapshot-transfer'));
   return [
     ...defragmenting.map(({ label }) => no('defrag', `${label} is being defragmented`, waitAndAsk, true)),
-    facts.isLeaderUnstable === true && no('leader-changes', 'leadership does not settle', waitAndAsk, true),
+    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', waitAndAsk, true),
     hasSnapshotTransfer && no('snapshot', 'a snapshot is being sent to a member', waitAndAsk, true),
     facts.commitsNothingSince !== undefined &&
-      no('no-commits', 'the leader commits no writes', 'see etcdoc check', true),
+      no('no-commits', 'the leader is not committing writes', 'run etcdoc check', true),
   ].filter((blocker) => blocker !== false);
 }
 
@@ -190,13 +194,13 @@ function checkNodes({ facts, member, others }: Subject): Blocker | undefined {
   const rebooting = others.find((other) => rebootOf(facts, other) !== undefined);
   if (rebooting)
     return {
-      ...wait('reboot', `${rebooting.label} is rebooting, as planned`, waitAndAsk),
-      brief: `${rebooting.label} is away`,
+      ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndAsk),
+      brief: `${rebooting.label} is rebooting`,
     };
   const cordoned = cordonedVoters(facts).find(({ id }) => id !== member.id);
   if (cordoned) {
     const isBack = stepsOf(facts, cordoned)?.backAt !== undefined;
-    const remedy = `finish the maintenance of ${cordoned.label}, and uncordon its node`;
+    const remedy = `finish the maintenance of ${cordoned.label} and uncordon its node`;
     return wait(
       isBack ? 'still-cordoned' : 'cordoned',
       `${cordoned.label} is ${isBack ? 'still ' : ''}cordoned`,
@@ -215,11 +219,11 @@ function checkWriteEvidence({ facts, healthy }: Subject): Blocker | undefined {
   const proven = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
   const untested = healthy.filter((other) => other.untested);
   if (untested.length === 0 || largestGroup(proven, facts).length >= needed) return undefined;
-  const [were, they] = untested.length === 1 ? ['was', 'it'] : ['were', 'they'];
-  const reason = `too little was written while ${namesOf(untested)} ${were} watched to know whether ${they} would store a write`;
+
+  const reason = `the cluster is idle, so the ${plural(untested, 'disk')} of ${namesOf(untested)} ${plural(untested, 'is', 'are')} not verified`;
   const remedy = {
-    where: 'ask again when something is written, or try it',
+    where: 'try again when clients write, or run a write test',
     command: 'etcdoc check --can-drain NAME --write-test',
   };
-  return { ...unknown('write-evidence', reason, remedy, true), brief: 'too little was written to tell' };
+  return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
 }

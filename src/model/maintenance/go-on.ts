@@ -4,7 +4,7 @@ import { secondCordon } from '../checks/nodes-cordoned.ts';
 import { awaySeconds, isDown, type NodeSteps } from '../history/node-steps.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
-import { downForText, isRebooting, stepsOf } from '../view/reboots.ts';
+import { downForText, downSinceText, isRebooting, stepsOf } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { Drain } from './can-drain.ts';
 import { canDrainOne } from './can-drain.ts';
@@ -38,7 +38,7 @@ const mendFirst = 'Fix this first.';
 function findDoubt({ members, quorum, alarms, commitsNothingSince }: ClusterView): string | undefined {
   if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsNothingSince !== undefined) return mendFirst;
   const unseen = members.find((member) => isVoter(member) && member.sample.nodeProblem !== undefined);
-  return unseen && `The node of ${unseen.label} is not known, so a cordon would not be seen.`;
+  return unseen && `The node of ${unseen.label} is unknown, so a cordon would not be seen.`;
 }
 
 function findStage(view: ClusterView): Stage | undefined {
@@ -67,6 +67,9 @@ type AtNode = {
 const go = (text: string, ...shorter: string[]): GoOn => ({ word: 'GO', text, shorter });
 const wait = (text: string, ...shorter: string[]): GoOn => ({ word: 'WAIT', text, shorter });
 
+const waitForUncordon = (label: string): GoOn =>
+  wait(`Keep the other nodes up until ${label} is uncordoned.`, 'Keep the other nodes up.');
+
 function beforeReboot({ view, member, steps }: AtNode): Stage {
   const { label } = member;
   const { podsLeft = 0, hasAllPods, evictedAt } = member.sample.node ?? {};
@@ -75,16 +78,20 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
   if (steps.isUpgrade)
     return {
       headline: `${label} is being upgraded.`,
-      goOn: wait(`Leave the other nodes alone until ${label} is uncordoned.`),
+      goOn: waitForUncordon(label),
     };
   if (steps.drainedAt !== undefined) {
     const reboot = drain.leader ? `Move the leader, then reboot ${label}: ${moveLeader(view)}` : `Reboot ${label} now.`;
-    return { headline: `${label} is drained.`, detail, goOn: refusal(drain) ?? go(reboot) };
+    return {
+      headline: `${label} is drained.`,
+      detail,
+      goOn: refusal(drain) ?? (drain.leader ? go(reboot, `Move the leader, then reboot ${label}.`) : go(reboot)),
+    };
   }
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
   if (podsLeft === 0)
     return {
-      headline: `${state}; pods left: not known.`,
+      headline: `${state}; pods left: unknown.`,
       detail,
       // A countdown would suggest that the node may go when it ends.
       goOn:
@@ -96,6 +103,7 @@ function beforeReboot({ view, member, steps }: AtNode): Stage {
     evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
   return {
     headline: `${state}: ${left}.`,
+    brief: state,
     detail: detail ?? (eviction || undefined),
     goOn: wait(evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`),
   };
@@ -107,8 +115,12 @@ function whileDown({ view, member, steps, next }: AtNode): Stage {
   // Where the others can spare one more, `canDrain` does not wait for the minute.
   const until = view.quorum.healthy > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
   return {
-    headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'}, as planned, ${downForText(view, steps)}.`,
-    goOn: wait(`Leave ${next?.label ?? 'the others'} alone until ${label} ${until}.`),
+    headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${downForText(view, steps)}.`,
+    brief: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${downSinceText(view, steps)}`,
+    goOn: wait(
+      `Keep ${next?.label ?? 'the others'} up until ${label} ${until}.`,
+      `Keep ${next?.label ?? 'the others'} up.`,
+    ),
   };
 }
 
@@ -118,13 +130,12 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
   const back = `${label} is back${away === undefined ? '' : ` after ${formatDuration(Math.round(away))}`}`;
   if (sample.node?.ready === false)
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
-  if (steps.isUpgrade)
-    return { headline: `${back}.`, goOn: wait(`Leave the other nodes alone until ${label} is uncordoned.`) };
+  if (steps.isUpgrade) return { headline: `${back}.`, goOn: waitForUncordon(label) };
   const headline = `${back}. Uncordon it.`;
   if (next !== undefined) return { headline, goOn: answerForNext(view, next) };
   const { healthy, needed, voters } = view.quorum;
   if (healthy < voters && healthy <= needed) return { headline, goOn: { word: 'STOP', text: mendFirst } };
-  return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? ': it is the last one' : ''}.`) };
+  return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
 }
 
 function betweenNodes(view: ClusterView, { done, next, since, steps }: Maintenance): Stage | undefined {
@@ -137,29 +148,32 @@ function betweenNodes(view: ClusterView, { done, next, since, steps }: Maintenan
   const headline = `${isUnsure ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   const goOn = answerForNext(view, next);
   if (!isUnsure || goOn.word !== 'GO') return { headline, goOn };
-  return { headline, goOn: wait(`${next.label} restarted within the last hour. It may be done already.`) };
+  return { headline, goOn: wait(`${next.label} restarted within the last hour and is possibly done.`) };
 }
 
 function answerForNext(view: ClusterView, next: MemberView): GoOn {
   if (isUnavailable(next)) return bringBack(next);
   const drain = canDrainOne(view, next);
-  const warning = isOwnHost(view, next) ? ' This monitor runs there: watch from another node.' : '';
-  return (
-    refusal(drain) ??
-    go(`${next.label} is next.${warning || (drain.leader ? ` Move the leader first: ${moveLeader(view)}` : '')}`)
-  );
+  const text = `${next.label} is next.`;
+  if (isOwnHost(view, next))
+    return (
+      refusal(drain) ??
+      go(`${text} This monitor runs on it, so watch from another node.`, `${text} This monitor runs on it.`)
+    );
+  const move = `${text} Move the leader first`;
+  return refusal(drain) ?? (drain.leader ? go(`${move}: ${moveLeader(view)}`, `${move}.`) : go(text));
 }
 
 const bringBack = ({ label }: MemberView): GoOn => ({
   word: 'STOP',
-  text: `Take no other node down: bring ${label} back.`,
+  text: `Bring ${label} back before you take another node down.`,
 });
 
 /** Undefined where the member may go. */
 function refusal({ label, answer, isTransient, brief, secondsLeft }: Drain): GoOn | undefined {
   if (answer === 'yes' || answer === 'after') return undefined;
-  if (secondsLeft !== undefined) return wait(`${label} may go in ${formatDuration(secondsLeft)}.`);
-  return { word: isTransient ? 'WAIT' : 'STOP', text: `Leave ${label} up: ${brief}.` };
+  if (secondsLeft !== undefined) return wait(`Safe to take down ${label} in ${formatDuration(secondsLeft)}.`);
+  return { word: isTransient ? 'WAIT' : 'STOP', text: `Keep ${label} up: ${brief}.`, shorter: [`Keep ${label} up.`] };
 }
 
 /** It names no successor: which is the fittest changes from sample to sample. */

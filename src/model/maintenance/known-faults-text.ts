@@ -1,4 +1,5 @@
 import { capitalised } from '../basics/capitalised.ts';
+import { plural } from '../basics/format.ts';
 import { type Condition, type Conditions, conditionNames, conditionWords, mayHold } from '../checks/conditions.ts';
 import { type Fault, releasesWith, toldFault } from '../checks/fault.ts';
 import type { Harm } from '../checks/known-faults.ts';
@@ -36,11 +37,11 @@ export function knownOf(version: string, conditions: Conditions): Known | undefi
     ...sure.flatMap((harm) => describeHarm(harm, 'it ')),
     ...unsure.flatMap((harm) => describeHarm(harm, '')),
   ];
-  const text = groups.map((group, index) => (index === 0 ? group.text : capitalised(group.text))).join('. ');
+  const text = groups.map((group) => capitalised(group)).join('. ');
   const amount = new Set(possible.map((one) => one.text)).size;
-  const worst = groups[0]?.title;
-  const summary = amount === 1 ? text : `${amount} faults, the worst ${worst} (etcdoc check -v names each)`;
-  return { text, summary, ...fixOf(version, possible) };
+
+  const summary = `${version} has ${plural(amount, '# known bug')}`;
+  return { text: `${summary}. ${text}`, summary, ...fixOf(version, possible) };
 }
 
 /** The first condition of a fault that nobody can know. */
@@ -48,11 +49,11 @@ const unknownOf = ({ when = [] }: Fault, conditions: Conditions): Condition | un
   when.find((one) => conditions[one] === undefined);
 
 /** Lists the bugs of one group after its title. Returns nothing for an empty group. */
-function describeHarm({ words, rareWords, faults }: Harm, subject: string): { title: string; text: string }[] {
+function describeHarm({ words, rareWords, faults }: Harm, subject: string): string[] {
   if (faults.length === 0) return [];
   const title = faults.every(({ rare }) => rare) ? (rareWords ?? words) : words;
   const texts = new Set(faults.map((one) => (title === words ? toldFault(one) : one.text)));
-  return [{ title, text: `${subject}${title}: ${[...texts].join('; ')}` }];
+  return [`${subject}${title}: ${[...texts].join('; ')}`];
 }
 
 /** The patch release that ends what its minor release ends, else the next minor release with support that ends something. */

@@ -52,8 +52,8 @@ export function isLockSpent(lock: MaintenanceLock, facts: Facts): boolean {
 const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
   defrag: 'defragmentation',
   compact: 'compaction',
-  disarm: 'end of the alarm',
-  'move-leader': 'move of the leader',
+  disarm: 'disarming',
+  'move-leader': 'leader transfer',
 };
 
 /** Says who holds a lock, until when, and how to release it. */
@@ -67,12 +67,12 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: stri
     return {
       brief,
       reason: `${brief}, and the key ${lockKeyName} never expires because it has no lease`,
-      release: { where: 'if nobody needs that lock, delete it', command: `etcdctl del ${lockKeyName}` },
+      release: { where: 'if the lock is not needed, delete it', command: `etcdctl del ${lockKeyName}` },
     };
   if (name === undefined || phase === 'running')
     return {
       brief,
-      reason: `${brief}, until that run ends`,
+      reason: `${brief}, until that run finishes`,
       release: `wait for it, or stop that run on ${by} to release the lock`,
     };
   const limit =
@@ -81,7 +81,7 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: stri
       : `${formatMinute(expiresAt)} at the latest`;
   return {
     brief,
-    reason: `${brief}, until it has restarted, ${limit}`,
+    reason: `${brief}, until it has restarted (${limit})`,
     release: {
       where: `if ${name} stays up, release the lock`,
       command: `etcdoc drain-ready ${shellWord(name)} --release ${facts.flags ?? ''}`.trimEnd(),

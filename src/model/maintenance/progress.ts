@@ -77,10 +77,10 @@ export function endedText(view: ClusterView): string | undefined {
   const what = `${plural(steps.size, '# node')} ${[...steps.values()].every((one) => one.isUpgrade) ? 'upgraded' : 'rebooted'} in ${took}`;
   const [only] = view.quorum.voters === 1 ? steps.values() : [];
   const away = only && awaySeconds(only);
-  if (away !== undefined) return `${what}; etcd was away for ${formatDuration(Math.round(away))}.`;
+  if (away !== undefined) return `${what}; etcd was down for ${formatDuration(Math.round(away))}.`;
   const { failedSeconds, unknownSeconds } = pauseIn(view.writesStates ?? [], since, endedAt);
   if (failedSeconds > 0) return `${what}; writes stopped for ${formatDuration(failedSeconds)}.`;
   const led = [...steps.values()].some((one) => one.led);
-  if (unknownSeconds > (led ? timings.failoverSeconds : 0)) return `${what}; not all of it was watched.`;
-  return `${what}; writes ${led ? 'only waited for a new leader' : 'never stopped'}.`;
+  if (unknownSeconds > (led ? timings.failoverSeconds : 0)) return `${what}; etcdoc did not see all of it.`;
+  return `${what}; writes ${led ? 'paused only for leader elections' : 'never stopped'}.`;
 }

@@ -7,7 +7,7 @@ const ranSeconds = ({ readings, seenSeconds = 0 }: MemberView): number => readin
 export const isRecentlyStarted = (member: MemberView): boolean => ranSeconds(member) < timings.minVoterUptimeSeconds;
 export const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
 
-export const waitForUptime = `wait until every other voter has run for ${formatDuration(timings.minVoterUptimeSeconds)}`;
+export const waitForUptime = `wait until every other voter has been up for ${formatDuration(timings.minVoterUptimeSeconds)}`;
 
 /** "m2, m3 started 20s to 31s ago (sound after 1m00s)". For members without an uptime it says how long they were seen running. */
 export function recentStartsText(recent: readonly MemberView[]): string {
@@ -17,11 +17,11 @@ export function recentStartsText(recent: readonly MemberView[]): string {
     ...(withoutUptime.length === 0
       ? []
       : [
-          `${namesOf(withoutUptime)} ${plural(withoutUptime, 'shows no uptime and was', 'show no uptime and were')} seen running for ${agesText(withoutUptime)}`,
+          `${namesOf(withoutUptime)} ${plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were')} seen running for ${agesText(withoutUptime)}`,
         ]),
   ]
     .join(', ')
-    .concat(` (sound after ${formatDuration(timings.minVoterUptimeSeconds)})`);
+    .concat(` (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`);
 }
 
 const namesOf = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
@@ -41,6 +41,6 @@ export function secondsUntilSound(running: readonly MemberView[], needed: number
 /** `recentStartsText` in a few words. */
 export function recentStartsBrief(recent: readonly MemberView[]): string {
   const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
-  if (!recent.every(tellsUptime)) return `the uptime of ${names} is not known`;
-  return `${names} ${plural(recent, 'is only just back', 'have only just started')}`;
+  if (!recent.every(tellsUptime)) return `the uptime of ${names} is unknown`;
+  return `${names} ${plural(recent, 'just restarted', 'just started')}`;
 }

@@ -27,7 +27,7 @@ export function withUpgradeAdvice(view: ClusterView, { distribution, brief = fal
   const { bringsEtcd = false, name } = distributionOf(distribution);
   const cluster = { conditions: conditionsOf(view, bringsEtcd), owner: bringsEtcd ? name : undefined };
   const faults = view.versions.flatMap((version) => faultsFinding(version, cluster, brief));
-  return { ...view, findings: [...view.findings, ...adviceFor(view, cluster), ...faults] };
+  return { ...view, findings: [...view.findings, ...(brief ? [] : adviceFor(view, cluster)), ...faults] };
 }
 
 /** No advice when an advisory says more, when the upgrade has begun, or during a downgrade. */
@@ -43,10 +43,10 @@ function adviceFor(view: ClusterView, cluster: Cluster): Finding[] {
   const { to, source, date } = upgrade;
   const remedy =
     cluster.owner === undefined
-      ? `Then upgrade to the latest ${to}, ${newestPatch(to)} at least.`
-      : `Then upgrade ${cluster.owner}, which brings its own etcd.`;
+      ? `Then upgrade to the latest ${to} (${newestPatch(to)} or later).`
+      : `Then upgrade ${cluster.owner}, which bundles etcd.`;
   return [
-    adviceFinding({ text: `before an upgrade to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` }),
+    adviceFinding({ text: `before upgrading to ${to}: ${steps.join('; ')}`, remedy, source: `${source} (${date})` }),
   ];
 }
 
@@ -55,7 +55,7 @@ function stepsOf({ least, steps }: UpgradeSteps, lowest: string, conditions: Con
   const first =
     needed === undefined || compareVersions(lowest, needed) >= 0
       ? []
-      : [`bring all members to ${needed} or later, as ${why}`];
+      : [`upgrade all members to ${needed} or later, because ${why}`];
   const others = steps.flatMap(({ when, text }) => {
     if (when === undefined || conditions[when] === true) return text;
     return conditions[when] === false ? [] : `if ${conditionWords(when)}: ${text}`;
@@ -67,22 +67,22 @@ function stepsOf({ least, steps }: UpgradeSteps, lowest: string, conditions: Con
 function faultsFinding(version: string, { conditions, owner }: Cluster, brief: boolean): Finding[] {
   const source = `etcd changelogs and security advisories until ${advisoriesReviewed.date}`;
   if (isNewerThanAdvisories(version)) {
-    const text = `${version} is newer than the advisories known here, of ${advisoriesReviewed.date}`;
-    const remedy = 'Look into the changelog of etcd, or take a newer etcdoc.';
+    const text = `${version} is newer than etcdoc's advisories (${advisoriesReviewed.date})`;
+    const remedy = 'Read the etcd changelog, or upgrade etcdoc.';
     return [adviceFinding({ text, remedy, source })];
   }
   const known = knownOf(version, conditions);
   if (known === undefined) return [];
-  const text = `known of ${version}: ${brief ? known.summary : known.text}`;
+  const text = brief ? known.summary : known.text;
   return [adviceFinding({ text, remedy: remedyOf(version, known, owner), source })];
 }
 
 function remedyOf(version: string, { fixed, isPatch }: Known, owner: string | undefined): string {
   const minor = minorOf(fixed);
   if (owner !== undefined)
-    return `Upgrade ${owner} to a release that brings etcd ${isPatch ? fixed : newestPatch(minor)} or later.`;
-  if (isPatch) return `Upgrade to the latest ${minor}, ${fixed} at least.`;
-  return `No ${minorOf(version)} ends all of it: upgrade minor release by minor release, to the latest ${minor} at least.`;
+    return `Upgrade ${owner} to a release with etcd ${isPatch ? fixed : newestPatch(minor)} or later.`;
+  if (isPatch) return `Upgrade to the latest ${minor} (${fixed} or later).`;
+  return `No ${minorOf(version)} release fixes all of them. Upgrade one minor release at a time, to at least the latest ${minor}.`;
 }
 
 const adviceFinding = (details: Pick<Finding, 'text' | 'remedy' | 'source'>): Finding => ({

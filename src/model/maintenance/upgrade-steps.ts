@@ -23,10 +23,10 @@ export const upgrades: readonly UpgradeSteps[] = [
     date: '2026-07-08',
     from: '3.6',
     to: '3.7',
-    least: ['3.6.11', 'earlier releases are not known to work beside 3.7'],
+    least: ['3.6.11', 'earlier releases are not known to work with 3.7'],
     steps: [
       {
-        text: 'replace all --experimental-* settings, as etcd 3.7 does not start with such flags, and ignores them in variables and in its config file',
+        text: 'replace all --experimental-* settings, because etcd 3.7 does not start with these flags and ignores them in variables and in its config file',
       },
     ],
     source: 'etcd.io/docs/v3.7/upgrades/upgrade_3_7',
@@ -35,11 +35,11 @@ export const upgrades: readonly UpgradeSteps[] = [
     date: '2025-12-21',
     from: '3.5',
     to: '3.6',
-    least: ['3.5.26', 'from earlier releases removed members can come back'],
+    least: ['3.5.26', 'upgrading from earlier releases can bring removed members back'],
     steps: [
       {
         when: 'v2',
-        text: 'remove these flags, and see that etcdutl check v2store (3.5.32 or later) finds nothing, as etcd 3.6 does not start otherwise',
+        text: 'remove these flags and verify that etcdutl check v2store (3.5.32 or later) finds nothing, or etcd 3.6 does not start',
       },
     ],
     source: 'etcd.io/docs/v3.6/upgrades/upgrade_3_6, etcd.io/blog/2025/zombie_members_upgrade',
@@ -50,9 +50,12 @@ export const upgrades: readonly UpgradeSteps[] = [
     to: '3.5',
     steps: [
       {
-        text: 'replace --debug, --log-output, --log-package-levels and --logger=capnslog where they are set, as etcd 3.5 does not start with them',
+        text: 'replace --debug, --log-output, --log-package-levels and --logger=capnslog if they are set, because etcd 3.5 does not start with them',
       },
-      { when: 'users', text: 'plan to stop all members for it, as 3.4 and 3.5 do not work side by side with users' },
+      {
+        when: 'users',
+        text: 'plan to stop all members, because 3.4 and 3.5 cannot run side by side with authentication',
+      },
     ],
     source: 'etcd.io/docs/v3.5/upgrades/upgrade_3_5',
   },

@@ -26,22 +26,22 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
       return state.issues.map((issue) => issueProblems[issue](member)).find((problem) => problem !== undefined);
     case 'starting':
       return {
-        text: state.phase === 'waiting-for-peers' ? 'waits for its peers' : 'is starting',
+        text: state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting',
         isTransient: mayComeBack,
       };
     case 'stopping':
       return { text: 'is shutting down', isTransient: true };
     case 'hung':
-      return { text: 'hangs', isTransient: mayComeBack };
+      return { text: 'is hung', isTransient: mayComeBack };
     case 'down':
-      return { text: 'does not answer', isTransient: mayComeBack };
+      return { text: 'is unreachable', isTransient: mayComeBack };
     case 'crash-looping':
       return { text: 'keeps restarting', isTransient: false };
     case 'never-started':
-      return { text: 'has never started', isTransient: false };
+      return { text: 'never started', isTransient: false };
     case 'unknown':
       return {
-        text: state.reason === 'no-address' ? 'cannot be asked from here' : `is not measured: ${member.trouble}`,
+        text: state.reason === 'no-address' ? 'cannot be queried from here' : `is not measured: ${member.trouble}`,
         isTransient: false,
       };
   }
@@ -50,19 +50,19 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
 /** ★ What each issue means for maintenance. A full database is not an issue here, because actions are its cure. */
 const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterProblem | undefined>> = {
   defragmenting: () => ({ text: 'is being defragmented', isTransient: true }),
-  corrupt: () => ({ text: 'has damaged data (alarm CORRUPT)', isTransient: false }),
+  corrupt: () => ({ text: 'has corrupt data (alarm CORRUPT)', isTransient: false }),
   diverged: () => ({ text: 'holds different data than the other members', isTransient: false }),
   stalled: ({
     readings: {
       standstillSeconds: { value = 0 },
     },
   }) => ({
-    text: `has taken no new entry for ${formatDuration(value)}, while the others go on`,
+    text: `has stored no new entry for ${formatDuration(value)} while the others advance`,
     isTransient: value < timings.diskStallSeconds,
   }),
   'cut-off': () => ({ text: 'sees no leader', isTransient: false }),
   'no-leader': () => ({ text: 'sees no leader', isTransient: true }),
-  'old-term': () => ({ text: 'does not follow the present leader yet', isTransient: true, isMinor: true }),
+  'old-term': () => ({ text: 'does not follow the current leader yet', isTransient: true, isMinor: true }),
   slow: ({
     readings: {
       walFsyncP99: { value },
@@ -73,7 +73,7 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
     isTransient: true,
     isMinor: true,
   }),
-  lagging: () => ({ text: 'lags behind', isTransient: true, isMinor: true }),
+  lagging: () => ({ text: 'is lagging', isTransient: true, isMinor: true }),
   // The gate blocks on a snapshot transfer anywhere in the cluster.
   'snapshot-transfer': () => undefined,
   // Raft does not need the client port.

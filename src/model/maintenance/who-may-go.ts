@@ -16,15 +16,15 @@ const sentencesOf = rememberRecent(whoMayGoIn, 1);
 function whoMayGoIn(view: ClusterView): Message {
   const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
   const drains = canDrain(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
-  const names = (some: readonly Drain[]) => (some.length === drains.length ? 'Any one' : namesOf(some, 'or'));
+  const names = (some: readonly Drain[]) => (some.length === drains.length ? 'one member' : namesOf(some, 'or'));
   const leads = (some: readonly Drain[]) =>
-    some.flatMap(({ leader, label }) => (leader ? ` ${label} leads: move that.` : [])).join('');
+    some.flatMap(({ leader, label }) => (leader ? ` Move the leader off ${label} first.` : [])).join('');
   // Those that wait come first: the one that may go at once is the one that they wait for, and it is done.
   const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
   const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
   if (longest?.secondsLeft !== undefined)
     return explain(
-      `${names(waiting)} may go down in ${formatDuration(longest.secondsLeft)}`,
+      `Safe to take down ${names(waiting)} in ${formatDuration(longest.secondsLeft)}`,
       longest.brief,
       leads(waiting),
     );
@@ -34,10 +34,13 @@ function whoMayGoIn(view: ClusterView): Message {
     return explain('Nodes are encrypted in etcd, so cordons are not seen');
   if (refused === undefined)
     return may.length === 0
-      ? explain('Not known who may go down')
-      : explain('Any one may go down now', undefined, leads(may));
-  if (may.length > 0) return explain(`Only ${names(may)} may go down`, refused.brief, leads(may));
-  return explain(`${refused.answer === 'unknown' ? 'Not known who' : 'None'} may go down`, refused.brief);
+      ? explain('Not verified as safe to take a member down')
+      : explain('Safe to take down one member', undefined, leads(may));
+  if (may.length > 0) return explain(`Safe to take down only ${names(may)}`, refused.brief, leads(may));
+  return explain(
+    refused.answer === 'unknown' ? 'Not verified as safe to take a member down' : 'Not safe to take a member down',
+    refused.brief,
+  );
 }
 
 function explain(answer: string, reason?: string, advice = ''): Message {

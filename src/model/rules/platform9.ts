@@ -31,10 +31,10 @@ export const platform9Rules: readonly Rule[] = [
     severity: 'critical',
     forSeconds: minute,
     when: compare(calculate(countBy(then('etcd_server_id'), 'cluster'), '%', 2), '==', 0),
-    valueText: 'an even number of members give metrics; the remainder by 2 is',
+    valueText: 'an even number of members expose metrics; members modulo 2 is',
     // The rule counts those that answer: it also holds when one of three is down, where a fourth would cost the quorum.
     remedy:
-      'If a member is down, bring it back, and add none meanwhile. Only if all answer, add or remove one, so that the number of voters is odd.',
+      'If a member is down, bring it back and do not add one meanwhile. Only if all are healthy, add or remove one to get an odd number of voters.',
   },
   {
     alert: 'EtcdNoLeader',

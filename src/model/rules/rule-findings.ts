@@ -61,7 +61,7 @@ function findingOf(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
     unit,
     text: [
       `${rule.alert}: ${title} ${formatValue(value, unit)}`,
-      threshold === undefined ? '' : ` (bound ${formatValue(threshold, unit)})`,
+      threshold === undefined ? '' : ` (threshold ${formatValue(threshold, unit)})`,
       about.length > 0 ? `, ${about.join(', ')}` : '',
       state === 'firing'
         ? ` for ${formatDuration(held)}`

@@ -27,7 +27,7 @@ export function checksOff(thresholds: Thresholds | undefined, rules: RulesOption
   const off = new Map<CheckId, string>();
   for (const id of all) {
     if (!asked.includes(id)) off.set(id, `the rule set ${rules} has no such rule`);
-    else if (thresholds?.checks?.[id] === false) off.set(id, 'switched off in the configuration');
+    else if (thresholds?.checks?.[id] === false) off.set(id, 'disabled in the config file');
   }
   return off;
 }

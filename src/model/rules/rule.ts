@@ -31,15 +31,15 @@ export type RuleSet = {
 /** Remedies for rules. The last three replace those of the check, which names members or durations that a rule does not know. */
 const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
   ...remedies,
-  'no-leader': 'If it lasts longer than an election, look at the peer network and at the voters that are down.',
-  'peer-disconnected': 'Look at the network between the members on the peer port, both ways.',
+  'no-leader': 'If it lasts longer than an election, check the peer network and the voters that are down.',
+  'peer-disconnected': 'Check the peer port between the members in both directions.',
   // For the rule of Platform9 on failed backup jobs.
-  'metrics-unavailable': 'Look at the log of the job.',
+  'metrics-unavailable': 'Check the log of the job.',
 };
 
 /** What to do about a rule that reports the same fault as `check`. */
 export const remedyFor = (check: CheckId): string =>
-  ruleRemedies[check] ?? metricOf(check)?.check?.remedy ?? 'Look at the members it names.';
+  ruleRemedies[check] ?? metricOf(check)?.check?.remedy ?? 'Check the members that it names.';
 
 export const remedyOf = ({ remedy, check }: Rule): string => remedy ?? remedyFor(check);
 

@@ -12,16 +12,16 @@ type ClientError = {
 const errors = {
   tooLarge: {
     message: 'etcdserver: request is too large',
-    short: 'too large',
+    short: 'request too large',
   },
   tooManyOperations: {
     message: 'etcdserver: too many operations in txn request',
     short: 'too many operations',
     method: 'Txn',
   },
-  duplicateKey: { message: 'etcdserver: duplicate key given in txn request', short: 'a key twice', method: 'Txn' },
-  noKey: { message: 'etcdserver: key is not provided', short: 'no key' },
-  noUser: { message: 'etcdserver: user name is empty', short: 'no user', needsUsers: true },
+  duplicateKey: { message: 'etcdserver: duplicate key given in txn request', short: 'duplicate key', method: 'Txn' },
+  noKey: { message: 'etcdserver: key is not provided', short: 'missing key' },
+  noUser: { message: 'etcdserver: user name is empty', short: 'missing user', needsUsers: true },
   wrongPassword: {
     message: 'etcdserver: authentication failed, invalid user ID or password',
     short: 'wrong user or password',
@@ -33,7 +33,7 @@ const errors = {
   },
   denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsUsers: true },
   leaseNotFound: { message: 'etcdserver: requested lease not found', short: 'lease not found' },
-  longLease: { message: 'etcdserver: too large lease TTL', short: 'too large lease TTL' },
+  longLease: { message: 'etcdserver: too large lease TTL', short: 'lease TTL too large' },
   compacted: {
     message: 'etcdserver: mvcc: required revision has been compacted',
     short: 'compacted revision',

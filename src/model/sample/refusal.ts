@@ -4,33 +4,33 @@ import type { EndpointSample, ErrorCode, MemberSample, SampleError } from './sam
 /** Why etcd does not tell us something, and what we need so that it does. */
 export type Refusal = { readonly why: string; readonly remedy: string };
 
-const asRoot = 'Ask as a user with the role root (--user root, or a client certificate with the common name root)';
+const asRoot = 'Use a user with the root role (--user root, or a client certificate with the common name root)';
 
 /** ★ What etcd says when it has users and refuses a call. */
 const refusals: readonly (Refusal & { readonly code: ErrorCode })[] = [
   {
     code: 'password-withheld',
-    why: 'a user is needed here, and no password is sent there',
-    remedy: 'Do what the error says; then etcd gets the user that was given with --user.',
+    why: 'authentication is required, but the password was not sent to this endpoint',
+    remedy: 'Follow the advice in the error, so that etcdoc can send the credentials of --user.',
   },
   {
     code: 'user-required',
-    why: 'a user is needed here, and none was given',
+    why: 'authentication is required, but no user was given',
     remedy: `${asRoot}.`,
   },
   {
     code: 'wrong-password',
-    why: 'the user or the password is wrong',
-    remedy: 'Give the right one: --user NAME asks for the password, ETCDCTL_PASSWORD holds it for a script.',
+    why: 'the user or password is wrong',
+    remedy: 'Correct the credentials. --user NAME prompts for the password; scripts can set ETCDCTL_PASSWORD.',
   },
   {
     code: 'permission-denied',
-    why: 'Status needs the role root here',
-    remedy: `${asRoot}. From 3.5.32 and 3.6.12 on etcd tells its Status to every user. Some earlier releases tell every user their alarms: etcdoc diagnose health asks.`,
+    why: 'Status requires the root role',
+    remedy: `${asRoot}. Since 3.5.32 and 3.6.12, every user can read Status. Some earlier releases let every user list alarms: run etcdoc diagnose health.`,
   },
 ];
 
-const unknownRefusal: Refusal = { why: 'our user is refused here', remedy: `Look at the error. ${asRoot}.` };
+const unknownRefusal: Refusal = { why: 'etcd rejects this user', remedy: `Check the error. ${asRoot}.` };
 
 export const refusalOf = (error: SampleError): Refusal =>
   refusals.find(({ code }) => code === error.code) ?? unknownRefusal;

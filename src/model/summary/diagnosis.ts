@@ -50,8 +50,9 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   const calm = { why: [], do: [], chart: 'load', subject: 'cluster', others: [], notes } as const;
   if (row === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
-    const headline = unused ?? endedText(view) ?? calmHeadline(view);
-    return { ...calm, badge: healthy, headline, effect: '', notes: notes.filter((note) => note !== unused) };
+    const special = unused ?? endedText(view);
+    const words = special === undefined ? calmHeadline(view) : { headline: special };
+    return { ...calm, badge: healthy, ...words, effect: '', notes: notes.filter((note) => note !== unused) };
   }
   if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
@@ -87,7 +88,7 @@ function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): 
   const isExplained = row.explainedBy.includes(first.id);
   const together =
     silent.length > 1
-      ? `${joinNames(silent.map(({ subject: id }) => labelById(view.members, id)))} do not answer.`
+      ? `${joinNames(silent.map(({ subject: id }) => labelById(view.members, id)))} are unreachable.`
       : undefined;
   const own = row.tellsItself && !isExplained ? row.headline(view) : together;
   const { headline, brief, short }: Pick<Diagnosis, 'headline' | 'brief' | 'short'> =
@@ -122,31 +123,28 @@ const told: ReadonlySet<CauseId> = new Set([
   'member-hung',
 ] as const);
 
-/** "All 3 members answer, any one of them may fail." */
-function calmHeadline(view: ClusterView): string {
-  const { members, quorum, clusterId } = view;
-  if (clusterId === undefined) return 'Nothing is wrong in what the metrics pages tell.';
+/** "3/3 members up. Tolerates 1 failure." */
+function calmHeadline(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
+  const { members, clusterId } = view;
+  if (clusterId === undefined) return { headline: 'The metrics show no problem.' };
+  const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;
+  return { headline: `${brief}. ${describeTolerance(view)}.`, brief };
+}
+
+function describeTolerance(view: ClusterView): string {
+  const { members, quorum } = view;
   const silent = members.filter(({ access }) => access === 'down');
-  if (silent.length > 0) return `The voters answer; ${nameList(silent)} ${plural(silent, 'does', 'do')} not yet.`;
+  if (silent.length > 0) return `Waiting for ${nameList(silent)}`;
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );
-  const names = unknown.length === members.length ? 'their disks' : `the disks of ${nameList(unknown)}`;
-  const answer = whoAnswers(members.length);
-  if (unknown.length > 0) return `${answer}; ${members.length === 1 ? 'its disk is' : `${names} are`} not known.`;
-  if (quorum.voters === 1) return `${answer}. There is no other to take over.`;
+  if (unknown.length > 0)
+    return `Disk latency${unknown.length === members.length ? '' : ` of ${nameList(unknown)}`} is unknown`;
+  if (quorum.canLose === 0) return 'No fault tolerance';
   const drains = canDrain(view).filter(({ memberId }) => members.some((one) => one.id === memberId && isVoter(one)));
-  const refusal = drains.every((drain) => drain.answer === 'no') && quorum.canLose > 0 ? drains[0] : undefined;
-  if (refusal !== undefined) return `${answer}, but none may go down now: ${refusal.brief}.`;
-  return `${answer}, ${whoMayFail(quorum.canLose)}.`;
+  const refusal = drains.every((drain) => drain.answer === 'no') ? drains[0] : undefined;
+  return refusal ? `Not safe to take one down: ${refusal.brief}` : `Tolerates ${plural(quorum.canLose, '# failure')}`;
 }
-
-const whoAnswers = (count: number): string =>
-  count === 1 ? 'The only member answers' : count === 2 ? 'Both members answer' : `All ${count} members answer`;
-
-const numbers = ['none', 'any one', 'any two', 'any three', 'any four'];
-const whoMayFail = (canLose: number): string =>
-  canLose === 0 ? 'none of them may fail' : `${numbers[canLose] ?? `any ${canLose}`} of them may fail`;
 
 const nameList = (members: readonly MemberView[]): string =>
   members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');

@@ -1,6 +1,6 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
-import { formatDuration } from '../basics/format.ts';
+import { formatDuration, formatValue } from '../basics/format.ts';
 import { trimPeriod } from '../basics/message.ts';
 import { type Severity, worseSeverity, worstFirst } from '../basics/severity.ts';
 import { slowRequests } from '../causes/cause-row.ts';
@@ -54,19 +54,22 @@ function severityOf({ severity, explains: [first] }: Cause, open: readonly Findi
 }
 
 function problemOf(finding: Finding, { members, waits }: ClusterView): Problem {
-  const { check, severity, subject, subjectName, text, remedy, source, threshold, isOwnLimit } = finding;
+  const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
   const wait = waits?.[check];
   const names = members.map(({ label }) => label);
-  const said = subject === 'cluster' ? capitalised(text, names) : `${subjectName}: ${text}`;
+  const say = (form: string) => (subject === 'cluster' ? capitalised(form, names) : `${subjectName}: ${form}`);
   return {
     id: check,
     severity,
     subject,
-    headline: `${trimPeriod(said)}.`,
+    headline: `${trimPeriod(say(text))}.`,
+    brief: finding.shorter?.slice(0, 1).map(say)[0],
     short: nameProblem(finding, checkById(check)?.title ?? check),
     effect: effects[check],
     why: [
-      ...(source === '' || threshold === undefined || isOwnLimit ? [] : [`the bound is from: ${source}`]),
+      ...(value === undefined || threshold === undefined || unit === undefined
+        ? []
+        : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
       ...(wait ? [waitText(wait)] : []),
     ],
     do: remedy === '' ? [] : [remedy],
@@ -78,11 +81,11 @@ const nameProblem = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjec
   subject === 'cluster' ? capitalised(title) : `${subjectName}: ${title}`;
 
 /** Said of a finding whose alert the configuration holds back. */
-export const waitText = (seconds: number): string => `an alert once it has lasted ${formatDuration(seconds)}`;
+export const waitText = (seconds: number): string => `alerts after ${formatDuration(seconds)}`;
 
 /** ★ What clients notice, of the findings that tell of failed requests. */
 const effects: Readonly<Partial<Record<CheckId, string>>> = {
-  'linearizable-read': 'Consistent reads through it fail or wait.',
+  'linearizable-read': 'Linearizable reads through it fail or are slow.',
   'grpc-failed': 'Some requests fail.',
   'proposals-failed': 'Some writes fail.',
 };

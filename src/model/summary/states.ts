@@ -36,7 +36,7 @@ const noticed: readonly CauseId[] = [
 ];
 const withoutLeader = {
   works: 'Only stale reads work.',
-  fails: { what: 'Writes and consistent reads fail', since: 'no-leader' },
+  fails: { what: 'Writes and linearizable reads fail', since: 'no-leader' },
 } as const;
 
 /**
@@ -50,8 +50,8 @@ export const badges: readonly BadgeRow[] = [
     // Who refuses our user has answered.
     holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
     explainedBy: ['peer-certificate', 'member-starting', 'no-answer', 'certificate', 'endpoint-down', 'stale'],
-    headline: () => 'No member answers.',
-    works: 'Whether etcd works is not known from here.',
+    headline: () => 'All members are unreachable.',
+    works: 'The state of etcd is unknown.',
   },
   {
     word: 'NO WRITES',
@@ -60,7 +60,7 @@ export const badges: readonly BadgeRow[] = [
     holds: ({ quorum }) => quorum.state === 'lost',
     explainedBy: ['quorum-lost', 'partition', 'certificate', 'peer-certificate', 'member-starting'],
     headline: ({ quorum: { healthy: well, needed } }) =>
-      `Quorum is lost: ${well} voters are well, ${needed} are needed.`,
+      `Quorum is lost: ${plural(well, '# voter is', '# voters are')} healthy, ${needed} needed.`,
     ...withoutLeader,
     fails: { ...withoutLeader.fails, since: 'quorum-lost' },
   },
@@ -71,7 +71,7 @@ export const badges: readonly BadgeRow[] = [
     // A member that is asked alone may be cut off from a leader that the others have.
     holds: (view) => view.clusterId !== undefined && hasNoLeader(view),
     explainedBy: ['partition', 'member-down', 'member-hung'],
-    headline: () => 'There is no leader: the members are electing one.',
+    headline: () => 'The cluster has no leader. An election is running.',
     ...withoutLeader,
   },
   {
@@ -80,7 +80,7 @@ export const badges: readonly BadgeRow[] = [
     why: 'nothing committed',
     holds: ({ commitsNothingSince }) => commitsNothingSince !== undefined,
     explainedBy: ['entries-not-stored', 'nothing-committed'],
-    headline: () => 'The leader commits no write.',
+    headline: () => 'The leader is not committing writes.',
     works: 'Reads work.',
     fails: { what: 'Writes fail', since: 'nothing-committed' },
   },
@@ -91,7 +91,7 @@ export const badges: readonly BadgeRow[] = [
     holds: alarmed('CORRUPT'),
     explainedBy: ['data-differs', 'alarm-corrupt'],
     headline: () => 'The members disagree on data.',
-    works: 'Reads work, and may differ from member to member.',
+    works: 'Reads work, but results can differ between members.',
     fails: { what: 'Writes and deletes fail', since: 'alarm-corrupt' },
   },
   {
@@ -100,7 +100,7 @@ export const badges: readonly BadgeRow[] = [
     why: 'database full',
     holds: alarmed('NOSPACE'),
     explainedBy: ['quota-exhausted', 'alarm-nospace'],
-    headline: () => 'The database is full: etcd refuses every write.',
+    headline: () => 'The database is full: etcd rejects all writes.',
     works: (view) => `${capitalised(worksWhileFull(view))}.`,
     fails: { what: 'Writes fail', since: 'alarm-nospace' },
   },
@@ -110,8 +110,8 @@ export const badges: readonly BadgeRow[] = [
     why: 'unknown alarm',
     holds: alarmed('UNKNOWN'),
     explainedBy: ['alarm-unknown'],
-    headline: () => 'An alarm is on that is not known here.',
-    works: 'Whether writes work is not known from here.',
+    headline: () => 'An unknown alarm is active.',
+    works: 'Whether writes work is unknown.',
   },
   {
     word: 'AT RISK',
@@ -125,8 +125,8 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: ['certificate', 'partition', 'busy-host', 'data-differs'],
     tellsItself: true,
     headline: ({ quorum: { healthy: well, voters, needed } }) =>
-      `Only ${well} of ${voters} voters ${plural(well, 'is', 'are')} healthy, ${needed} are needed.`,
-    works: 'Whether writes work is not known from here.',
+      `Only ${well} of ${voters} voters ${plural(well, 'is', 'are')} healthy, ${needed} needed.`,
+    works: 'Whether writes work is unknown.',
   },
   {
     word: 'MAINTENANCE',
@@ -147,7 +147,7 @@ export const badges: readonly BadgeRow[] = [
       return well + unknown <= needed && well + unknown >= needed && needed < voters;
     },
     explainedBy: missingMembers,
-    headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are well.`,
+    headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are healthy.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',
   },
   {
@@ -156,7 +156,7 @@ export const badges: readonly BadgeRow[] = [
     holds: ({ findings }) =>
       findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
     explainedBy: ['nodes-cordoned'],
-    headline: () => 'More nodes are cordoned than etcd can do without.',
+    headline: () => 'More nodes are cordoned than etcd can lose.',
     works: 'Reads and writes work.',
   },
   {
@@ -165,7 +165,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'warning',
     holds: (view) => judge(view).verdict === 'unhealthy',
     explainedBy: ['went-back', 'data-differs'],
-    headline: () => 'Something is not as it should be.',
+    headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
   },
   {
@@ -173,7 +173,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'warning',
     holds: (view) => judge(view).verdict === 'degraded',
     explainedBy: [],
-    headline: () => 'Something is not as it should be.',
+    headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
   },
   {
@@ -183,22 +183,22 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: [],
     tellsItself: true,
     headline: (view) => `${describeUnasked(view)}.`,
-    works: 'It is not known how many failures the cluster tolerates.',
+    works: 'Fault tolerance is unknown.',
   },
   {
     word: 'UNKNOWN',
     level: 'unknown',
     holds: (view) => judge(view).verdict === 'unknown' && view.quorum.state === 'ok',
     explainedBy: ['access-denied'],
-    headline: () => 'Whether an alarm is on is not known.',
-    works: 'There is a quorum. Whether an alarm stops writes is not known.',
+    headline: () => 'Alarms cannot be read.',
+    works: 'The cluster has quorum. An alarm could still block writes.',
   },
   {
     word: 'UNKNOWN',
     level: 'unknown',
     holds: (view) => judge(view).verdict === 'unknown',
     explainedBy: ['access-denied'],
-    headline: () => 'Too few voters could be asked: whether there is a quorum is not known.',
+    headline: () => 'Quorum is unknown: too few voters could be queried.',
     works: '',
   },
   {
@@ -206,8 +206,8 @@ export const badges: readonly BadgeRow[] = [
     level: 'unknown',
     holds: ({ causes }) => causes.some(({ cause }) => noticed.includes(cause)),
     explainedBy: noticed,
-    headline: () => 'The cluster is well, and somebody has something to do.',
-    works: 'The cluster itself is well.',
+    headline: () => 'The cluster is healthy, but needs attention.',
+    works: 'The cluster itself is healthy.',
   },
 ];
 

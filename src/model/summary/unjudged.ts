@@ -30,7 +30,7 @@ export function tooYoungFor({ unmeasured = [] }: ClusterView): readonly string[]
 function slowNetwork(view: ClusterView): string | undefined {
   const young = view.members.filter(({ readings }) => readings.peerRttP99.unknown?.reason === 'collecting');
   const once = highest(young, ({ peerRttP99: { level, value } }) => (level === 'unknown' ? value : undefined));
-  if (once !== undefined) return `a round trip between members took ${formatSeconds(once)}`;
+  if (once !== undefined) return `one peer round trip took ${formatSeconds(once)}`;
   const bound = boundsOf(view, 'peerRttP99')?.warning ?? Number.POSITIVE_INFINITY;
   const read = highest(young, ({ linearizableReadSeconds, statusRttSeconds }) =>
     (linearizableReadSeconds.value ?? 0) - (statusRttSeconds.value ?? 0) > 2 * bound
@@ -39,7 +39,7 @@ function slowNetwork(view: ClusterView): string | undefined {
   );
   // A slow disk or too much load make reads slow, too, and have findings.
   if (read === undefined || judge(view).verdict !== 'healthy') return undefined;
-  return `a read took ${formatSeconds(read)}, as over a slow network`;
+  return `one read took ${formatSeconds(read)}, possibly due to a slow network`;
 }
 
 function highest(

@@ -21,7 +21,7 @@ export const alarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
 
 /** "alarm 3 is on, which is not known here". */
 export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
-  `${alarmText(alarm)} is on, which is not known here`;
+  `${alarmText(alarm)} is active and unknown to etcdoc`;
 
 /** "the alarm NOSPACE", "the alarms CORRUPT and NOSPACE". */
 export const alarmsNamed = (types: readonly KnownAlarm[]): string =>

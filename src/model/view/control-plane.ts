@@ -44,13 +44,13 @@ export function controlPlaneLines(
     if (texts.length > 0) return [[titles[kind], texts.join('; ')] as const];
     return components.length === 0 || problem !== undefined ? [] : [[titles[kind], 'no lease in etcd'] as const];
   });
-  return problem === undefined ? lines : [...lines, ['not known', problem]];
+  return problem === undefined ? lines : [...lines, ['unknown', problem]];
 }
 
 function componentText({ kind, host, since, renewedAt, lives }: Component, at: number): string {
   const ago = `${formatDuration(Math.max(0, at - renewedAt) / 1000)} ago`;
-  if (kind === 'apiserver') return lives ? `${host} lives` : `${host} last renewed its lease ${ago}`;
-  if (host === undefined) return `nobody leads: the lease was given up ${ago}`;
-  if (!lives) return `nobody leads: ${host} last renewed the lease ${ago}`;
-  return since === undefined ? `${host} leads` : `${host} leads since ${dayTime(since)}`;
+  if (kind === 'apiserver') return lives ? `${host} is alive` : `${host} last renewed its lease ${ago}`;
+  if (host === undefined) return `no leader: the lease was released ${ago}`;
+  if (!lives) return `no leader: ${host} last renewed the lease ${ago}`;
+  return since === undefined ? `${host} is the leader` : `${host} has been the leader since ${dayTime(since)}`;
 }

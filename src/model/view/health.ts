@@ -41,14 +41,13 @@ const states: readonly State[] = [
     word: 'UNSTARTED',
     level: 'warning',
     holds: isIn('never-started'),
-    text: () =>
-      'was added but has never started: start etcd with this peer URL, or remove it if nobody wants it any more',
+    text: () => 'was added but never started; start etcd with this peer URL, or remove the member',
   },
   {
     word: 'DEFRAG',
     level: 'warning',
     holds: (facts) => hasIssue(facts, 'defragmenting'),
-    text: () => 'is being defragmented: its clients wait until that is done',
+    text: () => 'is being defragmented; its clients are blocked until it finishes',
   },
   { word: 'UNKNOWN', level: 'unknown', holds: isIn('unknown'), text: describeAbsence },
   { word: 'STARTING', level: 'critical', holds: isIn('starting'), text: describeAbsence },
@@ -59,13 +58,13 @@ const states: readonly State[] = [
     level: 'critical',
     holds: (facts) => hasIssue(facts, 'corrupt'),
     text: () =>
-      'alarm CORRUPT: members disagree on data; compare all of them before one is replaced (etcdoc diagnose hashkv)',
+      'alarm CORRUPT: members disagree on data; compare all of them before you replace one (etcdoc diagnose hashkv)',
   },
   {
     word: 'DIVERGED',
     level: 'critical',
     holds: (facts) => hasIssue(facts, 'diverged'),
-    text: () => 'its revision differs from the other members at the same log index (etcdoc diagnose hashkv)',
+    text: () => 'its revision differs from the other members at the same raft index (etcdoc diagnose hashkv)',
   },
   {
     word: 'NOSPACE',
@@ -77,13 +76,13 @@ const states: readonly State[] = [
     word: 'NOLEADER',
     level: 'critical',
     holds: (facts) => hasIssue(facts, 'no-leader'),
-    text: () => 'sees no leader: no writes and no linearizable reads here',
+    text: () => 'sees no leader, so it serves no writes and no linearizable reads',
   },
   {
     word: 'STALLED',
     level: 'critical',
     holds: (facts) => hasIssue(facts, 'stalled'),
-    text: () => 'its log stands still while the others go on: it counts for no quorum',
+    text: () => 'its replication is stalled, so it does not count toward quorum',
   },
   { word: 'SLOW', level: 'warning', holds: isAnyBeyondBound('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
   { word: 'LAG', level: 'warning', holds: isAnyBeyondBound('raftIndexLag', 'applyBacklog') },
@@ -121,11 +120,11 @@ function describeAbsence(member: MemberSample, facts: HealthFacts): string | und
   const error = textOf(member.statusError);
   if (state.kind === 'starting') return describeStart(member, state.phase);
   if (state.kind === 'stopping')
-    return 'is shutting down: its client port is closed, and its process has not exited yet';
-  if (state.kind === 'hung') return `no answer: ${whyHung(member)}`;
-  if (state.kind !== 'unknown') return `cannot be reached: ${error}`;
-  if (state.reason === 'local-error') return `not asked: ${error}`;
-  return state.reason === 'no-address' ? `no known address leads to it from here: ${error}` : undefined;
+    return 'is shutting down: its client port is closed, but its process has not exited yet';
+  if (state.kind === 'hung') return `not responding: ${whyHung(member)}`;
+  if (state.kind !== 'unknown') return `unreachable: ${error}`;
+  if (state.reason === 'local-error') return `not queried: ${error}`;
+  return state.reason === 'no-address' ? `no known address is reachable from here: ${error}` : undefined;
 }
 
 function describeStart(member: MemberSample, phase: StartPhase): string {
@@ -133,9 +132,9 @@ function describeStart(member: MemberSample, phase: StartPhase): string {
   if (phase === 'loading') return 'is starting and does not serve clients yet';
   const sign =
     !waitsForPeers(member.peerPort) && neverSawLeader(member)
-      ? 'its metrics answer, and it has seen no leader yet'
-      : 'its peer port answers, its client port not yet';
-  return `has started and waits for its peers: ${sign}`;
+      ? 'it serves metrics and has seen no leader yet'
+      : 'its peer port responds, but its client port does not yet';
+  return `is waiting for its peers: ${sign}`;
 }
 
 function isAnyBeyondBound(...metrics: readonly MetricId[]) {
@@ -154,8 +153,8 @@ function levelOf(facts: HealthFacts, metric: AnyMetricId): Level {
 /** What it may mean that a member does not answer in time. The error comes last, because a narrow screen cuts the end. */
 export function whyHung(member: MemberSample): string {
   const meaning = member.metrics
-    ? 'its metrics answer, so overloaded or waiting for its disk'
-    : 'its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk';
+    ? 'it still serves metrics, so it is overloaded or waiting for its disk'
+    : 'its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk';
   return `${meaning} (${textOf(member.statusError)})`;
 }
 
@@ -164,13 +163,13 @@ function missingPart(member: MemberSample): string | undefined {
   const access = accessOf(member);
   if (refusesStatus(member) && member.statusError) {
     const { why } = refusalOf(member.statusError);
-    return tellsNothing(member) ? why : `only metrics known: ${why}`;
+    return tellsNothing(member) ? why : `only metrics are available: ${why}`;
   }
-  if (access === 'metrics-only' && member.statusError === undefined) return 'only its metrics page is asked';
-  if (access === 'metrics-only') return `metrics answer, but gRPC fails: ${textOf(member.statusError)}`;
+  if (access === 'metrics-only' && member.statusError === undefined) return 'only its metrics are queried';
+  if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${textOf(member.statusError)}`;
   if (access !== 'api-only') return undefined;
-  if (metricsNotAsked(member)) return 'its metrics were not asked for';
-  return `no metrics (${textOf(member.metricsError)}), so disk, RTT and rate columns stay empty; etcd-expose-metrics: true on RKE2 or K3s, --listen-metrics-urls on a reachable address, or etcdoc serve on its host fills them`;
+  if (metricsNotAsked(member)) return 'its metrics were not queried';
+  return `no metrics (${textOf(member.metricsError)}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
 }
 
 const textOf = (error: SampleError | undefined): string => error?.text ?? unknownReasons['not-asked'].text;

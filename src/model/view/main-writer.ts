@@ -27,8 +27,8 @@ export function mainWriter(moment: Moment): WriterView | undefined {
 
 /** "label-sync writes configmaps in ci 40/s" */
 export const writerText = (writer: WriterView): string =>
-  `${writer.writer ?? 'something'} writes ${whatIsWritten(writer)} ${formatPerSecond(writer.writesPerSecond)}`;
+  `${writer.writer ?? 'an unknown client'} writes ${whatIsWritten(writer)} at ${formatPerSecond(writer.writesPerSecond)}`;
 
 /** "81% of all writes, 13M a minute" */
 export const writerShare = ({ share, bytesPerSecond }: WriterView): string =>
-  `${formatRatio(share)} of all writes, ${formatBytes(bytesPerSecond * 60)} a minute`;
+  `${formatRatio(share)} of all writes, ${formatBytes(bytesPerSecond * 60)}/min`;

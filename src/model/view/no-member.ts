@@ -5,5 +5,5 @@ export function whyNoMember(view: ClusterView | undefined, endpoints: readonly s
   const errors = view?.endpoints ?? [];
   const why = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
   const isRefused = errors.some(({ error }) => error.kind === 'auth');
-  return `${isRefused ? 'no member lets this user in' : 'no member could be reached'}: ${why || endpoints.join(', ')}`;
+  return `${isRefused ? 'all members reject this user' : 'all members are unreachable'}: ${why || endpoints.join(', ')}`;
 }

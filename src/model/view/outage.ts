@@ -36,7 +36,7 @@ const outages: readonly {
     holds: (then) => then.changes('commitsNothing').at(-1)?.value !== undefined,
   },
   {
-    was: 'it stored no entry',
+    was: 'its replication was stalled',
     checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed', 'slow-apply', 'slow-read-index'] as const),
     holds: (then, id) => (standstillSeconds(then, id) ?? 0) >= longStandstillSeconds,
   },
@@ -46,12 +46,12 @@ const outages: readonly {
     holds: ({ sample }) => alarmsIn(sample).some(({ type }) => type === 'NOSPACE'),
   },
   {
-    was: 'an alarm was on',
+    was: 'an alarm was active',
     checks: new Set(['grpc-failed'] as const),
     holds: ({ sample }) => hasAlarm(sample),
   },
   {
-    was: 'it did not answer',
+    was: 'it was unreachable',
     checks: new Set([
       ...(['grpc-failed', 'grpc-slow', 'slow-apply', 'slow-read-index'] as const),
       ...(['proposals-failed', 'proposals-pending'] as const),

@@ -77,5 +77,5 @@ export const listUnaskedVoters = ({ unasked = [] }: Pick<ClusterView, 'unasked'>
 /** "m4 and m5 were not asked (--no-expand)" */
 export function describeUnasked(view: Pick<ClusterView, 'unasked'>): string {
   const names = listUnaskedVoters(view).map(labelOf);
-  return `${joinNames(names)} ${plural(names, 'was', 'were')} not asked (--no-expand)`;
+  return `${joinNames(names)} ${plural(names, 'was', 'were')} not queried (--no-expand)`;
 }

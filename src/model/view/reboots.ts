@@ -30,9 +30,13 @@ export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }:
 
 export const downSeconds = ({ at }: WithSteps, { downAt = at }: NodeSteps): number => Math.max(0, at - downAt) / 1000;
 
+/** "for 40s" */
+export const downSinceText = (view: WithSteps, steps: NodeSteps): string =>
+  `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(downSeconds(view, steps)))}`;
+
 /** "for 40s; cp-3 took 50s" */
 export function downForText(view: WithSteps, steps: NodeSteps): string {
-  const own = `for ${steps.foundDown ? 'at least ' : ''}${formatDuration(Math.round(downSeconds(view, steps)))}`;
+  const own = downSinceText(view, steps);
   const last = pastReboots(view).at(-1);
   if (last === undefined) return own;
   const who = last.memberId === steps.memberId ? 'last time it' : labelById(view.members, last.memberId);

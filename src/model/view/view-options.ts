@@ -43,32 +43,36 @@ type ViewOption = {
 
 /** ★ What the config file can say of the screen of `etcdoc top`, by key under `view:`. */
 const options = {
-  interval: { holds: 'seconds', least: 0.5, usual: usualInterval, help: 'seconds between samples, 0.5 at least' },
-  window: { holds: 'seconds', least: 1, usual: usualWindow, help: 'seconds of history behind rates and p99' },
+  interval: { holds: 'seconds', least: 0.5, usual: usualInterval, help: 'seconds between samples, at least 0.5' },
+  window: { holds: 'seconds', least: 1, usual: usualWindow, help: 'window for rates and p99, in seconds' },
   sort: {
     holds: ['name', 'health', 'role', ...columnIds],
     usual: 'name',
     takesOwnMetrics: true,
-    help: 'members by name, health, role or a column',
+    help: 'sort members by name, health, role or a column',
   },
-  reverse: { holds: 'switch', usual: false, help: 'true: that order the other way round' },
+  reverse: { holds: 'switch', usual: false, help: 'true reverses the sort order' },
   columns: {
     holds: { each: columnIds },
     usual: {},
     takesOwnMetrics: true,
-    help: 'true: always shown; false: never; else by width',
+    help: 'true shows, false hides; default by width',
   },
   chart: {
     holds: ['auto', ...chartIds, ...metricIds] as readonly ('auto' | AnyChart)[],
     usual: 'auto',
     takesOwnMetrics: true,
-    help: 'a chart or any metric; auto: what shows the trouble',
+    help: 'a chart or any metric; auto follows the current problem',
   },
-  scale: { holds: ['fixed', 'visible'], usual: 'fixed', help: 'visible: charts fit what they show' },
-  layout: { holds: ['normal', 'wide', 'compact'], usual: 'normal', help: 'wide: more chart; compact: no charts' },
-  panes: { holds: { each: paneIds }, usual: {}, help: 'false: hidden' },
-  header: { holds: 'switch', usual: true, help: 'false: one line instead of two' },
-  events: { holds: ['all', 'ongoing'], usual: 'all', help: 'ongoing: without what is over' },
+  scale: { holds: ['fixed', 'visible'], usual: 'fixed', help: 'visible scales charts to the visible values' },
+  layout: {
+    holds: ['normal', 'wide', 'compact'],
+    usual: 'normal',
+    help: 'wide gives charts more room; compact hides them',
+  },
+  panes: { holds: { each: paneIds }, usual: {}, help: 'false hides a pane' },
+  header: { holds: 'switch', usual: true, help: 'false shows one header line instead of two' },
+  events: { holds: ['all', 'ongoing'], usual: 'all', help: 'ongoing hides resolved events' },
   color: { holds: colorChoices, usual: 'auto', help: colorChoices.join(', ') },
   glyphs: { holds: glyphChoices, usual: 'auto', help: glyphChoices.join(', ') },
 } as const satisfies Record<string, ViewOption>;

@@ -35,15 +35,15 @@ function problemOf(sample: ClusterSample, samples: readonly ClusterSample[], unr
   if (writes?.problem !== undefined) return writes.problem;
   // The log has what was proposed; a full database refuses that before, and this alarm behind it.
   if (alarmsIn(sample).some(({ type }) => type === 'CORRUPT'))
-    return 'these are only tried: etcd refuses every write while the alarm CORRUPT is on';
+    return 'these are only attempts: etcd rejects all writes while the CORRUPT alarm is active';
   const behind = reachedIn(sample) - (writes?.index ?? reachedIn(sample));
-  if (behind > mostBehind) return `the log that is read here is ${behind} entries behind the cluster`;
+  if (behind > mostBehind) return `the local WAL lags the cluster by ${behind} entries`;
   // Of a member that answers it may only be a pause.
   const owner = sample.members.find(({ id }) => id === writes?.memberId);
   const isAway = owner !== undefined && !answered(owner);
   if (standsStill(isAway ? samples.slice(-2) : samples))
-    return 'nothing new is in the log that is read here: its member is down or cut off';
-  return unread > 0 ? `${unread} more entries were only counted: they came too fast to look into each` : undefined;
+    return 'the local WAL has no new entries: its member is down or cut off';
+  return unread > 0 ? `${unread} more entries were counted but not decoded, because they arrived too fast` : undefined;
 }
 
 const reachedIn = (sample: ClusterSample) => Number(furthestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);

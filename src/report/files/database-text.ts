@@ -10,7 +10,7 @@ export function databaseText(
   { places, mostRevised, largest, faults }: Database,
   { all, brief = false }: Extent,
 ): string {
-  if (places.length === 0) return faults.count === 0 ? '\nIt holds no keys.\n' : '\nNo keys can be read.\n';
+  if (places.length === 0) return faults.count === 0 ? '\nIt contains no keys.\n' : '\nNo keys can be read.\n';
   const keys = all ? 10 : brief ? 0 : 5;
   return [
     placeTable(places, byResource, all ? Number.POSITIVE_INFINITY : brief ? 6 : 10),
@@ -63,7 +63,7 @@ function placeTable(
   const more = groups.length - rows.length;
   const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'MOST OF IT IN'];
   const table = alignedRows({ columns, rows, cut: most === Number.POSITIVE_INFINITY ? undefined : 0 });
-  return `\n${table}${more > 0 ? `and ${formatInteger(more)} more: -v shows all\n` : ''}`;
+  return `\n${table}${more > 0 ? `and ${formatInteger(more)} more (use -v to list all)\n` : ''}`;
 }
 
 function sumsOf(places: readonly PlaceUse[]) {

@@ -65,11 +65,11 @@ function keysOf({ key, end }: SingleWrite): string {
   if (end === undefined) return key;
   if (end === '\\x00') return key === end ? 'all keys' : `all keys from ${key} on`;
   const isPrefix = end === key.slice(0, -1) + String.fromCharCode(key.charCodeAt(key.length - 1) + 1);
-  return isPrefix ? `all keys that begin with ${key}` : `all keys from ${key} up to ${end}`;
+  return isPrefix ? `all keys with the prefix ${key}` : `all keys from ${key} up to ${end}`;
 }
 
 function reasonOf({ kind, lease, branch }: SingleWrite): string {
-  if (kind === 'delete' && lease !== undefined) return ` (its lease ${lease} ended)`;
+  if (kind === 'delete' && lease !== undefined) return ` (lease ${lease} expired or was revoked)`;
   return branch === 'else' ? ' (if the comparison failed)' : '';
 }
 

@@ -7,7 +7,7 @@ import { secondOf } from './entry-line.ts';
 const remarks: readonly { readonly isFor: (entry: SingleEntry) => boolean; readonly text: string }[] = [
   {
     isFor: ({ earliest }) => earliest !== undefined,
-    text: 'The log has no clock. TIME is that of the last object of Kubernetes up to the entry; the next newer one tells WITHIN how long after it the entry was written.',
+    text: 'The WAL has no timestamps. TIME is that of the last Kubernetes object before the entry. WITHIN is the gap to the next newer object.',
   },
   {
     isFor: ({ earliest = Number.POSITIVE_INFINITY, latest = 0, writes }) =>
@@ -17,15 +17,15 @@ const remarks: readonly { readonly isFor: (entry: SingleEntry) => boolean; reado
   },
   {
     isFor: ({ writes }) => writes.some(({ branch }) => branch !== undefined),
-    text: 'With ? it depended on a comparison, as all writes of Kubernetes do. The log does not say how that came out.',
+    text: 'A ? marks a write that depended on a comparison, as all Kubernetes writes do. The WAL does not record the outcome.',
   },
   {
     isFor: ({ writes }) => writes.some(({ kind }) => kind === 'delete'),
-    text: 'A delete has no field manager: BY is the user of etcd or the name in the certificate, if etcd knows one. Who asked the API server of Kubernetes stands only in its audit log.',
+    text: 'A delete has no field manager, so BY is the etcd user or the certificate name, if known. Only the Kubernetes audit log shows who called the API server.',
   },
   {
     isFor: ({ kind }) => kind === 'lease revoke',
-    text: 'A lease that ran out and one that a client revoked look the same.',
+    text: 'An expired lease and a revoked lease look the same.',
   },
 ];
 
@@ -55,18 +55,19 @@ const periodText = ({ from, to }: Searched): string =>
   `${from === undefined ? '' : ` from ${secondOf(from)}`}${to === undefined ? '' : ` up to ${secondOf(to)}`}`;
 
 function reachText({ first, last, from, to }: LogReach, { isCut }: Searched): string {
-  if (first === undefined) return 'The log is empty.';
-  const indexes = `${isCut ? 'The log was read' : 'The log reaches'} from index ${first} to ${last}`;
-  if (from === undefined || to === undefined) return `${indexes}. It tells no time: only objects of Kubernetes do.`;
+  if (first === undefined) return 'The WAL is empty.';
+  const indexes = `${isCut ? 'The WAL was read' : 'The WAL covers the range'} from index ${first} to ${last}`;
+  if (from === undefined || to === undefined)
+    return `${indexes}. It has no times, because only Kubernetes objects carry them.`;
   return `${indexes}, from about ${secondOf(from)} to ${secondOf(to)} UTC.`;
 }
 
 function unseenTexts({ missing, olderLeases, tooManyLeased }: LogReach): string[] {
   return [
-    missing > 0 &&
-      `Entries between these that are not in it: ${formatInteger(missing)}. The log of another member may have them.`,
+    missing > 0 && `Missing entries in this range: ${formatInteger(missing)}. The WAL of another member can have them.`,
     olderLeases > 0 &&
-      `Leases that ended and were older than the log: ${formatInteger(olderLeases)}. Keys that were put on them before the log begins went unseen; --kind lease-revoke lists the ends.`,
-    tooManyLeased && 'Too many keys hang on leases to follow all of them: choose fewer with --prefix or --key.',
+      `Revoked leases that are older than the WAL: ${formatInteger(olderLeases)}. Keys attached to them before the WAL starts are not shown. --kind lease-revoke lists the revocations.`,
+    tooManyLeased &&
+      'Too many keys are attached to leases to track them all. Narrow the selection with --prefix or --key.',
   ].filter((text) => text !== false);
 }

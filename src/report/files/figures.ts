@@ -38,9 +38,13 @@ const outlineRows = ({ fileBytes, neededBytes, checksum }: Outline): Row[] => [
 ];
 
 function snapshotRow({ snapshots }: StoredMember): Row {
-  if (snapshots.length === 0) return ['snapshots', 'none of raft'];
+  if (snapshots.length === 0) return ['snapshots', 'no raft snapshot'];
   const newest = Math.max(...snapshots.map(({ index }) => index));
-  return ['snapshots', `${snapshots.length} of raft`, `the newest at entry ${formatInteger(newest)}`];
+  return [
+    'snapshots',
+    `${snapshots.length} raft ${plural(snapshots, 'snapshot')}`,
+    `the newest at entry ${formatInteger(newest)}`,
+  ];
 }
 
 function databaseRows(database: Database): Row[] {
@@ -52,15 +56,15 @@ function databaseRows(database: Database): Row[] {
       formatBytes(database.fileBytes),
       `${formatBytes(usedBytes)} in use`,
       `${formatBytes(freeBytes(database))} free`,
-      `holds entries up to ${index === undefined ? 'an unknown one' : formatInteger(index)}${term === undefined ? '' : ` of term ${term}`}`,
+      `applied up to entry ${index === undefined ? '(unknown)' : formatInteger(index)}${term === undefined ? '' : ` of term ${term}`}`,
     ],
     [
       'revision',
       formatInteger(revision),
       compacted === undefined ? 'never compacted' : `compacted up to ${formatInteger(compacted)}`,
-      `${formatInteger(revisions)} revisions kept`,
+      `${formatInteger(revisions)} revisions retained`,
     ],
-    ['members', ...(members.length === 0 ? ['none in it'] : members.map(memberText)), ...versions(database)],
+    ['members', ...(members.length === 0 ? ['none'] : members.map(memberText)), ...versions(database)],
     ['alarms', ...(alarms.length === 0 ? ['none'] : alarms)],
   ];
 }
@@ -104,14 +108,14 @@ function totalKeys({ keys, entries }: Database): string[] {
 const checksumTexts: Readonly<Record<Checksum, readonly string[]>> = {
   right: ['right'],
   wrong: ['WRONG'],
-  none: ['none, as in every copy from a disk', 'a restore needs --skip-hash-check'],
+  none: ['none, as in any copy from disk', 'a restore needs --skip-hash-check'],
 };
 
 function logRows(log: Log): Row[] {
   const { files, bytes, first, last, committed, elections, clusterId, memberId, replaced, kinds } = log;
   const newest = elections.at(-1);
   return [
-    ['log', `${formatBytes(bytes)} in ${plural(files, '# file')}`, `committed up to entry ${formatInteger(committed)}`],
+    ['WAL', `${formatBytes(bytes)} in ${plural(files, '# file')}`, `committed up to entry ${formatInteger(committed)}`],
     [
       'entries',
       ...(first === undefined || last === undefined ? ['none'] : [`${formatInteger(first)} to ${formatInteger(last)}`]),
@@ -129,5 +133,5 @@ const termRow = ({ term, index }: Log['elections'][number], terms: number): Row 
   'term',
   `${term}`,
   `since entry ${formatInteger(index)}`,
-  ...(terms > 1 ? [`${terms} terms in this log`] : []),
+  ...(terms > 1 ? [`${terms} terms in this WAL`] : []),
 ];

@@ -21,7 +21,7 @@ export function logText({ uses, kinds, spans, bytes: logBytes }: Log, { all, bri
   });
   const kindRows = kinds.map(({ kind, entries, bytes }) => [kind, formatInteger(entries), formatBytes(bytes)]);
   return [
-    rows.length === 0 ? '' : `\n${table}${more > 0 ? `and ${formatInteger(more)} more: -v shows all\n` : ''}`,
+    rows.length === 0 ? '' : `\n${table}${more > 0 ? `and ${formatInteger(more)} more (use -v to list all)\n` : ''}`,
     brief || spans.length < 2 ? '' : `\n${spansTable(spans)}`,
     all ? `\n${alignedRows({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
   ].join('');

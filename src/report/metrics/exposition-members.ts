@@ -12,7 +12,7 @@ const memberLabels = ({ sample, id }: MemberView) => ({ member: labelOf(sample),
 export function upFamily(view: ClusterView, silent: boolean): Family {
   return gaugeFamily(
     'etcdoc_up',
-    'Whether the member answered the last poll of etcdoc, by gRPC or with its metrics.',
+    'Whether the member responded to the last poll, over gRPC or with its metrics.',
     view.members.map((member) => [
       memberLabels(member),
       lacksAddress(member.sample) && !silent ? undefined : !silent && member.access !== 'down',
@@ -34,26 +34,26 @@ export function memberFamilies(view: ClusterView): readonly Family[] {
     ...metricIds.map((id) => each(metricName(id), helpOf(id), ({ readings }) => readings[id].value)),
     gaugeFamily(
       'etcdoc_own_metric',
-      'The metrics that the config file names, each in its base unit.',
+      'The metrics defined in the config file, each in its base unit.',
       ownMetricIds(view).flatMap((id) =>
         answering.map((member) => [{ ...memberLabels(member), metric: id }, readingOf(member, id).value] as const),
       ),
     ),
     pairs(view, answering),
-    each('etcdoc_is_leader', 'Whether the member leads.', ({ role }) => role === 'leader'),
+    each('etcdoc_is_leader', 'Whether the member is the leader.', ({ role }) => role === 'leader'),
     each('etcdoc_sees_leader', 'Whether the member sees a leader.', ({ sample }) => seesLeader(sample)),
-    each('etcdoc_is_learner', 'Whether the member is a learner without a vote.', ({ role }) => role === 'learner'),
+    each('etcdoc_is_learner', 'Whether the member is a learner.', ({ role }) => role === 'learner'),
     each(
       'etcdoc_serving_certificate_not_after_timestamp_seconds',
-      "When the member's serving certificate ends.",
+      "Expiry time of the member's serving certificate.",
       ({ sample }) => (sample.servingCertNotAfter === undefined ? undefined : sample.servingCertNotAfter / 1000),
     ),
     each(
       'etcdoc_scrape_duration_seconds',
-      "How long the last read of the member's metrics took.",
+      "Duration of the last scrape of the member's metrics.",
       ({ sample }) => sample.metrics?.seconds,
     ),
-    each('etcdoc_scrape_bytes', "How long the member's metrics page was.", ({ sample }) => sample.metrics?.bytes),
+    each('etcdoc_scrape_bytes', "Size of the member's metrics page.", ({ sample }) => sample.metrics?.bytes),
     gaugeFamily(
       'etcdoc_member_info',
       'Version and endpoint of the member; always 1.',
@@ -64,14 +64,14 @@ export function memberFamilies(view: ClusterView): readonly Family[] {
     ),
     gaugeFamily(
       'etcdoc_member_access',
-      'What answers: gRPC and metrics (full), one of the two, or nothing (down).',
+      'What is reachable: gRPC and metrics (full), one of the two, or nothing (down).',
       view.members.flatMap((member) =>
         states('access', ['full', 'api-only', 'metrics-only', 'down'], member.access, memberLabels(member)),
       ),
     ),
     gaugeFamily(
       'etcdoc_member_level',
-      'The worst state of the member as a screen would colour it.',
+      "The member's worst severity level.",
       view.members.flatMap((member) =>
         states('level', ['ok', 'warning', 'critical', 'unknown'], member.level, memberLabels(member)),
       ),
@@ -82,7 +82,7 @@ export function memberFamilies(view: ClusterView): readonly Family[] {
 function pairs(view: ClusterView, answering: readonly MemberView[]): Family {
   return gaugeFamily(
     'etcdoc_peer_pair_rtt_p99_seconds',
-    'Round trip from one member to another as the prober of the first sees it, p99.',
+    'Round-trip time from one member to another, as measured by the first.',
     answering.flatMap((from) =>
       view.members.flatMap((to) => {
         const value = view.rtt[from.id]?.[to.id]?.value;
@@ -94,6 +94,6 @@ function pairs(view: ClusterView, answering: readonly MemberView[]): Family {
 
 function helpOf(id: MetricId): string {
   const { title, help, needs, sinceVersion } = registry[id];
-  const since = sinceVersion === undefined ? '' : ` From etcd ${sinceVersion} on.`;
+  const since = sinceVersion === undefined ? '' : ` Needs etcd ${sinceVersion} or later.`;
   return `${title}: ${help}${needs === undefined || help.includes(needs) ? '' : ` Needs ${needs}.`}${since}`;
 }

@@ -34,52 +34,52 @@ function clusterFamilies(view: ClusterView): readonly Family[] {
       ],
     ]),
     one('etcdoc_cluster_members', 'Members of the cluster.', listed ? view.members.length : undefined),
-    one('etcdoc_quorum_voters', 'Members with a vote.', listed ? quorum.voters : undefined),
+    one('etcdoc_quorum_voters', 'Voting members.', listed ? quorum.voters : undefined),
     one(
       'etcdoc_quorum_healthy_voters',
-      'Voters that answer and see a leader.',
+      'Voters that respond and see a leader.',
       asked && quorum.unknown === undefined ? quorum.healthy : undefined,
     ),
-    one('etcdoc_quorum_needed_voters', 'Voters that a quorum needs.', listed ? quorum.needed : undefined),
+    one('etcdoc_quorum_needed_voters', 'Voters needed for quorum.', listed ? quorum.needed : undefined),
     one(
       'etcdoc_quorum_can_lose_voters',
-      'Voters that may still fail before the quorum is lost.',
+      'Voter failures that the cluster can still tolerate.',
       asked && quorum.unknown === undefined ? quorum.canLose : undefined,
     ),
     gaugeFamily(
       'etcdoc_quorum_state',
-      'Whether the cluster can decide anything.',
+      'Whether the cluster has quorum.',
       states('state', ['ok', 'lost', 'unknown'], quorum.state),
     ),
-    one('etcdoc_has_leader', 'Whether any member that answers sees a leader.', anySeesLeader(view.members)),
-    moment('etcdoc_leader_since_timestamp_seconds', 'When this leader was first seen to lead.', leader.since),
+    one('etcdoc_has_leader', 'Whether any reachable member sees a leader.', anySeesLeader(view.members)),
+    moment('etcdoc_leader_since_timestamp_seconds', 'When etcdoc first saw the current leader.', leader.since),
     one(
       'etcdoc_leader_changes_last_hour',
-      'Leader changes that etcdoc saw in its last hour of history.',
+      'Leader changes that etcdoc saw in the last hour.',
       view.historySeconds > 0 ? leader.changes : undefined,
     ),
     one('etcdoc_raft_term', 'Raft term.', view.term),
     one('etcdoc_revision', 'Revision of the store.', view.revision),
-    one('etcdoc_revision_per_second', 'By how much the revision grows: writes.', view.revisionPerSecond),
+    one('etcdoc_revision_per_second', 'Revisions written per second.', view.revisionPerSecond),
     one('etcdoc_compact_revision', 'Revision up to which history was compacted.', view.compactRevision),
     gaugeFamily(
       'etcdoc_alarm',
-      'Alarms in force, by the member that raised them.',
+      'Active alarms, by the member that raised them.',
       view.alarms.map(({ memberId, memberName, type }) => [{ member: memberName, member_id: memberId, type }, 1]),
     ),
     gaugeFamily(
       'etcdoc_endpoint_error',
-      'Configured endpoints that belong to no member, by why they failed.',
+      'Configured endpoints that belong to no member, by error kind.',
       view.endpoints.map(({ endpoint, error }) => [{ endpoint, kind: error.kind }, 1]),
     ),
     gaugeFamily(
       'etcdoc_freshness',
-      'Whether all members (complete), some of them, or for a while none stand behind the last sample.',
+      'Whether the last sample covers all members (complete), some of them, or none for a while.',
       states('state', ['complete', 'partial', 'stale'], freshness.state),
     ),
     moment(
       'etcdoc_last_complete_timestamp_seconds',
-      'When all members last answered the same poll.',
+      'When all members last responded to the same poll.',
       freshness.completeAt,
     ),
   ];
@@ -96,12 +96,12 @@ function judgedFamilies(view: ClusterView): readonly Family[] {
   return [
     gaugeFamily(
       'etcdoc_verdict',
-      'The cluster in one word, as etcdoc check says it.',
+      'The verdict of etcdoc check.',
       states('verdict', ['healthy', 'degraded', 'unhealthy', 'unknown'], judge(view).verdict),
     ),
     gaugeFamily(
       'etcdoc_finding_active',
-      'What checks find at this moment, without waiting whether it lasts.',
+      'Current findings, without the delay that alerts have.',
       view.findings.map((finding) => [
         { check: finding.check, severity: finding.severity, ...subjectLabels(finding) },
         1,
@@ -109,7 +109,7 @@ function judgedFamilies(view: ClusterView): readonly Family[] {
     ),
     gaugeFamily(
       'etcdoc_cause_active',
-      'What the doctor concludes from the findings.',
+      'Causes that etcdoc derived from the findings.',
       underAllNames(view.causes).map(({ cause, name }) => [
         {
           cause: name,
@@ -122,7 +122,7 @@ function judgedFamilies(view: ClusterView): readonly Family[] {
     ),
     gaugeFamily(
       'etcdoc_check_blind',
-      'Checks that could not look: what they would say is unknown.',
+      'Checks that could not run. Their result is unknown.',
       (view.unmeasured ?? []).map((unmeasured) => [{ check: unmeasured.check, ...subjectLabels(unmeasured) }, 1]),
     ),
   ];

@@ -26,19 +26,19 @@ export function severityOf({ happenings, data, writes }: Period): Severity {
 }
 
 function membersPart(period: Period): string {
-  if (period.members.every(({ away }) => away === undefined)) return 'no member could be asked';
+  if (period.members.every(({ away }) => away === undefined)) return 'no member could be queried';
   const groups = [...Map.groupBy(period.members, (member) => classifyMember(period, member))];
   const parts = groups.flatMap(([outcome, members]) =>
     outcome === undefined ? [] : [`${namesOf(members)} ${plural(members, outcomes[outcome][0], outcomes[outcome][1])}`],
   );
-  return joinNames(parts) || 'no member was away';
+  return joinNames(parts) || 'no member was down';
 }
 
 const outcomes = {
-  unknown: ['could not be asked', 'could not be asked'],
-  stillDown: ['was still away at the end', 'were still away at the end'],
+  unknown: ['could not be queried', 'could not be queried'],
+  stillDown: ['was still down at the end', 'were still down at the end'],
   planned: ['rebooted as planned', 'rebooted as planned'],
-  wasDown: ['was away for a time', 'were away for a time'],
+  wasDown: ['was temporarily down', 'were temporarily down'],
   restarted: ['restarted', 'restarted'],
 } as const satisfies Record<string, readonly [one: string, many: string]>;
 
@@ -58,11 +58,12 @@ function classifyMember(
 }
 
 function writesPart({ writes: { without, unknown, wasKnown }, gaps, leaderChanges }: Period): string {
-  if (!wasKnown) return 'it is not known whether writes worked';
-  if (without.count === 0 && unknown.count + gaps.count > 0) return 'writes were not seen to stop';
-  if (without.count === 0) return leaderChanges > 0 ? 'writes only waited for a new leader' : 'writes never stopped';
+  if (!wasKnown) return 'it is unknown whether writes worked';
+  if (without.count === 0 && unknown.count + gaps.count > 0) return 'no write outage was seen';
+  if (without.count === 0)
+    return leaderChanges > 0 ? 'writes paused only for leader elections' : 'writes never stopped';
   const long =
-    without.count === 1 ? `for ${totalOf(without)}` : `${howOften(without.count)}, for ${totalOf(without)} in all`;
+    without.count === 1 ? `for ${totalOf(without)}` : `${howOften(without.count)}, for ${totalOf(without)} in total`;
   return `writes stopped ${long}${without.goesOn ? ' and still failed at the end' : ''}`;
 }
 
@@ -83,5 +84,5 @@ function troublePart({ happenings, leftOut }: Period): string[] {
 
 function dataPart({ data }: Period): string {
   if (data.kind === 'kept') return 'there is no sign of lost data';
-  return data.kind === 'went-back' ? 'data was lost' : 'it is not known whether data was lost';
+  return data.kind === 'went-back' ? 'data was lost' : 'it is unknown whether data was lost';
 }

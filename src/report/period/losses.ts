@@ -9,12 +9,12 @@ import { timeIn } from './words.ts';
 export function losses(period: Period): Section {
   const wasAway = period.members.some(({ away, restarts }) => restarts > 0 || away?.count !== 0);
   return {
-    title: 'What was lost',
+    title: 'Losses',
     sentences: [
       dataSentence(period),
       ...[...failureMetrics].map(([metric, noun]) => `Failed ${noun}s: ${failed(period, metric)}.`),
       ...(wasAway
-        ? ['Requests that went to a member while it was away are not counted: only their clients know them.']
+        ? ['Requests sent to a member while it was down are not counted, because only their clients saw them.']
         : []),
     ],
   };
@@ -25,27 +25,27 @@ function dataSentence(period: Period): string {
   switch (data.kind) {
     case 'kept': {
       const course = data.from === data.to ? 'stayed at' : `rose from ${formatInteger(data.from)} to`;
-      return `Nothing that etcd had stored, as far as the samples show: the revision ${course} ${formatInteger(data.to)} and never went back, and no member reported corrupt data.`;
+      return `The samples show no loss of stored data: the revision ${course} ${formatInteger(data.to)} and never decreased, and no member reported corruption.`;
     }
     case 'went-back':
-      return `Stored writes: at ${timeIn(period, data.at)} the revision went back from ${formatInteger(data.from)} to ${formatInteger(data.to)}, as it does when a backup is restored.`;
+      return `Stored writes were lost: at ${timeIn(period, data.at)} the revision dropped from ${formatInteger(data.from)} to ${formatInteger(data.to)}, as it does when a backup is restored.`;
     case 'behind':
-      return `Not known: the revision had reached ${formatInteger(data.from)}, and the members that answered at the end had ${formatInteger(data.to)}.`;
+      return `Data loss is unknown: the revision had reached ${formatInteger(data.from)}, and the members that responded at the end had ${formatInteger(data.to)}.`;
     case 'other-cluster':
-      return `Not known: at ${timeIn(period, data.at)} the id of the cluster changed.`;
+      return `Data loss is unknown: at ${timeIn(period, data.at)} the cluster id changed.`;
     case 'corrupt':
-      return `Not known: at ${timeIn(period, data.at)} the alarm CORRUPT was on.`;
+      return `Data loss is unknown: at ${timeIn(period, data.at)} the CORRUPT alarm was active.`;
     case 'untold':
-      return 'Not known: that takes the revision of the last sample and of one before it.';
+      return 'Data loss is unknown: that needs the revision of the last sample and of an earlier one.';
   }
 }
 
 function failed({ members }: Period, metric: MetricId): string {
   const unread = members.filter(({ failures }) => !failures.has(metric));
-  if (unread.length === members.length) return 'not known, the samples have no metrics that count them';
+  if (unread.length === members.length) return 'unknown, because the samples lack these metrics';
   const each = members.flatMap(({ label, failures }) => {
     const count = failures.get(metric);
     return count ? [`${formatInteger(count)} on ${label}`] : [];
   });
-  return `${each.join(', ') || 'none counted'}${unread.length > 0 ? `; not known of ${namesOf(unread)}` : ''}`;
+  return `${each.join(', ') || 'none counted'}${unread.length > 0 ? `; unknown for ${namesOf(unread)}` : ''}`;
 }

@@ -29,7 +29,7 @@ export function contentOf(period: Period, source: string): Content {
 
 function timeCells(period: Period, { at, endedAt, wasFound }: KeptHappening): string[] {
   const lasted = lastedText(formatDuration(Math.max(0, (endedAt ?? period.to) - at) / 1000), wasFound);
-  return [timeIn(period, at), endedAt === at ? '' : `${lasted}${endedAt === undefined ? ', not over' : ''}`];
+  return [timeIn(period, at), endedAt === at ? '' : `${lasted}${endedAt === undefined ? ', ongoing' : ''}`];
 }
 
 function done(period: Period): Section {
@@ -38,9 +38,9 @@ function done(period: Period): Section {
     cells: [...timeCells(period, one), textOf(one)],
   }));
   return {
-    title: 'What was done',
+    title: 'Events',
     table: { columns: ['at', 'for', 'what'], rows },
-    sentences: rows.length > 0 ? [] : ['Nothing that the samples show.'],
+    sentences: rows.length > 0 ? [] : ['The samples show no events.'],
   };
 }
 
@@ -60,18 +60,18 @@ function steps(period: Period): Section {
     const times = stepNames.map((step) => (step === 'down' && one.foundDown ? undefined : one[`${step}At`]));
     return { cells: [one.node, ...times.map((at) => (at === undefined ? 'not seen' : timeIn(period, at)))] };
   });
-  return { title: 'The steps of each node', table: { columns: ['node', ...stepNames], rows }, sentences: [] };
+  return { title: 'Node maintenance', table: { columns: ['node', ...stepNames], rows }, sentences: [] };
 }
 
 function away(period: Period): Section {
   const rows = period.members.map(({ label, away: spans, restarts }): Row => {
-    if (spans === undefined) return { cells: [label, 'not known', '', 'it could not be asked'] };
+    if (spans === undefined) return { cells: [label, 'unknown', '', 'it could not be queried'] };
     if (spans.count === 0) return { cells: [label, restarts > 0 ? 'between samples' : 'never', `${restarts}`, ''] };
     const when = `${listOf(period, spans)}${spans.goesOn ? '; not back at the end' : ''}`;
     return { cells: [label, totalOf(spans), `${restarts}`, when] };
   });
-  const columns = ['member', 'away', 'restarts seen', 'when'];
-  return { title: 'How long each member was away', table: { columns, rows }, sentences: [] };
+  const columns = ['member', 'down', 'restarts seen', 'when'];
+  return { title: 'Downtime per member', table: { columns, rows }, sentences: [] };
 }
 
 function availability(period: Period): Section {
@@ -87,12 +87,12 @@ function availability(period: Period): Section {
 }
 
 function longestWithout(period: Period, { without, unknown, wasKnown }: Availability): string {
-  if (!wasKnown) return 'not known';
+  if (!wasKnown) return 'unknown';
   const [longest] = without.longest;
   return [
     longest ? `${lengthOf(longest)} from ${timeIn(period, longest.at)}` : 'none seen',
-    ...(without.count > 1 ? [`${howOften(without.count)}, ${totalOf(without)} in all`] : []),
-    ...(unknown.count > 0 ? [`not known for ${listOf(period, unknown)}`] : []),
+    ...(without.count > 1 ? [`${howOften(without.count)}, ${totalOf(without)} in total`] : []),
+    ...(unknown.count > 0 ? [`unknown for ${listOf(period, unknown)}`] : []),
   ].join('; ');
 }
 
@@ -121,9 +121,9 @@ function wrong(period: Period): Section {
     .filter(({ severity }) => severity !== 'info')
     .map((one) => ({ cells: [...timeCells(period, one), one.severity, one.text], severity: one.severity }));
   return {
-    title: 'What was wrong',
-    table: { columns: ['at', 'for', 'how bad', 'what'], rows },
-    sentences: rows.length > 0 ? [] : ['Nothing that was measured raised a warning.'],
+    title: 'Problems',
+    table: { columns: ['at', 'for', 'severity', 'what'], rows },
+    sentences: rows.length > 0 ? [] : ['No measurement raised a warning.'],
   };
 }
 
@@ -131,16 +131,16 @@ function exactness(period: Period, source: string): Section {
   const { samples, clusterId, gaps, leftOut } = period;
   const interval = formatDuration(period.intervalSeconds);
   return {
-    title: 'How exact this is',
+    title: 'Accuracy',
     sentences: [
       `${plural(samples, '# sample')}${clusterId === undefined ? '' : ` of cluster ${clusterId}`}, from ${source}.`,
-      `Times are UTC and exact to ${interval}, the interval of the samples: what was shorter, such as an election, may not be seen. A percentile is that of the ${usualWindow} seconds before its time. A member is away while it does not answer etcdoc.`,
+      `Times are UTC and accurate to the sample interval of ${interval}. Shorter events, such as an election, can be missed. A percentile covers the ${usualWindow} seconds before its time. A member counts as down while it does not respond to etcdoc.`,
       gaps.count === 0
-        ? 'The samples have no gap.'
-        : `The samples have ${plural(gaps.count, '# gap')}: ${listOf(period, gaps)}. What happened then is not known.`,
+        ? 'The samples have no gaps.'
+        : `The samples have ${plural(gaps.count, '# gap')}: ${listOf(period, gaps)}. These periods are unknown.`,
       ...(leftOut > 0
         ? [
-            `Left out: ${plural(leftOut, '# line')} of what happened, the least severe and oldest. A report on a shorter time has them.`,
+            `Omitted: ${plural(leftOut, '# event')}, the oldest and least severe. Report on a shorter period to see them.`,
           ]
         : []),
     ],

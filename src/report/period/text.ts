@@ -1,6 +1,7 @@
 import { clean } from '../../text/clean.ts';
+import { reportWidth } from '../../text/report-width.ts';
 import { fit, width } from '../../text/width.ts';
-import { paragraph, reportColumns } from '../paragraph.ts';
+import { paragraph } from '../paragraph.ts';
 import type { Content, Table } from './content.ts';
 
 /** A report for a terminal. */
@@ -20,6 +21,6 @@ function linesOf({ columns, rows }: Table): string[] {
   return all.map((cells) => {
     const lead = `  ${widths.map((room, at) => fit(cells[at] ?? '', room + 2, 'left')).join('')}`;
     const last = cells.at(-1) ?? '';
-    return reportColumns - width(lead) < leastColumns ? `${(lead + last).trimEnd()}\n` : paragraph(last, lead);
+    return reportWidth() - width(lead) < leastColumns ? `${(lead + last).trimEnd()}\n` : paragraph(last, lead);
   });
 }

@@ -12,7 +12,7 @@ const looks = {
   answers: 'answers',
   leads: 'leads',
   cordon: 'cordoned',
-  planned: 'away as planned',
+  planned: 'planned downtime',
   away: 'away',
   work: 'writes work',
   fail: 'writes fail',

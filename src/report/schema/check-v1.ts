@@ -22,13 +22,13 @@ const name = (known: readonly string[]) =>
     .meta({ examples: [...known] });
 
 const provenance = z.strictObject({
-  etcdoc: z.string().min(1).describe('version of the program'),
-  host: z.string().describe('where it ran'),
+  etcdoc: z.string().min(1).describe('etcdoc version'),
+  host: z.string().describe('host that etcdoc ran on'),
   asked: texts.describe('endpoints and metrics URLs, or the recording'),
   recorded: z.boolean(),
-  origin: z.string().optional().describe('where the endpoints come from when no person gave them'),
-  samples: count.describe('behind this report; 1 has no rates'),
-  rules: name(rulesOptions).describe('the rule set that judged'),
+  origin: z.string().optional().describe('source of the endpoints, if they were discovered'),
+  samples: count.describe('samples used for this report; rates need at least 2'),
+  rules: name(rulesOptions).describe('alert rule set'),
 });
 
 const controlPlane = z.strictObject({
@@ -36,34 +36,37 @@ const controlPlane = z.strictObject({
   components: z.array(
     z.strictObject({
       kind: name(componentKinds),
-      host: z.string().nullable().describe('who holds the lease; null when it was given up'),
+      host: z.string().nullable().describe('holder of the lease; null if it was released'),
       lives: z.boolean(),
       leadsSince: moment.nullable(),
       renewedAt: moment,
     }),
   ),
-  problem: z.string().nullable().describe('why leases are missing that may be there'),
-  roleNodes: z.strictObject({ role: z.string(), names: texts }).nullable().describe('where members are expected'),
+  problem: z.string().nullable().describe('why some leases could not be read'),
+  roleNodes: z
+    .strictObject({ role: z.string(), names: texts })
+    .nullable()
+    .describe('nodes that are expected to run a member'),
 });
 
 const cluster = z.strictObject({
   id: id.nullable().describe('hex'),
-  version: z.string().nullable().describe('of the lowest reachable member'),
+  version: z.string().nullable().describe('lowest version among reachable members'),
   leader: id.nullable(),
   term: decimal.nullable(),
   revision: decimal.nullable(),
   members: count,
-  voters: count.nullable().describe('null, as quorum and canLose, where nobody gave the member list'),
-  reachable: count.describe('members that answered anything'),
+  voters: count.nullable().describe('null if the member list is unknown, like quorum and canLose'),
+  reachable: count.describe('members that responded over gRPC or with metrics'),
   quorum: count.nullable().describe('voters needed'),
-  canLose: count.nullable().describe('voters that may still fail; null also where nothing of any may be read'),
+  canLose: count.nullable().describe('voter failures that the cluster can tolerate; null if no member could be read'),
   alarms: z
     .array(z.strictObject({ type: z.enum(['NOSPACE', 'CORRUPT', 'UNKNOWN']), member: id, name: z.string() }))
-    .describe('member 0, without a name, where etcd names none'),
+    .describe('member id 0 and no name if etcd names no member'),
 });
 
 const reading = z.strictObject({
-  value: number.describe('null when unknown, which is never 0'),
+  value: number.describe('null if unknown; unknown is never 0'),
   unit: name([...new Set(Object.values(registry).map(({ unit }) => unit))]),
   level: z.enum(['ok', 'warning', 'critical', 'unknown']),
   unknown: z
@@ -72,30 +75,30 @@ const reading = z.strictObject({
     .describe('why there is no value'),
   reason: name(Object.keys(unknownReasons))
     .optional()
-    .describe('the exact reason, where `unknown` has the nearest one that earlier releases knew'),
+    .describe('the exact reason; `unknown` has the closest one that earlier releases used'),
 });
 
 const member = z.strictObject({
   id,
-  name: z.string().describe('or the first digits of the id, before it has one'),
+  name: z.string().describe('the first digits of the id if it has no name yet'),
   endpoint: z.string(),
-  peerUrls: texts.optional().describe('where the other members reach it; none where nobody gave the member list'),
-  clientUrls: texts.optional().describe('where it tells clients to reach it'),
+  peerUrls: texts.optional().describe('advertised peer URLs; absent if the member list is unknown'),
+  clientUrls: texts.optional().describe('advertised client URLs'),
   role: z.enum(['leader', 'follower', 'learner', 'unstarted', 'unknown']),
-  source: z.enum(['full', 'api-only', 'metrics-only', 'down']).describe('what of it answered'),
+  source: z.enum(['full', 'api-only', 'metrics-only', 'down']).describe('which of its interfaces responded'),
   metricsFrom: z
     .string()
     .nullable()
-    .describe('its metrics page, or that of the daemon beside it; null without metrics'),
-  metricsAgeSeconds: number.describe('since the daemon read them; null where nobody stands between'),
+    .describe('its metrics URL, or that of the daemon on its host; null without metrics'),
+  metricsAgeSeconds: number.describe('age of metrics relayed by a daemon; null if they were read directly'),
   health: z.string(),
   error: z.string().nullable(),
   version: z.string().nullable(),
   node: z
     .strictObject({ name: z.string(), cordoned: z.boolean(), ready: z.boolean().nullable(), podsLeft: number })
     .optional()
-    .describe('its node of Kubernetes; null is not known'),
-  nodeProblem: z.string().optional().describe('why its node is not known'),
+    .describe('its Kubernetes node; null if unknown'),
+  nodeProblem: z.string().optional().describe('why its node is unknown'),
   readings: z.record(z.string(), reading).describe('by metric id'),
 });
 
@@ -114,72 +117,74 @@ const cause = z.strictObject({
   cause: name(causeNames),
   formerNameOf: name(Object.keys(formerCauseNames))
     .optional()
-    .describe('this is the cause of that name once more, under the one it had in earlier releases'),
+    .describe('marks a duplicate of the named cause under its name in earlier releases'),
   subject: z.string().describe('member name, or cluster'),
   confidence: z.enum(['high', 'medium', 'low']),
   severity,
   text: z.string().min(1),
-  headline: z.string().min(1).describe('the same as a sentence that names the member'),
+  headline: z.string().min(1).describe('the cause as a sentence that names the member'),
   effect: z.string().nullable().describe('what still works and what is at risk'),
   because: z.array(name(checkIds)).describe('checks whose findings support it'),
   evidence: texts,
-  against: z.string().nullable().describe('what was ruled out, and by what'),
+  against: z.string().nullable().describe('what was ruled out, and why'),
   next: texts.describe('what to do, in order'),
-  dont: z.string().nullable().describe('what not to do meanwhile'),
+  dont: z.string().nullable().describe('what to avoid meanwhile'),
   since: moment.nullable(),
 });
 
 const diagnosis = z.strictObject({
-  badge: name(badgeWords).describe('what the cluster is for its clients'),
+  badge: name(badgeWords).describe('state of the cluster for its clients'),
   headline: z.string().min(1).describe('what is wrong, in one sentence'),
-  effect: z.string().nullable().describe('what still works, and since when the rest does not'),
+  effect: z.string().nullable().describe('what still works, and since when the rest has failed'),
   subject: z.string().describe('member name, or cluster'),
   why: texts,
-  do: texts.describe('the next steps; etcdctl in them needs the exports of etcdoc env'),
-  dont: z.string().nullable().describe('the mistake that suggests itself'),
-  others: texts.describe('what else is wrong, worst first'),
-  notes: texts.describe('what happens and is no trouble'),
+  do: texts.describe('next steps; etcdctl commands need the exports of etcdoc env'),
+  dont: z.string().nullable().describe('what to avoid'),
+  others: texts.describe('other problems, worst first'),
+  notes: texts.describe('notable activity that is not a problem'),
   goOn: z
     .strictObject({ word: name(['GO', 'WAIT', 'STOP']), text: z.string().min(1) })
     .optional()
-    .describe('while nodes are in maintenance: whether to go on with it'),
+    .describe('during node maintenance, whether it is safe to continue'),
   unjudged: z
     .array(
       z.strictObject({
         check: name(checkIds),
         text: z.string().min(1),
-        windowSeconds: z.number().positive().describe('a --window that judges it'),
+        windowSeconds: z.number().positive().describe('a --window that is long enough to check it'),
       }),
     )
-    .describe('what looks bad and was not judged in so short a time'),
+    .describe('possible problems that need a longer window'),
 });
 
 const perSecond = z.number().nonnegative();
 const writeRates = { writesPerSecond: perSecond, deletesPerSecond: perSecond, bytesPerSecond: perSecond };
 const writes = z.strictObject({
-  member: id.nullable().describe('whose log on the disk tells it'),
-  seconds: z.number().nonnegative().describe('that it covers; 0 when nothing is known yet'),
+  member: id.nullable().describe('member whose WAL was read'),
+  seconds: z.number().nonnegative().describe('period covered; 0 if there is no data yet'),
   ...writeRates,
   problem: z.string().nullable(),
   writers: z
     .array(
       z.strictObject({
-        resource: z.string().describe('of Kubernetes, or what the keys of another program begin with'),
-        writer: z.string().nullable().describe('field manager, or user of etcd; null when unknown, as for deletes'),
-        namespaces: texts.describe('the heaviest first'),
-        share: z.number().min(0).max(1).describe('of all writes'),
+        resource: z.string().describe('Kubernetes resource, or key prefix of another application'),
+        writer: z.string().nullable().describe('field manager or etcd user; null if unknown, as for deletes'),
+        namespaces: texts.describe('busiest first'),
+        share: z.number().min(0).max(1).describe('share of all writes'),
+        objects: z.number().nonnegative().optional().describe('distinct keys written per sample'),
+        exact: z.boolean().optional().describe('false if the samples hold only some of its keys'),
         ...writeRates,
       }),
     )
-    .describe('the heaviest first, 20 at most'),
+    .describe('busiest first, at most 20'),
 });
 
 const drain = z.strictObject({
   member: id,
   name: z.string(),
-  answer: z.enum(['yes', 'after', 'wait', 'no', 'unknown']).describe('can it be taken down now?'),
+  answer: z.enum(['yes', 'after', 'wait', 'no', 'unknown']).describe('whether it is safe to take the member down now'),
   reasons: texts,
-  first: texts.describe('what must be done before'),
+  first: texts.describe('what to do first'),
 });
 
 const unmeasured = z.strictObject({
@@ -191,12 +196,12 @@ const unmeasured = z.strictObject({
 /** What the object of `check -o json` holds, whole: what is not here is not printed. */
 export const checkV1 = z.strictObject({
   schema: z.literal('etcdoc.check/v1'),
-  from: provenance.optional().describe('not in the blocks of top'),
+  from: provenance.optional().describe('absent in the output of top'),
   at: moment,
-  windowSeconds: z.number().nonnegative().describe('0 for one look without a window: no rates, no latencies'),
+  windowSeconds: z.number().nonnegative().describe('0 for --quick, which has no rates or latencies'),
   verdict: z.enum(['healthy', 'degraded', 'unhealthy', 'unknown']),
   exitCode: z.union([z.literal(0), z.literal(1), z.literal(3)]),
-  diagnosis: diagnosis.describe('what a person has to know first, as the screen says it'),
+  diagnosis: diagnosis.describe('the summary that the screen shows first'),
   cluster,
   members: z.array(member),
   endpoints: z
@@ -204,11 +209,14 @@ export const checkV1 = z.strictObject({
     .describe('endpoints that belong to no member'),
   findings: z.array(finding).describe('worst first'),
   causes: z.array(cause).describe('worst first'),
-  unmeasured: z.array(unmeasured).describe('what checks could not look at, and why: never a pass'),
-  notices: texts.describe('what the program has to say of itself, such as a file that it cannot read'),
+  unmeasured: z.array(unmeasured).describe('checks that could not run, and why; they never count as passed'),
+  notices: texts.describe('problems of etcdoc itself, such as an unreadable file'),
   maintenance: z.array(drain),
-  writes: writes.nullable().describe('who writes; null where no log of a member can be read'),
-  controlPlane: controlPlane.nullable().optional().describe('null where etcd holds no Kubernetes, or it was not read'),
+  writes: writes.nullable().describe('writers; null if no WAL can be read'),
+  controlPlane: controlPlane
+    .nullable()
+    .optional()
+    .describe('null if etcd holds no Kubernetes data, or it was not read'),
 });
 
 /** An object of `check -o json`. */

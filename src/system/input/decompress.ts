@@ -31,7 +31,7 @@ export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputE
   const ended = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
   });
-  const missing = addRemark(refusal, `etcdoc does that itself where ${program} is installed`);
+  const missing = addRemark(refusal, `etcdoc does that automatically if ${program} is installed`);
   if (child.pid === undefined) throw missing;
   let said = '';
   child.stderr.on('data', (text: Buffer) => {
@@ -61,7 +61,7 @@ function errorOf(program: string, said: string, code: number | null, refusal: In
     )
   )
     return broken(program, why);
-  return addRemark(refusal, `${program} failed here: ${why}`);
+  return addRemark(refusal, `${program} failed: ${why}`);
 }
 
 const addRemark = ({ reason, fix }: InputError, remark: string): InputError =>

@@ -25,7 +25,7 @@ const packed = (id: string, name: string, begins: RegExp, command: string): File
 
 const encrypted = (id: string, begins: RegExp, command: string, remark?: string): FileKind => ({
   id,
-  name: `a file that ${id} has encrypted`,
+  name: `a file encrypted with ${id}`,
   begins,
   cure: { where: 'decrypt it first', command, remark },
   hasInside: true,
@@ -50,22 +50,22 @@ const kinds: readonly FileKind[] = [
   ),
   encrypted('age', /^(?:age-encryption\.org\/|-----BEGIN AGE )/, 'age --decrypt -i KEY -o PLAIN FILE'),
   encrypted('openssl', /^Salted__/, 'openssl enc -d -in FILE -out PLAIN', 'add the cipher that was used'),
-  { id: 'sqlite', name: 'a database of SQLite', begins: /^SQLite format 3\0/ },
+  { id: 'sqlite', name: 'an SQLite database', begins: /^SQLite format 3\0/ },
   {
     id: 'journal',
-    name: "a file of systemd's journal",
+    name: 'a systemd journal file',
     begins: /^LPKSHHRH/,
-    cure: { where: 'write it as text first', command: 'journalctl --file FILE -o short-iso > PLAIN' },
+    cure: { where: 'export it as text first', command: 'journalctl --file FILE -o short-iso > PLAIN' },
   },
   {
     id: 'utf-32',
-    name: 'text in UTF-32',
+    name: 'UTF-32 text',
     begins: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
     cure: { where: 'convert it first', command: 'iconv -f UTF-32 -t UTF-8 FILE > PLAIN' },
   },
-  { id: 'rtf', name: 'a document in RTF', begins: /^\{\\rtf/, cure: 'save it as plain text' },
+  { id: 'rtf', name: 'an RTF document', begins: /^\{\\rtf/, cure: 'save it as plain text' },
   { id: 'pdf', name: 'a PDF document', begins: /^%PDF-/, cure: 'save it as plain text' },
-  { id: 'picture', name: 'a picture', begins: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },
+  { id: 'picture', name: 'an image', begins: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },
 ];
 // biome-ignore-end lint/suspicious/noControlCharactersInRegex: as above.
 

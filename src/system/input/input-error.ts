@@ -26,10 +26,10 @@ export class InputError extends Error {
 }
 
 export const cutOff = (format: string): InputError =>
-  new InputError('cut', `its ${format} data ends too early: the file was cut off, or is still being written`);
+  new InputError('cut', `its ${format} data is truncated, or the file is still being written`);
 
 export const broken = (format: string, why: string): InputError =>
-  new InputError('broken', `its ${format} data is broken (${why})`);
+  new InputError('broken', `its ${format} data is corrupt (${why})`);
 
 /** Why a file could not be read, in words that follow its name. */
 export function whyUnread(error: unknown): string {

@@ -8,6 +8,6 @@ export function readSmallText(path: string): string {
   const bytes = readRegular(path);
   const kind = kindOf(bytes);
   if (kind !== undefined) throw rejectKind(kind, path);
-  if (!isText(bytes)) throw new InputError('refused', 'it is no text file');
+  if (!isText(bytes)) throw new InputError('refused', 'it is not a text file');
   return decodeText(bytes);
 }

@@ -7,7 +7,7 @@ export async function readWhole(path: string, mostMebibytes: number, signal?: Ab
   let [length, files] = [0, 0];
   for await (const { bytes } of contentsOf(path, { signal })) {
     files += 1;
-    if (files > 1) throw new InputError('refused', 'it has several files in it: unpack it and name one');
+    if (files > 1) throw new InputError('refused', 'it contains several files: unpack it and pass one');
     for await (const piece of bytes) {
       length += piece.length;
       if (length > mostMebibytes * 2 ** 20) throw Object.assign(new Error('it is too large'), { code: 'EFBIG' });

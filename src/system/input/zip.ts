@@ -22,9 +22,9 @@ export async function* zipEntries(path: string, options: OpenOptions): AsyncGene
 }
 
 async function* bytesIn(zip: ZipFile, entry: Entry, { signal, onRead }: OpenOptions): AsyncGenerator<Buffer, void> {
-  if (entry.isEncrypted()) throw new InputError('refused', 'it has a password: unpack it first with unzip');
+  if (entry.isEncrypted()) throw new InputError('refused', 'it is password-protected: unpack it first with unzip');
   if (!entry.canDecodeFileData())
-    throw new InputError('refused', 'it is compressed in a way that is not read here: unpack it first with 7z');
+    throw new InputError('refused', 'it uses an unsupported compression method: unpack it first with 7z');
   let [sum, read] = [0, 0];
   try {
     for await (const piece of await zip.openReadStreamPromise(entry)) {
@@ -46,6 +46,6 @@ function refuse(error: unknown): never {
   const { syscall, message } = error as NodeJS.ErrnoException;
   if (syscall !== undefined) throw error;
   if (/absolute path|invalid relative path|invalid characters/.test(message))
-    throw new InputError('refused', 'it has a name in it that leads out of it: unpack it first with unzip');
+    throw new InputError('refused', 'it contains a path outside the archive: unpack it first with unzip');
   throw /end of central directory/i.test(message) ? cutOff('zip') : broken('zip', message);
 }

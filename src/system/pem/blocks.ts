@@ -31,14 +31,14 @@ export function pemBlocks(text: string): PemBlock[] {
     const faulty = (fault: string, lastLine: number) => [{ label, line, lastLine, bytes: Buffer.alloc(0), fault }];
     if (!mark.begins) return all[index - 1]?.begins ? [] : faulty('has no BEGIN line', line);
     const end = all[index + 1];
-    if (end === undefined || end.begins) return faulty('has no END line, it is cut off', line + mark.after.length - 1);
+    if (end === undefined || end.begins) return faulty('is truncated (no END line)', line + mark.after.length - 1);
     if (!mark.isExact || !end.isExact || end.label !== label)
-      return faulty('has a BEGIN or END line that was changed', end.line);
+      return faulty('has a modified BEGIN or END line', end.line);
     const base64 = mark.after
       .filter((part) => !/^(?:Proc-Type|DEK-Info|Comment):/.test(part))
       .join('')
       .replaceAll(' ', '');
-    if (!isBase64(base64)) return faulty('has characters that are no base64', end.line);
+    if (!isBase64(base64)) return faulty('has characters that are not base64', end.line);
     const isEncrypted = label.startsWith('ENCRYPTED') || mark.after.some((part) => /^Proc-Type:.*ENCRYPTED/.test(part));
     return [{ label, line, lastLine: end.line, bytes: Buffer.from(base64, 'base64'), isEncrypted }];
   });

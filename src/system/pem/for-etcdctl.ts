@@ -34,18 +34,18 @@ function whyNot(file: NamedFile, role: Role): string | undefined {
     const only = `openssl crl2pkcs7 -nocrl -certfile ${path} | openssl pkcs7 -print_certs > ${copy}`;
     return (
       other &&
-      `etcdctl cannot read ${file.path}, which has a block ${other}: write a copy with certificates alone, and name that: ${only}`
+      `etcdctl cannot read ${file.path}, which has a ${other} block: create a copy with only the certificates, and use that: ${only}`
     );
   }
   // Only ASCII without `>` stays, and each mark gets a line of its own.
   const command = `tr '\\r\\240' '\\n ' < ${path} | tr -cd '\\n -=?-~' | sed 's/-----[A-Z][A-Z0-9 ]*-----/\\n&\\n/g' > ${copy}`;
-  return `etcdctl cannot read ${file.path}, which is no plain PEM (${unplain(bytes)}): write a plain copy, and name that: ${privately(command)}`;
+  return `etcdctl cannot read ${file.path}, which is not plain PEM (${unplain(bytes)}): create a plain copy, and use that: ${privately(command)}`;
 }
 
 function unplain(bytes: Buffer): string {
   if (bytes.includes(0)) return 'it is UTF-16';
   if (bytes.includes('\ufeff')) return 'it has a byte order mark';
-  return /\r(?!\n)/.test(bytes.toString('latin1')) ? 'by its line ends' : 'it is indented, quoted or joined';
+  return /\r(?!\n)/.test(bytes.toString('latin1')) ? 'it has unusual line endings' : 'it is indented, quoted or joined';
 }
 
 function orNothing(file: NamedFile): Buffer {

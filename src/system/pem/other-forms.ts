@@ -24,7 +24,7 @@ const fromPkcs12 = (file: string, role: Role): string =>
   `openssl pkcs12 -in ${file} ${{ ca: '-nokeys -cacerts', cert: '-nokeys', key: '-nocerts -nodes' }[role]}`;
 
 const pkcs7 = (flags: string): Form => ({
-  name: 'a bundle in PKCS#7 form (.p7b), not PEM certificates',
+  name: 'a PKCS#7 bundle (.p7b), not PEM certificates',
   holds: certificates,
   convert: (file) => `openssl pkcs7 -print_certs${flags} -in ${file}`,
 });
@@ -33,10 +33,10 @@ const encryptedKey = (command: string): Form => ({
   name: 'an encrypted key, which neither etcdoc nor etcdctl can use',
   holds: ['key'],
   convert: (file) => `openssl ${command} -in ${file}`,
-  cure: 'write a copy without the password, and name that',
+  cure: 'create a copy without the password, and use that',
 });
 
-const request: Form = { name: 'a request for a certificate (CSR)', holds: [] };
+const request: Form = { name: 'a certificate signing request (CSR)', holds: [] };
 const publicKey: Form = { name: 'a public key', holds: [] };
 
 /** ★ Files in DER, by how their sequence begins, in hexadecimal. The first that fits counts. */
@@ -48,7 +48,7 @@ const derForms: readonly (readonly [RegExp, Form])[] = [
       name: 'a PKCS#12 file (.p12, .pfx) with an old cipher, not PEM',
       holds: all,
       convert: (file, role) => `${fromPkcs12(file, role)} -legacy`,
-      cure: 'convert it (before OpenSSL 3 without -legacy), and name the new file',
+      cure: 'convert it (omit -legacy before OpenSSL 3), and use the new file',
     },
   ],
   [/^02010330/, { name: 'a PKCS#12 file (.p12, .pfx), not PEM', holds: all, convert: fromPkcs12 }],
@@ -56,7 +56,7 @@ const derForms: readonly (readonly [RegExp, Form])[] = [
   [
     /^02010[01]/,
     {
-      name: 'a private key in DER form, not PEM',
+      name: 'a DER private key, not PEM',
       holds: ['key'],
       convert: (file) => `openssl pkey -inform der -in ${file}`,
     },
@@ -67,7 +67,7 @@ const derForms: readonly (readonly [RegExp, Form])[] = [
   [
     /^30(?:81..|82....)(?:a003|02)/,
     {
-      name: 'a certificate in DER form, not PEM',
+      name: 'a DER certificate, not PEM',
       holds: certificates,
       convert: (file) => `openssl x509 -inform der -in ${file}`,
     },
@@ -75,7 +75,7 @@ const derForms: readonly (readonly [RegExp, Form])[] = [
 ];
 
 const keyStore: Form = {
-  name: 'a key store of Java (JKS), not PEM',
+  name: 'a Java keystore (JKS), not PEM',
   holds: all,
   convert: (file, role, named) => {
     const between = freeName(named, role, '.p12');
@@ -91,8 +91,8 @@ const pemForms: readonly (readonly [(block: PemBlock) => boolean, Form])[] = [
   [({ label }) => label === 'PKCS7' || label === 'CMS', pkcs7('')],
   [({ label }) => label.endsWith('CERTIFICATE REQUEST'), request],
   [({ label }) => label.endsWith('PUBLIC KEY'), publicKey],
-  [({ label }) => label === 'OPENSSH PRIVATE KEY', { name: 'a key of OpenSSH, not one for TLS', holds: [] }],
-  [({ label }) => label === 'X509 CRL', { name: 'a list of revoked certificates (CRL)', holds: [] }],
+  [({ label }) => label === 'OPENSSH PRIVATE KEY', { name: 'an OpenSSH key, not a TLS key', holds: [] }],
+  [({ label }) => label === 'X509 CRL', { name: 'a certificate revocation list (CRL)', holds: [] }],
 ];
 
 /** What these bytes are, when they are named as `role`; undefined for what is not known. */
@@ -104,11 +104,11 @@ export function formOf(bytes: Buffer, role: Role): Form | undefined {
   const plain = (file: string) => (bytes.includes(0) ? `tr -d '\\000\\376\\377' < ${file}` : `cat ${file}`);
   if (hasWrittenLineEnds(text)) {
     const convert = (file: string) => `${plain(file)} | sed -E 's/(\\\\+r)?\\\\+n/\\n/g' | tr '"' '\\n'`;
-    return { name: 'PEM whose line ends are written out as \\n', holds: all, convert };
+    return { name: 'PEM with literal \\n instead of line breaks', holds: all, convert };
   }
   const blocks = pemBlocks(text);
   const [, form] = pemForms.find(([fits]) => blocks.some(fits)) ?? [];
-  if (/^(?:ssh-|ecdsa-sha2-)\S+ AAAA/.test(text)) return { name: 'a public key of OpenSSH', holds: [] };
+  if (/^(?:ssh-|ecdsa-sha2-)\S+ AAAA/.test(text)) return { name: 'an OpenSSH public key', holds: [] };
   return form ?? base64Form(text, plain) ?? manifestForm(text, role, plain);
 }
 
@@ -129,11 +129,11 @@ function base64Form(text: string, plain: Plain): Form | undefined {
   const inner = Buffer.from(base64, 'base64');
   const decode = (file: string) => `${plain(file)} | base64 -di`;
   if (inner.includes('-----BEGIN '))
-    return { name: 'PEM in base64, as a Secret or a kubeconfig holds it', holds: all, convert: decode };
+    return { name: 'base64-encoded PEM, as in a Secret or a kubeconfig', holds: all, convert: decode };
   const { name, holds = [], convert } = binaryForm(inner) ?? {};
   if (name === undefined) return undefined;
   return {
-    name: `the base64 of ${name}`,
+    name: `the base64 encoding of ${name}`,
     holds,
     convert: convert && ((file, ...rest) => `${decode(file)} | ${convert('/dev/stdin', ...rest)}`),
   };
@@ -154,24 +154,24 @@ function manifestForm(text: string, role: Role, plain: Plain): Form | undefined 
   });
   if (values.length === 0 && !isKubeconfig && !isSecret) return undefined;
   const name = isKubeconfig
-    ? 'a kubeconfig, whose certificates are mostly for the API server and not for etcd'
+    ? 'a kubeconfig, whose certificates are usually for the API server, not for etcd'
     : isSecret
-      ? 'a Secret of Kubernetes'
-      : 'a text with PEM in base64 among its values';
+      ? 'a Kubernetes Secret'
+      : 'a text file with base64-encoded PEM values';
   const [first, ...others] = values.filter((value) => value.role === role);
   if (first === undefined) return { name, holds: [] };
   return {
     name,
     holds: [role],
     convert: (file) => `${plain(file)} | grep -o '${encodedPem}' | sed -n ${first.count}p | base64 -d`,
-    cure: `to use ${first.field}${others.length > 0 ? ` (the first of ${others.length + 1})` : ''}, take it out and name the new file`,
+    cure: `to use ${first.field}${others.length > 0 ? ` (the first of ${others.length + 1})` : ''}, extract it and use the new file`,
   };
 }
 
 const wanted = {
-  ca: 'name the certificate of the CA, which begins with -----BEGIN CERTIFICATE-----',
-  cert: 'name the certificate, which begins with -----BEGIN CERTIFICATE-----',
-  key: 'name the private key of the certificate, whose first line ends with PRIVATE KEY-----',
+  ca: 'pass the CA certificate, which starts with -----BEGIN CERTIFICATE-----',
+  cert: 'pass the certificate, which starts with -----BEGIN CERTIFICATE-----',
+  key: "pass the certificate's private key, whose first line ends with PRIVATE KEY-----",
 } as const;
 
 /** What to do about a file of this form. */
@@ -179,5 +179,5 @@ export function cureFor(file: NamedFile, role: Role, form: Form | undefined): st
   if (form?.convert === undefined || !form.holds.includes(role)) return wanted[role];
   const command = `${form.convert(pathWord(file.path), role, file)} > ${freeName(file, role, '.pem')}`;
   const mayHoldKey = form.holds.includes('key');
-  return `${form.cure ?? 'convert it, and name the new file'}: ${mayHoldKey ? privately(command) : command}`;
+  return `${form.cure ?? 'convert it, and use the new file'}: ${mayHoldKey ? privately(command) : command}`;
 }

@@ -59,16 +59,11 @@ export function readKeyPair(certFile: NamedFile, keyFile: NamedFile): KeyPair {
   const place = all.findIndex((one) => isKeyOf(key, one));
   const [own] = all;
   if (own !== undefined && place === 0) return { cert, key: pemText(block), own };
-  if (place < 0)
-    throw wrongFile(
-      keyFile,
-      `is not the key of ${certFile.path}`,
-      'name the key and the certificate that were made together',
-    );
+  if (place < 0) throw wrongFile(keyFile, `is not the key of ${certFile.path}`, 'pass a matching key and certificate');
   throw wrongFile(
     certFile,
-    `has the certificate of ${keyFile.path} as number ${place + 1} of ${all.length}`,
-    'move it to the top, before those of the CAs',
+    `has the certificate for ${keyFile.path} at position ${place + 1} of ${all.length}`,
+    'move it to the top, before the CA certificates',
   );
 }
 
@@ -78,7 +73,7 @@ function certificatesBeside(certFile: NamedFile, keyFile: NamedFile): Certificat
   } catch (error) {
     if (!holdsOnly(certFile, 'key') || !holdsOnly(keyFile, 'cert')) throw error;
     const other = keyFile.from === undefined ? keyFile.path : `${keyFile.path} (${keyFile.from})`;
-    throw wrongFile(certFile, `is a private key, and ${other} is a certificate`, 'they are swapped, exchange the two');
+    throw wrongFile(certFile, `is a private key, and ${other} is a certificate`, 'swap the two');
   }
 }
 
@@ -103,22 +98,22 @@ function blocksFor(file: NamedFile, role: Role): readonly [PemBlock, ...PemBlock
   const form = formOf(bytes, role);
   const what = role === 'key' ? 'private key' : 'certificate';
   if (form === undefined) {
-    const why = text.trim() === '' ? 'it is empty' : isText(bytes) ? undefined : 'it is no text';
-    throw wrongFile(file, [`holds no ${what} in PEM form`, why ?? []].flat().join(': '), cureFor(file, role, form));
+    const why = text.trim() === '' ? 'it is empty' : isText(bytes) ? undefined : 'it is not text';
+    throw wrongFile(file, [`contains no PEM ${what}`, why ?? []].flat().join(': '), cureFor(file, role, form));
   }
-  const fault = form.holds.includes(role) ? `is ${form.name}` : `holds no ${what}: it is ${form.name}`;
+  const fault = form.holds.includes(role) ? `is ${form.name}` : `contains no ${what}: it is ${form.name}`;
   throw wrongFile(file, fault, cureFor(file, role, form));
 }
 
 function parsed<T>(file: NamedFile, block: PemBlock, parse: (pem: string) => T): T {
   // OpenSSL writes its settings of trust behind the certificate.
   if (insideDer(block.bytes) === undefined && !block.label.startsWith('TRUSTED'))
-    throw damage(file, block, 'has lost or gained characters');
+    throw damage(file, block, 'has missing or extra characters');
   try {
     return parse(pemText(block));
   } catch {
-    const cure = 'copy the file again, or issue it anew with RSA or ECDSA P-256';
-    throw wrongFile(file, `cannot be used: ${placeOf(block)} was changed, or is of a kind that is not supported`, cure);
+    const cure = 'copy the file again, or reissue it with RSA or ECDSA P-256';
+    throw wrongFile(file, `cannot be used: ${placeOf(block)} was modified, or has an unsupported type`, cure);
   }
 }
 

@@ -11,8 +11,8 @@ export function secureContext({ ca, cert, key }: Contents, file: NamedFile): Sec
   } catch {
     throw wrongFile(
       file,
-      'has a key or a signature that TLS does not accept, too weak or of a rare kind',
-      'issue it anew with RSA of 2048 bits or ECDSA P-256, and SHA-256',
+      'has a key or signature that TLS rejects as too weak or unsupported',
+      'reissue it with 2048-bit RSA or ECDSA P-256, and SHA-256',
     );
   }
 }

@@ -68,8 +68,7 @@ export function databaseChart(props: PaneProps): Line[] {
   const { view, look } = props;
   const { high, wide } = chartRoom(props);
   const member = largest(view);
-  if (member === undefined)
-    return emptyChart(props, { spans: [span('database', 'dim')] }, 300, 'its size is not known');
+  if (member === undefined) return emptyChart(props, { spans: [span('database', 'dim')] }, 300, 'size unknown');
   const seconds = columnSeconds(wide, spanSeconds(view.leader.changesSeconds), view.intervalSeconds);
   const request = { metric: 'dbSizeBytes', memberId: member.id, columns: wide, secondsPerColumn: seconds } as const;
   const { values } = props.trend(request);
@@ -112,7 +111,7 @@ function databaseTitle({ readings }: MemberView): Span[] {
       `${formatBytes(dbSizeBytes.value ?? 0)}${quota}`,
       level === 'warning' || level === 'critical' ? level : 'plain',
     ),
-    span(growth >= 1024 ? `   grows ${formatBytes(growth)} an hour` : '', 'dim'),
+    span(growth >= 1024 ? `   growing ${formatBytes(growth)}/h` : '', 'dim'),
   ];
 }
 

@@ -26,11 +26,11 @@ export const charts: Readonly<Record<ChartId, Chart>> = {
   fsync: { title: 'WAL fsync', draw: linesOf('walFsyncP99') },
   commit: { title: 'backend commit', draw: linesOf('backendCommitP99') },
   database: { title: 'database size', draw: databaseChart, withoutMetrics: true },
-  'round-trip': { title: 'round trips between members', draw: roundTripChart },
-  behind: { title: 'raft entries behind', draw: linesOf('raftIndexLag'), withoutMetrics: true },
-  backlog: { title: 'entries not applied yet', draw: linesOf('applyBacklog'), withoutMetrics: true },
+  'round-trip': { title: 'peer RTT', draw: roundTripChart },
+  behind: { title: 'raft lag', draw: linesOf('raftIndexLag'), withoutMetrics: true },
+  backlog: { title: 'apply backlog', draw: linesOf('applyBacklog'), withoutMetrics: true },
   'slow-requests': { title: 'slow requests', draw: linesOf('slowApplyPerSecond') },
-  'answer-time': { title: 'time to answer', draw: linesOf('statusRttSeconds'), withoutMetrics: true },
+  'answer-time': { title: 'Status latency', draw: linesOf('statusRttSeconds'), withoutMetrics: true },
   cpu: { title: 'CPU', draw: linesOf('cpuCores') },
 };
 

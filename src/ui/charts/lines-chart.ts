@@ -58,7 +58,7 @@ export function linesChart(props: PaneProps, chart: Lines): Line[] {
   const title = titleOf(props, chart, subject, peak);
   if (peak === undefined) {
     const why = unknownWords(lines.map(({ reading }) => reading.unknown).find(Boolean));
-    return emptyChart(props, title, wide * seconds, `nothing to draw yet${why === undefined ? '' : `: ${why}`}`);
+    return emptyChart(props, title, wide * seconds, `no data yet${why === undefined ? '' : `: ${why}`}`);
   }
   const values = series.flatMap((one) => one.values);
   const axis = withBoundApart(axisOf(chart, levels, values, state.autoScale), levels, high);
@@ -127,7 +127,7 @@ function titleOf(props: PaneProps, chart: Lines, subject: MemberLine | undefined
   const past = peak === undefined ? undefined : `${below ? 'lowest' : 'peak'} ${withUnit(peak, unit)}`;
   if (subject !== undefined) {
     const own = `${foreign(subject.member.label, props.look)} now ${withUnit(subject.reading.value, unit).padEnd(7)}`;
-    const more = others === undefined ? undefined : `  the others ${withUnit(others, unit).padEnd(7)}`;
+    const more = others === undefined ? undefined : `  others ${withUnit(others, unit).padEnd(7)}`;
     return { spans: [name, span(own, toneOf(subject, subject, props))], more, past };
   }
   const more =

@@ -21,7 +21,7 @@ export function roundTripChart(props: PaneProps): Line[] {
   const hidesTrouble =
     view.members.some(({ readings }) => isBeyondBound(readings[metric].level)) &&
     !lines.some(({ reading }) => isBeyondBound(reading.level));
-  if (leader?.access !== 'full' || lines.length === 0 || hidesTrouble) return metricChart(props, metric, 'longest RTT');
+  if (leader?.access !== 'full' || lines.length === 0 || hidesTrouble) return metricChart(props, metric, 'highest RTT');
   return linesChart(props, {
     name: `RTT from ${leader.label}`,
     unit: entry.unit,

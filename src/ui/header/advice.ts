@@ -19,8 +19,7 @@ const groupTones = { why: 'dim', do: 'dim', also: 'dim', "don't": 'critical' } a
 
 /** Why, what to do and what not to do: as many lines as there is room for, the commands whole. */
 export function adviceLines({ diagnosis, look, columns, rows, acts }: PaneProps): Line[] {
-  if (diagnosis.badge.level === 'ok')
-    return [row(columns, [span('Nothing is wrong: there is nothing to do.')])].slice(0, rows);
+  if (diagnosis.badge.level === 'ok') return [row(columns, [span('No action is needed.')])].slice(0, rows);
   const said = saidOf(diagnosis, look, columns, acts);
   const best = new Set(said.toSorted((a, b) => a.rank - b.rank).slice(0, Math.max(0, rows)));
   const kept = said.filter((one) => best.has(one));

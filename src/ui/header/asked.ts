@@ -18,7 +18,7 @@ export function askedLines(
   const doing = mode === 'replay' ? 'reading the recording...' : 'connecting...';
   const asked = [...new Set([...endpoints, ...failed.keys()])];
   const refused = view && refusedErrors(view)[0];
-  const state = refused === undefined ? 'no member answers' : refusalOf(refused).why;
+  const state = refused === undefined ? 'all members are unreachable' : refusalOf(refused).why;
   const above: Line[] =
     title === ''
       ? [row(columns, [span(state, 'dim')])]
@@ -59,9 +59,9 @@ function endpointLine(endpoint: string, error: string | undefined, columns: numb
 }
 
 const usual =
-  'If the address is wrong give --endpoints; for TLS give --cacert, --cert and --key; `etcdoc discover` tells what is on this host.';
+  'Set the address with --endpoints, and TLS with --cacert, --cert and --key. `etcdoc discover` shows what runs on this host.';
 
 function hintLines(columns: number, what = usual): Line[] {
-  const text = `Trying again with every interval. ${what} q quits.`;
+  const text = `Retrying at every interval. ${what} Press q to quit.`;
   return [row(columns, []), ...textLines(text, columns, 'dim')];
 }

@@ -38,15 +38,15 @@ function stateOf(view: ClusterView, facts: FrameFacts): Span {
   if (facts.mode === 'replay') return span(replayWord(facts.replay), 'accent');
   if (!isStale(view, facts)) return span('live', 'ok');
   // Nobody has ever answered: for how long that was so before is not known.
-  if (view.members.length === 0) return span('no answer', 'critical');
+  if (view.members.length === 0) return span('no response', 'critical');
   const seconds = Math.max(0, (facts.now - (view.freshness.completeAt ?? view.at)) / 1000);
-  return span(`no answer for ${formatDuration(Math.round(seconds))}`, 'critical');
+  return span(`no response for ${formatDuration(Math.round(seconds))}`, 'critical');
 }
 
 /** What a recording shows is never the present. */
 function replayWord(replay: FrameFacts['replay']): string {
   if (replay?.ended) return 'replay ended';
-  if (replay?.speed === 0) return 'replay held';
+  if (replay?.speed === 0) return 'replay paused';
   return replay === undefined || replay.speed === 1 ? 'replay' : `replay x${speedText(replay.speed)}`;
 }
 

@@ -32,13 +32,17 @@ export function verdictLine({ diagnosis, facts, look, columns }: Frame, view: Cl
     return row(columns, [span(`${left}${sentence(diagnosis, look, room)}${time.text} `, 'past')]);
   }
   const left = columns - width(badge.text) - 1;
-  // The details of the headline matter less than the clock.
-  const needed = width(foreign(trimPeriod(diagnosis.brief ?? diagnosis.headline), look)) + 2;
+  const needs = (text: string, spans: readonly Span[]) => width(foreign(text, look)) + 2 + widthOf(spans);
   // Where it is short the word before the clock goes: a clock that runs says the same. What is not the present says so, without the time.
   const isPresent = facts.mode === 'live' && !isStale(view, facts);
   const choices: readonly (readonly Span[])[] = isPresent ? [right, [time], []] : [right, right.slice(0, -1)];
   const fallback = choices[1] ?? [];
-  const shown = choices.find((spans) => needed + widthOf(spans) <= left) ?? fallback;
+  // The details of the headline matter less than the clock.
+  const headline = trimPeriod(diagnosis.headline);
+  const shown =
+    [right, ...(isPresent ? [fallback] : [])].find((spans) => needs(headline, spans) <= left) ??
+    choices.find((spans) => needs(diagnosis.brief ?? headline, spans) <= left) ??
+    fallback;
   const room = left - widthOf(shown);
   return row(columns, [badge, span(' '), span(sentence(diagnosis, look, room), 'bold'), ...shown]);
 }

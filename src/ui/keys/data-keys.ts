@@ -4,52 +4,52 @@ import { type KeyRow, noSample, type WhenDisabled } from './key-row.ts';
 export const tableKeys: readonly KeyRow[] = [
   {
     keys: ['enter'],
-    help: 'open what the cursor is on: the trouble, a member, a chart, the log; on a breach the diagnostic that explains it',
+    help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
     action: { kind: 'open' },
     whenDisabled: (_, __, { view }) =>
       view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
   },
   { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
   { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
-  { keys: ['I'], help: 'turn the order round', action: { kind: 'invert' } },
+  { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
   { keys: ['f'], help: 'choose columns', action: { kind: 'overlay', overlay: { kind: 'columns', cursor: 0 } } },
   {
     keys: ['W'],
-    help: 'who writes, alone on the screen, and back; s sorts, / filters, ENTER shows the keys of one',
+    help: "zoom the writers pane; s sorts, / filters, ENTER lists a writer's keys",
     action: { kind: 'alone', pane: 'writers' },
   },
 ];
 
 /** What rates and charts are made from. */
 export const chartKeys: readonly KeyRow[] = [
-  { keys: ['w'], help: 'window of p99 and rates: 30 s, 1 m, 5 m, 15 m', action: { kind: 'window' } },
+  { keys: ['w'], help: 'change the window for p99 and rates: 30 s, 1 m, 5 m, 15 m', action: { kind: 'window' } },
   {
     keys: ['c'],
-    help: 'another metric in the big chart; after the last one it follows the trouble again',
+    help: 'show the next metric in the main chart; after the last, follow the current problem',
     action: { kind: 'chart' },
   },
   {
     keys: ['M'],
-    help: "every family of etcd's metrics page; / filters, ENTER shows its series, y copies its line for the config file",
+    help: "browse etcd's metrics; / filters, ENTER shows series, y copies a config line",
     action: { kind: 'overlay', overlay: { kind: 'metrics' } },
     whenDisabled: noSample,
   },
-  { keys: ['A'], help: 'scale fixed by the bounds, or by what is visible', action: { kind: 'autoScale' } },
+  { keys: ['A'], help: 'scale charts by thresholds or by visible values', action: { kind: 'autoScale' } },
 ];
 
-const noFilter: WhenDisabled = ({ filter }) => (filter === '' ? 'no filter is set; / sets one' : undefined);
+const noFilter: WhenDisabled = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
 
 /** Alerts, events and marks. */
 export const eventKeys: readonly KeyRow[] = [
   {
     keys: ['m'],
-    help: 'set a mark in the events and the recording; ENTER at once, or type its name first',
+    help: 'add a mark to the events and the recording; type a name or just press ENTER',
     action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'mark', text: '' } },
-    whenDisabled: (_, { mode }) => (mode === 'replay' ? 'a replay takes no new marks' : undefined),
+    whenDisabled: (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined),
   },
   {
     keys: ['/'],
-    help: 'filter events, and members when there are more than seven',
+    help: 'filter events, and members if there are more than seven',
     action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'filter', text: '' } },
   },
   { keys: ['n'], help: 'next match', action: { kind: 'match', by: 1 }, whenDisabled: noFilter },
@@ -61,16 +61,16 @@ export const eventKeys: readonly KeyRow[] = [
     whenDisabled: ({ acknowledged }, _, { view }) =>
       view?.alerts.some(({ key, clearedAt }) => clearedAt === undefined && !acknowledged.includes(key))
         ? undefined
-        : 'no active alert waits for it',
+        : 'no alert needs acknowledging',
   },
   {
     keys: ['x'],
-    help: 'hide what is over from the events, and show it again; the log keeps it',
+    help: 'hide or show resolved events; the event log keeps them',
     action: { kind: 'ongoingOnly' },
   },
   {
     keys: ['l'],
-    help: 'all that happened; ENTER opens the single events, b goes to that time',
+    help: 'open the event log; ENTER shows details, b jumps to that time',
     action: { kind: 'log' },
   },
 ];
@@ -91,7 +91,7 @@ export const outputKeys: readonly KeyRow[] = [
   },
   {
     keys: ['O'],
-    help: 'write a report of the maintenance, else of all that is held, as HTML',
+    help: 'write an HTML report of the maintenance, or of all history',
     action: { kind: 'report' },
     whenDisabled: noSample,
   },
@@ -99,11 +99,11 @@ export const outputKeys: readonly KeyRow[] = [
     keys: ['R'],
     help: 'start or stop a recording',
     action: { kind: 'record' },
-    whenDisabled: (_, { mode }) => (mode === 'replay' ? 'a replay is a recording already' : undefined),
+    whenDisabled: (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined),
   },
   {
     keys: ['V'],
-    help: 'columns, order, panes and interval as they are now, as lines for the config file; y copies them',
+    help: 'show the current view settings as config lines; y copies them',
     action: { kind: 'overlay', overlay: { kind: 'view' } },
   },
 ];

@@ -7,51 +7,50 @@ export const programKeys: readonly KeyRow[] = [
   { keys: ['q', 'ctrl-c'], help: 'quit', action: { kind: 'quit' } },
   {
     keys: ['esc'],
-    help: 'back: close, cancel, leave the zoom, clear the filter, return to the present',
+    help: 'go back: close, cancel, unzoom, clear the filter, return to live',
     action: { kind: 'back' },
   },
   {
     keys: ['D'],
-    help: 'diagnostics: what etcd and its host can be asked on demand; it opens on the one that fits the trouble',
+    help: 'run a diagnostic; the one for the current problem is preselected',
     action: { kind: 'diagnostics' },
     whenDisabled: (_, { mode, diagnostics }) =>
-      diagnostics.length > 0
-        ? undefined
-        : mode === 'replay'
-          ? 'a recording cannot be asked'
-          : 'no diagnostic is available',
+      diagnostics.length > 0 ? undefined : mode === 'replay' ? 'not available in replay' : 'no diagnostic is available',
   },
   {
     keys: ['X'],
-    help: 'do what the advice says, or choose an action: it shows its plan and asks (--allow-actions)',
+    help: 'run the advised action or choose one; it shows its plan and asks first (--allow-actions)',
     action: { kind: 'act' },
     whenDisabled: (_, { whyNoActions }) => whyNoActions,
   },
-  { keys: ['ctrl-l'], help: 'paint the whole screen again', action: { kind: 'repaint' } },
+  { keys: ['ctrl-l'], help: 'redraw the screen', action: { kind: 'repaint' } },
   {
     keys: ['ctrl-z'],
-    help: 'suspend; fg continues',
+    help: 'suspend; resume with fg',
     action: { kind: 'suspend' },
-    whenDisabled: (_, { suspend }) => (suspend ? undefined : 'there is no job control here'),
+    whenDisabled: (_, { suspend }) => (suspend ? undefined : 'job control is not available'),
   },
-  { keys: ['H'], help: 'header of one line or all of them', action: { kind: 'header' } },
-  { keys: ['v'], help: 'normal, wide (more chart), compact (no charts)', action: { kind: 'density' } },
+  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
+  {
+    keys: ['v'],
+    help: 'change the layout: normal, wide (larger charts), compact (no charts)',
+    action: { kind: 'density' },
+  },
 ];
 
 const noOlder: WhenDisabled = (state, host, context) =>
   noSample(state, host, context) ??
-  ((state.paused ?? context.newest) <= context.oldest ? 'no older sample is held' : undefined);
+  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
 const noNewer: WhenDisabled = ({ paused }, _, { newest }) =>
   paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
-const keepsPace: WhenDisabled = (_, { mode }) =>
-  mode === 'replay' ? 'a replay keeps the interval of its recording' : undefined;
-const playedOut: WhenDisabled = (_, { replay }) => (replay?.ended ? 'the recording is at its end' : undefined);
+const keepsPace: WhenDisabled = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
+const playedOut: WhenDisabled = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
 
 /** Which moment is shown, and how often there is a new one. */
 export const timeKeys: readonly KeyRow[] = [
   {
     keys: ['space', 'p', 'Z', 'z'],
-    help: 'hold the display and go on; collecting never stops, a replay does',
+    help: 'pause or resume the display; live polling continues',
     action: { kind: 'pause' },
     whenDisabled: noSample,
   },
@@ -67,19 +66,19 @@ export const timeKeys: readonly KeyRow[] = [
   },
   {
     keys: ['L'],
-    help: 'back to live; so does End while paused',
+    help: 'return to live; End does the same while paused',
     action: { kind: 'live' },
-    whenDisabled: ({ paused }) => (paused === undefined ? 'this is live already' : undefined),
+    whenDisabled: ({ paused }) => (paused === undefined ? 'already live' : undefined),
   },
   {
     keys: ['+', '='],
-    help: 'longer interval: 0.5 1 2 5 10 30 s; in a replay faster: 0.5 1 2 5 10 30 60',
+    help: 'longer interval (0.5 1 2 5 10 30 s); in replay, faster (0.5 1 2 5 10 30 60)',
     action: { kind: 'interval', by: 1 },
     whenDisabled: playedOut,
   },
   {
     keys: ['-'],
-    help: 'shorter interval; in a replay slower',
+    help: 'shorter interval; in replay, slower',
     action: { kind: 'interval', by: -1 },
     whenDisabled: playedOut,
   },
@@ -111,15 +110,15 @@ export const moveKeys: readonly KeyRow[] = [
   { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
   {
     keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
-    help: 'focus the pane of that number; again hides it',
+    help: 'focus that pane; press again to hide it',
     action: (digit) => ({ kind: 'focusDigit', digit }),
   },
-  { keys: ['e'], help: 'the focused pane alone on the screen, and back', action: { kind: 'zoom' } },
+  { keys: ['e'], help: 'zoom the focused pane', action: { kind: 'zoom' } },
   { keys: ['up', 'k'], help: 'up in the focused pane', action: { kind: 'move', by: 'up' } },
   { keys: ['down', 'j'], help: 'down in the focused pane', action: { kind: 'move', by: 'down' } },
-  { keys: ['pageup'], help: 'a page up', action: { kind: 'move', by: 'pageUp' } },
-  { keys: ['pagedown'], help: 'a page down', action: { kind: 'move', by: 'pageDown' } },
-  { keys: ['home', 'g'], help: 'to the top', action: { kind: 'move', by: 'top' } },
-  { keys: ['G'], help: 'to the bottom', action: { kind: 'move', by: 'bottom' } },
-  { keys: ['end'], help: 'to the bottom; back to live while paused', action: { kind: 'end' } },
+  { keys: ['pageup'], help: 'page up', action: { kind: 'move', by: 'pageUp' } },
+  { keys: ['pagedown'], help: 'page down', action: { kind: 'move', by: 'pageDown' } },
+  { keys: ['home', 'g'], help: 'go to the top', action: { kind: 'move', by: 'top' } },
+  { keys: ['G'], help: 'go to the bottom', action: { kind: 'move', by: 'bottom' } },
+  { keys: ['end'], help: 'go to the bottom; while paused, return to live', action: { kind: 'end' } },
 ];

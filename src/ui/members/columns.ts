@@ -46,7 +46,7 @@ export const optionalColumns: readonly MemberColumn[] = [
   ...metricIds.flatMap((key) => metricColumn(key, registry[key])),
   { key: 'version', header: 'etcd', title: 'etcd version', width: 7, weight: 50 },
   { key: 'id', header: 'id', title: 'member id', width: 8, weight: 19 },
-  { key: 'age', header: 'answered', title: 'since the last answer', width: 8, weight: 17 },
+  { key: 'age', header: 'seen', title: 'time since the last response', width: 8, weight: 17 },
 ];
 
 /** The same with those of the metrics of the config file. */

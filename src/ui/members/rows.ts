@@ -146,23 +146,24 @@ function noteLine(member: MemberView, room: number, look: Look): readonly Span[]
 const errors: Readonly<Partial<Record<ErrorKind, string>>> = {
   refused: 'connection refused',
   reset: 'connection reset',
-  timeout: 'no answer',
-  dns: 'its name is not found',
-  tls: 'the TLS handshake fails',
+  timeout: 'no response',
+  dns: 'DNS lookup failed',
+  tls: 'TLS handshake failed',
 };
 
 /** What stands in the row of a member that has no numbers; undefined for one that has some. */
 function noteOf(member: MemberView): string | undefined {
   const { sample, trouble } = member;
   const state = currentState(member);
-  if (state.kind === 'never-started') return 'has never started';
+  if (state.kind === 'never-started') return 'never started';
   if (hasIssue(member, 'defragmenting')) return 'is being defragmented';
-  if (state.kind === 'starting') return state.phase === 'waiting-for-peers' ? 'waits for its peers' : 'is starting';
+  if (state.kind === 'starting')
+    return state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting';
   if (state.kind === 'stopping') return 'is shutting down';
   if (state.kind === 'unknown')
-    return { denied: trouble, 'no-address': 'its address is not known', 'local-error': 'was not asked' }[state.reason];
+    return { denied: trouble, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
   if (member.access !== 'down') return undefined;
-  if (isHostUnreachable(sample.statusError)) return 'its host is unreachable';
-  const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no answer' };
+  if (isHostUnreachable(sample.statusError)) return 'host unreachable';
+  const { kind, text } = sample.statusError ?? sample.metricsError ?? { kind: 'other', text: 'no response' };
   return errors[kind] ?? text;
 }

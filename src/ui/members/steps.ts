@@ -38,7 +38,7 @@ function shapeOf(room: number) {
 /** The columns behind name and role. */
 export function stepColumns(props: PaneProps, room: number): TableColumn[] {
   const { hasAnswer, shown, sparks } = shapeOf(room);
-  const answer: TableColumn = { key: 'answer', head: [span('may it go down now?', 'dim')], align: 'left', gap: 3 };
+  const answer: TableColumn = { key: 'answer', head: [span('safe to take down?', 'dim')], align: 'left', gap: 3 };
   return [
     ...stepNames.map((key): TableColumn => ({ key, head: [cell(key, stepWidth, 'dim')], align: 'left', gap: 1 })),
     ...sparks.map((metric) => sparkColumn(props, metric, sparkColumns, 2)),
@@ -76,7 +76,7 @@ const withoutSteps = ({ sample: { node, nodeProblem, isNodeEncrypted } }: Member
   [
     isNext && 'next',
     node?.ready === false && 'its node is not ready',
-    nodeProblem && `its node is ${isNodeEncrypted ? 'encrypted' : 'not known'}`,
+    nodeProblem && `its node is ${isNodeEncrypted ? 'encrypted' : 'unknown'}`,
   ]
     .filter(Boolean)
     .join('; ');
@@ -92,18 +92,18 @@ function stepCell(name: NodeStep, steps: NodeSteps, member: MemberView, view: Cl
   if (name !== 'drained') return span('');
   const { podsLeft: left, hasAllPods } = member.sample.node ?? {};
   const isOver = steps.downAt !== undefined || steps.backAt !== undefined;
-  return !left || isOver ? span('not known', 'dim') : span(`${left}${hasAllPods ? '' : '+'} left`, 'bold');
+  return !left || isOver ? span('unknown', 'dim') : span(`${left}${hasAllPods ? '' : '+'} left`, 'bold');
 }
 
 /** With its reason where that has room. */
 function answerText(view: ClusterView, member: MemberView, steps: NodeSteps | undefined, room: number): string {
-  if (steps && isDown(steps)) return 'it is down';
+  if (steps && isDown(steps)) return 'down';
   const { answer, brief, secondsLeft } = canDrainOne(view, member);
   const may = answer === 'yes' || answer === 'after';
-  if (may && steps?.backAt !== undefined) return 'it was down already';
+  if (may && steps?.backAt !== undefined) return 'done';
   if (may && steps && steps.drainedAt === undefined) return 'once it is drained';
   if (may) return answer === 'yes' ? 'yes' : 'after moving the leader';
   if (secondsLeft !== undefined) return `in ${formatDuration(secondsLeft)}`;
-  const word = { wait: 'not yet', no: 'no', unknown: 'not known' }[answer];
+  const word = { wait: 'not yet', no: 'no', unknown: 'unknown' }[answer];
   return word.length + 2 + brief.length <= room ? `${word}: ${brief}` : word;
 }

@@ -17,7 +17,7 @@ export function actionsLines(props: OverlayProps): Line[] {
   const last = state.actionRun?.result;
   if (last !== undefined)
     lines.push(row(columns, []), ...textLines(foreign(`last: ${last.summary}`, props.look), columns, 'dim'));
-  return page('Actions: each shows its plan and asks before it changes anything', lines, 0, props);
+  return page('Actions (each shows its plan and asks before it changes anything)', lines, 0, props);
 }
 
 /** One action on the cluster: its plan and the question, then its steps as they end, then what came of it. */
@@ -27,7 +27,7 @@ export function actionLines(props: OverlayProps): Line[] {
   if (actionRun === undefined) return page('Action', [], 0, props);
   const { id, planned, question, typed, outcomes, progress, result, running } = actionRun;
   const lines: Line[] = [];
-  if (planned === undefined) lines.push(row(columns, [span('looking at the cluster ...', 'dim')]));
+  if (planned === undefined) lines.push(row(columns, [span('checking the cluster ...', 'dim')]));
   else if (!isPlan(planned)) lines.push(...noPlanLines(planned, props));
   else if (outcomes.length === 0 && result === undefined) lines.push(...planLines(planned, props));
   if (question !== undefined) lines.push(row(columns, []), ...questionLines(question, typed, props));
@@ -59,7 +59,7 @@ const noPlanLines = ({ kind, because, first }: NoPlan, props: OverlayProps): Lin
 function questionLines({ text, confirm }: Question, typed: string, { columns, look }: OverlayProps): Line[] {
   if (confirm === undefined) return [row(columns, [span(foreign(text, look))])];
   return [
-    ...textLines(foreign(`To do it, type ${confirm.word} (${confirm.what}).`, look), columns, 'bold'),
+    ...textLines(foreign(`To confirm, type ${confirm.word} (${confirm.what}).`, look), columns, 'bold'),
     row(columns, [span('> ', 'key'), span(foreign(typed, look)), span('_', 'accent')]),
   ];
 }

@@ -16,8 +16,8 @@ export function wholeAdvice(props: OverlayProps): Line[] {
     ...exportsLines(props),
     ...unmeasured(view).flatMap((text) => said('', text, props, 'dim')),
   ];
-  const nothing = [row(columns, [span('nothing is wrong in what could be measured')])];
-  const title = foreign(`What is wrong, why, and all steps`, look);
+  const nothing = [row(columns, [span('no problem was found in what could be measured')])];
+  const title = foreign('Problems, evidence and steps', look);
   return page(title, lines.length > 0 ? lines : nothing, state.overlayScroll ?? 0, props);
 }
 
@@ -25,13 +25,13 @@ export function wholeAdvice(props: OverlayProps): Line[] {
 function exportsLines({ view, columns, look }: PaneProps): Line[] {
   const exports = view.causes.find((cause) => cause.exports !== undefined)?.exports;
   if (exports === undefined) return [];
-  const where = 'before the short commands of the first screen, once per shell';
+  const where = 'run once per shell, before the short commands on the main screen';
   return [...stepLines('', { where, command: exports }, look, columns), row(columns, [])];
 }
 
 function causeLines(cause: Cause, props: PaneProps): Line[] {
   const { columns, look } = props;
-  const doubt = cause.confidence === 'high' ? '' : ` (confidence ${cause.confidence})`;
+  const doubt = cause.confidence === 'high' ? '' : ` (${cause.confidence} confidence)`;
   return [
     headLine(cause, `${cause.headline}${doubt}`, props),
     ...said('', cause.effect ?? '', props),

@@ -17,5 +17,5 @@ export function columnsLines(props: PaneProps): Line[] {
       columns,
     );
   });
-  return pageAround('Columns   [x] on   [ ] off   [~] where there is room', lines, cursor, props);
+  return pageAround('Columns   [x] on   [ ] off   [~] if there is room', lines, cursor, props);
 }

@@ -29,7 +29,7 @@ export function identityFields(member: MemberView, view: ClusterView, look: Look
     ],
     ['client URLs', list(sample.clientUrls, look)],
     ['peer URLs', list(sample.peerUrls, look)],
-    ['alarms', alarms.join(', ') || (sample.status ? 'none' : 'not known')],
+    ['alarms', alarms.join(', ') || (sample.status ? 'none' : 'unknown')],
     ['Status errors', sample.status ? list(sample.status.errors, look) || 'none' : ''],
   ];
 }
@@ -51,11 +51,11 @@ export function accessFields(member: MemberView, { look, now }: PaneProps): Fiel
   const { sample } = member;
   const { metrics, statusError, metricsError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
-    ? `answered in ${formatValue(sample.status.rttSeconds, 'seconds')}`
+    ? `responded in ${formatValue(sample.status.rttSeconds, 'seconds')}`
     : errorText(statusError, look);
   const read =
     linearizable === undefined
-      ? 'not asked'
+      ? 'not queried'
       : linearizable.seconds === undefined
         ? errorText(linearizable.error, look)
         : formatValue(linearizable.seconds, 'seconds');
@@ -71,7 +71,7 @@ export function accessFields(member: MemberView, { look, now }: PaneProps): Fiel
         ? `${metricsFrom(metrics, member.relayAgeSeconds, look)}  ${formatValue(metrics.bytes, 'bytes')} in ${formatValue(metrics.seconds, 'seconds')}`
         : ['nowhere', errorText(metricsError, look)].filter(Boolean).join(': '),
     ],
-    ['last answer', member.ageSeconds === undefined ? 'never' : `${duration(member.ageSeconds)} ago`],
+    ['last response', member.ageSeconds === undefined ? 'never' : `${duration(member.ageSeconds)} ago`],
     ['serving certificate', certificateWords(servingCertNotAfter, now)],
   ];
 }
@@ -111,7 +111,7 @@ const hostMetricIds = Object.keys(hostMetrics) as readonly MetricId[];
 /** What is known of its host; one line where nothing is. */
 export function hostFields(member: MemberView, look: Look): Field[] {
   const { host } = member.sample;
-  if (host === undefined) return [['not read', 'only known there, or from the daemon there']];
+  if (host === undefined) return [['not read', 'needs etcdoc on that host']];
   const daemon = host.from && `the etcdoc daemon at ${foreign(URL.parse(host.from)?.host ?? host.from, look)}`;
   const known = hostMetricIds.filter((id) => member.readings[id].value !== undefined);
   return [['read', daemon ? `by ${daemon}` : 'here'], ...metricFields(member, known)];
@@ -137,23 +137,23 @@ function metricFields(member: MemberView, metrics: readonly MetricId[]): Field[]
 
 const accessWords: Readonly<Record<Access, string>> = {
   full: 'full: gRPC and metrics',
-  'api-only': 'api-only: gRPC answers, metrics do not',
-  'metrics-only': 'metrics-only: metrics answer, gRPC does not',
-  down: 'down: neither gRPC nor metrics answer',
+  'api-only': 'api-only: gRPC is reachable, metrics are not',
+  'metrics-only': 'metrics-only: metrics are reachable, gRPC is not',
+  down: 'down: gRPC and metrics are unreachable',
 };
 
 function accessText({ access, sample }: MemberView): string {
-  if (refusesStatus(sample)) return `${access}: gRPC answers, but not for our user`;
+  if (refusesStatus(sample)) return `${access}: gRPC is reachable but rejects this user`;
   return sample.metrics?.relay && access === 'full' ? relayed : accessWords[access];
 }
 
-const relayed = 'full: gRPC, and metrics by the etcdoc daemon beside it';
+const relayed = 'full: gRPC, and metrics from the etcdoc daemon on its host';
 
 /** The page itself, or the daemon that gave it on, how old it is then, and where the daemon read it. */
 function metricsFrom({ from, relay }: MetricsSample, ageSeconds: number | undefined, look: Look): string {
   if (relay === undefined) return foreign(from, look);
   const daemon = `the etcdoc daemon at ${foreign(URL.parse(from)?.host ?? from, look)}, ${duration(ageSeconds)} old`;
-  return `${daemon}; every ${duration(relay.everySeconds)} it reads ${foreign(relay.from, look)}`;
+  return `${daemon}; it scrapes ${foreign(relay.from, look)} every ${duration(relay.everySeconds)}`;
 }
 
 function certificateWords(notAfter: number | undefined, now: number): string {

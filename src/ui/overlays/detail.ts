@@ -38,18 +38,18 @@ export function detailLines(props: OverlayProps): Line[] {
   const left = {
     Member: identityFields(member, view, look),
     'Raft and database': raftFields(member, look),
-    'Control plane of Kubernetes': controlPlaneFields(view, look),
+    'Kubernetes control plane': controlPlaneFields(view, look),
   };
   const right = {
-    'How it was asked': accessFields(member, props),
+    Connection: accessFields(member, props),
     Process: processFields(member, props),
-    'Round trips to its peers, mean': peerFields(member, props),
-    'Its host': hostFields(member, look),
+    'Mean peer RTT': peerFields(member, props),
+    Host: hostFields(member, look),
   };
   const lines: Line[] = [
     ...latencyLines(member, props),
     ...twoBlocks(columns, 110, (wide) => [sections(left, wide), sections(right, wide)]),
-    row(columns, [span(`What happened to it, last ${eventsShown}`, 'bold')]),
+    row(columns, [span(`Last ${eventsShown} events`, 'bold')]),
     ...memberEvents(member, props),
   ];
   return page(
@@ -74,7 +74,7 @@ function peerFields(member: MemberView, { view, look, host: { monitor }, state }
       const seen = observations === undefined ? '' : `  of ${observations} observations`;
       const spread = roundTripSpread(monitor, state.paused ?? monitor.newest, member.id, peer.id);
       const range = spread
-        ? `; lately ${formatSeconds(spread.least)} to ${formatSeconds(spread.most)}, standard deviation ${formatSeconds(spread.deviation)}`
+        ? `; recently ${formatSeconds(spread.least)} to ${formatSeconds(spread.most)}, standard deviation ${formatSeconds(spread.deviation)}`
         : '';
       return [
         foreign(peer.label, look),
@@ -115,7 +115,7 @@ function histogramLines(
   window: HistogramWindow | undefined,
   columns: number,
 ): Line[] {
-  if (!window) return [row(columns, [span(title, 'bold'), span('  nothing to compare in the window', 'dim')])];
+  if (!window) return [row(columns, [span(title, 'bold'), span('  no observations in the window', 'dim')])];
   const { bounds, counts } = window.buckets;
   const total = counts.reduce((sum, count) => sum + count, 0);
   const head = row(columns, [

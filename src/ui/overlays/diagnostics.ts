@@ -20,7 +20,7 @@ export function diagnosticsLines(props: OverlayProps): Line[] {
   });
   if (lines.length === 0) lines.push(row(columns, [span('no diagnostic is available here', 'dim')]));
   const first = Math.max(0, selectedAt + 4 - (props.rows - 1));
-  return page('Diagnostics: what etcd and its host can be asked now', lines, first, props);
+  return page('Diagnostics', lines, first, props);
 }
 
 const barColumns = 24;
@@ -45,19 +45,14 @@ export function diagnosticLines(props: OverlayProps): Line[] {
 function hostLines(id: string, subject: string | undefined, { host, view, columns, look }: OverlayProps): Line[] {
   const member = view.members.find((one) => one.id === subject);
   if (member === undefined || host.diagnostics.find((one) => one.id === id)?.needs !== 'host') return [];
-  const text = `It looks at this host. If ${member.label} runs on another one, run it there: etcdoc diagnose ${id}`;
+  const text = `This inspects the local host. If ${member.label} runs elsewhere, run it there: etcdoc diagnose ${id}`;
   return [...textLines(foreign(text, look), columns, 'dim'), row(columns, [])];
 }
 
 const questionLines = (question: string, { columns, look }: OverlayProps): Line[] => [
   ...textLines(foreign(question, look), columns),
   row(columns, []),
-  row(columns, [
-    span('ENTER', 'key'),
-    span(' runs it   '),
-    span('Esc', 'key'),
-    span(' goes back, and nothing is done'),
-  ]),
+  row(columns, [span('ENTER', 'key'), span(' runs it   '), span('Esc', 'key'), span(' cancels')]),
 ];
 
 function progressLines(events: readonly DiagnosticEvent[], running: boolean, { columns, look }: OverlayProps): Line[] {
@@ -67,7 +62,7 @@ function progressLines(events: readonly DiagnosticEvent[], running: boolean, { c
     ? last
       ? `${bar(last.done, last.total)} ${last.done}/${last.total}`
       : 'starting'
-    : 'ended without a result';
+    : 'finished without a result';
   // The bar goes on while one step lasts.
   const changes = steps.filter(({ text }, index) => text !== steps[index - 1]?.text);
   return [

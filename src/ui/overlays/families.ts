@@ -29,7 +29,7 @@ export function familiesLines(props: OverlayProps): Line[] {
     const spans = [nameCell(one, nameCells, props), ...numberSpans(one, pages, shown)];
     return row(columns, first + at === cursor ? spans.map(({ text }) => span(text, 'selected')) : spans);
   });
-  const empty = members.length === 0 ? 'no member gives its metrics' : 'nothing matches the filter';
+  const empty = members.length === 0 ? 'no member exposes metrics' : 'nothing matches the filter';
   const list = block(lines.length > 0 ? lines : [row(columns, [span(empty, 'dim')])], room, columns);
   return block([...head, ...list, ...below], props.rows, columns);
 }
@@ -49,17 +49,17 @@ function titleLine(
   const found = rows.filter(({ labels }) => labels === undefined).length;
   const count = filter === '' ? `${found} families` : `${found} of ${families.length} with ${foreign(filter, look)}`;
   return row(columns, [
-    span(`Metrics of etcd   ${count}`, 'bold'),
-    span(`   rate and p99 of ${familySeconds} s`, 'dim'),
+    span(`etcd metrics   ${count}`, 'bold'),
+    span(`   rate and p99 over ${familySeconds} s`, 'dim'),
   ]);
 }
 
 function notesOf({ partly }: MetricPages, hidden: readonly MemberView[], { view, look }: OverlayProps): string[] {
   const some = view.members.filter(({ id }) => partly.includes(id));
   const all = view.members.filter(({ sample }) => sample.metrics !== undefined);
-  const whose = some.length === all.length ? 'Only' : `Of ${namesOf(some)} only`;
+  const whose = some.length === all.length ? 'Only' : `For ${namesOf(some)}, only`;
   return [
-    ...(some.length === 0 ? [] : [`${whose} the families that are in the samples.`]),
+    ...(some.length === 0 ? [] : [`${whose} the families in the samples are shown.`]),
     ...(hidden.length === 0 ? [] : [`No room for ${namesOf(hidden)}.`]),
   ].map((note) => foreign(note, look));
 }
@@ -92,7 +92,7 @@ function aboutLines(chosen: FamilyRow | undefined, { columns, look }: OverlayPro
   return [
     row(columns, []),
     ...block(about, 2, columns),
-    row(columns, [span('As a column, a chart and for a limit, in the config file:', 'dim')]),
+    row(columns, [span('To use it as a column, chart or threshold, add this to the config file:', 'dim')]),
     ...lines.map((line) => row(columns, [span(line, 'accent')])),
   ];
 }

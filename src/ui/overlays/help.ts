@@ -10,14 +10,14 @@ type Row = { readonly name: string; readonly help: string };
 
 /** ★ The keys that are enough to begin with, in the order in which one needs them. */
 const first: readonly Row[] = [
-  { name: 'ENTER', help: 'all steps and all evidence; on a member: everything about it' },
-  { name: 'Up Down', help: 'choose a member' },
-  { name: 'Esc', help: 'back, also from the past to the present' },
-  { name: 'SPC', help: 'hold the screen and go on; etcd is watched meanwhile' },
-  { name: '[ ]', help: 'back and forward in time, one sample; { } ten' },
-  { name: 'D', help: 'diagnostics: ask etcd something now' },
-  { name: 'm', help: 'a mark into the timeline: ENTER sets it at once' },
-  { name: 'l', help: 'all that happened; / filters it' },
+  { name: 'ENTER', help: 'show all steps and evidence; on a member, show its details' },
+  { name: 'Up Down', help: 'select a member' },
+  { name: 'Esc', help: 'go back, or return to live' },
+  { name: 'SPC', help: 'pause or resume the display; polling continues' },
+  { name: '[ ]', help: 'step one sample back or forward; { } step ten' },
+  { name: 'D', help: 'run a diagnostic' },
+  { name: 'm', help: 'add a mark to the timeline' },
+  { name: 'l', help: 'open the event log; / filters it' },
   { name: 'q', help: 'quit' },
 ];
 
@@ -28,7 +28,7 @@ export function helpLines(props: OverlayProps): Line[] {
   const begin = (wide: number) => [
     ...first.flatMap((one) => rowLines(one, wide)),
     row(wide, []),
-    row(wide, [span('The member table', 'bold')]),
+    row(wide, [span('Member table', 'bold')]),
     ...columnRows(props).flatMap((one) => rowLines(one, wide)),
     ...signLines(props, wide),
     ...(wide === columns ? [row(wide, [])] : []),
@@ -62,16 +62,16 @@ function columnRows({ view, columns, state, look }: PaneProps): Row[] {
 function signLines({ look }: PaneProps, columns: number): Line[] {
   const signs: readonly (readonly [Sign, string])[] = [
     ['well', 'well'],
-    ['attention', 'needs attention; ! and !! stand behind a number beyond its warning or critical bound'],
+    ['attention', 'needs attention; ! and !! follow a value beyond its warning or critical threshold'],
     ['down', 'down or stopped'],
-    ['planned', 'down on purpose: its node is cordoned and reboots'],
-    ['unknown', 'answers, but tells too little to say how it is'],
+    ['planned', 'planned reboot: its node is cordoned'],
+    ['unknown', 'reachable, but its health is unknown'],
   ];
   return [
     ...signs.flatMap(([sign, help]) =>
       textLines(help, columns, 'plain', [span('  '), signSpan(sign, 'plain', look), span(' '.repeat(nameColumns - 2))]),
     ),
-    ...rowLines({ name: failedGlyph, help: 'no answer at that time; a blank: nothing is known' }, columns),
-    ...rowLines({ name: '-  ...', help: 'not known; needs more history' }, columns),
+    ...rowLines({ name: failedGlyph, help: 'no response at that time; a blank means no data' }, columns),
+    ...rowLines({ name: '-  ...', help: 'unknown; needs more history' }, columns),
   ];
 }

@@ -18,7 +18,7 @@ export function logLines(props: OverlayProps): Line[] {
   const kept = Math.max(Math.floor(room / 2), room - rest.length);
   const lines = [...above.slice(Math.max(0, above.length - kept)), ...rest];
   if (lines.length > room && room > 2) lines[room - 1] = row(columns, [span('more below', 'dim')]);
-  const empty = state.filter === '' ? 'nothing happened so far' : 'nothing matches the filter';
+  const empty = state.filter === '' ? 'no events yet' : 'nothing matches the filter';
   if (lines.length === 0) lines.push(row(columns, [span(empty, 'dim')]));
   return block([titleLine(rows, props), ...lines], props.rows, columns);
 }
@@ -32,8 +32,8 @@ function titleLine(rows: readonly LogRow[], { view, state, look, columns }: Over
   const all = view.happenings?.length ?? 0;
   const found = rows.filter(({ event }) => event === undefined).length;
   const filtered = state.filter === '' ? '' : `   ${found} with ${foreign(state.filter, look)}`;
-  const title = `What happened, all of it   ${plural(all, '# thing')}${filtered}`;
-  const right = columns < wide ? '' : 'how long';
+  const title = `Event log   ${plural(all, '# event')}${filtered}`;
+  const right = columns < wide ? '' : 'duration';
   return row(columns, [cell(title, columns - right.length, 'bold'), span(right, 'dim')]);
 }
 
@@ -50,5 +50,5 @@ function linesOf({ happening, event }: LogRow, props: OverlayProps): Line[] {
   const whole = foreign(happening.text, look);
   const isWhole = line.some(({ text }) => text.includes(whole));
   if (isWhole && happening.events.length > 0) return [line];
-  return [line, ...textLines(isWhole ? 'no single events' : whole, columns, 'dim', [span(indent)])];
+  return [line, ...textLines(isWhole ? 'no details' : whole, columns, 'dim', [span(indent)])];
 }

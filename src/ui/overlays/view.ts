@@ -13,7 +13,7 @@ export function savedViewLines(props: OverlayProps): Line[] {
     row(columns, []),
     ...linesToSave(state, host).map((text) => row(columns, [span(text)])),
   ];
-  return page('The view as it is now, for the config file', lines, state.overlayScroll ?? 0, props);
+  return page('Current view settings', lines, state.overlayScroll ?? 0, props);
 }
 
 /** The lines for the config file: what differs from the usual view, else all that could be said, as comments. */
@@ -25,7 +25,7 @@ export function linesToSave(state: UiState, host: Host): readonly string[] {
 function placeOf(state: UiState, host: Host): string {
   const { file = 'the config file', hasView = false } = host.config ?? {};
   if (viewLines(viewOf(state, host)).length > 0)
-    return `Put these lines into ${file}${hasView ? ' in place of its view:' : ''}, and etcdoc top starts like this. It never writes that file itself.`;
-  const undo = hasView ? ` Take view: out of ${file}, and etcdoc top starts like this.` : '';
-  return `Nothing differs from the defaults.${undo} These are the settings that ${hasView ? 'it' : file} can have:`;
+    return `Add these lines to ${file}${hasView ? ', replacing its view: section,' : ''} to start etcdoc top with this view. etcdoc never writes that file.`;
+  const undo = hasView ? ` Remove view: from ${file} to start etcdoc top with this view.` : '';
+  return `This is the default view.${undo} These settings are available in ${hasView ? 'it' : file}:`;
 }

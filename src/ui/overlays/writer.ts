@@ -17,7 +17,7 @@ export function writerLines(props: OverlayProps): Line[] {
   );
   const lines = found
     ? [...fieldLines(fieldsOf(found, props), columns), row(columns, []), ...keyLines(found, props)]
-    : [row(columns, [span('has written nothing in this time', 'dim')])];
+    : [row(columns, [span('no writes in this period', 'dim')])];
   return page(title, lines, state.overlayScroll ?? 0, props);
 }
 
@@ -26,10 +26,10 @@ function fieldsOf(writer: WriterView, { look, view }: OverlayProps): Field[] {
   return [
     [
       'writes',
-      `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}; ${formatRatio(share)} of all`,
+      `${formatPerSecond(writesPerSecond)}, now ${formatPerSecond(nowPerSecond)}; ${formatRatio(share)} of all writes`,
     ],
-    ...(deletesPerSecond > 0 ? [['of these deletes', formatPerSecond(deletesPerSecond)] as Field] : []),
-    ['bytes', `${formatBytes(bytesPerSecond * 60)} a minute`],
+    ...(deletesPerSecond > 0 ? [['deletes', formatPerSecond(deletesPerSecond)] as Field] : []),
+    ['bytes', `${formatBytes(bytesPerSecond * 60)}/min`],
     ...(namespaces.length > 0 ? [['namespaces', foreign(namespaces.join(', '), look)] as Field] : []),
     ...(owner === undefined ? [] : [['controlled by', foreign(owner, look)] as Field]),
     ['objects', objects >= mostObjects ? `${mostObjects} or more` : `${objects}`],
@@ -40,15 +40,14 @@ function fieldsOf(writer: WriterView, { look, view }: OverlayProps): Field[] {
 const number = 9;
 
 function keyLines({ keys, exact }: WriterView, { columns, look }: OverlayProps): Line[] {
-  if (keys.length === 0)
-    return [row(columns, [span('Its keys are not known: they are kept for the heaviest writers only.', 'dim')])];
+  if (keys.length === 0) return [row(columns, [span('Keys are only tracked for the busiest writers.', 'dim')])];
   const room = columns - 2 * number;
   const least = exact ? '' : '>';
   return [
     row(columns, [
       cell('KEY', room, 'dim'),
-      cell('a second', number, 'dim', 'right'),
-      cell('a min', number, 'dim', 'right'),
+      cell('writes/s', number, 'dim', 'right'),
+      cell('B/min', number, 'dim', 'right'),
     ]),
     ...keys.map(({ key, writesPerSecond, bytesPerSecond }) =>
       row(columns, [

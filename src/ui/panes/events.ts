@@ -20,11 +20,11 @@ export function eventsLines(props: PaneProps): Line[] {
 }
 
 function title({ state, look }: PaneProps, count: number): string {
-  if (state.filter !== '') return `what happened   ${count} with ${foreign(state.filter, look)}`;
-  return state.ongoingOnly ? 'what goes on   x shows what is over' : 'what happened';
+  if (state.filter !== '') return `events   ${count} with ${foreign(state.filter, look)}`;
+  return state.ongoingOnly ? 'ongoing events   x shows resolved ones' : 'events';
 }
 
 function nothing({ state }: PaneProps): string {
   if (state.filter !== '') return 'nothing matches the filter';
-  return state.ongoingOnly ? 'nothing goes on' : 'nothing happened so far';
+  return state.ongoingOnly ? 'no ongoing events' : 'no events yet';
 }

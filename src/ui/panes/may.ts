@@ -37,7 +37,7 @@ export function mayLines({
     );
   });
   if (columns >= wide || lines.length === 0) return lines.slice(0, rows);
-  return [row(columns, [span('you may', 'dim')]), ...lines].slice(0, rows);
+  return [row(columns, [span('maintenance', 'dim')]), ...lines].slice(0, rows);
 }
 
 /** How many lines that takes; none while something is wrong: then what not to do stands above. */
@@ -48,7 +48,7 @@ export function mayRows(view: ClusterView, diagnosis: Diagnosis, state: UiState,
 
 /** Line 2 of the screen says who may go down, unless it has a note; the others speak when there is something to do. Asked for, all do. */
 function itemsOf(view: ClusterView, { notes, goOn }: Diagnosis, isAskedFor: boolean): Item[] {
-  const drain: Item = { sign: 'none', what: 'take down', text: whoMayGo(view).text, isDue: notes.length > 0 && !goOn };
+  const drain: Item = { sign: 'none', what: 'drain', text: whoMayGo(view).text, isDue: notes.length > 0 && !goOn };
   return [drain, spaceItem(view), defragItem(view)].flatMap((item) =>
     item && (item.isDue || isAskedFor) ? [item] : [],
   );
@@ -60,13 +60,13 @@ function spaceItem({ members }: ClusterView): Item | undefined {
   if (fullest === undefined) return undefined;
   const { quotaBytes, dbSizeBytes, dbGrowthBytesPerSecond } = fullest.readings;
   const growth = (dbGrowthBytesPerSecond.value ?? 0) * 3600;
-  const grows = growth >= 1024 ? `, grows ${formatBytes(growth)} an hour` : '';
+  const grows = growth >= 1024 ? `, growing ${formatBytes(growth)}/h` : '';
   if (hasNoQuota(quotaBytes) && dbSizeBytes.value !== undefined)
-    return { sign: 'well', what: 'grow', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${grows}` };
+    return { sign: 'well', what: 'quota', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${grows}` };
   if (used === undefined) return undefined;
   const quota = quotaBytes.value;
   const of = quota === undefined ? 'the quota' : formatBytes(quota);
-  return { sign: 'well', what: 'grow', text: `${formatRatio(used)} of ${of} used${grows}`, isDue: used >= 0.5 };
+  return { sign: 'well', what: 'quota', text: `${formatRatio(used)} of ${of} used${grows}`, isDue: used >= 0.5 };
 }
 
 function defragItem(view: ClusterView): Item | undefined {
@@ -77,13 +77,13 @@ function defragItem(view: ClusterView): Item | undefined {
     return {
       sign: 'well',
       what: 'defrag',
-      text: `${joinNames(names)}: gives back ${formatBytes(returned)}`,
+      text: `${joinNames(names)}: would free ${formatBytes(returned)}`,
       isDue: true,
     };
   const shares = view.members.flatMap(({ readings }) => readings.dbInUseRatio.value ?? []);
   const share = shares.length === 0 ? undefined : Math.min(...shares);
   if (share === undefined) return undefined;
-  return { sign: 'none', what: 'defrag', text: `not due: ${formatRatio(share)} of the file is data` };
+  return { sign: 'none', what: 'defrag', text: `not needed: ${formatRatio(share)} of the file is in use` };
 }
 
 function fullestOf(members: readonly MemberView[]): MemberView | undefined {

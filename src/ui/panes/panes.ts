@@ -10,16 +10,16 @@ import { writersLines } from './writers.ts';
 
 /** ★ The panes, in the order of their digits and of Tab. */
 export const panes: readonly Pane[] = [
-  { id: 'advice', digit: '1', title: 'what to do', lines: adviceLines },
+  { id: 'advice', digit: '1', title: 'advice', lines: adviceLines },
   { id: 'members', digit: '2', title: 'members', lines: memberLines },
-  chartPane('chart', '3', 'big chart', 0),
+  chartPane('chart', '3', 'main chart', 0),
   chartPane('chart-2', '4', 'second chart', 1),
   chartPane('chart-3', '5', 'third chart', 2),
   chartPane('chart-4', '6', 'fourth chart', 3),
-  { id: 'events', digit: '7', title: 'what happened', lines: eventsLines },
-  { id: 'may', digit: '8', title: 'what you may do', lines: mayLines },
+  { id: 'events', digit: '7', title: 'events', lines: eventsLines },
+  { id: 'may', digit: '8', title: 'maintenance', lines: mayLines },
   { id: 'leaders', digit: '9', title: 'leaders', lines: leaderLines },
-  { id: 'writers', digit: '0', title: 'who writes', lines: writersLines },
+  { id: 'writers', digit: '0', title: 'writers', lines: writersLines },
 ];
 
 /** A place for a chart: `place` counts from the big one, which follows the trouble. */

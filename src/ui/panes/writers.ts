@@ -54,25 +54,25 @@ export function writersNeed({ writes }: ClusterView, { badge, chart }: Diagnosis
 const aboutWrites: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
 function title({ view: { writes }, state }: PaneProps, count: number): string {
-  if (state.filter !== '') return `who writes   ${count} with ${state.filter}`;
-  if (writes === undefined || writes.seconds === 0) return 'who writes';
+  if (state.filter !== '') return `writers   ${count} with ${state.filter}`;
+  if (writes === undefined || writes.seconds === 0) return 'writers';
   const { writesPerSecond, bytesPerSecond } = writes.total;
   const longer = state.windowSeconds > usualWindow ? `, over ${duration(state.windowSeconds)}` : '';
-  const who = haveAllStopped(writes.writers) ? 'who wrote' : 'who writes';
-  return `${who}${longer}   ${formatPerSecond(writesPerSecond)} in all, ${formatBytes(bytesPerSecond * 60)} a min`;
+  const who = haveAllStopped(writes.writers) ? 'recent writers' : 'writers';
+  return `${who}${longer}   ${formatPerSecond(writesPerSecond)} total, ${formatBytes(bytesPerSecond * 60)}/min`;
 }
 
 /** Why there is nobody to name. */
 function nothingLines({ view: { writes }, state, columns, look }: PaneProps): Line[] {
   const text =
     writes === undefined
-      ? 'This is read from the log of etcd on a member’s disk, which is not at hand: run this as root on a control-plane node, or name the data directory with --data-dir.'
+      ? "Writers are read from etcd's WAL, which is not available here. Run etcdoc as root on a control-plane node, or pass --data-dir."
       : (writes.problem ??
         (writes.seconds === 0
-          ? 'the next sample tells'
+          ? 'waiting for the next sample'
           : state.filter === ''
-            ? 'nobody'
-            : 'nobody matches the filter'));
+            ? 'no writes'
+            : 'no writer matches the filter'));
   return textLines(foreign(text, look), columns, 'dim');
 }
 
@@ -117,9 +117,9 @@ function writerHeads({ columns, state }: PaneProps): Line {
   return row(columns, [
     cell('WRITER', who + gap, tone(['writer'])),
     cell('writes', what, tone(['resource'])),
-    ...(columns >= wide ? [cell('of all', gap + bar, 'dim', 'right')] : []),
-    cell('a second', gap + rate, tone(['writes', 'weight', 'deletes']), 'right'),
-    ...(columns >= wide ? [cell('a min', gap + bytes, tone(['bytes']), 'right')] : []),
+    ...(columns >= wide ? [cell('share', gap + bar, 'dim', 'right')] : []),
+    cell('writes/s', gap + rate, tone(['writes', 'weight', 'deletes']), 'right'),
+    ...(columns >= wide ? [cell('B/min', gap + bytes, tone(['bytes']), 'right')] : []),
   ]);
 }
 

@@ -24,7 +24,7 @@ export const actionRunReducers: Reducers = {
     const word = question.confirm?.word;
     if (word === undefined || typed?.trim() === word)
       return { ...inRun(state, () => ({ question: undefined })), overlay: none };
-    const message = { text: `type ${word} to do it, or Esc to leave it`, tone: 'warning' } as const;
+    const message = { text: `type ${word} to confirm, or press Esc to cancel`, tone: 'warning' } as const;
     return { ...inRun(state, () => ({ typed: '' })), message };
   },
 };

@@ -22,7 +22,7 @@ export const logReducers: Reducers = {
     if (row === undefined) return state;
     const { at } = row.event ?? row.happening;
     if (at < context.oldestAt)
-      return { ...state, message: { text: `b: no sample of ${clockTime(at)} is held`, tone: 'warning' } };
+      return { ...state, message: { text: `b: ${clockTime(at)} is no longer in the history`, tone: 'warning' } };
     return { ...state, overlay: { kind: 'none' }, paused: context.numberAt(at) };
   },
   filterHappenings: (state) => withLog(state, { prompt: { kind: 'prompt', ask: 'filter', text: '' } }),

@@ -81,7 +81,7 @@ function focusDigit(state: UiState, digit: string, { visible }: Context): UiStat
     return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members' };
   if (state.zoomed || visible.includes(id)) return { ...state, focus: id };
   const message = {
-    text: `${title}, alone: it has no place beside the others now; e or Esc goes back`,
+    text: `${title}, zoomed because it does not fit next to the other panes; e or Esc goes back`,
     tone: 'ok',
   } as const;
   return { ...state, focus: id, zoomed: true, message };

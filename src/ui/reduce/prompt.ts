@@ -35,14 +35,15 @@ function submit(state: UiState, ask: Prompt['ask'], text: string, context: Conte
       return withFamilies(state, { filter: text });
     case 'jump': {
       const at = timeOf(text, context.newestAt);
-      if (at === undefined) return refused(state, text === '' ? 'no time given' : `"${text}" is no time; 14:01 or -5m`);
+      if (at === undefined)
+        return refused(state, text === '' ? 'no time given' : `invalid time "${text}"; use 14:01 or -5m`);
       // The clock on the screen has whole seconds: the sample that shows the one typed is meant.
       const withinSecond = text.startsWith('-') ? 0 : 999;
       return { ...state, paused: Math.max(context.oldest, context.numberAt(at + withinSecond)) };
     }
     case 'interval':
       if (intervalOf(text) === undefined)
-        return refused(state, `an interval is a number of seconds, ${shortestInterval} at least`);
+        return refused(state, `the interval must be at least ${shortestInterval} seconds`);
       return state;
     case 'mark':
       return state;

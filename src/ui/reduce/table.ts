@@ -27,13 +27,13 @@ export const tableReducers: Reducers = {
   },
   chart(state, _, { view = blankView }) {
     const chart = nextChart(view, state.chart);
-    const shown = chart === undefined ? 'the one that shows the trouble best' : chartOf(view, chart).title;
+    const shown = chart === undefined ? 'follows the current problem' : chartOf(view, chart).title;
     return { ...state, chart, message: told(`chart: ${shown}`) };
   },
   autoScale: (state) => ({
     ...state,
     autoScale: !state.autoScale,
-    message: told(state.autoScale ? 'scale fixed by the bounds' : 'scale by what is visible'),
+    message: told(state.autoScale ? 'scale by thresholds' : 'scale by visible values'),
   }),
   header: (state) => ({ ...state, header: !state.header }),
   density(state) {

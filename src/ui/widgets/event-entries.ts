@@ -111,7 +111,7 @@ function alertEntry(alert: Alert, { view, state, look, now }: PaneProps): Entry 
     text: foreign(text, look),
     shorter: shorter.map((form) => foreign(form, look)),
     cause: holds ? foreign(causeNote(alert.finding, view.causes), look) : '',
-    lasts: holds ? `${lasted}, still` : 'just over',
+    lasts: holds ? `${lasted}, ongoing` : 'just resolved',
     worst: worstOf(alert),
   };
 }

@@ -13,7 +13,7 @@ export function happeningLine(happening: Happening, props: PaneProps, isExact: b
   const tone = toneOf(happening, props);
   const lead = [span(`${clockTime(at).slice(0, isExact ? 8 : 5)} `, 'dim'), signOf(happening, tone, props)];
   const lasted = lastedText(duration(Math.max(0, Math.round(((endedAt ?? now) - at) / 1000))), wasFound);
-  const howLong = endedAt === at ? '' : ` ${lasted}${isExact && endedAt === undefined ? ', still' : ''}`;
+  const howLong = endedAt === at ? '' : ` ${lasted}${isExact && endedAt === undefined ? ', ongoing' : ''}`;
   const room = Math.max(0, columns - widthOf(lead));
   const texts = textsOf(happening).map((text) => foreign(text, look));
   // Behind a single blank the time would read as a part of the last clause.

@@ -10,7 +10,7 @@ test('on a disk of etcd room is left for etcd', async () => {
   expect(await whyNoRoom(directory, most, undefined)).toBeUndefined();
   expect(await whyNoRoom(directory, most, { dataDir: '/nonexistent' })).toBeUndefined();
   expect(await whyNoRoom(directory, most, { dataDir: directory })).toMatch(
-    / free, of which etcd needs 256M for itself: \d+M are missing$/,
+    / free, of which etcd needs 256M: \d+M short$/,
   );
   expect(await whyNoRoom(directory, most / 2, { dataDir: directory })).toBeUndefined();
 });

@@ -74,7 +74,7 @@ describe('nothing stays, and one line says why, when', () => {
     );
 
   test('the checksum is that of something else, or missing', async () => {
-    const again = 'try again, or take that of another member';
+    const again = 'try again, or use another member';
     expect(await failure({ checksum: randomBytes(32) })).toBe(
       `the snapshot of HOST does not match its checksum: ${again}`,
     );
@@ -89,20 +89,20 @@ describe('nothing stays, and one line says why, when', () => {
     server.answers['Maintenance/Snapshot'] = { messages: first() };
     const client = clientTo(server.url);
     const saving = saveSnapshot(client, path).finally(() => client.close());
-    await expect(saving).rejects.toThrow(`${host()} sent no more after 1.0M of the 4.0M of its snapshot`);
+    await expect(saving).rejects.toThrow(`${host()} stopped sending after 1.0M of its 4.0M snapshot`);
     expect(files()).toEqual([]);
   });
 
   test('it falls silent', async () => {
     const before = (sent: number) => (sent < 2 ** 20 ? undefined : new Promise(() => undefined));
     expect(await failure({ before }, { silenceMs: 400 })).toBe(
-      'HOST sent nothing for 0.4s after 1.0M of the 4.0M of its snapshot',
+      'HOST sent nothing for 0.4s after 1.0M of its 4.0M snapshot',
     );
   });
 
   test('it closes the connection', async () => {
     const before = (sent: number) => sent >= 2 ** 20 && server.close();
-    expect(await failure({ before })).toMatch(/^HOST closed the connection after \S+ of the 4.0M of its snapshot$/);
+    expect(await failure({ before })).toMatch(/^HOST closed the connection after \S+ of its 4.0M snapshot$/);
   });
 
   test('it is stopped', async () => {
@@ -113,14 +113,14 @@ describe('nothing stays, and one line says why, when', () => {
 
   test('the disk has no room for it', async () => {
     expect(await failure({ claimed: 2 ** 50 })).toMatch(
-      /^cannot write DIR\/backup\.db: the snapshot takes 1\.0P, and DIR has \S+ free: 1\.0P are missing$/,
+      /^cannot write DIR\/backup\.db: the snapshot needs 1\.0P, but DIR has \S+ free: 1\.0P short$/,
     );
   });
 
   test('the name was taken meanwhile', async () => {
     const before = (sent: number) => sent === content.length && writeFileSync(path, 'of another');
     await expect(save({ before })).rejects.toThrow(
-      `cannot write ${path}: the file exists already, and is not overwritten`,
+      `cannot write ${path}: the file already exists and will not be overwritten`,
     );
     expect(readFileSync(path, 'utf8')).toBe('of another');
     expect(files()).toEqual(['backup.db']);
@@ -131,7 +131,7 @@ test('a file that is there is replaced only when that is wanted, and else nobody
   writeFileSync(path, 'old');
   const refused = await save().catch((error) => error);
   expect(refused).toBeInstanceOf(UsageError);
-  expect(refused.message).toBe(`cannot write ${path}: the file exists already, and is not overwritten`);
+  expect(refused.message).toBe(`cannot write ${path}: the file already exists and will not be overwritten`);
   expect(server.calls).toEqual([]);
   await expect(save({ checksum: randomBytes(32) }, { replace: true })).rejects.toThrow('checksum');
   expect(readFileSync(path, 'utf8')).toBe('old');
@@ -160,13 +160,16 @@ describe('in a process of its own', () => {
   test.skipIf(process.getuid?.() !== 0)('a disk that others fill meanwhile has no half of it', async () => {
     const onSmallDisk = 'mount -t tmpfs -o size=2m none "$0" && exec "$@"';
     const { error, left } = await run(['unshare', '-m', 'sh', '-c', onSmallDisk, directory], {}, { claimed: 2 ** 20 });
-    expect({ error, left }).toEqual({ error: `cannot write ${path}: no space is left on the device`, left: [] });
+    expect({ error, left }).toEqual({ error: `cannot write ${path}: no space left on device`, left: [] });
   });
 
   test('a disk that takes nothing for too long ends it', async () => {
     const slowly = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:delay_enter=2000000'];
     const { error, left } = await run(['strace', ...slowly], { writeMs: 400 });
-    expect({ error, left }).toEqual({ error: `cannot write ${path}: the disk has taken nothing for 0.4s`, left: [] });
+    expect({ error, left }).toEqual({
+      error: `cannot write ${path}: the disk has accepted no data for 0.4s`,
+      left: [],
+    });
   });
 
   test('what is left when it is killed goes with the next run', async () => {
@@ -179,7 +182,7 @@ describe('in a process of its own', () => {
     writeFileSync(foreign, '');
     const notices: string[] = [];
     await save({}, { onNote: (text) => notices.push(text) });
-    expect(notices).toEqual([expect.stringContaining(`${foreign} may be left by a run that was killed`)]);
+    expect(notices).toEqual([expect.stringContaining(`${foreign} was possibly left by a killed`)]);
     expect(files().sort()).toEqual(['.backup.db.etcdoc-0123456789ab-1-1-0a1b2c', 'backup.db']);
   });
 });

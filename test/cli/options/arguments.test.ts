@@ -34,8 +34,8 @@ describe('the command', () => {
   });
 
   test('does not take any interval beside --once', () => {
-    expect(() => chooseCommand(['--once', '-interval', 'often'], true)).toThrow('often is no number of seconds');
-    expect(() => chooseCommand(['--once', '-interval'], true)).toThrow('--interval: a number of seconds');
+    expect(() => chooseCommand(['--once', '-interval', 'often'], true)).toThrow('invalid duration "often"');
+    expect(() => chooseCommand(['--once', '-interval'], true)).toThrow('--interval: it needs a number of seconds');
   });
 
   test.each([
@@ -43,8 +43,6 @@ describe('the command', () => {
     [['--endpoints', 'http://a:2379', 'chek'], 'unknown command chek: did you mean check?'],
     [['--endpoints=http://a:2379', 'member', 'list'], 'unknown command member: use etcdoc check'],
     [['endpoint', 'status'], 'unknown command endpoint: use etcdoc check'],
-    [['version'], 'unknown command version: use etcdoc --version'],
-    [['-v'], '-v: use etcdoc --version'],
     [['toString'], 'unknown command toString: see etcdoc --help'],
   ])('%j is met with what was meant', (words, error) => {
     expect(() => chooseCommand(words, true)).toThrow(error);
@@ -62,7 +60,7 @@ describe('a moment in the past', () => {
     expect(now).toBeLessThanOrEqual(Date.now());
   });
   test.each(['10', '10 m', '', 'yesterday', '1795269731000', '2026-11-21T99'])('is not %j', (text) =>
-    expect(() => since(text)).toThrow(`${text} is no time`),
+    expect(() => since(text)).toThrow(`invalid time "${text}"`),
   );
 });
 
@@ -110,10 +108,10 @@ describe('SRV records', () => {
 
   test('that are absent or never come are said', async () => {
     await expect(endpointsFromSrv(domain, undefined, 1000, async () => [])).rejects.toThrow(
-      'no SRV records of etcd under example.org',
+      'no etcd SRV records under example.org',
     );
     await expect(endpointsFromSrv(domain, undefined, 5, () => new Promise(() => {}))).rejects.toThrow(
-      'no answer within 5 ms',
+      'no response within 5 ms',
     );
   });
 });

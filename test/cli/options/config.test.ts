@@ -45,38 +45,38 @@ describe('a config file', () => {
     [
       'bounds of a metric the wrong way round',
       'thresholds:\n  metrics:\n    walFsyncP99: { warning: 0.5, critical: 0.1 }\n',
-      'etcdoc: c.yaml line 3 (thresholds.metrics.walFsyncP99): has a critical bound that is reached before the warning: write it above that',
+      'etcdoc: c.yaml line 3 (thresholds.metrics.walFsyncP99): has a critical threshold that triggers before the warning: set it above the warning',
     ],
     [
       'bounds the wrong way round where little is bad',
       'thresholds:\n  checks:\n    cert-expiry: { warning: 86400, critical: 604800 }\n',
-      'etcdoc: c.yaml line 3 (thresholds.checks.cert-expiry): has a critical bound that is reached before the warning: write it below that',
+      'etcdoc: c.yaml line 3 (thresholds.checks.cert-expiry): has a critical threshold that triggers before the warning: set it below the warning',
     ],
     [
-      'no number',
+      'not a number',
       'thresholds:\n  max_pending_proposals: many\n',
-      'etcdoc: c.yaml line 2 (thresholds.max_pending_proposals): is no number: write a number without a unit',
+      'etcdoc: c.yaml line 2 (thresholds.max_pending_proposals): is not a number: use a number without a unit',
     ],
     [
       'a number with a unit',
       'thresholds:\n  fsync_latency_seconds: 10ms\n',
-      'etcdoc: c.yaml line 2 (thresholds.fsync_latency_seconds): is no number: write a number without a unit',
+      'etcdoc: c.yaml line 2 (thresholds.fsync_latency_seconds): is not a number: use a number without a unit',
     ],
     [
       'a negative number',
       'thresholds:\n  max_db_size_bytes: -1\n',
-      'etcdoc: c.yaml line 2 (thresholds.max_db_size_bytes): is below 0: write a number from there on',
+      'etcdoc: c.yaml line 2 (thresholds.max_db_size_bytes): must be at least 0',
     ],
     [
-      'a key twice',
+      'duplicate key',
       'etcd:\n  ca_file: a\n  ca_file: b\n',
       'etcdoc: c.yaml line 3: duplicated mapping key: correct the YAML',
     ],
-    ['no mapping', '- a\n', 'etcdoc: c.yaml (the whole file): is no mapping: write keys and values below it'],
+    ['a mapping', '- a\n', 'etcdoc: c.yaml (the whole file): is not a mapping: put keys and values below it'],
     [
       'a log level',
       'logging:\n  level: loud\n',
-      'etcdoc: c.yaml line 2 (logging.level): has an unknown value: write debug, info, warn, error',
+      'etcdoc: c.yaml line 2 (logging.level): has an unknown value: use debug, info, warn, error',
     ],
   ])('with %s', (_, text, line) => expect(lineOf(() => parseConfig(text, 'c.yaml'))).toBe(line));
 
@@ -134,11 +134,11 @@ describe('thresholds', () => {
       'etcdoc: c line 3 (thresholds.checks.fragmentation.warn): unknown key: did you mean warning?',
     );
     expect(lineOf(() => config('fragmentation: yes'))).toBe(
-      'etcdoc: c line 3 (thresholds.checks.fragmentation): is neither false nor bounds: write false, { for: 5m } or { warning: 1, critical: 2 }',
+      'etcdoc: c line 3 (thresholds.checks.fragmentation): must be false or a mapping of thresholds: use false, { for: 5m } or { warning: 1, critical: 2 }',
     );
     for (const text of ['quorum-lost: { warning: 5 }', 'quorum-lost: yes'])
       expect(lineOf(() => config(text))).toBe(
-        'etcdoc: c line 3 (thresholds.checks.quorum-lost): has no bounds: write false to switch it off, or { for: 5m }',
+        'etcdoc: c line 3 (thresholds.checks.quorum-lost): has no thresholds: set false to disable it, or { for: 5m }',
       );
     expect(readThresholds({}, config('follower-lag: { critical: 9 }'))?.checks).toEqual({
       'follower-lag': { critical: 9 },
@@ -147,7 +147,7 @@ describe('thresholds', () => {
 
   test('that are no numbers name the variable', () => {
     expect(lineOf(() => readThresholds({ MAX_PENDING_PROPOSALS: '1e999' }, undefined))).toBe(
-      'etcdoc: MAX_PENDING_PROPOSALS: 1e999 is no number: write a number without a unit',
+      'etcdoc: MAX_PENDING_PROPOSALS: invalid number "1e999": use a number without a unit',
     );
   });
 });

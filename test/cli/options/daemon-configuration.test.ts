@@ -77,30 +77,27 @@ describe('the daemon', () => {
   ])('listens on %s', (listen, host, port) => expect(settings({ listen }).listen).toEqual({ host, port }));
 
   test.each([
-    [
-      { listen: '::1:9090' },
-      'etcdoc: --listen: ::1:9090 is no address to listen on: write ADDR:PORT, :PORT or [::]:PORT',
-    ],
+    [{ listen: '::1:9090' }, 'etcdoc: --listen: invalid listen address "::1:9090": use ADDR:PORT, :PORT or [::]:PORT'],
     [
       { listen: 'cp-1:70000' },
-      'etcdoc: --listen: cp-1:70000 is no address to listen on: write ADDR:PORT, :PORT or [::]:PORT',
+      'etcdoc: --listen: invalid listen address "cp-1:70000": use ADDR:PORT, :PORT or [::]:PORT',
     ],
-    [{ interval: '0.1' }, 'etcdoc: --interval: 0.1 is too short: write 0.5 or more'],
+    [{ interval: '0.1' }, 'etcdoc: --interval: 0.1 is too short: use 0.5 or more'],
     [{ scope: 'locl' }, 'etcdoc: --scope: unknown value locl: did you mean local?'],
-    [{ logFormat: 'xml' }, 'etcdoc: --log-format: unknown value xml: known are json, logfmt, text'],
+    [{ logFormat: 'xml' }, 'etcdoc: --log-format: unknown value xml: valid values are json, logfmt, text'],
     [
       { peers: 'http://etcdoc' },
-      'etcdoc: --peers: http://etcdoc is no host name: write the name alone, as etcdoc.kube-system.svc',
+      'etcdoc: --peers: invalid host name "http://etcdoc": use only the name, such as etcdoc.kube-system.svc',
     ],
-    [{ tlsCertFile: 'a' }, 'etcdoc: --tls-cert-file: the certificate has no key: give its key with --tls-key-file'],
+    [{ tlsCertFile: 'a' }, 'etcdoc: --tls-cert-file: the certificate has no key: pass its key with --tls-key-file'],
   ])('refuses %j', (flags, line) => expect(errorOf(flags)).toBe(line));
 
   test('names variable, key and line of what it refuses', () => {
     expect(errorOf({}, { ETCDOC_INTERVAL: 'often' })).toBe(
-      'etcdoc: ETCDOC_INTERVAL: often is no number of seconds: write it as 5, 0.5 or 1m',
+      'etcdoc: ETCDOC_INTERVAL: invalid duration "often": use 5, 0.5 or 1m',
     );
     expect(errorOf({}, {}, 'serve:\n  repeat: 0\n')).toBe(
-      'etcdoc: c.yaml line 2 (serve.repeat): 0 is too short: write 1 or more',
+      'etcdoc: c.yaml line 2 (serve.repeat): 0 is too short: use 1 or more',
     );
     expect(errorOf({}, {}, 'serve:\n  intervall: 5\n')).toBe(
       'etcdoc: c.yaml line 2 (serve.intervall): unknown key: did you mean interval?',
@@ -142,6 +139,6 @@ describe('the keys of the Go etcdoc', () => {
   test('are checked as all others', () => {
     expect(errorOf({}, {}, 'observability:\n  metrics_port: 99999\n')).toContain('line 2 (observability.metrics_port)');
     expect(errorOf({}, {}, 'logging:\n  formt: json\n')).toContain('did you mean format?');
-    expect(errorOf({}, {}, 'logging:\n  level: loud\n')).toContain('write debug, info, warn, error');
+    expect(errorOf({}, {}, 'logging:\n  level: loud\n')).toContain('use debug, info, warn, error');
   });
 });

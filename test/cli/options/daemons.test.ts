@@ -34,8 +34,8 @@ test('a CA and a token go with it', () => {
 });
 
 test.each([
-  [{ daemonPort: '70000' }, '70000 is no port'],
-  [{ daemonPort: 'http' }, 'http is no port'],
+  [{ daemonPort: '70000' }, 'invalid port "70000"'],
+  [{ daemonPort: 'http' }, 'invalid port "http"'],
   [{ daemonTokenFile: '/nonexistent/token' }, 'cannot read /nonexistent/token'],
   [{ daemonCacert: '/nonexistent/ca' }, 'cannot read /nonexistent/ca'],
 ])('%j is refused', (flags, text) => {

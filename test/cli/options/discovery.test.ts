@@ -168,7 +168,7 @@ describe('discovery stands below everything that is said', () => {
   test('where nothing is found the default is asked, with the page that needs no certificate', async () => {
     expect(await plan({}, {}, empty)).toMatchObject({
       endpoints: ['http://127.0.0.1:2379'],
-      origin: expect.stringMatching(/^the default, discovery found no etcd: nothing on this host looks like etcd/),
+      origin: expect.stringMatching(/^the default, because discovery found no etcd: no etcd was found on this host/),
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
       certificateFiles: [],
     });

@@ -50,7 +50,7 @@ describe('precedence', () => {
     });
     expect(plan({}, {}, none).endpoints).toEqual(['http://127.0.0.1:2379']);
     expect(lineOf(() => plan({ endpoints: '' }))).toBe(
-      'etcdoc: --endpoints: there is nothing to ask: name an endpoint, or metrics_urls',
+      'etcdoc: --endpoints: there is nothing to query: set an endpoint or metrics_urls',
     );
     expect(plan({ endpoints: 'flag:1' }, {}, none).endpoints).toEqual(['http://flag:1']);
   });
@@ -153,37 +153,37 @@ describe('errors are one line that says what, where and what to do', () => {
     [
       'a directory',
       () => plan({ cacert: directory }),
-      `etcdoc: --cacert: cannot read ${directory}: it is a directory, name the file in it`,
+      `etcdoc: --cacert: cannot read ${directory}: it is a directory, pass a file`,
     ],
     [
       'a certificate alone',
       () => plan({ cert }),
-      'etcdoc: --cert: the certificate has no key: give its key with --key',
+      'etcdoc: --cert: the certificate has no key: pass its key with --key',
     ],
     [
       'a key alone',
       () => plan({}, { ETCDOC_KEY: key }),
-      'etcdoc: ETCDOC_KEY: the key has no certificate: give its certificate with --cert',
+      'etcdoc: ETCDOC_KEY: the key has no certificate: pass its certificate with --cert',
     ],
     [
       'no unit',
       () => plan({}, { ETCDCTL_DIAL_TIMEOUT: '5' }),
-      'etcdoc: ETCDCTL_DIAL_TIMEOUT: 5 is no duration: write it with a unit, as 5s or 500ms',
+      'etcdoc: ETCDCTL_DIAL_TIMEOUT: invalid duration "5": add a unit, such as 5s or 500ms',
     ],
     [
       'no time at all',
       () => plan({ commandTimeout: '0s' }),
-      'etcdoc: --command-timeout: 0s is too short: write 1ms or more',
+      'etcdoc: --command-timeout: 0s is too short: use 1ms or more',
     ],
     [
       'more time than a timer can hold',
       () => plan({ dialTimeout: '999999h' }),
-      'etcdoc: --dial-timeout: 999999h is too long: write 288h or less',
+      'etcdoc: --dial-timeout: 999999h is too long: use 288h or less',
     ],
     [
       'a unix socket',
       () => plan({ endpoints: 'unix:///run/etcd.sock' }),
-      'etcdoc: --endpoints: unix:///run/etcd.sock is a unix socket: give an http or https endpoint, unix sockets are not supported',
+      'etcdoc: --endpoints: unix:///run/etcd.sock is a unix socket: use an http or https endpoint, because unix sockets are not supported',
     ],
     [
       'another scheme',
@@ -193,19 +193,19 @@ describe('errors are one line that says what, where and what to do', () => {
     [
       'no host',
       () => plan({ endpoints: 'https://:2379' }),
-      'etcdoc: --endpoints: https://:2379 is no endpoint: write HOST:PORT or https://HOST:PORT, IPv6 as [::1]:2379',
+      'etcdoc: --endpoints: invalid endpoint https://:2379: use HOST:PORT or https://HOST:PORT, and [::1]:2379 for IPv6',
     ],
     [
       'a member of --initial-cluster',
       () => plan({ endpoints: 'm1=https://a:2380,m2=https://b:2380' }),
-      'etcdoc: --endpoints: m1=https://a:2380 is written as in --initial-cluster, which names the ports for peers: leave out m1= and give the port for clients, 2379 on most hosts',
+      'etcdoc: --endpoints: m1=https://a:2380 is in --initial-cluster format, which lists peer ports: remove m1= and use the client port, usually 2379',
     ],
     [
-      'neither true nor false',
+      'must be',
       () => plan({}, { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: 'maybe' }),
-      'etcdoc: ETCDCTL_INSECURE_SKIP_TLS_VERIFY: maybe is neither true nor false: write true or false',
+      'etcdoc: ETCDCTL_INSECURE_SKIP_TLS_VERIFY: invalid boolean "maybe": use true or false',
     ],
-    ['a password for nobody', () => plan({ password: 'pw' }), 'etcdoc: --password: no user is given: add --user NAME'],
+    ['a password for nobody', () => plan({ password: 'pw' }), 'etcdoc: --password: no user was given: add --user NAME'],
   ])('%s', (_, run, line) => expect(lineOf(run)).toBe(line));
 
   test('never repeat a password', () => {

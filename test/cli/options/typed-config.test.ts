@@ -88,7 +88,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
         const text = `etcd:\n  password: ${password}\n  user: pin\n`;
         const refusal = refusalOf(text);
         expect(refusal).not.toMatch(/hunter|zwei/);
-        if (refusal !== 'no error') expect(refusal).toMatch(/^line 2.*quotes/);
+        if (refusal !== 'no error') expect(refusal).toMatch(/^line 2.*quote/);
         else if (!/^(["']|# )/.test(password) && parse(text).etcd?.password !== password)
           expect(parse(text).doubtAt('etcd.password')).toMatch(/quotes/);
       }),
@@ -97,13 +97,13 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
   });
 
   test.each(['*abc', '&abc', '!abc', '@abc', '#abc', '[abc]', '{abc}', '|', 'a: bc'])('%s wants quotes', (password) =>
-    expect(refusalOf(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*write it in single quotes/),
+    expect(refusalOf(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*put it in single quotes/),
   );
 
   test('a comment behind a password is a comment, and is remembered for when etcd refuses it', () => {
     expect(planOf('etcd:\n  user: pin\n  password: abc #def\n').user).toMatchObject({
       password: 'abc',
-      doubt: expect.stringMatching(/line 3 \(etcd.password\) may have lost a part/),
+      doubt: expect.stringMatching(/line 3 \(etcd.password\) was possibly truncated by/),
     });
     expect(planOf('etcd:\n  user: pin\n  password: "abc" # def\n').user?.doubt).toBeUndefined();
   });
@@ -192,27 +192,30 @@ test('settings are read from quotes, too', () => {
 });
 
 test.each([
-  ['etcd:\n  cacert: a\n\netcd.ca_file: b', 'line 4 (etcd.ca_file): is given in line 2 too: remove one of the two'],
+  ['etcd:\n  cacert: a\n\netcd.ca_file: b', 'line 4 (etcd.ca_file): is also set on line 2: remove one of the two'],
   ['view: {}\n\nthresholds.metrics.keys.warn: 1', 'line 3 (thresholds.metrics.keys.warn): unknown key: did you mean'],
-  ['\nthresholds.metrics.keys.warning: 0,02', 'line 2 (thresholds.metrics.keys.warning): is no number: write decimals'],
-  ['thresholds.max_db_size_bytes: 1.000,5', 'is no number: write decimals with a point'],
-  ['view.interval: 0,5', 'is no number of seconds: write decimals with a point'],
-  ['interval: 5', 'line 1 (interval): unknown key: write it under serve: or view:'],
+  [
+    '\nthresholds.metrics.keys.warning: 0,02',
+    'line 2 (thresholds.metrics.keys.warning): is not a number: use a decimal point',
+  ],
+  ['thresholds.max_db_size_bytes: 1.000,5', 'is not a number: use a decimal point'],
+  ['view.interval: 0,5', 'invalid duration "0,5": use a decimal point'],
+  ['interval: 5', 'line 1 (interval): unknown key: move it under serve: or view:'],
   ['etcd: { cacrt: "" }', 'line 1 (etcd.cacrt): unknown key'],
-  ['etcd: { password:hunter2 }', 'line 1 (etcd.password): write it as KEY: VALUE'],
+  ['etcd: { password:hunter2 }', 'line 1 (etcd.password): use KEY: VALUE'],
   ['etcd:\n\u00a0 user: a', 'non-breaking space'],
-  ['etcd:\n  password:hunter2\n  user: a', 'line 2: no space follows the colon'],
-  ['etcd: { password: hunter,2 }', 'line 1: a comma ends the password'],
+  ['etcd:\n  password:hunter2\n  user: a', 'line 2: there is no space after the colon'],
+  ['etcd: { password: hunter,2 }', 'line 1: a comma cuts the password short'],
   ['etcd:\n  user: a\n password: b', 'line 3: bad indentation'],
   ['metrics.a.gauge: ""', 'line 1 (metrics.a): has no recipe'],
   ['metrics.a: { gauge: g, where: { b: { nt: c } } }', '(metrics.a.where.b.nt): unknown key: did you mean not?'],
   ['logging:\n  level:\u00a0info', 'non-breaking space'],
-  ['etcd:\n  user:\u00a0a\n  cert: b', 'line 2: a non-breaking space'],
-  ['etcd:\n\tuser: a', 'line 2: a tab indents this line'],
-  ['```yaml\netcd:\n  user: a\n```', 'line 1: this is a fence of Markdown'],
-  ['etcd:\n  user: {{ user }}', 'line 2: a key is no text: fill in the template'],
-  ['etcd: {}\n---\nview: {}', 'line 3: a second document begins here'],
-  ['view: &a { panes: *a }', 'no anchor has its name'],
+  ['etcd:\n  user:\u00a0a\n  cert: b', 'line 2: this line contains a non-breaking space'],
+  ['etcd:\n\tuser: a', 'line 2: this line is indented with a tab'],
+  ['```yaml\netcd:\n  user: a\n```', 'line 1: this is a Markdown code fence'],
+  ['etcd:\n  user: {{ user }}', 'line 2: a key is not a string: fill in the template'],
+  ['etcd: {}\n---\nview: {}', 'line 3: a second document starts here'],
+  ['view: &a { panes: *a }', 'no anchor has that name'],
 ])('%j is refused', (text, refusal) => expect(refusalOf(text)).toContain(refusal));
 
 describe('the file', () => {
@@ -230,6 +233,6 @@ describe('the file', () => {
 
   test('is refused when it is packed, or no text', async () => {
     await expect(read(compressed('gzip', Buffer.from(text)))).rejects.toThrow('it is a gzip file: unpack it first');
-    await expect(read(Buffer.from([1, 0, 0, 0, 2]))).rejects.toThrow('c.yaml: it is no text file');
+    await expect(read(Buffer.from([1, 0, 0, 0, 2]))).rejects.toThrow('c.yaml: it is not a text file');
   });
 });

@@ -41,7 +41,7 @@ test('an empty flag is not given', () => {
 test('unless the command would then answer for something else, or do more', () => {
   expect(flagsOf('check', '--can-drain', '', '--replay', '')).toMatchObject({ canDrain: '', replay: '' });
   expect(flagsOf('defrag', '--dry-run', '', '--defrag-rule', '')).toMatchObject({ dryRun: '', defragRule: '' });
-  expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to ask');
+  expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to query');
 });
 
 test('spaces and a carriage return go, but not from a password or a key of etcd', () => {
@@ -71,7 +71,7 @@ test('quotes that no shell has taken away are named', () => {
   const keys = [...connectionKeys, ...daemonKeys].filter((key) => key !== 'user' && key !== 'password');
   for (const name of keys.flatMap(variableNames))
     expect(() => readSettings(keys, {}, { [name]: '"a"\r' }, undefined)).toThrow(
-      `${name}: quotes are part of the value: remove the quotes`,
+      `${name}: the value contains quotes: remove the quotes`,
     );
   expect(() => readThresholds({ MAX_DB_SIZE_BYTES: "'5'" }, undefined)).toThrow('remove the quotes');
   expect(() => readDefragSettings({}, { ETCD_DEFRAG_DEFRAG_RULE: '"dbSize > 1"' })).toThrow('remove the quotes');
@@ -80,9 +80,9 @@ test('quotes that no shell has taken away are named', () => {
 });
 
 test.each([
-  [{ ETCDCTL_USER: '"ann:pw"' }, 'pw"', /^ETCDCTL_USER has quotes/],
-  [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD has quotes/],
-  [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has a space or a line end/],
+  [{ ETCDCTL_USER: '"ann:pw"' }, 'pw"', /^ETCDCTL_USER contains quotes/],
+  [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD contains quotes/],
+  [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has leading or trailing whitespace/],
 ])('%j may be meant, and is doubted', (env, password, doubt) =>
   expect(planOf([], env).user).toMatchObject({ password, doubt: expect.stringMatching(doubt) }),
 );

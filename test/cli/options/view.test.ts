@@ -27,17 +27,17 @@ describe('view: in the config file', () => {
   ])('may say %j', (text, view) => expect(parseConfig(`view:\n${text}\n`, 'c.yaml').view).toEqual(view));
 
   test.each([
-    ['  interval: soon', '(view.interval): soon is no number of seconds: write it as 5, 0.5 or 1m'],
-    ['  interval: 0.1', '(view.interval): 0.1 is too short: write 0.5 or more'],
-    ['  interval: [1]', '(view.interval): this is no number of seconds: write it as 5, 0.5 or 1m'],
-    ['  layout: huge', '(view.layout): has an unknown value: write normal, wide, compact'],
-    ['  color: 17', '(view.color): has an unknown value: write auto, always, never, 16, 256'],
+    ['  interval: soon', '(view.interval): invalid duration "soon": use 5, 0.5 or 1m'],
+    ['  interval: 0.1', '(view.interval): 0.1 is too short: use 0.5 or more'],
+    ['  interval: [1]', '(view.interval): invalid duration "this": use 5, 0.5 or 1m'],
+    ['  layout: huge', '(view.layout): has an unknown value: use normal, wide, compact'],
+    ['  color: 17', '(view.color): has an unknown value: use auto, always, never, 16, 256'],
     ['  sort: walFsyncP9', '(view.sort): has an unknown value: did you mean walFsyncP99?'],
-    ['  header: short', '(view.header): is neither true nor false: write true or false'],
+    ['  header: short', '(view.header): must be true or false'],
     ['  intervall: 5', '(view.intervall): unknown key: did you mean interval?'],
     ['  columns: { cpuCore: true }', '(view.columns.cpuCore): unknown key: did you mean cpuCores?'],
-    ['  panes: { leaders: hide }', '(view.panes.leaders): is neither true nor false: write true or false'],
-    ['  panes: [leaders]', '(view.panes): is no mapping: write keys and values below it'],
+    ['  panes: { leaders: hide }', '(view.panes.leaders): must be true or false'],
+    ['  panes: [leaders]', '(view.panes): is not a mapping: put keys and values below it'],
   ])('may not say %j', (text, error) => expect(errorOf(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
 });
 

@@ -78,7 +78,7 @@ describe('output that cannot be written is one line and exit code 3', () => {
     expect(await inShell('> /dev/full', args)).toEqual({
       code: 3,
       stdout: '',
-      stderr: 'etcdoc: cannot write to standard output: no space is left on the device\n',
+      stderr: 'etcdoc: cannot write to standard output: no space left on device\n',
     });
   });
 
@@ -107,7 +107,7 @@ describe('the end', () => {
     const ended = output.finish(50);
     await Promise.resolve();
     waiting.shift()?.();
-    expect(await ended).toBe('nobody has read it for 0.05 s');
+    expect(await ended).toBe('the reader has been blocked for 0.05 s');
   });
 
   test('is at once when the reader has closed', async () => {

@@ -7,16 +7,16 @@ import { runProgram } from '../program.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-compare-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const advice = 'name what etcdoc diagnose keyspace -o json or etcdoc record has written';
+const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
 const report = (results: unknown) => JSON.stringify({ schema: 'etcdoc.diagnose/v1', results }, null, 2);
 const header = '{"etcdoc":"etcdoc/recording/v1","startedAt":1795234404898}\n';
 
 test.each([
-  ['notes.txt', 'buy milk\n', 'FILE is neither a result of keyspace nor a recording'],
-  ['empty', '', 'FILE is neither a result of keyspace nor a recording'],
-  ['other.json', '{"name":"etcdoc"}', 'FILE is neither a result of keyspace nor a recording'],
-  ['health.json', report([{ id: 'health', data: [] }]), 'FILE has no result of keyspace'],
-  ['failed.json', report([{ id: 'keyspace', data: null }]), 'FILE has no result of keyspace'],
+  ['notes.txt', 'buy milk\n', 'FILE is neither a keyspace result nor a recording'],
+  ['empty', '', 'FILE is neither a keyspace result nor a recording'],
+  ['other.json', '{"name":"etcdoc"}', 'FILE is neither a keyspace result nor a recording'],
+  ['health.json', report([{ id: 'health', data: [] }]), 'FILE has no keyspace result'],
+  ['failed.json', report([{ id: 'keyspace', data: null }]), 'FILE has no keyspace result'],
   ['begun.ndjson', header, 'FILE has no sample'],
   ['broken.ndjson', `${header}{"sample":7}\n`, 'FILE line 2: '],
 ])('%s is wrong usage', async (name, content, problem) => {

@@ -12,26 +12,22 @@ const oneLine = (text: string) => text.replaceAll(/\s+/g, ' ');
 
 const crash = /^CRIT logs: damaged file once; the log ends with etcd down MESSAGE/;
 const json =
-  /^WARN logs: slow fdatasync once, the longest 2\.4 s; also: slow apply, leader lost .* 2025-02-03 04:05 .*: 4 lines of etcd/;
+  /^WARN logs: slow fdatasync once, longest 2\.4 s; also: slow apply, leader lost .* 2025-02-03 04:05 .*: 4 lines from etcd/;
 const text =
-  /^WARN logs: slow apply 2 times, the longest 2\.3 s; also: slow fdatasync, leader lost .* 2025-03-04 12:15 .*: 5 lines of etcd/;
+  /^WARN logs: slow apply 2 times, longest 2\.3 s; also: slow fdatasync, leader lost .* 2025-03-04 12:15 .*: 5 lines from etcd/;
 
 test.each([
   ['01-crash-plain.log', 1, crash],
   ['01-crash-kubectl-prefix.log', 1, crash],
   ['01-crash-kubectl-timestamps.log', 1, crash],
-  [
-    '01-oom-killed-journal.log',
-    1,
-    /^CRIT logs: killed for memory once; also: systemd's restart counter is at 4; the process/,
-  ],
+  ['01-oom-killed-journal.log', 1, /^CRIT logs: OOM killed once; also: systemd's restart counter is at 4; the process/],
   [
     '01-removed-flag-journal.log',
     1,
-    /^CRIT logs: flag not known once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
+    /^CRIT logs: unknown flag once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
   ],
   ['01-restart-loop.log', 0, /^WARN logs: etcd started 8 times within 14m00s; the log ends with etcd stopped/],
-  ['02-journal-lines-cut-by-pager.log', 0, /^WARN logs: slow fdatasync 40 times.* 40 lines are cut off.* --no-pager/],
+  ['02-journal-lines-cut-by-pager.log', 0, /^WARN logs: slow fdatasync 40 times.* 40 lines are truncated.* --no-pager/],
   ['02-terminal-wrapped.log', 0, json],
   ['03-text-log-crlf.log', 0, text],
   ['03-text-log-lf.log', 0, text],
@@ -42,8 +38,8 @@ test.each([
   ['05-journalctl-o-json.log', 0, json],
   ['05-keys-in-other-order.log', 0, json],
   ['05-loki-export.log', 0, json],
-  ['06-syslog-with-other-program.log', 0, /^OK logs: no trouble .*: 2 lines of etcd/],
-  ['07-snapshot.db.gz', 3, /^UNKNOWN logs: 07-snapshot\.db\.gz is no log: .* etcdoc inspect 07-snapshot\.db\.gz/],
+  ['06-syslog-with-other-program.log', 0, /^OK logs: no problems .*: 2 lines from etcd/],
+  ['07-snapshot.db.gz', 3, /^UNKNOWN logs: 07-snapshot\.db\.gz is not a log: .* etcdoc inspect 07-snapshot\.db\.gz/],
   ['09-journal-prefix-of-other-year.log', 0, text],
 ])('%s ends with %i', async (file, exitCode, told) => {
   const options = { cwd: fixtures, env: { TZ: 'Asia/Shanghai' } };
@@ -65,10 +61,10 @@ test.each([
 });
 
 test.each([
-  ['logs a.log', 'unknown diagnostic a.log: name a log with --log-file'],
+  ['logs a.log', 'unknown diagnostic a.log: pass a log with --log-file'],
   ['lgos --log-file a.log', 'unknown diagnostic lgos: '],
   ['logs --log-file a.log c.log', '--log-file: cannot read c.log: no such file'],
-  ['logs --log-file=', '--log-file: the name is empty: name a file'],
+  ['logs --log-file=', '--log-file: the path is empty: pass a file'],
 ])('diagnose %s is wrong usage', async (words, told) => {
   const cwd = directoryOf({ 'a.log': slow(0) });
   const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });

@@ -29,8 +29,8 @@ test('a log is read from standard input while no member answers', async () => {
   child.stdin.end(line);
   let text = '';
   for await (const part of child.stdout) text += part;
-  expect(text).toMatch(/^WARN logs: slow fdatasync once, the longest 1\.3 s\n/);
-  expect(text).toMatch(/- Now: no member answers\.\n$/);
+  expect(text).toMatch(/^WARN logs: slow fdatasync once, longest 1\.3 s\n/);
+  expect(text).toMatch(/- Now: all members are unreachable\.\n$/);
 });
 
 test('what needs members says so beside it', async () => {
@@ -38,7 +38,7 @@ test('what needs members says so beside it', async () => {
   writeFileSync(file, line);
   const { stdout, stderr } = await runProgram(['diagnose', 'health', 'logs', '--log-file', file, ...nobody]);
   expect(stderr).toBe('');
-  expect(stdout).toMatch(/^UNKNOWN health: could not be run: no member could be reached/);
+  expect(stdout).toMatch(/^UNKNOWN health: could not run: all members are unreachable/);
   expect(stdout).toContain('\nWARN logs: ');
 });
 
@@ -95,8 +95,11 @@ test('a pipe is read to its end, whoever writes to it later', async () => {
 });
 
 test.each([
-  [['health', '--load', 'xl'], '--load: it is for diagnose perf: leave it out, or name perf'],
-  [['health', '--since', '2h'], '--since: it is for diagnose logs and clients: leave it out, or name logs or clients'],
+  [['health', '--load', 'xl'], '--load: it applies only to diagnose perf: remove it, or run perf'],
+  [
+    ['health', '--since', '2h'],
+    '--since: it applies only to diagnose logs and clients: remove it, or run logs or clients',
+  ],
 ])('an option that has no effect is wrong usage: %j', async (args, said) => {
   const { code, stderr } = await runProgram(['diagnose', ...args, ...nobody]);
   expect({ code, stderr }).toEqual({ code: 2, stderr: `etcdoc: ${said}\n` });
@@ -107,7 +110,7 @@ test('the journal is asked for the unit and the time', async () => {
     `echo "$@" > ${directory}/asked; date +"%s.000000 cp-1 etcd[1]: wal: sync duration of 2s, expected less than 1s"`,
   );
   const { stdout } = await runProgram(['diagnose', 'logs', ...nobody], { env });
-  expect(stdout).toMatch(/^WARN logs: slow fdatasync once, the longest 2 s\n/);
+  expect(stdout).toMatch(/^WARN logs: slow fdatasync once, longest 2 s\n/);
   expect(readFileSync(join(directory, 'asked'), 'utf8')).toMatch(/^\/.* journalctl -u etcd --since @\d+ /);
 });
 
@@ -115,7 +118,7 @@ test.each([
   [
     'hides a part from this user',
     'echo "Hint: You are currently not seeing messages from other users and the system." >&2',
-    'group systemd-journal',
+    'systemd-journal',
   ],
   ['has more lines than are read', 'seq 200000', 'only its newest 200,000 lines were read'],
 ])('a journal that %s is not called free of trouble', async (_, script, told) => {

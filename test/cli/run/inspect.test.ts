@@ -44,11 +44,11 @@ describe('the report', () => {
     const { code, stdout, stderr } = await inspect('backup.db');
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     expect(stdout).toMatchInlineSnapshot(`
-      "OK  This snapshot is whole: 60 keys at revision 60, with the right checksum.
+      "OK  This snapshot is intact: 60 keys at revision 60, checksum verified.
 
       path      backup.db
-      database  64K, 64K in use, 0B free, holds entries up to 90 of term 4
-      revision  60, compacted up to 2, 60 revisions kept
+      database  64K, 64K in use, 0B free, applied up to entry 90 of term 4
+      revision  60, compacted up to 2, 60 revisions retained
       members   a, b, c, etcd 3.5
       alarms    none
       checksum  right
@@ -75,20 +75,20 @@ describe('the report', () => {
     const { code, stdout } = await inspect('cp-1');
     expect(code).toBe(0);
     expect(stdout).toMatchInlineSnapshot(`
-      "OK  This member can start: its database has all that its log says is committed,
-          up to revision 20.
+      "OK  This member can start: its database has every committed WAL entry, up to
+          revision 20.
 
       path      cp-1
-      database  36K, 36K in use, 0B free, holds entries up to 20 of term 4
-      revision  20, compacted up to 2, 20 revisions kept
+      database  36K, 36K in use, 0B free, applied up to entry 20 of term 4
+      revision  20, compacted up to 2, 20 revisions retained
       members   a, b, c, etcd 3.5
       alarms    none
-      log       1.4K in 2 files, committed up to entry 20
+      WAL       1.4K in 2 files, committed up to entry 20
       entries   1 to 20
       term      1, since entry 1
       kinds     put 20
       ids       member abc, cluster 7
-      snapshots none of raft
+      snapshots no raft snapshot
 
       RESOURCE  KEYS  REVISIONS  SIZE  SHARE  MOST OF IT IN
       pods        20         20  950B   100%  shop
@@ -124,7 +124,7 @@ describe('the report', () => {
     const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
     expect(code).toBe(3);
     expect(stdout).toMatch(
-      /^UNKNOWN {2}Not looked into: it is an xz file.\n\ndo +unpack it first: xz -dc backup.xz > PLAIN/,
+      /^UNKNOWN {2}Not verified: it is an xz file.\n\ndo +unpack it first: xz -dc backup.xz > PLAIN/,
     );
   });
 
@@ -159,10 +159,10 @@ describe('what is no good file', () => {
 
   test.each([
     ['empty.db', 1, 'DAMAGED  The file is empty.'],
-    ['notes.txt', 3, 'UNKNOWN  It is a text, and no snapshot of etcd.'],
-    ['backup.db.gz', 0, 'OK  This database is whole: 60 keys at revision 60.'],
-    ['state.db', 3, 'UNKNOWN  It is a database of SQLite, as K3s has it where it runs no etcd, and no'],
-    ['/dev/zero', 3, 'UNKNOWN  It cannot be read: it is no regular file.'],
+    ['notes.txt', 3, 'UNKNOWN  It is a text file, not an etcd snapshot.'],
+    ['backup.db.gz', 0, 'OK  This database is intact: 60 keys at revision 60.'],
+    ['state.db', 3, 'UNKNOWN  It is an SQLite database, which K3s uses when it does not run etcd, not'],
+    ['/dev/zero', 3, 'UNKNOWN  It cannot be read: it is not a regular file.'],
   ])('%s', async (path, code, first) => {
     const ended = await inspect(path);
     expect({ code: ended.code, first: ended.stdout.split('\n')[0], stderr: ended.stderr }).toEqual({
@@ -173,31 +173,22 @@ describe('what is no good file', () => {
   });
 
   test.each([
-    [['cp-1/member/snap'], 'cp-1/member/snap: it is a part of a data directory: etcdoc inspect cp-1'],
-    [['all'], 'all: 2 data directories lie below it: etcdoc inspect all/a all/b'],
-    [
-      ['k3s/snapshots'],
-      'k3s/snapshots: a file that may be a snapshot lies there: etcdoc inspect k3s/snapshots/on-demand-1',
-    ],
+    [['cp-1/member/snap'], 'cp-1/member/snap: it is part of a data directory: etcdoc inspect cp-1'],
+    [['all'], 'all: it contains 2 data directories: etcdoc inspect all/a all/b'],
+    [['k3s/snapshots'], 'k3s/snapshots: it contains a possible snapshot: etcdoc inspect k3s/snapshots/on-demand-1'],
     [
       ['k3s'],
-      'k3s: a data directory lies below it: etcdoc inspect k3s/etcd ; a file that may be a snapshot lies there: etcdoc inspect k3s/snapshots/on-demand-1',
+      'k3s: it contains 1 data directory: etcdoc inspect k3s/etcd ; it contains a possible snapshot: etcdoc inspect k3s/snapshots/on-demand-1',
     ],
     [['nowhere.db'], 'nowhere.db: no such file or directory: check the path'],
     [
       ['nothing'],
-      'nothing: no files of etcd are in it: name a data directory, the directory of a log, a database or a snapshot',
+      'nothing: it contains no etcd files: pass a data directory, a WAL directory, a database or a snapshot',
     ],
-    [
-      ['--follow', 'nothing'],
-      '--follow: there is no log of etcd in nothing: name a data directory or the directory of a log',
-    ],
-    [
-      ['--follow', 'copied.db'],
-      '--follow: there is no log of etcd in copied.db: name a data directory or the directory of a log',
-    ],
-    [['copied.db', '--wal-dir', 'cp-1'], '--wal-dir: it belongs to a data directory: copied.db is none'],
-    [['--follow', 'cp-1', 'cp-2'], '--follow: only one log can be followed: name one path'],
+    [['--follow', 'nothing'], '--follow: there is no WAL in nothing: pass a data directory or a WAL directory'],
+    [['--follow', 'copied.db'], '--follow: there is no WAL in copied.db: pass a data directory or a WAL directory'],
+    [['copied.db', '--wal-dir', 'cp-1'], '--wal-dir: it applies to a data directory: copied.db is not one'],
+    [['--follow', 'cp-1', 'cp-2'], '--follow: only one WAL can be followed: pass one path'],
   ])('%j is wrong usage', async (args, line) => {
     expect(await inspect(...args)).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line}\n` });
   });
@@ -207,7 +198,7 @@ describe('what is no good file', () => {
     const { code, stdout } = await runAsNobody(folder, ['inspect', 'cp-1']);
     chmodSync(join(folder, 'cp-1/member'), 0o700);
     expect(stdout.split('\n').slice(0, 2).join(' ')).toBe(
-      'UNKNOWN  It cannot be read: permission denied. Run it as a user who may read it,          root on most hosts.',
+      'UNKNOWN  It cannot be read: permission denied. Run as a user with read access          (root on most hosts).',
     );
     expect(code).toBe(3);
   });

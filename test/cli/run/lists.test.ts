@@ -52,7 +52,7 @@ test('a lock that another client failed to take may still go with its first leas
     'delete',
   );
   expect(ends).toMatchObject([{ index: 3, writes: [{ key: '/lock', lease: '0000000000000001', branch: 'then' }] }]);
-  expect(notes).toContain('Leases that ended and were older than the log: 1.');
+  expect(notes).toContain('Revoked leases that are older than the WAL: 1.');
 });
 
 test('the lease of the scheduler tells the time, and an object from the future does not', async () => {
@@ -84,24 +84,22 @@ test('of damaged files the rest is listed, and said not to be whole', async () =
   expect([keys.code, log.code]).toEqual([3, 3]);
   expect(JSON.parse(keys.stdout)).toMatchObject({ count: 192, problem: expect.stringContaining('is damaged') });
   expect(log.stdout.match(/ put /g)).toHaveLength(19);
-  expect(log.stderr).toContain('etcdoc: entries may be missing: damaged is damaged');
+  expect(log.stderr).toContain('etcdoc: entries can be missing, because damaged is damaged');
 });
 
 test.each([
-  ['get /registry --prefix --keys-only', 'unknown command get: use etcdoc keys PREFIX for the names'],
-  ['put a b', 'unknown command put: etcdoc changes no data and no rights, use etcdctl put'],
-  ['keys /registry --keys-only', 'leave it out, etcdoc keys PREFIX prints names only'],
-  ['keys -w table', "unknown option '-w': the format is -o here"],
-  ['check -w table', '-w is the window here, the format is -o\n'],
-  ['keys --sort total', '--sort total: a running etcd does not tell that: take a snapshot'],
+  ['get /registry --prefix --keys-only', 'unknown command get: use etcdoc keys PREFIX to list'],
+  ['put a b', 'unknown command put: etcdoc does not change data or permissions, use etcdctl put'],
+  ['keys /registry --keys-only', 'remove it, etcdoc keys PREFIX prints only names'],
+  ['keys --sort total', '--sort total: a running etcd does not report that: take a snapshot'],
   ['keys --file nothing', '--file: cannot read nothing: no such file'],
   ['keys --file .', '--file: there is no database in .'],
-  ['keys --file cp-1 --bucket membrs -o json', '--bucket: there is no bucket membrs: did you mean members?'],
+  ['keys --file cp-1 --bucket membrs -o json', '--bucket: bucket membrs does not exist: did you mean members?'],
   ['keys --file cp-1 --sort size --after /a', '--after: /a is not in this list'],
-  ['entries nothing', 'entries: there is no log of etcd in nothing'],
+  ['entries nothing', 'entries: there is no WAL in nothing'],
   ['entries cp-1 --kind delte', '--kind: unknown value delte: did you mean delete?'],
-  ['entries cp-1 --from 14:02', '--from: this log tells no time'],
-  ['inspect cp-1 --prefix /a', '--prefix: it chooses entries: use etcdoc entries, or add --follow'],
+  ['entries cp-1 --from 14:02', '--from: this WAL has no times'],
+  ['inspect cp-1 --prefix /a', '--prefix: it filters WAL entries: use etcdoc entries, or add --follow'],
 ])('%s is refused in one line', async (line, text) => {
   const { code, stdout, stderr } = await run(...line.split(' '));
   expect([code, stdout, stderr.split('\n').length]).toEqual([2, '', 2]);

@@ -7,14 +7,14 @@ test('the report on an hour of a real Kubernetes tells what was done to it', asy
   for (const line of [
     /06:35:.*clients gone/,
     /06:43:.*drained/,
-    /06:45:.*cp-2 rebooted as planned: away 52s/,
+    /06:45:.*cp-2 rebooted as planned: down 52s/,
     /06:48:.*runaway writer/,
-    /06:51:.*heavy reader/,
+    /06:51:.*read burst/,
     /07:13:.*critical.*quorum was lost/,
     /07:15:.*critical.*quorum was lost/,
     /07:25:.*all 3 members restarted/,
     /without writes: 52s from 07:15:46/,
-    /never went back/,
+    /never decreased/,
   ])
     expect(stdout).toMatch(line);
   expect(stdout).not.toMatch(/^\| 06:5[7-9]:.*\| (warning|critical) \|/m);

@@ -67,16 +67,16 @@ describe('etcdoc report', () => {
 
 test.each([
   ['cannot read the recording', ['report', 'missing']],
-  ['not a recording', ['report', 'taken.md']],
-  ['is no time', ['report', nodes, '--from', 'noon']],
-  ['is no time', ['report', nodes, '--from', '5']],
-  ['is no time', ['report', nodes, '--to', '24:30']],
+  ['not an etcdoc recording', ['report', 'taken.md']],
+  ['invalid time', ['report', nodes, '--from', 'noon']],
+  ['invalid time', ['report', nodes, '--from', '5']],
+  ['invalid time', ['report', nodes, '--to', '24:30']],
   ['later than --to', ['report', nodes, '--from', '19:08', '--to', '19:05']],
   ['the recording ends at', ['report', short, '--from', '2030-01-01']],
-  ['the recording begins at', ['report', nodes, '--to', '2020-01-01']],
+  ['the recording starts at', ['report', nodes, '--to', '2020-01-01']],
   ['later than --to', ['report', nodes, '--from', '2030-01-01', '--to', '2020-01-01']],
-  ['names no format', ['top', '--replay', nodes, '--report', 'a.pdf']],
-  ['exists already', ['top', '--replay', nodes, '--report', 'taken.md']],
+  ['has an unknown extension', ['top', '--replay', nodes, '--report', 'a.pdf']],
+  ['already', ['top', '--replay', nodes, '--report', 'taken.md']],
   ['cannot read the recording', ['top', '--replay', 'missing', '--report', 'never.md']],
 ])('bad input is one line: %s', async (words, args) => {
   writeFileSync(join(cwd, 'taken.md'), 'mine\n');
@@ -98,7 +98,7 @@ describe('top --report', () => {
     const options = { cwd, killSignal, signal: stop.signal, onStdout: () => stop.abort() };
     const { code } = await runProgram(['top', '-b', '--replay', nodes, '--report', `${killSignal}.txt`], options);
     expect(code).toBeNull();
-    expect(read(`${killSignal}.txt`)).toContain('What was lost');
+    expect(read(`${killSignal}.txt`)).toContain('Losses');
   });
 
   test('writes once at the end of a maintenance', () => {
@@ -112,7 +112,7 @@ describe('top --report', () => {
 });
 
 test.each([
-  ['all that is held', 50, '14:00:00 to 14:01:38'],
+  ['all history', 50, '14:00:00 to 14:01:38'],
   ['the maintenance', 150, '14:01:00 to 14:04:58'],
 ])('the key writes %s, and lets the screen go on meanwhile', async (_, count, time) => {
   const monitor = createMonitor({ windowSeconds: 60 });

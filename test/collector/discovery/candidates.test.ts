@@ -33,14 +33,14 @@ test('RKE2 is found by its certificates where nothing else is mounted, and not o
   });
   write(join(server, 'token'), '');
   expect(whatToDo(look().candidates)).toMatch(
-    /^this server of RKE2 has no \S+config: run etcdoc on one that runs etcd/,
+    /^this RKE2 server has no \S+config: run etcdoc on a server that runs etcd/,
   );
 });
 
 describe('a candidate that exists but cannot be used', () => {
   const config = 'var/lib/rancher/rke2/server/db/etcd/config';
   test.each([
-    ['no YAML', 'a: b: c\n\t- x', 'is no YAML that can be read'],
+    ['no YAML', 'a: b: c\n\t- x', 'is not valid YAML'],
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
   ])('is passed over with its reason: %s', async (_, text, reason) => {
     await lay('kubeadm');
@@ -72,21 +72,21 @@ describe('a candidate that exists but cannot be used', () => {
       state: 'unusable',
       reason: expect.stringContaining('/etc/kubernetes/pki/etcd/healthcheck-client.crt'),
     });
-    expect(whatToDo(look().candidates)).toContain('name the endpoints and certificates by hand');
+    expect(whatToDo(look().candidates)).toContain('pass the endpoints and certificates explicitly');
   });
 
   test('a CA file that is named but does not exist', async () => {
     await lay('kubeadm', { ca: undefined });
     expect(outcomeOf('kubeadm')).toMatchObject({
       state: 'unusable',
-      reason: '/etc/kubernetes/pki/etcd/ca.crt is named, but not there',
+      reason: '/etc/kubernetes/pki/etcd/ca.crt is configured but does not exist',
     });
   });
 
   test('nothing at all', () => {
     expect(look().chosen).toBeUndefined();
     expect(whatToDo(look().candidates)).toBe(
-      'nothing on this host looks like etcd: run on a control-plane node, or name it with --endpoints',
+      'no etcd was found on this host: run on a control-plane node, or pass --endpoints',
     );
   });
 });
@@ -139,7 +139,7 @@ describe('a process', () => {
     layOutProcess(root, { pid: 5, words: ['etcdctl', '--listen-client-urls=http://127.0.0.1:1'] });
     layOutProcess(root, { pid: 6, words: [] });
     write(join(root, 'proc/7/comm'), 'etcd\n');
-    expect(outcomeOf('running process')).toEqual({ state: 'absent', reason: 'no etcd runs' });
+    expect(outcomeOf('running process')).toEqual({ state: 'absent', reason: 'no etcd process is running' });
   });
 
   test('of an API server knows its etcd', async () => {
@@ -176,12 +176,12 @@ describe('a process of another user', () => {
     etcd(71, 0, ours);
     expect(look().chosen).toMatchObject({ path: '/proc/71/cmdline', found: { owner: { trusted: true } } });
     const { stdout } = await runProgram(['discover', '--host-root', root]);
-    expect(stdout).toContain('run by mallory (uid 1234567): not preferred, and no password is sent there');
+    expect(stdout).toContain('run by mallory (uid 1234567): not preferred, and no password is sent to it');
     expect(stdout).toMatch(/^ {2}run by +root \(uid 0\)$/m);
   });
 
   test('does not count for a distribution either', async () => {
-    const flags = [`--data-dir=/var/lib/k0s/etcd`];
+    const flags = ['--data-dir=/var/lib/k0s/etcd'];
     await lay('k0s');
     etcd(70, 1_234_567, theirs, flags);
     expect(look().chosen).toMatchObject({ id: 'k0s', found: { endpoints: ['https://127.0.0.1:2379'] } });
@@ -236,9 +236,9 @@ test.each([
   ],
   [
     ['check', '--host-root', '/etc/hostname'],
-    'etcdoc: --host-root: /etc/hostname is no directory: name the directory where the host’s / is mounted\n',
+    "etcdoc: --host-root: /etc/hostname is not a directory: pass the directory where the host's / is mounted\n",
   ],
-  [['discover', '-o', 'yaml'], 'etcdoc: --output: unknown value yaml: known are text, json\n'],
+  [['discover', '-o', 'yaml'], 'etcdoc: --output: unknown value yaml: valid values are text, json\n'],
 ])('wrong usage %j', async (args, stderr) => {
   expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
 });

@@ -49,7 +49,7 @@ describe('of several etcds on a host', () => {
   test('where more than one is meant, one line names them and the flag', async () => {
     const { why } = await search('http://127.0.0.1:2379,http://127.0.0.1:3379');
     expect(why?.replaceAll(root, '')).toBe(
-      '2 etcds of this host are behind http://127.0.0.1:2379, http://127.0.0.1:3379: choose one with --data-dir: /one or /two',
+      '2 local etcd servers are behind http://127.0.0.1:2379, http://127.0.0.1:3379: choose one with --data-dir: /one or /two',
     );
   });
 
@@ -64,7 +64,7 @@ describe('of several etcds on a host', () => {
     const elsewhere = await search('http://192.0.2.1:2379');
     expect(elsewhere).toEqual({
       found: [],
-      why: 'http://192.0.2.1:2379 is not on this host: run etcdoc there, or name --data-dir',
+      why: 'http://192.0.2.1:2379 is not on this host: run etcdoc there, or pass --data-dir',
     });
   });
 });

@@ -38,8 +38,8 @@ describe('a host mounted elsewhere', () => {
     const host = openHost(root);
     expect(host.read('/large')).toEqual({ state: 'unusable', reason: 'is larger than 1 MiB' });
     expect(host.read('/just').state).toBe('text');
-    expect(host.read('/pipe')).toEqual({ state: 'unusable', reason: 'is no regular file' });
-    expect(host.read('/')).toEqual({ state: 'unusable', reason: 'is no regular file' });
+    expect(host.read('/pipe')).toEqual({ state: 'unusable', reason: 'is not a regular file' });
+    expect(host.read('/')).toEqual({ state: 'unusable', reason: 'is not a regular file' });
     expect(host.read('/none')).toEqual({ state: 'absent' });
     expect(host.read('/just/below')).toEqual({ state: 'absent' });
     expect(openHost().read('/proc/self/comm').state).toBe('text');

@@ -71,6 +71,7 @@ describe.each(hosts)('a host of $tree', (row) => {
     const { stdout } = await runAsNobody(base, ['discover', '-o', 'json', '--host-root', root]);
     const { chosen, advice } = JSON.parse(stdout.replaceAll(root, ''));
     if (chosen !== null) expect(chosen.endpoints).toEqual(row.found?.endpoints);
-    else if (row.found !== undefined) expect(advice).toMatch(/ may be here: permission denied: .*: run as root$/);
+    else if (row.found !== undefined)
+      expect(advice).toMatch(/ is possibly installed: permission denied: .*: run as root$/);
   });
 });

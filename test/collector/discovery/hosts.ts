@@ -104,15 +104,15 @@ export const hosts: readonly HostRow[] = [
       dataDir: '/data/k3s/server/db/etcd',
     },
   },
-  { tree: 'k3s-sqlite', advice: 'K3s uses SQLite here: there is no etcd' },
-  { tree: 'k3s-mysql', advice: 'K3s keeps its data in mysql through kine: there is no etcd' },
-  { tree: 'k3s-agent', advice: 'this is an agent of K3s: run etcdoc on one of its servers' },
+  { tree: 'k3s-sqlite', advice: 'K3s uses SQLite instead of etcd' },
+  { tree: 'k3s-mysql', advice: 'K3s uses mysql through kine instead of etcd' },
+  { tree: 'k3s-agent', advice: 'this is a K3s agent: run etcdoc on a server' },
   {
     tree: 'k3s-external-etcd',
     ca: '/etc/k3s-etcd/ca.crt',
     clients: ['/etc/k3s-etcd/client'],
     found: {
-      distribution: 'K3s with an etcd of its own',
+      distribution: 'K3s with external etcd',
       path: '/etc/rancher/k3s/config.yaml',
       endpoints: ['https://10.1.0.1:2379', 'https://10.1.0.2:2379', 'https://10.1.0.3:2379'],
       ...pair('/etc/k3s-etcd/client'),
@@ -200,13 +200,13 @@ export const hosts: readonly HostRow[] = [
       dataDir: '/opt/k0s/data/etcd',
     },
   },
-  { tree: 'k0s-kine', advice: 'k0s keeps its data in a database through kine: there is no etcd' },
+  { tree: 'k0s-kine', advice: 'k0s uses kine instead of etcd' },
   {
     tree: 'k0s-external',
     ca: '/etc/pki/etcd/ca.crt',
     clients: ['/etc/pki/etcd/client'],
     found: {
-      distribution: 'k0s with an etcd of its own',
+      distribution: 'k0s with external etcd',
       path: '/etc/k0s/k0s.yaml',
       endpoints: ['https://10.2.0.1:2379', 'https://10.2.0.2:2379'],
       ...pair('/etc/pki/etcd/client'),
@@ -319,7 +319,7 @@ export const hosts: readonly HostRow[] = [
       dataDir: '/var/snap/k8s/common/var/lib/etcd/data',
     },
   },
-  { tree: 'k8s-snap-dqlite', advice: 'Canonical Kubernetes uses dqlite here: there is no etcd' },
+  { tree: 'k8s-snap-dqlite', advice: 'Canonical Kubernetes uses dqlite instead of etcd' },
   {
     tree: 'microk8s',
     ca: '/var/snap/microk8s/current/certs/ca.crt',
@@ -332,7 +332,7 @@ export const hosts: readonly HostRow[] = [
       dataDir: '/var/snap/microk8s/common/var/run/etcd',
     },
   },
-  { tree: 'microk8s-dqlite', advice: 'MicroK8s uses dqlite here: there is no etcd' },
+  { tree: 'microk8s-dqlite', advice: 'MicroK8s uses dqlite instead of etcd' },
   {
     tree: 'debian',
     found: {

@@ -55,7 +55,7 @@ test.each([
   expect({ status, stderr }).toEqual({ status: 1, stderr: '' });
   expect(stdout).toMatch(new RegExp(`^  denied    ${name.replace(/[()]/g, '\\$&')}`, 'm'));
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    `no etcd found: ${name} may be here: permission denied: ${path}: run as root`,
+    `no etcd found: ${name} is possibly installed: permission denied: ${path}: run as root`,
   );
 });
 
@@ -66,7 +66,7 @@ test('check also says what it may not read, and what it uses instead', async () 
   const { stdout } = runAsNobody(args);
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0o700);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'http://127.0.0.1:2379: connection refused (nothing listens on 127.0.0.1:2379) (from the default, discovery found no etcd: RKE2 may be here: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
+    'http://127.0.0.1:2379: connection refused (nothing is listening on 127.0.0.1:2379) (from the default, because discovery found no etcd: RKE2 is possibly installed: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
   );
 });
 
@@ -83,8 +83,8 @@ test.each([
   expect(found.status).toBe(0);
   const said = `${what} ${join(root, closed)} cannot be read: permission denied (run as root)`;
   expect(found.stdout).toContain(`unread    ${said}\n`);
-  expect(text?.replace(/\s+/g, ' ')).toContain(`${said}; its end is not watched`);
-  expect(JSON.parse(json ?? '')).toMatchObject({ notices: [`${said}; its end is not watched`] });
+  expect(text?.replace(/\s+/g, ' ')).toContain(`${said}; its expiry is not monitored`);
+  expect(JSON.parse(json ?? '')).toMatchObject({ notices: [`${said}; its expiry is not monitored`] });
 });
 
 test('the environment of another user’s process cannot be read, its flags can', async () => {

@@ -37,14 +37,14 @@ function certificates(directory: string, save: (text: string) => Buffer | string
 describe('what a unit names', () => {
   test('a config file that is not there is said to be missing', () => {
     unit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
-    expect(advice()).toContain(`${unitFile}, but the config file /etc/etcd/gone.yml is named, but not there`);
+    expect(advice()).toContain(`${unitFile}, but the config file /etc/etcd/gone.yml is configured but does not exist`);
   });
 
   test.each(['/etc/etcd/gone.env', '/etc/etcd/*.env', '/etc/etcd/%H.env'])(
     'without %s no address is guessed',
     (file) => {
       unit(`EnvironmentFile=${file}`, 'ExecStart=/usr/bin/etcd');
-      expect(advice()).toContain(`the environment file ${file} is named, but not there`);
+      expect(advice()).toContain(`the environment file ${file} is configured but does not exist`);
       unit(`EnvironmentFile=-${file}`, 'ExecStart=/usr/bin/etcd');
       expect(found()?.endpoints).toEqual(['http://127.0.0.1:2379']);
     },
@@ -77,7 +77,7 @@ describe('the files of a host', () => {
     put('/etc/default/etcd', secure);
     certificates('/pki');
     put('/pki/client.crt', new X509Certificate(client.cert).raw);
-    expect(advice()).toContain('but /pki/client.crt is a certificate in DER form');
+    expect(advice()).toContain('but /pki/client.crt is a DER certificate');
   });
 
   test('what the kernel writes is not decoded', () => {
@@ -117,7 +117,7 @@ describe('a unit that runs a container', () => {
     run('-p 2379:2379 -v /srv/etcd:/c:ro', '--config-file /c/etcd.yml');
     expect(found()?.tls).toMatchObject({ ca: join(root, 'srv/etcd/ca.crt'), key: join(root, 'srv/etcd/client.key') });
     run('-p 2379:2379', '--config-file /c/etcd.yml');
-    expect(advice()).toContain('the config file container:/c/etcd.yml is named, but not there');
+    expect(advice()).toContain('the config file container:/c/etcd.yml is configured but does not exist');
   });
 
   test.each([

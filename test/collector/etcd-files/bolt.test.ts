@@ -112,7 +112,7 @@ describe('a damaged file', () => {
     // The first leaf page that was written belongs to the first bucket with pages of its own.
     broken.fill(0xff, 2 * 4096, 3 * 4096);
     const { found = {}, faults } = read(broken) ?? {};
-    expect(faults).toEqual({ count: 1, first: [{ page: 2, text: 'it holds something else' }] });
+    expect(faults).toEqual({ count: 1, first: [{ page: 2, text: 'it has an invalid header' }] });
     expect(found.key).toEqual(buckets.key?.slice(8));
     expect(found.lease).toEqual(buckets.lease);
   });
@@ -122,7 +122,7 @@ describe('a damaged file', () => {
     // The first child of the root of `key` is that root itself.
     broken.writeUInt32LE(keyRoot, keyRoot * 4096 + 16 + 8);
     const { faults, found = {} } = read(broken) ?? {};
-    expect(faults?.first[0]).toEqual({ page: keyRoot, text: 'two places refer to it' });
+    expect(faults?.first[0]).toEqual({ page: keyRoot, text: 'it is referenced twice' });
     expect(found.key?.length).toBeLessThan(300);
   });
 
@@ -131,20 +131,20 @@ describe('a damaged file', () => {
     broken.writeUInt16LE(0xffff, 2 * 4096 + 10);
     broken.writeUInt32LE(0xffffffff, 3 * 4096 + 12);
     expect(read(broken)?.faults.first.map(({ text }) => text)).toEqual([
-      'its count cannot be right',
-      'its length cannot be right',
+      'its entry count is invalid',
+      'its length is invalid',
     ]);
   });
 
   test('whose pages reach into each other is read once', () => {
     const broken = Buffer.from(whole);
     broken.writeUInt32LE(5, 2 * 4096 + 12);
-    expect(read(broken)?.faults).toMatchObject({ first: [{ text: 'two places refer to it' }] });
+    expect(read(broken)?.faults).toMatchObject({ first: [{ text: 'it is referenced twice' }] });
   });
 
   test('names a free page that is in use', () => {
     expect(read(boltBytes(buckets, { free: [2] }))?.faults.first).toEqual([
-      { page: 2, text: 'two places refer to it' },
+      { page: 2, text: 'it is referenced twice' },
     ]);
   });
 

@@ -10,7 +10,7 @@ const deletion = { kind: 'delete', bytes: 1 } as const;
 
 test.each([
   ['an object of Kubernetes', '/registry/configmaps/a/b', put(object), 'helm'],
-  ['a Secret, which is not looked into', '/registry/secrets/a/b', put(object), undefined],
+  ['a Secret, which is not verified', '/registry/secrets/a/b', put(object), undefined],
   ['a Secret below another prefix', '/tenant-7/registry/secrets/a/b', put(object), 'ann'],
   ['a Secret of another resource', '/x/y/a', put(storedAsProtobuf(ofKind('Secret'))), 'ann'],
   ['a Secret in JSON', '/x/y/a', put(Buffer.from(storedAsJson(ofKind('Secret')))), 'ann'],

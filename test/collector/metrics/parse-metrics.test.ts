@@ -110,12 +110,12 @@ describe('pages that are refused', () => {
     ['only blanks', '\n \n', 'parse', /empty/],
     ['an HTML page', '<!DOCTYPE html><html><body>Sign in</body></html>', 'parse', /not a metrics page \(HTML/],
     ['JSON', '{"health":"true"}', 'parse', /JSON/],
-    ['metrics of something else', '# TYPE go_x gauge\ngo_x 1\n', 'parse', /none of them are those of etcd/],
-    ['garbage', 'lorem ipsum\n\u0000\u0001\u0002\n', 'parse', /none of them/],
-    ['a series said twice', 'etcd_a{b="c"} 1\netcd_a{b="c"} 2\n', 'parse', /etcd_a\{b="c"\} twice/],
-    ['a value that is no number', 'etcd_a banana\n', 'parse', /not a metrics line: etcd_a banana/],
+    ['metrics of something else', '# TYPE go_x gauge\ngo_x 1\n', 'parse', /none from etcd/],
+    ['garbage', 'lorem ipsum\n\u0000\u0001\u0002\n', 'parse', /none from etcd/],
+    ['a series said twice', 'etcd_a{b="c"} 1\netcd_a{b="c"} 2\n', 'parse', /duplicate series: etcd_a\{b="c"\}/],
+    ['a value that is not a number', 'etcd_a banana\n', 'parse', /not a metrics line: etcd_a banana/],
     ['a value that only JavaScript reads', 'etcd_a 0x10\n', 'parse', /not a metrics line/],
-    ['no number at all', 'etcd_a NaN\nprocess_x +Inf\n', 'parse', /holds no number/],
+    ['no number at all', 'etcd_a NaN\nprocess_x +Inf\n', 'parse', /page has no values/],
     ['no value', 'etcd_a\n', 'parse', /not a metrics line/],
     ['labels that do not close', 'etcd_a{b="c 1\n', 'parse', /not a metrics line/],
     ['labels that are none', 'etcd_a{b=c} 1\n', 'parse', /not a metrics line/],
@@ -177,7 +177,7 @@ describe('the next page of a member', () => {
 
   test('is refused when it has no number any more', () => {
     const first = parse('etcd_a 1\n');
-    expect(() => parse('etcd_a NaN\n', first.shape)).toThrow('holds no number');
+    expect(() => parse('etcd_a NaN\n', first.shape)).toThrow('page has no values');
   });
 
   test('share it whatever letters their labels have', () => {

@@ -99,12 +99,12 @@ describe('a page', () => {
 describe('each failure is one error with a kind', () => {
   test.each([
     [301, 'http', /redirects \(HTTP 301\) to http:\/\/169\.254\.169\.254\/, which is not followed/],
-    [401, 'auth', /answered HTTP 401$/],
-    [403, 'auth', /answered HTTP 403$/],
-    [404, 'http', /answered HTTP 404$/],
-    [500, 'http', /answered HTTP 500$/],
-    [503, 'http', /answered HTTP 503$/],
-    [400, 'http', /answered HTTP 400; if it wants TLS, try https:/],
+    [401, 'auth', /returned HTTP 401$/],
+    [403, 'auth', /returned HTTP 403$/],
+    [404, 'http', /returned HTTP 404$/],
+    [500, 'http', /returned HTTP 500$/],
+    [503, 'http', /returned HTTP 503$/],
+    [400, 'http', /returned HTTP 400; if it uses TLS, try https:/],
   ])('status %i', async (status, kind, text) => {
     let requests = 0;
     const url = await serve((_, response) => {
@@ -166,7 +166,7 @@ describe('each failure is one error with a kind', () => {
 
   test('an answer in HTTP/2 frames, as of a port for gRPC only', async () => {
     const url = await serveBytes((socket) => socket.end(Buffer.from([0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 5, 0, 0, 64, 0])));
-    expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('speaks gRPC only') });
+    expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('speaks only') });
   });
 
   test('headers of a megabyte', async () => {

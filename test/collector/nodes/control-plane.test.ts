@@ -61,7 +61,7 @@ describe('the leases', () => {
     hold('apiserver-c', server('w-1', beginning, 'metrics-server'));
     const view = await at(0);
     expect(controlPlaneText(view).replaceAll(/\s+/g, ' ')).toMatch(
-      /^ API servers cp-1 lives; cp-2\S+ last renewed its lease 5m00s ago scheduler cp-2 leads since 2026-11-21 13:00 controller manager nobody leads: cp-2 last renewed the lease 1m30s ago $/,
+      /^ API servers cp-1 is alive; cp-2\S+ last renewed its lease 5m00s ago scheduler cp-2 has been the leader since 2026-11-21 13:00 controller manager no leader: cp-2 last renewed the lease 1m30s ago $/,
     );
     expect(controlPlaneText(view)).not.toContain('\x1b');
     expect(controlPlaneReport(view)?.components).toContainEqual({
@@ -83,11 +83,13 @@ describe('the leases', () => {
     const { put, at, state } = kubernetes('');
     put('masterleases/10.0.0.11', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
     put('leases/kube-system/kube-scheduler', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
-    expect(controlPlaneText(await at(0))).toMatch(/^ +API servers +10.0.0.11 lives\n +not known +leases are encrypted/);
+    expect(controlPlaneText(await at(0))).toMatch(
+      /^ +API servers +10.0.0.11 is alive\n +unknown +leases are encrypted/,
+    );
     await at(14);
     expect(state.calls).toBe(4);
     state.fails = true;
-    expect(controlPlaneText(await at(16))).toBe('  not known  leases cannot be read: too many requests\n');
+    expect(controlPlaneText(await at(16))).toBe('  unknown  leases cannot be read: too many requests\n');
   });
 });
 
@@ -101,7 +103,7 @@ describe('nodes and members that do not match', () => {
     const { nodes, remove, at } = kubernetes();
     nodes('abcd', 'control-plane');
     nodes('w', 'etcd');
-    expect(await said(at(0))).toEqual(['info: no member is known on the node d with the role control-plane']);
+    expect(await said(at(0))).toEqual(['info: no member was found on node d with the control-plane role']);
     remove('minions/d');
     expect(await said(at(16))).toEqual([]);
   });
@@ -111,10 +113,10 @@ describe('nodes and members that do not match', () => {
     nodes('a', 'master');
     nodes('b');
     expect(await said(at(0))).toEqual([
-      'info: the node of the member b does not have the role control-plane; no node is known for the member c',
+      'info: the node of member b does not have the control-plane role; no node was found for member c',
     ]);
     nodes('b', 'master');
-    expect(await said(at(16))).toEqual(['info: no node is known for the member c']);
+    expect(await said(at(16))).toEqual(['info: no node was found for member c']);
   });
 
   test('are not split roles, an etcd apart, or a part of the members', async () => {
@@ -134,6 +136,6 @@ describe('nodes and members that do not match', () => {
     nodes(Array.from({ length: 130 }, (_, number) => `w-${number}`));
     for (const seconds of [0, 16])
       expect((await at(seconds)).unmeasured?.map(({ check }) => check)).toContain('node-roles');
-    expect(await said(at(32))).toEqual(['info: no member is known on the node z with the role control-plane']);
+    expect(await said(at(32))).toEqual(['info: no member was found on node z with the control-plane role']);
   });
 });

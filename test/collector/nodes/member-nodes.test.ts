@@ -43,7 +43,7 @@ function watching() {
     async ({ key: asked, minModRevision = 0n }) => {
       calls += 1;
       if (fault === 'hangs') return new Promise(() => {});
-      if (fault === 'fails') throw new Error('too many requests');
+      if (fault === 'fails') throw new Error('too many concurrent requests');
       const found = {
         key: asked,
         value: storedNode('a', state),
@@ -92,7 +92,7 @@ test('a member that freezes after its Status holds up no sample, and is not aske
   expect((await look({ a, b: cordoned })).cordoned).toBe(true);
   expect((await watching()({ a, b: cordoned })).cordoned).toBe(true);
   expect(await look({ a })).toEqual({ cordoned: true, calls: 0 });
-  expect((await watching()({ a })).problem).toMatch(/not yet answered/);
+  expect((await watching()({ a })).problem).toMatch(/not been read yet/);
 });
 
 test('reads that keep failing become seldom, and the old cordon no longer counts', async () => {
@@ -101,7 +101,7 @@ test('reads that keep failing become seldom, and the old cordon no longer counts
   const looks = [];
   for (let turn = 0; turn < 30; turn += 1) looks.push(await look({ a: { ...cordoned, fault: 'fails' } }));
   expect(looks[0]?.cordoned).toBe(true);
-  expect(looks.at(-1)).toEqual({ problem: 'nodes cannot be read: too many requests', calls: 0 });
+  expect(looks.at(-1)).toEqual({ problem: 'nodes cannot be read: too many concurrent requests', calls: 0 });
   expect(looks.filter(({ calls }) => calls > 0).length).toBeLessThan(9);
 });
 
@@ -118,7 +118,7 @@ test.each([
 });
 
 test.each([
-  ['stands still', { index: 5 }],
+  ['replication is stalled, so', { index: 5 }],
   ['has skipped entries', { index: 6, missed: true }],
   ['cannot be read', undefined],
 ])('etcd is asked when the log %s', async (_, log) => {

@@ -115,7 +115,7 @@ describe('nothing secret is on the page', () => {
         endpoint: secret,
         clientUrls: [secret],
         metrics: metrics && { ...metrics, from: secret },
-        statusError: { kind: 'other', text: `${secret} answered HTTP 500` },
+        statusError: { kind: 'other', text: `${secret} returned HTTP 500` },
       }),
     ]);
     expect(text).not.toContain('hunter2');
@@ -126,16 +126,16 @@ describe('nothing secret is on the page', () => {
 describe('a page that is malformed or about another member is one error with a kind', () => {
   const wide = Array.from({ length: 20_001 }, (_, index) => `etcd_x{a="${index}"}`);
   test.each<[string, string, string, RegExp]>([
-    ['of another member', pageOf([daemonSample(0)], 1e9, '2'), 'other', /beside another member \(2\)/],
-    ['HTML', '<html>login</html>', 'parse', /10\.0\.0\.11:8080 gave no page of an etcdoc daemon$/],
-    ['null', 'null', 'parse', /gave no page of an etcdoc daemon/],
-    ['JSON of something else', '{"members":[]}', 'parse', /gave no page of an etcdoc daemon/],
-    ['a later format', '{"etcdoc":"etcdoc/member/v9"}', 'parse', /of another release \(etcdoc\/member\/v9\)/],
-    ['cut short', pageOf([daemonSample(0)]).slice(0, -50), 'parse', /gave no page/],
-    ['nested without end', '['.repeat(500_000), 'parse', /gave no page/],
-    ['nested deep and whole', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'parse', /gave no page/],
-    ['without samples', changed((page) => ({ ...page, samples: [] })), 'parse', /gave no page/],
-    ['with too many series', changed((page) => ({ ...page, shapes: [wide] })), 'parse', /gave no page/],
+    ['of another member', pageOf([daemonSample(0)], 1e9, '2'), 'other', /monitors another member \(2\)/],
+    ['HTML', '<html>login</html>', 'parse', /10\.0\.0\.11:8080 did not respond like an etcdoc daemon$/],
+    ['null', 'null', 'parse', /did not respond like an etcdoc daemon/],
+    ['JSON of something else', '{"members":[]}', 'parse', /did not respond like an etcdoc daemon/],
+    ['a later format', '{"etcdoc":"etcdoc/member/v9"}', 'parse', /runs an incompatible release \(etcdoc\/member\/v9\)/],
+    ['truncated', pageOf([daemonSample(0)]).slice(0, -50), 'parse', /did not respond like/],
+    ['nested without end', '['.repeat(500_000), 'parse', /did not respond like/],
+    ['nested deep and whole', `${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'parse', /did not respond like/],
+    ['without samples', changed((page) => ({ ...page, samples: [] })), 'parse', /did not respond like/],
+    ['with too many series', changed((page) => ({ ...page, shapes: [wide] })), 'parse', /did not respond like/],
     ['with values and no series', changed((page) => ({ ...page, shapes: [[]] })), 'parse', /values without series/],
     [
       'with a malformed series',
@@ -143,13 +143,13 @@ describe('a page that is malformed or about another member is one error with a k
       'parse',
       /not a metrics line/,
     ],
-    ['from the future', pageOf([daemonSample(5_000)], 4_000), 'parse', /a sample later than its answer/],
-    ['with a text for a number', changed((page) => ({ ...page, mono: 'soon' })), 'parse', /gave no page/],
+    ['from the future', pageOf([daemonSample(5_000)], 4_000), 'parse', /the sample is newer than the response/],
+    ['with a text for a number', changed((page) => ({ ...page, mono: 'soon' })), 'parse', /did not respond like/],
     [
       'with a number beyond all',
       pageOf([daemonSample(0)]).replace('"mono":1000000000', '"mono":1e999'),
       'parse',
-      /gave no page/,
+      /did not respond like/,
     ],
   ])('%s', (_, text, kind, words) => expect(failure(text)).toEqual({ kind, text: expect.stringMatching(words) }));
 
@@ -161,7 +161,7 @@ describe('a page that is malformed or about another member is one error with a k
   test('of another cluster', () => {
     expect(failure(pageOf([daemonSample(0)]), { clusterId: 'c2' })).toEqual({
       kind: 'cluster-mismatch',
-      text: expect.stringContaining(`watches another cluster (${clusterId})`),
+      text: expect.stringContaining(`monitors another cluster (${clusterId})`),
     });
   });
 });

@@ -138,10 +138,10 @@ describe('the samples of a daemon', () => {
 
   test('without metrics give the daemon’s own error', async () => {
     const { sample, read } = daemon();
-    sample({ metrics: undefined, metricsError: { kind: 'refused', text: 'nothing listens on 127.0.0.1:2381' } });
+    sample({ metrics: undefined, metricsError: { kind: 'refused', text: 'nothing is listening on 127.0.0.1:2381' } });
     await expect(read()).rejects.toMatchObject({
       kind: 'refused',
-      message: 'the etcdoc daemon at 10.0.0.11:8080 cannot read them either: nothing listens on 127.0.0.1:2381',
+      message: 'the etcdoc daemon at 10.0.0.11:8080 cannot read them either: nothing is listening on 127.0.0.1:2381',
     });
   });
 });

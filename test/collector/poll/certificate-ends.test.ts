@@ -70,14 +70,14 @@ test('there is one sentence for each file that could not be read the last time',
   expect(watch.problems()).toEqual([]);
   watch.ends();
   expect(watch.problems()).toEqual([
-    `peer certificate ${path} is named, but not there; its end is not watched`,
-    `x ${directory} is no regular file; its end is not watched`,
+    `peer certificate ${path} is configured but does not exist; its expiry is not monitored`,
+    `x ${directory} is not a regular file; its expiry is not monitored`,
   ]);
   writeFileSync(path, '');
   watch.readAgain();
   watch.ends();
   expect(watch.problems()).toEqual([
-    expect.stringContaining(`${path} holds no certificate in PEM form: it is empty`),
-    `x ${directory} is no regular file; its end is not watched`,
+    expect.stringContaining(`${path} contains no PEM certificate: it is empty`),
+    `x ${directory} is not a regular file; its expiry is not monitored`,
   ]);
 });

@@ -76,7 +76,7 @@ test('a notice says which given metrics URL is not used, and why', async () => {
   expect(notices).toEqual([
     expect.stringMatching(`^metrics URL ${nowhere} is not used: .*refused`),
     `metrics URL ${second} is not used: the metrics of cp-1 are read from ${own}`,
-    `metrics URL ${foreign} is not used: it is the page of member f, which is not asked`,
+    `metrics URL ${foreign} is not used: it belongs to member f, which is not queried`,
   ]);
 });
 

@@ -21,7 +21,7 @@ async function foundAt(places: Readonly<Record<string, Place | undefined>>): Pro
     const answer = async () => {
       const { of, afterMs = 0 } = places[hostname] ?? {};
       await after(afterMs);
-      if (of === undefined) throw new EtcdError('refused', 'nothing listens');
+      if (of === undefined) throw new EtcdError('refused', 'nothing is listening');
       const urls = (host: string) => [`http://${host}:2379`];
       const members = of.hosts.map((id) => ({ id, name: id, peerUrls: [], clientUrls: urls(id), learner: false }));
       const { status } = memberOf(hostname, { status: { revision: of.revision } }, 0);

@@ -52,7 +52,7 @@ test('the error lists all URLs that failed, and they are tried again only after 
   const failed = await read();
   expect(failed.metricsError).toMatchObject({
     kind: 'other',
-    text: 'one: the page is that of member other; two: gRPC only; three: nothing there',
+    text: 'one: the page belongs to member other; two: gRPC only; three: nothing there',
   });
   pages.three = 'm';
   expect((await read()).metricsError).toEqual(failed.metricsError);

@@ -94,6 +94,6 @@ test.each([
     sampleWith({ statusError, endpoint: 'http://c:2379', clientUrls: ['http://c:2379'] }, others),
   );
   expect(members[2]?.statusError?.text).toBe(
-    `c:2379 closed the connection without an answer${stays ? '; if it wants TLS, try https://c:2379' : ''}`,
+    `c:2379 closed the connection without responding${stays ? '; if it uses TLS, try https://c:2379' : ''}`,
   );
 });

@@ -31,6 +31,6 @@ test('a notice says that changed TLS files cannot be used, also while the member
   expect([first?.clusterId, first?.notices]).toEqual([undefined, undefined]);
   writeFileSync(files.cert, 'half a certifica');
   const second = (await samples.next()).value;
-  expect(second?.notices).toEqual([expect.stringMatching(/the last good ones stay in use: .*client\.crt holds no/)]);
+  expect(second?.notices).toEqual([expect.stringMatching(/the previous ones stay in use: .*client\.crt contains no/)]);
   expect(second?.endpoints[0]?.error.kind).toBe('refused');
 });

@@ -34,7 +34,7 @@ const peerPort = {
 const error = {
   kind: 'timeout',
   code: 'connect-timeout',
-  text: 'no answer within 900 ms',
+  text: 'no response within 900 ms',
   attempts: [{ url: 'http://10.0.0.11:2381/metrics', code: 'no-route' }],
 } as const;
 
@@ -161,7 +161,7 @@ const sample: EveryField<ClusterSample> = {
     others: { puts: 7, deletes: 2, bytes: 900 },
     nodes: [{ name: 'w-01', state: 'cordoned', cordonedAt: 1_766_000_000_000 }],
     unread: { entries: 12, bytes: 44_000 },
-    problem: 'etcd’s log may only be read as root',
+    problem: 'etcd’s log',
   },
   marks: [{ at: 1_759_999_999_000, text: 'upgrade begins' }],
 };

@@ -133,7 +133,7 @@ describe('a recording', () => {
   test('is readable by its owner only, overwrites nothing and follows no link', () => {
     openRecorder(path).close();
     expect(statSync(path).mode & 0o777).toBe(0o600);
-    expect(() => openRecorder(path)).toThrow(`cannot record to ${path}: the file exists already`);
+    expect(() => openRecorder(path)).toThrow(`cannot record to ${path}: the file already`);
     const link = join(directory, 'link');
     symlinkSync(join(directory, 'target'), link);
     expect(() => openRecorder(link)).toThrow('cannot record to');
@@ -157,7 +157,7 @@ describe('a recording', () => {
     const names = readdirSync(directory).sort();
     expect(names.length).toBeGreaterThan(3);
     expect(names).toEqual(['one.ndjson', ...range(1, names.length).map((number) => `one.ndjson.${number}`)]);
-    expect(said[0]).toBe(`${path} was full and is ${path}.1 now; the recording goes on`);
+    expect(said[0]).toBe(`${path} was full and was rotated to ${path}.1`);
     expect(said).toHaveLength(names.length - 1);
     const sizes = names.map((name) => statSync(join(directory, name)).size);
     expect(Math.max(...sizes)).toBeLessThan(16_000);
@@ -186,7 +186,7 @@ describe('a recording', () => {
     const told = (await all(readSamples(path))).map(({ notices = [] }) => notices.join());
     expect([told[0], told.at(-1)]).toEqual(['', '1 file of the recording is missing']);
     writeFileSync(joined, [path, `${path}.1`].map((name) => readFileSync(name, 'utf8')).join(''));
-    await expect(all(readSamples(joined))).rejects.toThrow('an older file of the recording after a newer one');
+    await expect(all(readSamples(joined))).rejects.toThrow('an older part of the recording follows a newer one');
   });
 
   test('keeps the newest files when there are too many', async () => {
@@ -195,7 +195,7 @@ describe('a recording', () => {
     expect(readdirSync(directory)).toHaveLength(3);
     const kept = await secondsOf(path);
     expect(kept).toEqual(range(30 - kept.length, 30));
-    expect(said).toContain(`${path}.1 is deleted: a recording keeps its newest 3 files`);
+    expect(said).toContain(`${path}.1 was deleted: a recording keeps its newest 3 files`);
   });
 
   test('neither changes nor replays the files of an earlier recording', async () => {
@@ -217,7 +217,7 @@ describe('a recording', () => {
       recorder.write(sampleAt(0));
       rmSync(directory, { recursive: true });
       recorder.write(sampleAt(1));
-      expect(recorder.problem()).toMatch(/^recording to .* has stopped: its directory does not exist/);
+      expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
       expect(() => recorder.write(sampleAt(2))).not.toThrow();
     },
   );
@@ -249,14 +249,14 @@ describe('a replay', () => {
   const member = { id: '1', name: '', endpoint: '', peerUrls: [], clientUrls: [], learner: false };
   test.each([
     ['an empty file', [], /is empty/],
-    ['something else', ['hello', ''], /line 1: not JSON/],
-    ['other JSON', [{ a: 1 }, ''], /line 1: not a recording of etcdoc/],
+    ['has the wrong page type', ['hello', ''], /line 1: not JSON/],
+    ['other JSON', [{ a: 1 }, ''], /line 1: not an etcdoc recording/],
     ['a bad line', [header, { sample }, 'x', ''], /line 3: not JSON/],
     ['a wrong field', [header, { sample: { ...sample, at: 'now' } }, ''], /line 2: sample.at: /],
     [
       'an unknown shape',
       [header, { sample: { ...sample, members: [{ ...member, metrics: { ...values, shape: 4, values: [] } }] } }, ''],
-      /line 2: names shape 4/,
+      /line 2: refers to shape 4/,
     ],
     [
       'too few values',

@@ -64,23 +64,23 @@ test('the last sample of a compressed file that is cut off says so', async () =>
   const packed = compressed('gzip', text);
   const samples = await samplesOf(packed.subarray(0, packed.length - 1000));
   expect(samples.slice(0, -1)).toEqual(original.slice(0, samples.length - 1));
-  expect(samples.at(-1)?.notices).toEqual(['the compressed file of the recording is cut off here']);
+  expect(samples.at(-1)?.notices).toEqual(['the compressed recording is truncated here']);
 });
 
 const values = lines.map((line) => JSON.parse(line));
 
 test.each<[string, () => Buffer | string]>([
-  ['has 2 recordings, such as a, b: unpack it', () => archived('zip', { a: part(1), b: part(1, 8) })],
-  ['none of the 2 files in it is a recording', () => archived('tar', { a: 'x', b: 'y' })],
+  ['contains 2 recordings, such as a, b: unpack it', () => archived('zip', { a: part(1), b: part(1, 8) })],
+  ['none of its 2 files is an etcdoc recording', () => archived('tar', { a: 'x', b: 'y' })],
   ["jq -c '.[]'", () => JSON.stringify(values)],
   ["jq -c '.[]'", () => JSON.stringify(values, null, 2)],
   ['jq -c . ', () => values.map((value) => JSON.stringify(value, null, 2)).join('\n')],
-  ['the beginning of the recording is missing', () => lines.slice(5).join('\n')],
-  ['a newer etcdoc has recorded it', () => text.replace('recording/v1', 'recording/v2')],
+  ['the start of the recording is missing', () => lines.slice(5).join('\n')],
+  ['a newer etcdoc', () => text.replace('recording/v1', 'recording/v2')],
   ['line 1: startedAt: expected number', () => text.replace(/"startedAt":(\d+)/, '"startedAt":"$1"')],
   ['is in seconds', () => text.replace(/("sample":\{"at":\d+)\d{3}/, '$1')],
-  ['but a page of /metrics', () => '# HELP etcd_server_has_leader\netcd_server_has_leader 1\n'],
+  ['but a /metrics', () => '# HELP etcd_server_has_leader\netcd_server_has_leader 1\n'],
   ['but a log', () => '{"level":"info","msg":"starting an etcd server"}\n'],
-  ['it is no text', () => Buffer.alloc(4096)],
+  ['it is not text', () => Buffer.alloc(4096)],
   ['decrypt it first', () => 'age-encryption.org/v1\n'],
 ])('a refusal says "%s"', (words, make) => expect(samplesOf(make())).rejects.toThrow(words));

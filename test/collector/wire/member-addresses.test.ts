@@ -42,7 +42,7 @@ describe('the addresses of a member', () => {
       ['https://10.0.0.2:2379'],
     ],
     [
-      'where one answered that is no member any more',
+      'where one answered that is no longer a member',
       ['https://cp-2:2379'],
       known([], { 'https://cp-2:2379': 'gone' }),
       ['https://cp-2:2379', 'https://10.0.0.2:2379'],

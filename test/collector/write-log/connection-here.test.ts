@@ -35,7 +35,7 @@ describe('the etcd that listens at the endpoint', () => {
   test('is not when another cluster answers there', async () => {
     const { found, why } = await behind({ found: [place('one')] }, second);
     expect(found).toEqual([]);
-    expect(why).toContain(`/one holds the data of another cluster (${first}) than the one that answers (${second})`);
+    expect(why).toContain(`/one holds the data of another cluster (${first}), not of the queried one (${second})`);
   });
 
   test('is found by its data behind a proxy, when there is one alone', async () => {

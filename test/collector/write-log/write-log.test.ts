@@ -85,7 +85,7 @@ test('a damaged record is told with its place, and the next file is read', async
   let sample = await read();
   for (let look = 0; look < 10 && sample.problem === undefined; look += 1) sample = await read();
   expect(sample.problem).toMatch(
-    /^etcd's log cannot be read: 0000000000000000-0000000000000000\.wal is damaged at byte \d+$/,
+    /^the WAL cannot be read: 0000000000000000-0000000000000000\.wal is damaged at byte \d+$/,
   );
   etcd.rotate();
   await read();
@@ -96,7 +96,7 @@ test('a damaged record is told with its place, and the next file is read', async
 test('a log that vanishes is told, and the one that takes its place is read from its end', async () => {
   await read();
   rmSync(join(dataDir, 'member'), { recursive: true });
-  expect((await read()).problem).toBe(`there is no log of etcd in ${join(dataDir, 'member', 'wal')}`);
+  expect((await read()).problem).toBe(`there is no WAL in ${join(dataDir, 'member', 'wal')}`);
   etcd.close();
   etcd = createLogWriter(dataDir);
   etcd.put(900, '/old/a/1');

@@ -113,7 +113,7 @@ describe('clients that are slow', () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { headersMs: 300 } });
     const socket = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(socket);
-    await until(() => socket.received().endsWith('ok\n'), 'an answer');
+    await until(() => socket.received().endsWith('ok\n'), 'a response');
     socket.write('GET /readyz');
     await until(() => socket.received().includes('HTTP/1.1 408 '), 'it is refused');
     await until(() => traffic.openConnections === 0, 'the connection ends');
@@ -153,7 +153,7 @@ describe('clients that are slow', () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { keepAliveMs: 200 } });
     const idle = await hold(port, `GET /livez HTTP/1.1\r\n${host}\r\n`);
     ended.push(idle);
-    await until(() => idle.received().endsWith('ok\n'), 'an answer');
+    await until(() => idle.received().endsWith('ok\n'), 'a response');
     await until(() => traffic.openConnections === 0, 'idle connections end');
     expect(traffic.refused.get('slow')).toBe(0);
   });

@@ -31,7 +31,7 @@ describe('an address that cannot be used', () => {
   test('because it is taken', async () => {
     const { port } = await listenerFor(daemonStateOf());
     expect(await fails({ listen: { host: '127.0.0.1', port } })).toMatch(
-      new RegExp(`^cannot listen on 127\\.0\\.0\\.1:${port}: the port is taken; .* --listen$`),
+      new RegExp(`^cannot listen on 127\\.0\\.0\\.1:${port}: the port is in use; .* --listen$`),
     );
   });
 
@@ -74,7 +74,7 @@ test('closing waits for answers under way, and ends their connections', async ()
   });
   const reader = await hold(port, 'GET /member HTTP/1.1\r\nHost: x\r\n\r\n');
   reader.pause();
-  await eventually(() => traffic.answered.get('/member 200') === 1, { what: 'an answer is under way' });
+  await eventually(() => traffic.answered.get('/member 200') === 1, { what: 'a response is under way' });
   const closed = close(60_000);
   reader.resume();
   await closed;
@@ -126,7 +126,7 @@ describe('a token', () => {
     for (const spoil of [() => writeFileSync(file(), '\n'), () => rmSync(file())]) {
       spoil();
       refresh();
-      expect(problems()).toEqual([expect.stringMatching(/token.*; the last good one stays in use$/)]);
+      expect(problems()).toEqual([expect.stringMatching(/token.*; the previous one stays in use$/)]);
       expect(await status(url, '/health')).toBe(401);
       expect(await status(url, '/health', 'Bearer right')).toBe(200);
     }
@@ -137,8 +137,8 @@ describe('a token', () => {
 
   test.each([
     ['is missing', undefined, /^cannot read .*token: no such file$/],
-    ['is empty', ' \n', /token holds no token: it is empty/],
-    ['holds two lines', 'a\nb\n', /token holds no token: it has 2 lines/],
+    ['is empty', ' \n', /token contains no token: it is empty/],
+    ['holds two lines', 'a\nb\n', /token contains no token: it has 2 lines/],
   ])('whose file %s at the start is an error', async (_, content, message) => {
     if (content !== undefined) writeFileSync(file(), content);
     expect(await fails({ tokenFile: file() })).toMatch(message);
@@ -172,7 +172,7 @@ describe('TLS', () => {
     writeFileSync(tls.cert, next.cert);
     refresh();
     expect(problems()).toEqual([
-      expect.stringMatching(/tls\.key is not the key of .*; the last good one stays in use$/),
+      expect.stringMatching(/tls\.key is not the key of .*; the previous one stays in use$/),
     ]);
     expect(await ask(`${url}/health`, one)).toBe(200);
     writeFileSync(tls.key, next.key);
@@ -232,7 +232,7 @@ describe('TLS', () => {
     writeFileSync(two.key, privateKey.export({ type: 'pkcs8', format: 'pem' }));
     expect(await fails({ tls: { cert: one.cert, key: two.key } })).toMatch(/two\.key is not the key of .*one\.crt: /);
     expect(await fails({ tls: { cert: one.key, key: one.key } })).toMatch(
-      /one\.key holds no certificate: it is a private key/,
+      /one\.key contains no certificate: it is a private key/,
     );
   });
 });

@@ -66,7 +66,7 @@ describe('/health', () => {
   test.each([
     ['no sample came for more than three intervals', daemonStateOf(healthyView(), { silentSeconds: () => 6.1 })],
     ['none came since the start', daemonStateOf(undefined, { silentSeconds: () => 6.1 })],
-    ['no member answers for long', daemonStateOf({ ...healthyView(), freshness: { state: 'stale' } })],
+    ['the cluster is unreachable for a long time', daemonStateOf({ ...healthyView(), freshness: { state: 'stale' } })],
   ])('is stale with 503 when %s', async (_, daemonState) => {
     expect(await health(daemonState)).toMatchObject({ code: 503, status: 'stale' });
   });
@@ -129,7 +129,7 @@ describe('/member', () => {
         throw new Error('secret');
       },
     });
-    expect(await get(`${url}/member`)).toMatchObject({ status: 500, text: 'this page failed\n' });
+    expect(await get(`${url}/member`)).toMatchObject({ status: 500, text: 'internal error\n' });
     expect(traffic.refused.get('failed')).toBe(1);
   });
 });
@@ -150,7 +150,7 @@ describe('/', () => {
 
   test('says before the first sample that there is none', async () => {
     const { url } = await listenerFor(daemonStateOf());
-    expect((await get(`${url}/`)).text).toContain('nothing yet');
+    expect((await get(`${url}/`)).text).toContain('waiting for');
   });
 });
 

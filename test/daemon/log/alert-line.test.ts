@@ -43,7 +43,7 @@ describe('an alert line', () => {
     expect(JSON.parse(line({}))).toMatchObject({ level: 'warn', next: 'give etcd a faster disk' });
     const over = JSON.parse(line({ occasion: 'cleared' }));
     expect(over).toMatchObject({ level: 'info', state: 'resolved' });
-    expect(over.message).toMatch(/^cp-1: WAL fsync p99 is well again after /);
+    expect(over.message).toMatch(/^cp-1: WAL fsync p99 is back to normal after /);
     expect(over).not.toHaveProperty('next');
   });
 
@@ -98,7 +98,7 @@ describe('an alert line', () => {
     expect(notice && JSON.parse(logLine(entryOf(notice, 'n'), 'json'))).toMatchObject({
       ...{ check: 'endpoint-down', metric: 'endpoint-down', severity: 'critical', member: 'cluster', memberId: null },
       ...{ endpoint: 'https://127.0.0.1:2379', value: null, threshold: null, for: 0 },
-      message: 'no endpoint answers: https://127.0.0.1:2379: connection refused',
+      message: 'all endpoints are unreachable: https://127.0.0.1:2379: connection refused',
     });
   });
 });

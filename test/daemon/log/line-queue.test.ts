@@ -23,7 +23,7 @@ function pipe(room: number) {
     },
   };
 }
-const gap = (count: number) => `${count} left out\n`;
+const gap = (count: number) => `${count} ignored\n`;
 
 describe('lines', () => {
   test('are written at once while the stream takes them', () => {
@@ -46,7 +46,7 @@ describe('lines', () => {
     const flushed = lines.flush(10_000);
     read(100);
     await flushed;
-    expect(written).toEqual(['first\n', '999 left out\n', 'again 999\n', 'raised\n', 'resolved\n']);
+    expect(written).toEqual(['first\n', '999 ignored\n', 'again 999\n', 'raised\n', 'resolved\n']);
     lines.write('later\n');
     expect(written.at(-1)).toBe('later\n');
   });
@@ -56,7 +56,7 @@ describe('lines', () => {
     const lines = createLineQueue(sink, gap, 2);
     for (const text of ['a\n', 'b\n', 'c\n', 'd\n']) lines.write(text);
     read(10);
-    expect(written).toEqual(['a\n', '1 left out\n', 'c\n', 'd\n']);
+    expect(written).toEqual(['a\n', '1 ignored\n', 'c\n', 'd\n']);
   });
 
   test('are no longer written once the stream is closed, and flush resolves at once', async () => {

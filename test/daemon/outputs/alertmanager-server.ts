@@ -55,7 +55,7 @@ export async function startAlertmanager(web?: string, ask: typeof fetch = fetch)
     url,
     async active(alertname) {
       const response = await ask(`${url}/api/v2/alerts?filter=${encodeURIComponent(`alertname="${alertname}"`)}`);
-      if (!response.ok) throw new Error(`it answered ${response.status}`);
+      if (!response.ok) throw new Error(`its interfaces responded ${response.status}`);
       return (await response.json()) as Listed[];
     },
     passed: (alertname) => passed.filter(({ labels }) => labels.alertname === alertname),

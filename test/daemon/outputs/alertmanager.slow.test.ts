@@ -164,7 +164,7 @@ test('a real Alertmanager behind TLS and a password, beside one that is down, ha
     expect(output.problem()).toContain('127.0.0.1:1: ');
     const stranger = open({ urls: [guarded.url], ca_file });
     stranger.take([noticeOf({ check: 'clock-skew' })]);
-    await eventually(() => stranger.problem()?.includes('answered 401'), longWait);
+    await eventually(() => stranger.problem()?.includes('returned 401'), longWait);
     const distrustful = open({ urls: [guarded.url] });
     distrustful.take([noticeOf({ check: 'clock-skew' })]);
     await eventually(() => /certificate/.test(distrustful.problem() ?? ''), longWait);

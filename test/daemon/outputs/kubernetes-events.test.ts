@@ -119,7 +119,7 @@ describe('events', () => {
     output.take([noticeOf()]);
     await eventually(() => output.delivered().failed === 1);
     expect(server.refusals).toEqual(['401 Unauthorized']);
-    expect(output.problem()).toMatch(/answered 401: .*Unauthorized/);
+    expect(output.problem()).toMatch(/returned 401: .*Unauthorized/);
   });
 
   test('are not sent to a server whose certificate the CA of the cluster has not signed', async () => {

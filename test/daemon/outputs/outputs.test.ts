@@ -80,16 +80,16 @@ describe('what the config file may say', () => {
   test.each([
     ['alertmanager: { url: "http://a" }', 'line 2 (serve.alertmanager.url): unknown key: did you mean urls?'],
     ['webhook: { bearer_token_file: /a }', '(serve.webhook.url): is missing'],
-    ['webhook: { url: "http://a", timeout_seconds: 90 }', 'is no number of seconds from 0.1 to 60'],
+    ['webhook: { url: "http://a", timeout_seconds: 90 }', 'must be a number of seconds from 0.1 to 60'],
     ['alertmanager: { urls: [], resend_seconds: 9 }', 'line 2 (serve.alertmanager.urls): is missing'],
-    ['alertmanager: { urls: "," }', 'line 2 (serve.alertmanager.urls): names none'],
+    ['alertmanager: { urls: "," }', 'line 2 (serve.alertmanager.urls): is empty'],
   ])('%s is explained', (text, message) => {
     expect(() => parseConfig(`serve:\n  ${text}\n`, 'etcdoc.yaml')).toThrow(message);
   });
 
   test('an error about a URL does not repeat it', () => {
     const { error } = webhook.schema.safeParse({ url: 'https://user:secret@hook/x' });
-    expect(error?.issues[0]?.message).toContain('holds a user name or password');
+    expect(error?.issues[0]?.message).toContain('contains a user name or password');
     expect(JSON.stringify(error?.issues)).not.toContain('secret');
   });
 });

@@ -91,7 +91,7 @@ describe('one post', () => {
     open.push(silent);
     expect(await post({ url: new URL(silent.url), body: '{}' }, within(100))).toEqual({
       kind: 'later',
-      why: `${new URL(silent.url).host}: no answer in time`,
+      why: `${new URL(silent.url).host}: timed out`,
     });
     const refused = await post({ url: new URL(await refusedUrl()), body: '{}' }, within(5_000));
     expect(why(refused)).toContain('ECONNREFUSED');
@@ -103,7 +103,7 @@ describe('one post', () => {
     open.push(listening);
     const outcome = await post({ url: new URL(listening.url), body: '{}' }, within(5_000));
     expect(outcome).toMatchObject({ kind: 'later', afterMs: 7_000 });
-    expect(why(outcome)).toMatch(/answered 429: slowly$/);
+    expect(why(outcome)).toMatch(/returned 429: slowly$/);
   });
 
   test('repeats neither tokens, nor its path, nor control characters of the answer', async () => {
@@ -117,7 +117,7 @@ describe('one post', () => {
       { url, body: '{}', headers: { authorization: 'Bearer tOkEn' }, secrets: ['tOkEn'] },
       within(5_000),
     );
-    expect(why(outcome)).toBe(`${url.host}: answered 400: \\x1b[2Jno Bearer *** at ***\\u202e`);
+    expect(why(outcome)).toBe(`${url.host}: returned 400: \\x1b[2Jno Bearer *** at ***\\u202e`);
   });
 
   test('leaves no connection behind', async () => {

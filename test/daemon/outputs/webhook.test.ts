@@ -115,7 +115,7 @@ test.each<[string, Partial<WebhookConfig>, string]>([
   [
     'empty',
     { username: 'a', password_file: '/dev/null' },
-    'serve.webhook.password_file: /dev/null holds no password: it is empty',
+    'serve.webhook.password_file: /dev/null contains no password: it is empty',
   ],
 ])('a file that is %s is an error of the configuration', (_, config, message) => {
   expect(() => open(config)).toThrow(message);

@@ -25,7 +25,7 @@ async function askedOf(answer: RequestListener, work: (known: (wanted: boolean) 
         peers.ask(view, idOf('c'));
         return peers.answers(idOf('b')) === wanted;
       };
-      await eventually(known, { what: `an answer of ${wanted}` });
+      await eventually(known, { what: `a response of ${wanted}` });
       expect(peers.answers(idOf('c'))).toBeUndefined();
     });
   } finally {
@@ -134,7 +134,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
     };
     await watching(answer, addressesOf, async (peers, until) => {
       expect(peers.answers(idOf('a'))).toBeUndefined();
-      await until(true, 'that it answers');
+      await until(true, 'that it responds to etcdoc');
       expect(peers.answers(idOf('b'))).toBe(false);
       expect(new Set(names)).toEqual(new Set(['etcdoc']));
       down = true;
@@ -147,7 +147,7 @@ describe('without a member list the daemons are found by their DNS name', () => 
       answering({}),
       async () => ['127.0.0.1'],
       async (peers, until) => {
-        await until(false, 'an answer');
+        await until(false, 'a response');
         expect(peers.problem()).toBeUndefined();
       },
     ));
@@ -166,10 +166,10 @@ describe('without a member list the daemons are found by their DNS name', () => 
         return peers.problem();
       };
       expect(await eventually(said, { what: 'the problem' })).toBe(
-        'serve.peers: etcdoc tells of no hosts (getaddrinfo ENOTFOUND etcdoc): each daemon speaks for the cluster',
+        'serve.peers: etcdoc resolves to no hosts (getaddrinfo ENOTFOUND etcdoc), so each daemon reports cluster alerts',
       );
       broken = false;
-      await until(true, 'that it answers');
+      await until(true, 'that it responds to etcdoc');
       broken = true;
       const wanted = lookups + 3;
       await eventually(() => {

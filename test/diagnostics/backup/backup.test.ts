@@ -61,10 +61,10 @@ describe('on a host of RKE2', () => {
     );
     write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole, 3);
     const fresh = await run(rke2);
-    expect(fresh).toMatchObject({ verdict: 'ok', summary: 'the newest snapshot is whole and 3h00m old: 40 keys' });
-    expect(fresh.table?.rows[0]?.slice(2, 6)).toEqual(['whole', 'right', '40', '40']);
+    expect(fresh).toMatchObject({ verdict: 'ok', summary: 'the newest snapshot is intact and 3h00m old: 40 keys' });
+    expect(fresh.table?.rows[0]?.slice(2, 6)).toEqual(['intact', 'right', '40', '40']);
     expect(fresh.notes).toContain(
-      'By the configuration one is taken at 0 */6 * * * (cron), 5 are kept, and they are copied to S3, bucket safe.',
+      'Snapshots are scheduled at 0 */6 * * * (cron), 5 are retained, and they are copied to S3, bucket safe.',
     );
     expect(fresh.notes).toContain('Take one now: etcdoc snapshot backup.db');
     expect(fresh.notes).toContain('by hand: rke2 etcd-snapshot save');
@@ -73,27 +73,27 @@ describe('on a host of RKE2', () => {
     write(`${snapshots}/etcd-snapshot-cp-1-1766390400`, whole, 8);
     expect(await run(rke2)).toMatchObject({
       verdict: 'warning',
-      summary: 'the newest whole snapshot is 8h00m old, and one is due every 6h00m',
+      summary: 'the newest intact snapshot is 8h00m old, and one is due every 6h00m',
     });
   });
 
   test('the configuration can name another directory', async () => {
     config('etcd-snapshot-dir: /srv/safe\n');
     write('srv/safe/monthly-cp-1-1766390400', whole);
-    expect((await run(rke2)).states).toEqual(['whole']);
+    expect((await run(rke2)).states).toEqual(['intact']);
   });
 
   test('compressed ones are unpacked, as far as their checksum needs it', async () => {
     write(`${snapshots}/mine-cp-1-1766390400.zip`, zipOf('mine', whole), 1);
     write(`${snapshots}/mine-cp-1-1766380400.zip`, zipOf('mine', changed(whole)), 2);
     write(`${snapshots}/mine-cp-1-1766370400.zip`, zipOf('mine', whole).subarray(0, 200), 3);
-    expect((await run(rke2)).states).toEqual(['whole', 'damaged', 'damaged']);
+    expect((await run(rke2)).states).toEqual(['intact', 'damaged', 'damaged']);
   });
 
   test('no snapshot is critical', async () => {
     config('{}');
     const { verdict, summary, notes } = await run(rke2);
-    expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: 'there is no snapshot on this host' });
+    expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: 'no snapshot was found on this host' });
     expect(notes).toContain(`Searched: ${join(root, snapshots)}.`);
   });
 });
@@ -105,21 +105,21 @@ describe('elsewhere', () => {
     write('var/backups/etcd-2026-12-21/snapshot.db', whole);
     write('backup/copied', whole.subarray(0, -32), 2);
     const { states, verdict } = await run({ distribution: 'kubeadm' });
-    expect({ states, verdict }).toEqual({ states: ['whole', 'whole'], verdict: 'ok' });
+    expect({ states, verdict }).toEqual({ states: ['intact', 'intact'], verdict: 'ok' });
   });
 
   test('folders by date and folders of etcd are searched, copies of whole hosts are not', async () => {
     write('backup/2026/12/22/snapshot.db', whole);
     write('backup/etcd/daily/monday.gz', gzipSync(whole), 2);
     write('backup/web-1/var/lib/copied', whole, 3);
-    expect((await run({ distribution: 'kubeadm' })).states).toEqual(['whole', 'whole']);
+    expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact', 'intact']);
   });
 
   test('a script or a program is no damaged snapshot', async () => {
     write('opt/backup/etcd-backup', '#!/bin/sh\netcdctl snapshot save x\n');
     write('opt/backup/etcdctl', Buffer.alloc(9000, 0x7f));
     write('opt/backup/etcd.db', whole, 2);
-    expect((await run({ distribution: 'kubeadm' })).states).toEqual(['whole']);
+    expect((await run({ distribution: 'kubeadm' })).states).toEqual(['intact']);
   });
 
   test('the snapshot in an archive of k0s is found', async () => {
@@ -132,7 +132,7 @@ describe('elsewhere', () => {
       gzipSync(tarOf({ 'etcd-snapshot.db': changed(whole) })),
       30,
     );
-    expect((await run({ distribution: 'k0s' })).states).toEqual(['whole', 'damaged']);
+    expect((await run({ distribution: 'k0s' })).states).toEqual(['intact', 'damaged']);
   });
 
   test.each(['talos', 'kops', 'openshift'] as const)(
@@ -140,7 +140,7 @@ describe('elsewhere', () => {
     async (distribution) => {
       expect(await run({ distribution })).toMatchObject({
         verdict: 'unknown',
-        summary: expect.stringContaining('no snapshot is on this host: '),
+        summary: expect.stringContaining('no snapshot was found on this host: '),
       });
     },
   );
@@ -155,24 +155,24 @@ describe('the newest whole snapshot is no good', () => {
     ['empty', Buffer.alloc(0)],
   ])('when it is %s', async (_, bytes) => {
     write('mine/snapshot.db', bytes);
-    expect(await named()).toMatchObject({ verdict: 'critical', summary: 'no snapshot is whole', states: ['damaged'] });
+    expect(await named()).toMatchObject({ verdict: 'critical', summary: 'no snapshot is intact', states: ['damaged'] });
     write('mine/older.db', whole, 5);
     expect(await named()).toMatchObject({
       verdict: 'warning',
-      summary: 'the newest snapshot is damaged, only an older one is whole',
-      states: ['damaged', 'whole'],
+      summary: 'the newest snapshot is damaged; only an older one is intact',
+      states: ['damaged', 'intact'],
     });
   });
 
   test('when it is older than a day', async () => {
     write('mine/snapshot.db', whole, 25);
-    expect(await named()).toMatchObject({ verdict: 'warning', summary: 'the newest whole snapshot is 1d01h old' });
+    expect(await named()).toMatchObject({ verdict: 'warning', summary: 'the newest intact snapshot is 1d01h old' });
   });
 
   test('when it is of another cluster', async () => {
     write('mine/snapshot.db', snapshotOf(['abc', 'def']));
     expect((await named()).summary).toBe(
-      'the newest whole snapshot is of another cluster: none of its members (of-abc, of-def) is in this one',
+      'the newest intact snapshot is from another cluster: none of its members (of-abc, of-def) is in this one',
     );
   });
 
@@ -181,7 +181,7 @@ describe('the newest whole snapshot is no good', () => {
     const { verdict, summary } = await run({ dataDir: directory }, join(root, 'mine'));
     expect({ verdict, summary }).toEqual({
       verdict: 'warning',
-      summary: "the snapshots lie on the same disk as etcd's data: keep a copy elsewhere",
+      summary: "the snapshots are on the same disk as etcd's data: keep a copy elsewhere",
     });
     // Three servers of RKE2 have three of them.
     expect((await run({ dataDir: directory, distribution: 'rke2' }, join(root, 'mine'))).verdict).toBe('ok');
@@ -201,7 +201,7 @@ describe('in a directory that is named', () => {
     write(`mine/${name}`, bytes());
     expect(await named()).toMatchObject({
       verdict: 'ok',
-      summary: 'the newest snapshot is whole and 1h00m old: 40 keys',
+      summary: 'the newest snapshot is intact and 1h00m old: 40 keys',
     });
   });
 
@@ -214,15 +214,15 @@ describe('in a directory that is named', () => {
     write(`mine/${name}`, bytes);
     expect(await named()).toMatchObject({
       verdict: 'unknown',
-      summary: `whether there is a whole snapshot is not known: ${mine}/${name} was not looked into`,
-      states: ['not looked into'],
+      summary: `it is unknown whether an intact snapshot exists: ${mine}/${name} was not verified`,
+      states: ['not verified'],
     });
   });
 
   test('a new one that is not looked into is neither called whole nor missed', async () => {
     write('mine/new.age', encrypted);
     write('mine/old.db', whole, 5);
-    expect((await named()).summary).toBe('the newest snapshot that was looked into is whole and 5h00m old: 40 keys');
+    expect((await named()).summary).toBe('the newest snapshot that was verified is intact and 5h00m old: 40 keys');
     write('mine/old.db', whole, 50);
     expect((await named()).verdict).toBe('unknown');
   });
@@ -231,14 +231,14 @@ describe('in a directory that is named', () => {
     write('mine/notes.txt', 'buy milk');
     write('mine/meta.db', boltBytes({ v1: [] }));
     const { verdict, summary, notes } = await named();
-    expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: `there is no snapshot in ${mine}` });
+    expect({ verdict, summary }).toEqual({ verdict: 'critical', summary: `no snapshot was found in ${mine}` });
     expect(notes.slice(0, 2)).toEqual([
-      `${mine}/meta.db: it is a bolt database of another program (buckets: v1), and no snapshot of etcd`,
-      `Also there, and not taken for a snapshot: ${mine}/notes.txt.`,
+      `${mine}/meta.db: it is a bolt database of another program (buckets: v1), not an etcd snapshot`,
+      `Ignored, because they are not snapshots: ${mine}/notes.txt.`,
     ]);
     for (let at = 0; at < 7; at += 1) write(`mine/${at}.log.gz`, gzipSync('saved'));
     write('mine/snapshot.db', whole, 2);
-    expect(await named()).toMatchObject({ verdict: 'ok', states: ['whole'] });
+    expect(await named()).toMatchObject({ verdict: 'ok', states: ['intact'] });
   });
 
   test('an error page in place of the newest snapshot is a warning', async () => {
@@ -246,7 +246,7 @@ describe('in a directory that is named', () => {
     write('mine/etcd-1.db', whole, 2);
     expect(await named()).toMatchObject({
       verdict: 'warning',
-      summary: expect.stringContaining('etcd-2.db is no snapshot'),
+      summary: expect.stringContaining('etcd-2.db is not a snapshot'),
     });
   });
 
@@ -254,21 +254,21 @@ describe('in a directory that is named', () => {
     write('mine/etcd/member/snap/db', whole.subarray(0, -32));
     expect((await named({ dataDir: join(mine, 'etcd') })).states).toEqual([]);
     expect((await run({}, join(mine, 'etcd'))).states).toEqual([]);
-    expect((await named({ dataDir: directory })).states).toEqual(['whole']);
+    expect((await named({ dataDir: directory })).states).toEqual(['intact']);
   });
 
   test('links make no loop', async () => {
     write('mine/a/snapshot.db', whole);
     symlinkSync('..', join(mine, 'a/up'));
     symlinkSync('a', join(mine, 'latest'));
-    expect(await named()).toMatchObject({ states: ['whole'], data: { notSearched: [] } });
+    expect(await named()).toMatchObject({ states: ['intact'], data: { notSearched: [] } });
   });
 
   test('a search that has met its bound says so', async () => {
     write(`mine/${'a/'.repeat(15)}snapshot.db`, whole);
     expect(await named()).toMatchObject({
       verdict: 'unknown',
-      summary: `no whole snapshot was found, but ${mine} was not searched to its end`,
+      summary: `no intact snapshot was found, but ${mine} was only partly searched`,
     });
   });
 });

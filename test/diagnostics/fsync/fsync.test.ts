@@ -64,7 +64,7 @@ test('where nothing may be written it asks nothing and says so in one line', asy
   const { result } = await runAll(fsync, context);
   expect(result).toMatchObject({
     verdict: 'unknown',
-    summary: expect.stringMatching(/no, where etcd .*: it is not there$/),
+    summary: expect.stringMatching(/no: it does not exist$/),
   });
 });
 
@@ -77,7 +77,7 @@ test.skipIf(process.getuid?.() !== 0)('who is not root is told to be', () => {
   const args = ['--disable-warning=ExperimentalWarning', '--input-type=module', '-e', script];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', cwd: '/' });
   expect(`${stdout}${stderr}`).toBe(
-    `nothing may be written beside ${dataDir}: run as root, in a container with the directory mounted for writing\n`,
+    `cannot write next to ${dataDir}: run as root, or mount the directory read-write in the container\n`,
   );
 });
 
@@ -86,7 +86,7 @@ test.skipIf(process.getuid?.() !== 0)('a disk that is nearly full is left to etc
   const script = 'mount -t tmpfs -o size=8m none "$0" && mkdir -p "$0/etcd/member/wal" && exec "$@" "$0/etcd"';
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', run];
   const { stdout, stderr } = spawnSync('unshare', ['-m', 'sh', '-c', script, root, ...command], { encoding: 'utf8' });
-  expect(`${stdout}${stderr}`).toMatch(/^.* has only [78](\.\d)?M free, which etcd needs for itself\n$/);
+  expect(`${stdout}${stderr}`).toMatch(/^.* has only [78](\.\d)?M free, which etcd needs\n$/);
 });
 
 // A directory that is a disk of its own has none beside it there.
@@ -107,7 +107,7 @@ const place = ${JSON.stringify(place)}; console.log(findPlace(place).directory);
     const [directory, note] = stdout.split('\n');
     expect(directory).toBe(wal);
     expect(note).toBe(
-      `etcd waits for the disk of its log, ${sub}: that is the one looked at. Its data are on another one, in ${dataDir}.`,
+      `This is the disk of the WAL, ${sub}, because etcd waits for that one. The data is on another disk, in ${dataDir}.`,
     );
   },
 );

@@ -35,7 +35,7 @@ test('what grew most comes first, and what is gone is told, too', () => {
 test('the sentence says how much, since when and how fast', () => {
   const at = Date.parse('2026-12-22T10:00:00.000Z');
   expect(changeText(165, changesOf(now, earlier), earlier, { at, databaseBytes: 1_500_000 })).toBe(
-    '+5 keys and +488K on disk in the 2h00m since the earlier count; events grew most: +20K (9.8K an hour)',
+    '+5 keys and +488K on disk in the 2h00m since the earlier count; events grew most: +20K (9.8K per hour)',
   );
 });
 

@@ -4,7 +4,7 @@ import { judgeLargest } from '../../../src/diagnostics/keyspace/largest.ts';
 const judged = (...mebi: number[]) => judgeLargest(mebi.map((one) => ({ key: `/k${one}`, bytes: one * 1024 * 1024 })));
 
 test('an object near the limit of one request is a warning, the largest ConfigMap is none', () => {
-  expect(judged(0.1, 1.3).warning).toBe('/k1.3 1.3M is near the limit of 1.5 MiB for one request');
+  expect(judged(0.1, 1.3).warning).toBe('/k1.3 1.3M is near the request size limit of 1.5 MiB');
   expect(judged(1.01).warning).toBeUndefined();
   expect(judged().notes.filter(Boolean)).toEqual([]);
 });
@@ -12,5 +12,5 @@ test('an object near the limit of one request is a warning, the largest ConfigMa
 test('an object above it shows that the limit is another one', () => {
   const { warning, notes } = judged(1.3, 4);
   expect(warning).toBeUndefined();
-  expect(notes.join()).toContain('see in --max-request-bytes');
+  expect(notes.join()).toContain('. Check --max-request-bytes');
 });

@@ -53,4 +53,4 @@ test('the first line of a text is not taken for a key, which would be printed', 
   expect(keysIn(lines('hunter2', 'more'))).toEqual([{ key: undefined, value: Buffer.from('hunter2\nmore') }]));
 
 test('JSON of etcdctl that is cut short is no value', () =>
-  expect(() => keysIn(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow('cut short'));
+  expect(() => keysIn(Buffer.from('{"header":{"cluster_id":1},"kvs":[{"value":"aHVu'))).toThrow('truncated'));

@@ -144,7 +144,7 @@ test('with --show-value the fields have their names, one that does not fit stand
   expect(load(text)).toMatchObject({ apiVersion: 'v1', kind: 'ConfigMap', data: { password: planted } });
   expect(text).toContain('replicas');
   expect(text).toContain('f:x');
-  expect(result.notes.join()).toContain('stand by their numbers');
+  expect(result.notes.join()).toContain('are shown by number.');
 });
 
 describe('a planted secret is in no output', () => {
@@ -212,7 +212,7 @@ describe('a planted secret is in no output', () => {
       const decoded = (all.match(/[A-Za-z0-9+/]{24,}/g) ?? []).map((word) => Buffer.from(word, 'base64'));
       expect(decoded.filter((bytes) => bytes.includes(planted))).toEqual([]);
       // What is printed has a hole, and no object may be made of it.
-      expect(() => encodeDocument(Buffer.from(text))).toThrow(/not shown|not the whole object/);
+      expect(() => encodeDocument(Buffer.from(text))).toThrow(/was hidden|not the whole object/);
     }
   });
 
@@ -226,7 +226,7 @@ describe('a planted secret is in no output', () => {
 
 test('of an encrypted object the provider is named', async () => {
   const { text } = await printed(storedEncrypted(40), true, '/registry/configmaps/a/b');
-  expect(text).toMatch(/^# OK object: encrypted by the provider aescbc of the API server/);
+  expect(text).toMatch(/^# OK object: encrypted by the API server's aescbc provider/);
   expect(load(text)).toMatchObject({ encoding: 'encrypted', encryptedBy: { provider: 'aescbc', key: 'key1' } });
 });
 

@@ -50,7 +50,7 @@ test.each<[string, Buffer | string]>([
   ['was saved as text', Buffer.from(`\ufeff${lease.toString('latin1')}`, 'utf16le')],
   ['-w fields', '"ClusterID" : 14841639068965178418\n'],
   ['--hex', '\\x2f\\x72\\x65\\x67\\x69\n'],
-  ['an error of etcdctl', 'Error: context deadline exceeded\n'],
+  ['an etcdctl', 'Error: context deadline exceeded\n'],
   ['it is a database', fixture('files/07-snapshot.db.gz')],
   ['several files', archived('tar', { a: printed, b: printed })],
 ])('a refusal says "%s"', (words, saved) => expect(read(saved)).rejects.toThrow(words));

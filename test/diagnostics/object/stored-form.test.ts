@@ -76,7 +76,7 @@ test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|
 
 test('of bytes that no API server wrote it is said that they do not come back, and their content does', () => {
   const text = shown(fixture('objects/node-cp-1-cordoned.pb'));
-  expect(text).toContain('does not make exactly the stored bytes');
+  expect(text).toContain('does not reproduce the exact stored bytes');
   expect(load(text)).toMatchObject({ spec: { unschedulable: true } });
   expect(load(shown(encoded(text)))).toEqual(load(text));
 });
@@ -96,7 +96,7 @@ test('the resourceVersion that kubectl shows is not stored', () =>
 
 test('a mode with a 0 in front is octal, and a quantity that is left out is 0, as for Kubernetes', () => {
   const text = pod(
-    `{volumes: [{secret: {defaultMode: 0644}}], containers: [{env: [{valueFrom: {resourceFieldRef: {}}}]}]}`,
+    '{volumes: [{secret: {defaultMode: 0644}}], containers: [{env: [{valueFrom: {resourceFieldRef: {}}}]}]}',
   );
   expect(shown(encoded(text))).toMatch(/divisor: "0".*defaultMode: 420/s);
 });
@@ -113,7 +113,7 @@ test('fields of a newer Kubernetes stand by number, also within an inlined struc
   const metadata = { deletionTimestamp: { 'field 1': 5, 'field 3': 1 } };
   const value = encoded(pod(JSON.stringify(spec), JSON.stringify(metadata)));
   expect(load(shown(value))).toMatchObject({ metadata, spec });
-  expect(resultOf(value).notes).toEqual([expect.stringContaining('stand by their numbers')]);
+  expect(resultOf(value).notes).toEqual([expect.stringContaining('are shown by number.')]);
   expect(encoded(shown(value))).toEqual(value);
   expect(() => encoded(shown(value), 'json')).toThrow('only protobuf can store');
 });
@@ -126,20 +126,23 @@ test('of a kind without a definition the metadata have names', () => {
 
 test.each([
   [pod('{nodeNam: a}'), /^spec\.nodeNam: Kubernetes up to 1\.\d+ has no such field: did you mean nodeName\?$/],
-  [pod('{containers: [{env: [{value: 80}]}]}'), /^spec\.containers\[0\]\.env\[0\]\.value: write a text; in quotes/],
-  [pod('{priority: 2147483648}'), /^spec\.priority: write a whole number of 32 bits$/],
-  [pod('{overhead: {cpu: much}}'), /^spec\.overhead\.cpu: write a quantity/],
-  [pod('{containers: {}}'), /^spec\.containers: write a list$/],
-  [pod('{hostPID: "true"}'), /^spec\.hostPID: write true or false$/],
-  [pod('{nodeName: a, field 10: b}'), /^spec\.nodeName: write it by its name or as field 10, not both$/],
-  [pod('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: write a time/],
-  ['{apiVersion: v1, kind: Secret, data: {password: hunter2!}}', /^data\.password: write base64$/],
-  [pod('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: it was not shown/],
-  [pod('{a: &a [1], b: *a}'), /^line 4 is no YAML that can be read/],
+  [
+    pod('{containers: [{env: [{value: 80}]}]}'),
+    /^spec\.containers\[0\]\.env\[0\]\.value: expected a string \(quoted if/,
+  ],
+  [pod('{priority: 2147483648}'), /^spec\.priority: expected a 32-bit integer$/],
+  [pod('{overhead: {cpu: much}}'), /^spec\.overhead\.cpu: expected a quantity/],
+  [pod('{containers: {}}'), /^spec\.containers: expected a list$/],
+  [pod('{hostPID: "true"}'), /^spec\.hostPID: expected true or false$/],
+  [pod('{nodeName: a, field 10: b}'), /^spec\.nodeName: expected either its name or field 10, not both$/],
+  [pod('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: expected a time/],
+  ['{apiVersion: v1, kind: Secret, data: {password: hunter2!}}', /^data\.password: expected base64$/],
+  [pod('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: this value was hidden/],
+  [pod('{a: &a [1], b: *a}'), /^invalid YAML on line 4/],
   ['{apiVersion: v1, kind: List, items: []}', /^it is a list/],
   [`${pod('{}')}---\n${pod('{}')}`, /^it has 2 documents/],
-  ['name: a', /^it is no object of Kubernetes/],
-  [fixture('from-go/deployment.pb'), /leave out --encode$/],
+  ['name: a', /^it is not a Kubernetes/],
+  [fixture('from-go/deployment.pb'), /remove --encode to read/],
 ])('what cannot be stored is refused with its place: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
 
 test('every field of the definitions has a type that is known', () => {
@@ -220,7 +223,7 @@ describe('whatever is stored', () => {
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         const value = Buffer.from(whole).fill(byte, at, at + 1);
         const text = shown(value);
-        if (!/not shown|does not make exactly/.test(resultOf(value).notes.join())) expect(encoded(text)).toEqual(value);
+        if (!/not shown|does not reproduce/.test(resultOf(value).notes.join())) expect(encoded(text)).toEqual(value);
       }),
       runs,
     );

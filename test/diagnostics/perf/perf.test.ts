@@ -16,25 +16,20 @@ const slow = memberView('c', readings({ walFsyncP99: 0.9 }));
 describe('a load is refused', () => {
   test.each<[string, ClusterView, number, string | undefined]>([
     ['by nobody who is well', threeWith(), mebi, undefined],
-    ['while an alarm is on', threeWith({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is on'],
+    ['while an alarm is active', threeWith({ alarms: [alarm] }), mebi, 'alarm NOSPACE of c is active'],
     [
-      'while a member is away',
+      'while a member is rebooting',
       clusterView([memberView('a', { role: 'leader' }), memberView('b'), downMember('c')]),
       mebi,
-      'c does not answer',
+      'c is unreachable',
     ],
-    [
-      'beyond 70% of the quota',
-      threeWith(readings({ dbSizeBytes: 5800 * mebi })),
-      mebi,
-      'uses 71% of its quota of 8.0G',
-    ],
-    ['when it would go there', threeWith(), 4000 * mebi, 'with 3.9G more the database would use 75%'],
+    ['beyond 70% of the quota', threeWith(readings({ dbSizeBytes: 5800 * mebi })), mebi, 'uses 71% of its 8.0G quota'],
+    ['when it would go there', threeWith(), 4000 * mebi, 'with 3.9G more, the database would use 75%'],
     [
       'when the quota is not known',
       clusterView([memberView('a', { role: 'leader', ...readings({ quotaBytes: undefined }) })]),
       mebi,
-      'the quota of the database is not known',
+      'the database quota is unknown',
     ],
     [
       'when something critical is found',
@@ -51,10 +46,10 @@ describe('a load is refused', () => {
 describe('the limit was', () => {
   test.each<[string, Partial<Record<MetricId, number>>, number, string | undefined]>([
     ['the disk', { walFsyncP99: 0.05, backendCommitP99: 0.03 }, 0.1, 'the disk of c (p99 50 ms)'],
-    ['the commits', { backendCommitP99: 0.2 }, 0.1, 'the commits of the database of c (p99 200 ms)'],
-    ['the network', { peerRttP99: 0.2, walFsyncP99: 0.011 }, 0.1, 'the network to its peers of c (p99 200 ms)'],
-    ['perhaps the CPU', { cpuCores: 3.4 }, 0.1, 'perhaps the CPU of c (3.4 cores in use)'],
-    ['its own host', { walFsyncP99: 0.05 }, 0.97, 'the host of etcdoc, from which it could not be sent faster'],
+    ['the backend commits', { backendCommitP99: 0.2 }, 0.1, 'the backend commits of c (p99 200 ms)'],
+    ['the network', { peerRttP99: 0.2, walFsyncP99: 0.011 }, 0.1, 'the peer network of c (p99 200 ms)'],
+    ['possibly the CPU', { cpuCores: 3.4 }, 0.1, 'possibly the CPU of c (3.4 cores in use)'],
+    ['its own host', { walFsyncP99: 0.05 }, 0.97, 'the host that runs etcdoc, which could not send faster'],
     ['not found', {}, 0.1, undefined],
   ])('%s', (_, given, cores, text) => {
     expect(limitOf(threeWith(readings(given)), cores)?.text).toBe(text);
@@ -80,16 +75,16 @@ describe('the verdict is that of etcdctl check perf', () => {
     });
 
   test.each<[string, Partial<PerfEvidence>, string]>([
-    ['all written in time', {}, 'PASS for load s: 150 of 150 writes a second, p50 2 ms, p99 2 ms'],
-    ['a tenth less', { outcome: outcomeOf(1350, 0.002) }, 'too few writes a second'],
+    ['all written in time', {}, 'PASS for load s: 150 of 150 writes/s, p50 2 ms, p99 2 ms'],
+    ['a tenth less', { outcome: outcomeOf(1350, 0.002) }, 'throughput is too low'],
     ['one of 600 ms', { outcome: outcomeOf(1500, 0.002, 0.6) }, 'the slowest took 600 ms'],
     ['an error', { outcome: { ...outcomeOf(1500, 0.002), errors: new Map([['refused', 1]]) } }, '1 put failed'],
-    ['an early end', { stopped: 'c does not answer' }, 'stopped early, c does not answer'],
+    ['an early end', { stopped: 'c is unreachable' }, 'stopped early, c is unreachable'],
   ])('%s', (what, given, says) => {
     const { summary, verdict, notes } = conclude(given);
     expect(summary).toContain(says);
     expect(verdict).toBe(what === 'all written in time' ? 'ok' : 'critical');
-    if (verdict === 'critical') expect(notes).toContain('The limit was the disk of c (p99 50 ms).');
+    if (verdict === 'critical') expect(notes).toContain('The bottleneck was the disk of c (p99 50 ms).');
   });
 
   test('keys that are left are a warning', () => {

@@ -58,7 +58,7 @@ describe('at level debug', () => {
     ['a quick request is none that is slow', served('1.2ms'), undefined],
     ['a slow request is one', served('450ms'), 'slow-request'],
     [
-      'a connection that was closed at once is no trouble',
+      'a connection that was closed at once is harmless',
       '{"level":"debug","ts":"2026-12-22T07:19:52.265Z","msg":"rejected connection on client endpoint","error":"tls: bad"}',
       undefined,
     ],

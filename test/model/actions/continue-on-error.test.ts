@@ -13,9 +13,9 @@ function said(end: Pick<StepOutcome, 'how' | 'ends'>, flag: boolean, { cancelled
 }
 
 test('a run that leaves members out says what --continue-on-error has to do with it', () => {
-  expect(said({ how: 'stopped' }, true)).toContain('only while all voters are well');
-  expect(said({ how: 'failed', ends: true }, true)).toContain('after etcd has failed');
-  expect(said({ how: 'failed' }, false)).toContain('=false ends the run');
+  expect(said({ how: 'stopped' }, true)).toContain('only while all voters are healthy');
+  expect(said({ how: 'failed', ends: true }, true)).toContain('after etcd failed');
+  expect(said({ how: 'failed' }, false)).toContain('=false stops the run');
 });
 
 test('it says nothing where the flag has no part in it', () => {

@@ -64,7 +64,7 @@ describe('any text', () => {
           const rule = parseDefragRule(text);
           if ('holds' in rule) rule.holds(variables);
           else if (length > 1000)
-            expect(rule).toEqual({ message: `the rule has ${length} characters: write 1000 or fewer`, at: 1000 });
+            expect(rule).toEqual({ message: `the rule has ${length} characters, but the limit is 1000`, at: 1000 });
         }
       }
     },
@@ -109,7 +109,7 @@ describe('a written tree', () => {
         fc.pre(text.length <= 1000);
         const rule = parseDefragRule(text);
         const value = meaningOf(tree);
-        if (value === undefined) expect(rule).toMatchObject({ message: 'this divides by zero: write another number' });
+        if (value === undefined) expect(rule).toMatchObject({ message: 'division by zero: use another number' });
         else expect('holds' in rule ? rule.holds(variables) : rule).toBe(value);
       }),
       { numRuns: 2000 },

@@ -23,11 +23,11 @@ test('what passes by itself is waited for, and nothing else', () => {
   const fresh = viewAfter(4, (at) => ({ c: young(at) }));
   expect([planFor('a', fresh), planFor('b', fresh)]).toEqual([['ready', 'move-leader', 'ready'], ['ready']]);
   const down = viewAfter(4, () => ({ c: 'down' }));
-  expect(planFor('b', down)).toBe('refused: 1 sound voter of 3 would be left, 2 needed: c does not answer');
+  expect(planFor('b', down)).toBe('refused: 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   expect(
     planFor(
       'b',
       viewAfter(20, () => ({ a: 'down', b: 'down', c: 'down' })),
     ),
-  ).toMatch(/^unknown: no member answers/);
+  ).toMatch(/^unknown: all members are unreachable/);
 });

@@ -17,10 +17,10 @@ function saidAfter(addedBytes: number, writes: bigint): string {
 
 test('the growth of the data is told with the time until it is full', () =>
   expect(saidAfter(5 * mebi, 400n)).toBe(
-    'the data grows by 20M a minute: without a compaction it is full again in 4m15s',
+    'the data grows by 20M/min: without compaction it will be full again in 4m15s',
   ));
 
 test('a few pages more are no growth, and none without a write', () => {
-  expect(saidAfter(100_000, 3n)).toBe('the data grows by less than 2.0M a minute');
-  expect(saidAfter(100_000, 0n)).toBe('the data does not grow');
+  expect(saidAfter(100_000, 3n)).toBe('the data grows by less than 2.0M/min');
+  expect(saidAfter(100_000, 0n)).toBe('the data is not growing');
 });

@@ -15,7 +15,7 @@ const ended = (outcomes: readonly StepOutcome[], left: readonly PlanStep[] = [])
 test('who ends a run is told what was done and what was not', () => {
   expect(ended([compacted], [ready])).toMatchObject({
     how: 'cancelled',
-    summary: 'cancelled; compacted to revision 9; not done: the wait until m1 can be taken down',
+    summary: 'cancelled; compacted to revision 9; not done: the wait until m1 is safe to take down',
   });
 });
 
@@ -28,7 +28,7 @@ test('a signal that comes when all is done changes nothing; one that ends a wait
 });
 
 const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], below: 0.98 };
-const over: StepOutcome = { step: disarm, how: 'done', text: 'the alarm NOSPACE is over' };
+const over: StepOutcome = { step: disarm, how: 'done', text: 'the alarm NOSPACE is disarmed' };
 const concluded = (outcomes: readonly StepOutcome[], now: ClusterView) =>
   concludeAction(plan, { outcomes, left: [], cancelled: false, now });
 const [leader, follower, other] = [memberView('m1', { role: 'leader' }), memberView('m2'), memberView('m3')];
@@ -39,16 +39,16 @@ test('an alarm that is on again at the end was not ended', () => {
   const alarms = [{ memberId: follower.id, memberName: 'm2', type: 'NOSPACE' }] as const;
   expect(concluded([compacted, over], { ...healthy, alarms })).toMatchObject({
     how: 'failed',
-    summary: 'the alarm NOSPACE is on again: every write is refused; compacted to revision 9',
+    summary: 'the NOSPACE alarm is active again, so all writes are rejected; compacted to revision 9',
   });
 });
 
 test('who leads at the end decides whether the leader was moved', () => {
   const [from, to] = [follower, leader].map(({ id, label }) => ({ id, label })) as [NamedMember, NamedMember];
-  const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, how: 'done', text: 'm1 leads now' };
-  expect(concluded([moved], healthy)).toMatchObject({ how: 'done', summary: 'm1 leads now' });
+  const moved: StepOutcome = { step: { kind: 'move-leader', from, to }, how: 'done', text: 'the leader moved from' };
+  expect(concluded([moved], healthy)).toMatchObject({ how: 'done', summary: 'the leader moved from' });
   const later = clusterView([{ ...leader, role: 'follower' }, follower, { ...other, role: 'leader' }]);
-  expect(concluded([moved], later)).toMatchObject({ how: 'failed', summary: 'by now m3 leads, and not m1' });
+  expect(concluded([moved], later)).toMatchObject({ how: 'failed', summary: 'the leader is now m3, not m1' });
 });
 
 test('a member that was defragmented and is away at the end is no success, but its file is smaller', () => {
@@ -58,15 +58,17 @@ test('a member that was defragmented and is away at the end is no success, but i
   expect(concluded([smaller], healthy).how).toBe('done');
   expect(concluded([smaller], clusterView([leader, follower, downMember('m3')]))).toMatchObject({
     how: 'failed',
-    summary: 'm3 does not answer; 1 member defragmented in 1 s: 9.0M before, 1.0M now',
+    summary: 'm3 is unreachable; 1 member defragmented in 1 s: 9.0M before, 1.0M now',
   });
 });
 
 test('a failure after which nothing may follow counts also in a step that the plan could do without', () => {
   const step: PlanStep = { kind: 'growth', seconds: 15 };
   expect(concluded([over, { step, how: 'failed', text: 'it was not seen' }], healthy).how).toBe('done');
-  expect(concluded([over, { step, how: 'failed', ends: true, text: 'it is full again' }], healthy)).toMatchObject({
+  expect(
+    concluded([over, { step, how: 'failed', ends: true, text: 'the database is full again' }], healthy),
+  ).toMatchObject({
     how: 'failed',
-    summary: 'it is full again; the alarm NOSPACE is over',
+    summary: 'the database is full again; the alarm NOSPACE is disarmed',
   });
 });

@@ -83,30 +83,30 @@ describe('a defragmentation', () => {
   test('says what it costs: how long a member is away, from what is in use, and whether writes wait', () => {
     const { steps, cautions } = defrag(healthy);
     expect(planStepText(steps[3] ?? { kind: 'compact' })).toBe(
-      'defragment m1: 900M, 300M in use; its clients wait for about 4.4s; before, another voter takes the leadership',
+      'defragment m1: 900M, 300M in use; its clients are blocked for about 4.4s; the leader is moved first',
     );
     expect(cautions.join()).not.toContain('lease');
     expect(defrag(healthy, { moveLeader: false }).cautions).toContain(
-      'No client can renew a lease while m1 is defragmented, for about 4.4s: it is the leader.',
+      'Leases cannot be renewed while the leader m1 is defragmented, for about 4.4s.',
     );
     expect(defrag(clusterView([leader])).cautions).toContain(
-      'All clients wait meanwhile, for about 4.4s: there is no other member.',
+      'All clients are blocked meanwhile, for about 4.4s, because there is no other member.',
     );
     const old = clusterView([leader, { ...follower, version: '3.5.4' }, other]);
     expect(defrag(old).cautions).toContainEqual(
-      expect.stringMatching(/^m2 runs 3\.5\.4: a crash during an online defragmentation /),
+      expect.stringMatching(/^m2 runs 3\.5\.4: a crash during online defragmentation /),
     );
   });
 
   test('names the faults of the releases, and asks for a look at the disks that cannot be seen from here', () => {
     const old = clusterView([leader, follower, other].map((member) => ({ ...member, version: '3.5.16' })));
     expect(defrag(old).cautions.slice(0, 3)).toEqual([
-      'm1, m2 and m3 run 3.5.16: a snapshot that arrives during a defragmentation can corrupt the member (rare).',
-      'm1, m2 and m3 run 3.5.16: a member whose disk has no room for a defragmentation ends with the next write.',
-      'm1, m2 and m3 need room on disk for a copy of the data, 300M at most: see df there first.',
+      'm1, m2 and m3 run 3.5.16: a snapshot received during defragmentation can corrupt the member (rare).',
+      'm1, m2 and m3 run 3.5.16: a member that runs out of disk space during defragmentation crashes on the next write.',
+      'm1, m2 and m3 need disk space for a copy of the data, 300M at most. Check df first.',
     ]);
     const mended = clusterView([leader, follower, other].map((member) => ({ ...member, version: '3.6.17' })));
-    expect(defrag(mended).cautions[0]).toMatch(/^m1, m2 and m3 need room /);
+    expect(defrag(mended).cautions[0]).toMatch(/^m1, m2 and m3 need disk space /);
   });
 
   test('looks at the disk of the member on this host', () => {
@@ -115,14 +115,14 @@ describe('a defragmentation', () => {
     const plan = (freeMebi: number, members?: DefragRequest['members'], compaction = false) =>
       planDefragmentation(here, { ...usual, members, compaction }, { freeBytes: freeMebi * mebi });
     const missing =
-      'm2 has no room for a defragmentation: the copy of its data takes 300M, and its disk can spare 100M';
+      'm2 lacks disk space for defragmentation: the copy of its data needs 300M, but only 100M is available';
     expect(plan(400)).toMatchObject({ cautions: expect.arrayContaining([expect.stringMatching(/^m1 and m3 need /)]) });
-    expect(plan(100)).toMatchObject({ cautions: expect.arrayContaining([`${missing}. Free room there first.`]) });
+    expect(plan(100)).toMatchObject({ cautions: expect.arrayContaining([`${missing}. Free disk space first.`]) });
     const alone = { ids: [follower.id], problems: [] };
-    expect(plan(100, alone)).toEqual({ kind: 'refused', because: missing, first: 'free room there first' });
+    expect(plan(100, alone)).toEqual({ kind: 'refused', because: missing, first: 'free disk space first' });
     expect(plan(100, alone, true)).toMatchObject({
       cautions: expect.arrayContaining([
-        `${missing}. Free room there first, unless the compaction makes the copy small enough.`,
+        `${missing}. Free disk space first, unless the compaction makes the copy small enough.`,
       ]),
     });
     expect(plan(400, alone)).not.toMatchObject({
@@ -133,12 +133,12 @@ describe('a defragmentation', () => {
   test('that has failed says what to do before the next write', () => {
     const full = 'write /var/lib/etcd/member/snap/db.tmp.1: no space left on device';
     expect(afterFailure('m2', '3.5.16', full)).toBe(
-      'm2 runs 3.5.16 and ends with the next write: free room on its disk, remove member/snap/db.tmp.* in its data directory, and start it again',
+      'm2 runs 3.5.16 and will crash on the next write: free disk space, remove member/snap/db.tmp.* in its data directory and restart it',
     );
     expect(afterFailure('m2', '3.5.30', full)).toBe(
-      'free room on its disk, and remove member/snap/db.tmp.* in its data directory',
+      'free disk space and remove member/snap/db.tmp.* in its data directory',
     );
-    expect(afterFailure('m2', '3.5.16', 'the connection was closed')).toMatch(/^see that m2 runs /);
+    expect(afterFailure('m2', '3.5.16', 'the connection was closed')).toMatch(/^check that m2 is running /);
   });
 
   test('leaves out learners, and on request members that other hosts cannot reach', () => {
@@ -146,8 +146,8 @@ describe('a defragmentation', () => {
     const plan = defrag(clusterView([leader, follower, local, learner]), { excludeLocalhost: true });
     expect(order(plan.steps)).toEqual(['compact', 'm2', 'm1']);
     expect(plan.skipped).toEqual([
-      'm3 is left out: it names a loopback address only',
-      'm4 is left out: a learner refuses it',
+      'm3 is skipped: it advertises only a loopback address',
+      'm4 is skipped: learners reject defragmentation',
     ]);
   });
 
@@ -160,8 +160,8 @@ describe('a defragmentation', () => {
 
   test('asks its rule again when the turn of a member comes', () => {
     const [step] = defrag(healthy, { compaction: false, due: { rule: rule('dbSizeFree > 300*1024*1024') } }).steps;
-    if (step?.kind !== 'defragment') throw new Error('the first step is a defragmentation');
-    expect(planStepText(step)).toContain('m2 if the rule is true then (now it is true)');
+    if (step?.kind !== 'defragment') throw new Error('the first step is defragmentation');
+    expect(planStepText(step)).toContain('m2 if the rule is true at that point (now true)');
     expect(stepVerdict(step, healthy)).toEqual({ go: 'on' });
     const smaller = clusterView([leader, { ...follower, readings: sized(400, 300) }, other]);
     expect(stepVerdict(step, smaller)).toEqual({ go: 'skip', because: 'the rule is false for m2 (400M, 300M in use)' });
@@ -192,20 +192,25 @@ describe('nothing is changed', () => {
       'refused',
       'there is no quorum',
     ],
-    ['while a voter is down', clusterView([leader, follower, downMember('m3')]), 'refused', 'm3 does not answer'],
+    ['while a voter is down', clusterView([leader, follower, downMember('m3')]), 'refused', 'm3 is unreachable'],
     [
       'while a voter hangs',
       clusterView([leader, follower, { ...other, state: { kind: 'hung' } }]),
       'refused',
-      'm3 hangs',
+      'm3 is hung',
     ],
     [
       'while data is damaged',
       clusterView([leader, follower, alarm(other, 'CORRUPT')]),
       'refused',
-      'alarm CORRUPT is on',
+      'CORRUPT alarm is active',
     ],
-    ['when nobody answers', clusterView([downMember('m1'), downMember('m2')]), 'unknown', 'no member answers'],
+    [
+      'when the cluster is unreachable',
+      clusterView([downMember('m1'), downMember('m2')]),
+      'unknown',
+      'all members are unreachable',
+    ],
   ];
   for (const [when, view, kind, because] of states)
     test.each(plans)(`${when}: %s`, (_, plan) => {
@@ -215,7 +220,7 @@ describe('nothing is changed', () => {
   test('and a step that was planned before is stopped', () => {
     const view = clusterView([leader, follower, downMember('m3')]);
     for (const step of defrag(healthy, { disarm: { below: 0.9 } }).steps)
-      expect(stepVerdict(step, view)).toEqual({ go: 'stop', because: 'm3 does not answer' });
+      expect(stepVerdict(step, view)).toEqual({ go: 'stop', because: 'm3 is unreachable' });
   });
 
   test('but a full database is no hindrance', () => {
@@ -235,9 +240,9 @@ describe('the leader', () => {
     [
       'a member that is behind',
       { ...other, readings: readingsOf({ raftIndexLag: 5000 }) },
-      'm3 is more than 1,000 entries behind',
+      'm3 lags by more than 1,000 entries',
     ],
-    ['a member that is down', downMember('m3'), 'm3 does not answer'],
+    ['a member that is down', downMember('m3'), 'm3 is unreachable'],
   ])('is not moved to %s', (_, target, because) => {
     const others = [leader, follower, ...(target === learner ? [other] : []), target];
     expect(planMoveLeader(clusterView(others), target)).toMatchObject({
@@ -256,11 +261,11 @@ describe('the leader', () => {
     expect(planMoveLeader(view, undefined)).toMatchObject({ title: 'move the leader from m1 to m5' });
     expect(planMoveLeader(view, m2)).toMatchObject({
       title: 'move the leader from m1 to m2',
-      cautions: [expect.anything(), 'm3 and m2 do not reach each other: m3 would have no leader.'],
+      cautions: [expect.anything(), 'm3 and m2 cannot reach each other, so m3 would have no leader.'],
     });
     expect(planMoveLeader(cut([m2, m3], [m4, m3], [m5, m3]), m3)).toMatchObject({
       kind: 'refused',
-      because: 'm3 reaches only 2 of 5 voters, itself included: to lead it needs 3',
+      because: 'm3 reaches only 2 of 5 voters, including itself, but a leader needs 3',
     });
   });
 
@@ -292,7 +297,7 @@ describe('while another alarm is on', () => {
 
   test.each(['CORRUPT', 'UNKNOWN'] as const)('%s of no member: nothing is changed', (type) => {
     for (const plan of everyPlan(raised(type)))
-      expect(plan).toMatchObject({ kind: 'refused', because: expect.stringMatching(/^alarm \w+ is on/) });
+      expect(plan).toMatchObject({ kind: 'refused', because: expect.stringMatching(/alarm.* is active/) });
     for (const step of defrag(healthy).steps) expect(stepVerdict(step, raised(type))).toMatchObject({ go: 'stop' });
   });
 
@@ -334,7 +339,7 @@ describe('while another alarm is on', () => {
     const plan = planDisarm(both);
     expect(plan).toMatchObject({
       steps: [{ kind: 'disarm' }],
-      cautions: ['Alarm CORRUPT stays on: etcd goes on refusing writes.'],
+      cautions: ['Alarm CORRUPT stays active, so etcd keeps rejecting writes.'],
     });
     expect(isPlan(plan) && plan.steps.map((step) => stepVerdict(step, both))).toEqual([{ go: 'on' }]);
     expect(planRescue(both)).toMatchObject({ kind: 'refused' });
@@ -342,8 +347,8 @@ describe('while another alarm is on', () => {
 
   test('CORRUPT is not ended unless it is named', () => {
     expect(planDisarm(raised('CORRUPT'))).toMatchObject({
-      because: expect.stringContaining('the data of the members differs'),
-      first: { where: expect.stringContaining('only when all members agree') },
+      because: expect.stringContaining('the members hold different data'),
+      first: { where: expect.stringContaining('only if all members agree') },
     });
   });
 });

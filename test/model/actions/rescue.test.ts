@@ -23,9 +23,9 @@ describe('a full database with a member away', () => {
   test('is refused with the command that is possible', () => {
     expect(planRescue(view, undefined, { command: 'etcdoc rescue nospace --user root' })).toEqual({
       kind: 'refused',
-      because: 'm3 does not answer',
+      because: 'm3 is unreachable',
       first: {
-        where: 'the others are a quorum, so that it can be done without m3',
+        where: 'the other members have quorum, so you can run it without m3',
         command: 'etcdoc rescue nospace --user root --without m3',
       },
     });
@@ -34,17 +34,17 @@ describe('a full database with a member away', () => {
   test('is cleared in the others when a person says so, who is told what that can cost', () => {
     const plan = planRescue(view, undefined, { without: [away] }) as ActionPlan;
     expect(treated(plan)).toEqual(['m2', 'm1']);
-    expect(plan.skipped).toEqual(['m3 does not answer, and is left out']);
+    expect(plan.skipped).toEqual(['m3 is unreachable and is skipped']);
     expect(plan.cautions.slice(0, 2)).toEqual([
-      'Every member that is left is needed: if one more fails, the quorum is lost, and nothing can be read or written.',
-      'When m3 is back, the next write can raise the alarm again: run etcdoc rescue nospace once more then.',
+      'All remaining members are needed. If one more fails, quorum is lost and reads and writes stop.',
+      'When m3 is back, the next write can raise the alarm again; if so, run etcdoc rescue nospace again.',
     ]);
     expect(plan.next?.(full([leader, m2]), true)).toMatch(/^when m3 is back, /);
   });
 
   test('of five may lose one more', () => {
     const plan = planRescue(full([leader, m2, away, m4, m5]), undefined, { without: [away] }) as ActionPlan;
-    expect(plan.cautions[0]).toBe('Of the members that are left 1 may fail: with one more the quorum is lost.');
+    expect(plan.cautions[0]).toBe('The remaining members tolerate 1 failure.');
   });
 
   test('that dies half way: the end tells the command', () => {
@@ -63,9 +63,9 @@ describe('a full database with a member away', () => {
     expect(planRescue(lost, undefined, { without: [m2, away] })).toMatchObject({ kind: 'refused' });
     expect(planRescue(full([leader, m2, m3]), undefined, { without: [m3] })).toMatchObject({
       kind: 'refused',
-      because: 'm3 is there',
+      because: 'm3 is reachable',
     });
     const busy = { ...m3, state: { kind: 'degraded', issues: ['defragmenting'] } } as const;
-    expect(planRescue(full([leader, m2, busy]))).toMatchObject({ first: 'see etcdoc check' });
+    expect(planRescue(full([leader, m2, busy]))).toMatchObject({ first: 'run etcdoc check' });
   });
 });

@@ -27,7 +27,7 @@ describe('an alert', () => {
     expect(monitor.viewAt(0)?.alerts).toEqual([]);
     expect(monitor.latest?.alerts).toMatchObject([{ clearedAt: at(8), min: 600, max: 1000 }]);
     expect(monitor.latest?.events.map(({ kind, text }) => `${kind} ${text}`)).toEqual([
-      'OK apply backlog is well again after at least 6 s (max 1k)',
+      'OK apply backlog is back to normal after at least 6s (max 1k)',
       'WARN apply backlog 600 > 500',
       'INFO etcdoc started: 3 members, interval 2s',
     ]);

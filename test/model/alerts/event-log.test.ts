@@ -22,14 +22,14 @@ test('a member that goes and comes back', () =>
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'WARN one more failure stops all writes: 2 of 3 voters healthy',
     'OK c reachable again after 4s',
-    'OK quorum has margin again after 4s',
+    'OK fault tolerance restored after 4s',
   ]));
 
 test('a member that is removed while it is down is not called reachable', () =>
   expect(log([{}, { c: 'down' }, { c: 'gone' }]).filter((line) => / c /.test(line))).toEqual([
     'CRIT c unreachable: connect ECONNREFUSED 10.0.0.1:2379',
     'INFO c was removed from the cluster',
-    'OK c is no member any more',
+    'OK c is no longer a member',
   ]));
 
 test('a member that fails again and again: each end says how often, and over what time', () => {
@@ -38,7 +38,7 @@ test('a member that fails again and again: each end says how often, and over wha
   );
   expect(ends.filter((line) => line.startsWith('OK'))).toEqual([
     'OK c reachable again after 2s',
-    'OK c reachable again after 4s; came 2 times in 8s',
+    'OK c reachable again after 4s; fired 2 times in 8s',
   ]);
 });
 
@@ -62,10 +62,10 @@ test('members added, started, promoted, renamed and removed', () => {
   expect(
     lines.filter((line) => !line.includes('learner, 1k') && !line.includes('caught up') && !line.includes('voters')),
   ).toEqual([
-    'INFO 8e9e05c5 was added to the cluster as learner, not started yet',
+    'INFO 8e9e05c5 was added to the cluster as a learner, not started yet',
     'INFO d started as d',
     'INFO d was promoted from learner to voter',
-    'INFO dora was called d before',
+    'INFO dora was renamed from d',
     'INFO dora was removed from the cluster',
   ]);
 });

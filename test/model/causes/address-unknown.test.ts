@@ -12,7 +12,7 @@ test('members without a known address are unknown, with one warning that names t
     { check: 'address-unknown', severity: 'warning' },
   ]);
   expect(loud(view)).toMatchObject([{ headline: 'a, b and c all advertise https://localhost:2379.' }]);
-  expect(view.causes[0]?.do).toContain('on b: set --advertise-client-urls=https://b:2379');
+  expect(view.causes[0]?.do).toContain('Set --advertise-client-urls=https://b:2379 on b');
 });
 
 test('no voter may go down while one is not known, not even that one', () => {

@@ -41,7 +41,7 @@ describe('the numbers of a host', () => {
   test('are not missed where they cannot be read', () => {
     const view = viewAfter(20, () => ({}));
     const text = checkText(view, { failOn: 'warning', verbose: true });
-    expect(text).not.toMatch(/host CPU|wait for a CPU|data directory/);
+    expect(text).not.toMatch(/host CPU|CPU wait|data directory/);
   });
 });
 
@@ -53,22 +53,29 @@ describe('a busy host', () => {
   });
 
   test.each([
-    ['the host is busy', 'high', starved, {}, 'waits 40 ms for a processor', 'CPUWeight'],
-    ['the CPU limit is too low', 'high', { etcdWaitSeconds: 4, etcdThrottles: 9 }, {}, '9 times a second', 'CPUQuota'],
+    ['the host is overloaded', 'high', starved, {}, 'waits 40 ms for a CPU each time it is runnable', 'CPUWeight'],
     [
-      'the host swaps',
+      'its CPU limit is too low',
+      'high',
+      { etcdWaitSeconds: 4, etcdThrottles: 9 },
+      {},
+      '9 times per second',
+      'CPUQuota',
+    ],
+    [
+      'the host is swapping',
       'high',
       { swappedPages: 4000, etcdMajorFaults: 200 },
       { etcdSwappedBytes: 2 ** 28 },
       '256M of etcd',
       'memory',
     ],
-    ['other virtual machines take it', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
-    ['the host is busy', 'medium', { ...unseen, busySeconds: 2 }, {}, 'work 100% of the time', 'top'],
+    ['CPU steal is high', 'medium', { stolenSeconds: 1.2 }, {}, '60%', 'credits'],
+    ['the host is overloaded', 'medium', { ...unseen, busySeconds: 2 }, {}, 'host CPU usage is 100%', 'top'],
   ])('explains a late member: %s, %s', (what, confidence, perSecond, now, evidence, step) => {
     const { causes } = viewWith(late, perSecond, now);
     expect(named(causes)).toEqual([`busy-host b ${confidence}`]);
-    const lacks = what === 'the host swaps' ? 'etcd on b has no time to run' : 'b gets too little CPU time';
+    const lacks = what === 'the host is swapping' ? 'etcd on b is short of memory' : 'b is starved of CPU';
     expect(causes[0]?.headline).toBe(`${lacks}: ${what}.`);
     expect(causes[0]?.why.join()).toContain(evidence);
     expect(causes[0]?.do.map(stepText).join()).toContain(step);
@@ -99,7 +106,7 @@ describe('a busy host', () => {
   test('is the first reason of a member that hangs in swap', () => {
     const host = (at: number) => hostAfter(at, { swappedPages: 4000, etcdMajorFaults: 200 }, { etcdSwappedBytes: 3e8 });
     const [cause] = viewAfter(80, (at) => ({ b: { ...(at > 20 && silent), host: host(at) } })).causes;
-    expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd has no time to run: the host swaps']);
+    expect([cause?.cause, cause?.why[0]]).toEqual(['member-hung', 'etcd is starved: the host is swapping']);
   });
 });
 
@@ -117,7 +124,7 @@ describe('a CPU limit', () => {
       66,
       all((at) => ({ host: limited(at, 60), status: { rttSeconds: at > 60 ? 0.4 : 0.002 } })),
     );
-    expect(headlines(view)).toEqual(['All 3 members get too little CPU time: the CPU limit is too low.']);
+    expect(headlines(view)).toEqual(['All 3 members are starved of CPU: its CPU limit is too low.']);
   });
 
   test('tells a member that is silent for want of CPU time from one that is frozen', () => {
@@ -141,7 +148,7 @@ describe('a CPU limit', () => {
       100,
       all((at) => ({ host: limited(at, 10, 70), page: page(at) })),
     );
-    expect(headlines(view)).toEqual([expect.stringMatching(/^All 3 members got too little CPU time until 2\ds ago/)]);
+    expect(headlines(view)).toEqual([expect.stringMatching(/^All 3 members were starved of CPU until 2\ds ago/)]);
   });
 });
 
@@ -169,13 +176,13 @@ describe('from another host', () => {
 
   test('late and uneven answers of a member that is slow inside are probably too little CPU time', () => {
     const [cause] = causesWith(uneven, 0.9, late);
-    expect(cause?.headline).toBe('b probably gets too little CPU time.');
+    expect(cause?.headline).toBe('b is probably starved of CPU.');
     expect(cause?.do.map(stepText)[0]).toMatch(/^on b: grep .*nr_throttled/);
   });
 
   test('without its metrics it may be the network as well', () => {
     const [cause] = causesWith(uneven, Number.POSITIVE_INFINITY, pageAfter);
-    expect(cause?.headline).toBe('b answers late: too little CPU time, or a bad network.');
+    expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
   });
 
   test('a long way, a network that loses packets and a slow disk keep their names', () => {

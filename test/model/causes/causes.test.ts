@@ -40,7 +40,7 @@ describe('of an incident the cause is named first, and nothing else above info',
       'slow-network cluster high',
     ],
     [
-      'a member that answers us and sees no leader',
+      'a member that responds and sees no leader',
       20,
       (at) =>
         at < 6
@@ -79,7 +79,7 @@ describe('of an incident the cause is named first, and nothing else above info',
       'partition c medium',
     ],
     [
-      'a lost quorum',
+      'quorum',
       30,
       (at) =>
         at < 10
@@ -207,7 +207,7 @@ describe('of an incident the cause is named first, and nothing else above info',
   });
 
   test('what one reason keeps several from being asked is evidence once', () => {
-    const error = { kind: 'tls', text: 'our client certificate c.crt expired on 2026-11-20: renew it' } as const;
+    const error = { kind: 'tls', text: 'the client certificate c.crt expired on 2026-11-20: renew it' } as const;
     const endpoints = ['https://d:2379', 'https://e:2379'].map((endpoint) => ({ endpoint, error }));
     const view = viewAfter(
       4,
@@ -220,7 +220,7 @@ describe('of an incident the cause is named first, and nothing else above info',
   test('a handshake that fails everywhere sends nobody to renew the certificates of others', () => {
     const refused: MemberPlan = { status: false, page: false, error: 'tls' };
     const next = textsOf(viewAfter(2, () => ({ a: refused, b: refused, c: refused })).causes[0]?.next);
-    expect(next[0]).toContain('our own --cacert and --cert');
+    expect(next[0]).toContain('. Check --cacert and --cert first');
     expect(next.join()).not.toContain('for each file of --cert-file');
   });
 
@@ -232,7 +232,9 @@ describe('of an incident the cause is named first, and nothing else above info',
       () => ({ endpoints: [{ endpoint: 'http://x:2379', error }] }),
     );
     expect(named(loud(view))).toEqual(['cluster-mismatch http://x:2379 high']);
-    expect(view.findings.map(({ subjectName, text }) => `${subjectName} ${text}`)).toEqual([error.text]);
+    expect(view.findings.map(({ subjectName, text }) => `${subjectName} ${text}`)).toEqual([
+      `${error.text} (this one is ${view.clusterId})`,
+    ]);
   });
 });
 
@@ -285,7 +287,7 @@ describe('what is no incident has no cause above info', () => {
       (at) => ({ b: { page: pageAfter(at, { etcd_network_client_grpc_sent_bytes_total: at < 20 ? 0 : 20e6 }) } }),
     ],
     [
-      'a defragmentation under way',
+      'a defragmentation in progress',
       10,
       (at) => ({ b: { page: pageAfter(at, { etcd_disk_defrag_inflight: at > 4 ? 1 : 0 }) } }),
     ],
@@ -355,7 +357,7 @@ describe('causes', () => {
   test('never send the leader to a disk that is slow too, and say that every write waits when a quorum needs a slow one', () => {
     const slow = (at: number) => ({ page: slowPage(at, 0.128, 0.256) });
     const [ofLeader] = viewAfter(20, (at) => ({ a: slow(at), b: slow(at), c: { page: pageAfter(at) } })).causes;
-    expect(textsOf(ofLeader?.next).join()).toContain(`etcdoc move-leader c (writes wait for c instead)`);
+    expect(textsOf(ofLeader?.next).join()).toContain('etcdoc move-leader c (takes this disk out of the write path)');
     const [ofFollower] = viewAfter(20, (at) => ({ a: { page: pageAfter(at) }, b: slow(at), c: slow(at) })).causes;
     expect(ofFollower?.effect).toBe('Reads work. Every write waits for a slow disk.');
   });
@@ -376,7 +378,7 @@ describe('causes', () => {
     expect(view.causes[0]).toMatchObject({
       cause: 'slow-disk',
       confidence: 'low',
-      why: expect.arrayContaining([expect.stringContaining('only these would tell')]),
+      why: expect.arrayContaining([expect.stringContaining('unknown')]),
     });
   });
   test('make no case of a handful of writes', () => {
@@ -401,7 +403,7 @@ describe('causes', () => {
         cause: 'member-hung',
         severity: 'info',
         confidence: 'low',
-        headline: 'd was just added and takes the data of the others.',
+        headline: 'd was just added and is copying the database.',
       },
     ]);
     expect(added(40).findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
@@ -421,7 +423,7 @@ describe('causes', () => {
         },
       })).causes;
     expect(named(restartedEvery(20))).toEqual(['member-down c high']);
-    expect(restartedEvery(20)[0]?.why[0]).toBe('its process ended 3 times in the last 52s');
+    expect(restartedEvery(20)[0]?.why[0]).toBe('its process exited 3 times in the last 52s');
     expect(restartedEvery(120)).toMatchObject([
       { cause: 'restart', severity: 'info', headline: 'c restarted 3 times and is back.' },
     ]);
@@ -435,22 +437,22 @@ describe('causes', () => {
       }).causes[0];
     expect(moved(0)).toMatchObject({
       confidence: 'low',
-      headline: 'The leader changed 5 times, and nothing seen explains an election.',
+      headline: 'The leader changed 5 times for no visible reason.',
     });
-    const flapping = { confidence: 'medium', headline: 'The leader changes again and again.' };
+    const flapping = { confidence: 'medium', headline: 'The leader keeps changing.' };
     expect(moved(3)).toMatchObject(flapping);
     expect(moved(3)?.evidence).toContain(
-      'seen meanwhile: a sent 3 heartbeats late, b sent 3 heartbeats late, c sent 3 heartbeats late',
+      'in the same period: a sent 3 late heartbeats, b sent 3 late heartbeats, c sent 3 late heartbeats',
     );
     expect(moved(0, 4)).toMatchObject(flapping);
-    expect(moved(0, 4)?.evidence).toContain('seen meanwhile: c did not answer for a time');
+    expect(moved(0, 4)?.evidence).toContain('in the same period: c was temporarily unreachable');
   });
   test('count no time without an answer as one in which a process was seen running', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
     const started = (at: number) =>
       at < 66 ? {} : { process_start_time_seconds: beginning / 1000 + 66, process_cpu_seconds_total: at - 66 };
     const [cause] = viewAfter(70, (at) => ({ c: away(at) ? 'down' : { page: pageAfter(at, started(at)) } })).causes;
-    expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it was seen running for 32s']);
+    expect(cause?.evidence).toEqual(['restarted 4s ago', 'before that it ran for 32s']);
   });
   test('know that space is free again and only the alarm is left', () => {
     const [cause] = viewAfter(
@@ -458,9 +460,9 @@ describe('causes', () => {
       all((at) => ({ page: pageAfter(at), status: nospace })),
     ).causes;
     expect(textsOf(cause?.next)).toEqual([
-      'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc disarm (writes work again from here on)',
-      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (ends all: only if no other alarm is on)',
-      'watch the size: it was full once',
+      'ETCDCTL_ENDPOINTS=https://a:2379 etcdoc disarm (restores writes)',
+      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (disarms all alarms, so check that no other is active)',
+      'Keep watching the database size',
     ]);
   });
   test('do not call a quota soon exhausted that is used up, and end the alarm that may be on', () => {
@@ -469,7 +471,7 @@ describe('causes', () => {
       all((at) => ({ page: pageAfter(at, { etcd_server_quota_backend_bytes: 19e6 }), status: {} })),
     ).causes;
     expect(cause).toMatchObject({ cause: 'quota-soon', severity: 'critical' });
-    expect(cause?.headline).toBe('The database has reached its quota: writes are refused, or will be.');
+    expect(cause?.headline).toBe('The database has reached its quota.');
     expect(ownActionOf(cause?.do ?? [])).toEqual({ id: 'rescue' });
   });
   test('know that no member is full without a quota', () => {
@@ -478,7 +480,7 @@ describe('causes', () => {
       4,
       all((at) => ({ page: pageAfter(at, without), status: nospace })),
     ).causes;
-    expect(cause?.headline).toBe('etcd still refuses every write, although the database has space again.');
+    expect(cause?.headline).toBe('The database has space again, but etcd still rejects writes.');
   });
   test('free a full database by one command, and by hand with the leader last and the alarm at the end', () => {
     const full = { ...nospace, dbSizeBytes: 2_147_483_648, dbInUseBytes: 2_000_000_000 };
@@ -491,7 +493,7 @@ describe('causes', () => {
     expect(textsOf(cause?.next).filter((step) => step.includes('etcdctl'))).toEqual([
       `by hand: ETCDCTL_ENDPOINTS=https://a:2379 ${long} etcdctl compaction --physical 900`,
       `by hand: ETCDCTL_ENDPOINTS=https://b:2379,https://c:2379,https://a:2379 ${long} etcdctl defrag`,
-      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (ends all: only if no other alarm is on)',
+      'by hand: ETCDCTL_ENDPOINTS=https://a:2379 etcdctl alarm disarm (disarms all alarms, so check that no other is active)',
     ]);
   });
   test('name the commands of the distribution', () => {

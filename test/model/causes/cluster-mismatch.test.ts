@@ -34,18 +34,18 @@ test('a member that was added and runs as a cluster of its own is one finding, w
   const { view, cause, steps, findings } = saidOf([foreign('d', empty)], unstarted);
   expect(findings).toEqual(['cluster-mismatch']);
   expect(view.findings[0]?.text).toMatch(
-    /: 1 voter, no key was ever written to it; \w+ was added for it and has never started$/,
+    /: 1 voter, no key was ever written to it; \w+ was added for it and never started$/,
   );
-  expect(cause?.headline).toBe('d was added, but runs as a cluster of its own.');
+  expect(cause?.headline).toBe('d was added, but is running as a separate cluster.');
   expect(steps).toEqual([
-    'stop the etcd at https://d:2379, and empty the data directory of that one: no key was ever written to it (revision 1)',
-    'start it again with --initial-cluster-state existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=https://c:2380,d=https://d:2380',
+    'Stop etcd at https://d:2379 and empty its data directory. No key was ever written to it (revision 1)',
+    'Start it again with --initial-cluster-state existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=https://c:2380,d=https://d:2380',
   ]);
 });
 
 test('one that is in no list is added first, as a learner', () => {
   const { steps } = saidOf([foreign('d', empty)]);
-  expect(steps[0]).toBe('take it out of --endpoints, if it is meant to be another cluster');
+  expect(steps[0]).toBe('Remove it from --endpoints if it is meant to be a separate cluster');
   expect(steps[2]).toMatch(/ etcdctl member add d --learner --peer-urls=https:\/\/d:2380$/);
 });
 
@@ -64,7 +64,7 @@ test.each<[string, OtherCluster, MemberPlans]>([
   ['what nobody knows', { id: '5', voters: 1 }, unstarted],
 ])('nobody is told to empty a cluster with %s', (_, other, members) => {
   const { all } = saidOf([foreign('d', other)], members);
-  expect(all).toContain('keep its data directory');
+  expect(all).toContain('Keep its data directory');
   expect(all).not.toMatch(/empty|remove/);
 });
 
@@ -77,9 +77,9 @@ test('where it is not clear which cluster is meant, all are named with what they
   ]);
   expect(findings).toEqual(['cluster-mismatch']);
   expect(view.findings[0]?.text).toBe(
-    'the endpoints lead to 3 clusters: cdf818194e3a8c32 (3 voters, revision 900, at https://a:2379, https://b:2379, https://c:2379, https://d:2379); 5 (3 voters, revision 90,000, at https://x:2379, https://y:2379); 6 (3 voters, revision 90,000, at https://z:2379)',
+    'the endpoints belong to 3 different clusters: cdf818194e3a8c32 (3 voters, revision 900, at https://a:2379, https://b:2379, https://c:2379, https://d:2379); 5 (3 voters, revision 90,000, at https://x:2379, https://y:2379); 6 (3 voters, revision 90,000, at https://z:2379)',
   );
-  expect(cause?.headline).toBe('The endpoints lead to 3 clusters.');
+  expect(cause?.headline).toBe('The endpoints belong to 3 different clusters.');
   expect(all).not.toMatch(/empty|remove|data directory/);
 });
 
@@ -88,8 +88,8 @@ test('a member that lost its data directory is one finding; it is removed only w
   const { view, steps, findings } = saidOf([foreign('c', empty)], lost);
   expect(named(view.causes)).toEqual(['cluster-mismatch c high']);
   expect(findings.filter((check) => check !== 'quorum-margin')).toEqual(['member-down']);
-  expect(steps[0]).toContain('With that one it is a member again');
-  expect(steps[1]).toMatch(/^only if that data is gone for good/);
+  expect(steps[0]).toContain('with its original data directory');
+  expect(steps[1]).toMatch(/^Only if that data is permanently lost/);
   expect(steps[2]).toMatch(new RegExp(`member remove ${idOf('c')}$`));
   const alone = saidOf([foreign('c', empty)], (at) => ({ ...lost(at), ...(at >= 10 && { b: 'down' as const }) }));
   expect(alone.all).not.toMatch(/member remove \w|empty the/);

@@ -10,12 +10,17 @@ function lostWith(left: Partial<StatusSample>, distribution?: DistributionId) {
   const c = { status: { revision: 500n, ...left, leaderId: undefined } };
   const plans = (at: number) => (at < 10 ? { a: before, b: before } : ({ a: 'down', b: 'down', c } as const));
   const [cause = expect.fail()] = viewAfter(30, plans, undefined, { distribution }).causes;
-  return { first: cause.do.map(stepText)[0], all: cause.next.map(stepText).join('\n') };
+  return {
+    first: cause.do.map(stepText)[0],
+    second: cause.do.map(stepText)[1],
+    all: cause.next.map(stepText).join('\n'),
+  };
 }
 
-test('the first step saves what is left, and says when that is not all', () => {
-  expect(lostWith({}).first).toBe('c still has all its data: save that now, with etcdoc snapshot');
-  expect(lostWith({ revision: 470n }).first).toMatch(/^c still has all but the last 30 revisions: save/);
+test('the first step is the cure, and the second saves what is left', () => {
+  expect(lostWith({}).first).toBe('Start etcd on a or b to restore quorum');
+  expect(lostWith({}).second).toBe('Back up c now with etcdoc snapshot: it still has all its data');
+  expect(lostWith({ revision: 470n }).second).toMatch(/^Back up c now.*all but the last 30 revisions$/);
 });
 
 test.each([
@@ -26,7 +31,7 @@ test.each([
 ])('on %s the restore is by %s, with a higher revision: %s', (version, tool, bumps) => {
   const { all } = lostWith({ version });
   expect(all).toContain(`${tool} snapshot restore`);
-  expect([all.includes('--mark-compacted'), all.includes('restart its clients')]).toEqual([bumps, !bumps]);
+  expect([all.includes('--mark-compacted'), all.includes('Restart its clients')]).toEqual([bumps, !bumps]);
 });
 
 test.each<[DistributionId, readonly string[]]>([

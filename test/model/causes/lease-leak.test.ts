@@ -34,8 +34,8 @@ test('a check of five seconds tells of all since the start of the member', () =>
   expect(checked((at) => leasesPage(21_925 + 380 * at, 0, 36_000))).toMatchObject([
     {
       severity: 'warning',
-      headline: '23,825 leases granted and none ended: a client leaks them.',
-      why: ['380/s more, each for 10h00m: as with a new lease for each request', 'counted since the start of a'],
+      headline: 'A client is leaking leases: 23,825 leases granted and none revoked.',
+      why: ['leases grow by 380/s with a TTL of 10h00m, typical of one lease per request', 'counted since a started'],
     },
   ]);
 });
@@ -45,7 +45,7 @@ test('it is told beside the leases of others that have come and gone for weeks',
     ...leasesPage(500_000 + 20_000 + 380 * at, 500_000, 0),
     etcd_debugging_lease_ttl_total_sum: 380 * at * 36_000,
   });
-  expect(checked(old)[0]?.headline).toBe('21,900 leases granted and not ended: a client leaks them.');
+  expect(checked(old)[0]?.headline).toBe('A client is leaking leases: 21,900 leases granted and not revoked.');
 });
 
 test.each<[string, Course]>([
@@ -65,6 +65,6 @@ test('what a leak has left is information, also at one look', () => {
   const { findings } = viewOf([threeAt(0, plans(() => leasesPage(23_825, 0, 36_000))(0))]);
   expect(findings.find(({ check }) => check === 'lease-leak')).toMatchObject({
     severity: 'info',
-    text: '23,825 leases granted and none ended since the start of a, on average for 10h00m',
+    text: '23,825 leases granted and none revoked since a started, with a mean TTL of 10h00m',
   });
 });

@@ -24,25 +24,25 @@ const startedAt = (start: number, at: number): MemberPlan => ({
   page: pageAfter(at, { process_start_time_seconds: beginning / 1000 + start, process_cpu_seconds_total: at - start }),
 });
 
-const well = '0 All 3 members answer, any one of them may fail.';
+const well = '0 3/3 members up. Tolerates 1 failure.';
 
 describe('a member that no sample meets', () => {
   test('keeps restarting all through the growing pauses of kubelet', () => {
     const plans = endingAt([20, 40, 80, 160, 320, 620]);
     const said = story(Array.from({ length: 33 }, (_, at) => threeAt(at * 20, plans(at * 20), { interval: 20 })));
-    expect(said.slice(2)).toEqual(['40 c is down, and may end again at each start.', '80 c keeps restarting.']);
+    expect(said.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
   });
 
   test('does so no more when its supervisor has given up', () => {
     const said = story(samplesUntil(60, endingAt([4, 6, 8, 10])));
-    expect(said.slice(-2)).toEqual(['8 c keeps restarting.', '42 c is down, and may end again at each start.']);
+    expect(said.slice(-2)).toEqual(['8 c keeps restarting.', '42 c is down and possibly crash-looping.']);
   });
 
   test.each([
     [1, 3, 'c keeps restarting.'],
     [7, 8, 'c keeps restarting.'],
-    [1, 2, 'c is down, and may end again at each start.'],
-    [12, 12, 'c is down, and may end again at each start.'],
+    [1, 2, 'c is down and possibly crash-looping.'],
+    [12, 12, 'c is down and possibly crash-looping.'],
     [1, 1, 'c is down.'],
     // In an hour: that may be long ago.
     [4, 4, 'c is down.'],
@@ -65,9 +65,9 @@ describe('a member that no sample meets', () => {
     const steps = textsOf(viewAfter(8, looping).causes[0]?.next).join('\n');
     expect(steps).toContain(`etcdctl member remove ${idOf('c')}\n`);
     expect(steps).toContain(
-      'etcdctl member add c --peer-urls=https://c:2380\nstart it with --initial-cluster-state existing',
+      'etcdctl member add c --peer-urls=https://c:2380\nStart it with --initial-cluster-state existing',
     );
-    expect(steps).not.toContain('start it again');
+    expect(steps).not.toContain('Start it again');
     const alone = viewAfter(8, (at) => ({ ...looping(at), b: 'hung' }));
     expect(textsOf(alone.causes.flatMap(({ next }) => next)).join()).not.toContain('member remove');
   });
@@ -102,7 +102,7 @@ describe('what was last seen', () => {
       'd keeps restarting.',
       'c is down: its disk is full.',
       'c went down with 87% of its file descriptors in use.',
-      'c went down with 98% of the memory of its host in use.',
+      "c went down with 98% of its host's memory in use.",
     ]);
   });
 
@@ -139,8 +139,8 @@ test('file descriptors that can no longer be counted are used up, where they wer
     const files = (at: number) => (at < 4 ? { process_open_fds: open, process_max_fds: 200 } : {});
     return diagnosisOf(viewAfter(20, (at) => ({ c: { page: pageAfter(at, files(at)) } }))).headline;
   };
-  expect(headline(174)).toBe('c: no file descriptor is left; 87% were last counted.');
-  expect(headline(20)).toMatch(/^All 3 members answer/);
+  expect(headline(174)).toBe('c: out of file descriptors (87% were in use at the last reading).');
+  expect(headline(20)).toMatch(/^3\/3 members up/);
 });
 
 test.each([

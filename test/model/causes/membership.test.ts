@@ -18,7 +18,7 @@ const stepsOf = (view: ClusterView) => textsOf(diagnosisOf(view).do).join('\n');
 const startedAt = (seconds: number): Page => ({ process_start_time_seconds: beginning / 1000 + seconds });
 
 describe('a member that loses its leader', () => {
-  const told = 'DEGRADED c alone keeps losing the leader: timeouts may differ.';
+  const told = 'DEGRADED c keeps losing the leader: the timeouts possibly differ.';
   const counted = (at: number, leaders: number, more: Page = {}): MemberPlan => ({
     page: pageAfter(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
   });
@@ -67,7 +67,7 @@ describe('a learner', () => {
   const learner =
     (started: number, status: MemberPlan['status'] = {}): MemberPlans =>
     (at) => ({ d: { learner: true, status, page: pageAfter(at, startedAt(started)) } });
-  const told = 'The learner d has caught up, and is not promoted.';
+  const told = 'Learner d has caught up but is not promoted.';
 
   test('that has caught up is a notice with the command, and after five minutes a warning, also at the first look', () => {
     expect(lineOf(viewAfter(0, learner(-20)))).toBe(`NOTICE ${told}`);
@@ -81,7 +81,7 @@ describe('a learner', () => {
   test('is left to a distribution for a minute', () => {
     const onK3s = (started: number) => viewAfter(0, learner(started), undefined, { distribution: 'k3s' });
     expect(lineOf(onK3s(-20))).toMatch(healthy);
-    expect(diagnosisOf(onK3s(-70)).why.join()).toContain('a distribution promotes the learners that it adds');
+    expect(diagnosisOf(onK3s(-70)).why.join()).toContain('the distribution promotes the learners it adds');
   });
 });
 
@@ -95,20 +95,18 @@ describe('a member that has never started', () => {
     expect(lineOf(viewAfter(30, addedAt10(true)))).toMatch(healthy);
     expect(loud(viewAfter(30, addedAt10(false)))).toEqual([]);
     expect(lineOf(viewAfter(30, addedAt10(false)))).toBe(
-      `AT RISK Voter ${idOf('d')} was added, and has not started yet.`,
+      `AT RISK Voter ${idOf('d')} was added and has not started yet.`,
     );
-    expect(lineOf(viewAfter(42, addedAt10(true)))).toBe(
-      `DEGRADED Learner ${idOf('d')} was added, but has never started.`,
-    );
+    expect(lineOf(viewAfter(42, addedAt10(true)))).toBe(`DEGRADED Learner ${idOf('d')} was added but never started.`);
   });
   test('is told with the flags that start it and the command that removes it', () => {
     const view = viewAfter(42, addedAt10(false));
-    expect(diagnosisOf(view).why[0]).toBe('it counts for the quorum already: 3 of 4 voters are needed');
+    expect(diagnosisOf(view).why[0]).toBe('it already counts toward quorum: 3 of 4 voters are needed');
     expect(diagnosisOf(view).others).toEqual([]);
     const steps = textsOf(view.causes[0]?.next ?? []).join('\n');
     expect(steps).toContain('existing and --initial-cluster a=https://a:2380,b=https://b:2380,c=');
     expect(steps).toMatch(
-      /^start etcd at https:\/\/d:2380, with --initial-cluster-state existing\n.*,NAME=https:\/\/d:2380\n/s,
+      /^Start etcd at https:\/\/d:2380 with --initial-cluster-state existing\n.*,NAME=https:\/\/d:2380\n/s,
     );
     expect(stepsOf(view)).toContain(` member remove ${idOf('d')}`);
   });
@@ -126,7 +124,7 @@ describe('a given endpoint that leads to no member', () => {
     'fails the check: %s',
     (kind) => {
       const view = viewAfter(0, well, () => givenBeside('x', kind));
-      expect(lineOf(view)).toBe('UNHEALTHY 1 of 2 given endpoints leads to no member.');
+      expect(lineOf(view)).toBe('UNHEALTHY 1 of 2 endpoints is not in the member list.');
       expect(judge(view).exitCode).toBe(1);
     },
   );

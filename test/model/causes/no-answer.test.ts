@@ -15,18 +15,18 @@ test('when all vanish one statement stands first: nobody answers, so quorum cann
     expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     expect(view.quorum.state).toBe('unknown');
     expect(view.findings[0]).toMatchObject({ check: 'endpoint-down', subject: 'cluster', severity: 'critical' });
-    expect(view.findings[0]?.text).toBe('no member answers (0 of 3): quorum cannot be confirmed from here');
+    expect(view.findings[0]?.text).toBe('all 3 members are unreachable, so quorum cannot be confirmed');
     expect(named(loud(view))).toEqual(['no-answer cluster medium']);
     const [cause] = loud(view);
-    expect(cause?.headline).toBe('None of 3 members answers.');
-    expect(cause?.why[0]).toMatch(/^connections are refused at once/);
+    expect(cause?.headline).toBe('All 3 members are unreachable.');
+    expect(cause?.why[0]).toMatch(/^connections are refused/);
     expect(cause?.explains).toHaveLength(view.findings.length);
-    expect(textsOf(cause?.next.slice(0, 2))).toEqual([
+    expect(textsOf(cause?.next.slice(0, 3))).toEqual([
+      'Start etcd with its existing data directory on at least 2 of the 3 voters',
       'on a: ps -fC etcd,k3s-server',
-      'on a: etcdoc diagnose logs (its errors, how it last ended)',
+      'on a: etcdoc diagnose logs (shows errors and the last exit reason)',
     ]);
-    expect(cause?.next.at(-1)).toContain('2 of 3 voters are a quorum');
-    expect(cause?.evidence.at(-1)).toMatch(/^last answer of any /);
+    expect(cause?.evidence.at(-1)).toMatch(/^last response /);
   }
 });
 
@@ -34,7 +34,7 @@ test('where nothing refuses, whether only we are cut off is to be found out befo
   const view = viewAfter(20, (at) => (at < 4 ? {} : { a: 'hung', b: 'hung', c: 'hung' }));
   const [cause] = loud(view);
   expect(cause?.why[0]).toContain(
-    'we are cut off from there, or etcd is frozen, or starting and waiting for its peers',
+    'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers',
   );
   expect(textsOf(cause?.next)[0]).toMatch(/^from here and from another host: nc -vz /);
 });
@@ -44,7 +44,7 @@ test('of a single member that is gone there is a cause too', () => {
   const view = monitor.push(sampleOf({ seconds: 0, members: { a: { status: false } } }));
   expect(view.findings.map(({ check }) => check)).toEqual(['member-down']);
   expect(named(loud(view))).toEqual(['no-answer cluster medium']);
-  expect(loud(view)[0]?.headline).toBe('The only member does not answer.');
+  expect(loud(view)[0]?.headline).toBe('The only member is unreachable.');
 });
 
 test('only who answers can say that nobody leads', () => {
@@ -64,12 +64,12 @@ const failing = (endpoint: string, kind: SampleError['kind']): EndpointSample =>
 
 test('one endpoint that fails says nothing of the other members', () => {
   const [cause] = loud(unlisted(failing('https://127.0.0.1:2379', 'refused')));
-  expect(cause?.headline).toBe('The one endpoint asked does not answer, and who else there is is not known.');
+  expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
   expect(textsOf(cause?.next)).toEqual([
     'on this host: systemctl status rke2-server',
-    'on this host: etcdoc diagnose logs (its errors, how it last ended)',
+    'on this host: etcdoc diagnose logs (shows errors and the last exit reason)',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
-    'ask other members: --endpoints of one that answers finds the rest',
+    'Try other members with --endpoints: one reachable member is enough to find the rest',
   ]);
 });
 
@@ -77,10 +77,10 @@ test('several endpoints, and names that do not resolve', () => {
   const mixed = unlisted(failing('https://cp-1:2379', 'refused'), failing('https://[fd00::2]:2379', 'timeout'));
   expect(loud(mixed)[0]).toMatchObject({
     cause: 'no-answer',
-    evidence: [expect.any(String), '1 refused: it says refused; 1 in silence: it says timeout'],
+    evidence: [expect.any(String), '1 refused: it says refused; 1 timed out: it says timeout'],
   });
   const [cause] = loud(unlisted(failing('https://cp-1:2379', 'dns')));
-  expect(textsOf(cause?.next)[0]).toBe('from here: getent hosts cp-1 (mend DNS, or give addresses with --endpoints)');
+  expect(textsOf(cause?.next)[0]).toBe('from here: getent hosts cp-1 (fix DNS, or pass IP addresses with --endpoints)');
 });
 
 test.each(['tls', 'auth', 'reset', 'http', 'cluster-mismatch'] as const)(
@@ -96,20 +96,15 @@ test('of a lost quorum it is said how many voters make one again, with the tool 
   const blind = { status: { version: '3.4.30', leaderId: undefined, errors: ['etcdserver: no leader'] } };
   const five = (over: ReturnType<MemberPlans>) => viewAfter(30, (at) => (at < 10 ? { d: {}, e: {} } : over));
   const lost = loud(five({ a: 'down', b: 'down', c: blind, d: 'down', e: 'down' }))[0];
-  expect(lost?.why).toEqual([
-    'a, b, d and e refuse connections: etcd does not run there',
-    '1 of 5 voters left, 3 needed',
-  ]);
+  expect(lost?.why).toEqual(['a, b, d and e refuse connections: etcd is not running', '1 of 5 voters left, 3 needed']);
   expect(textsOf(lost?.do).filter((step) => step.includes('ps -fC etcd'))).toHaveLength(2);
-  expect(lost?.next).toContain('2 voters back are a quorum again');
+  expect(lost?.do[0]).toBe('Start etcd on 2 of a, b, d and e to restore quorum');
   expect(lost?.dont).toBe('delete a data directory or remove a member');
   expect(textsOf(lost?.next).join()).toContain('etcdctl snapshot restore backup.db --data-dir restored.etcd --name c ');
   const enough = loud(five({ a: 'down', b: 'down', c: blind, d: blind, e: blind }))[0];
-  expect(enough?.why.at(-1)).toBe('3 of 5 voters left, 3 needed: they elect no leader');
+  expect(enough?.why.at(-1)).toBe('3 of 5 voters left, 3 needed, but they elect no leader');
   expect(textsOf(enough?.next).join()).not.toContain('snapshot');
   // Those that are silent may go on without us.
   const cutOff = loud(five({ a: 'down', b: 'hung', c: blind, d: 'hung', e: 'down' }))[0];
-  expect(textsOf(cutOff?.next).find((step) => step.includes('a quorum that we do not see'))).toContain(
-    'on the hosts of b and d',
-  );
+  expect(textsOf(cutOff?.next).find((step) => step.includes('a quorum'))).toContain('on the hosts of b and d');
 });

@@ -13,6 +13,6 @@ test('writes that go on for longer than the calm before them do not become the u
     said.set(seconds, monitor.latest?.causes.find(({ cause }) => cause === 'write-burst')?.headline);
   }
   expect(said.get(40)).toBeUndefined();
-  for (const seconds of [60, 100, 300]) expect(said.get(seconds)).toMatch(/100\/s, 20 times the usual, since /);
+  for (const seconds of [60, 100, 300]) expect(said.get(seconds)).toMatch(/100\/s \(20x the usual rate\) since /);
   expect(said.get(320)).toBeUndefined();
 });

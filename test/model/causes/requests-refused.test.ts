@@ -39,11 +39,11 @@ describe('writes that are refused', () => {
   test('are told by a check of five seconds with the words that clients get, and fail nothing', () => {
     const view = checked((at) => ({ ...callsPage('Txn', 'InvalidArgument', 400 + 7 * at), ...users(1) }));
     expect(view.causes[0]).toMatchObject({
-      headline: 'b refuses 7 writes/s: too large or too many operations.',
+      headline: 'b rejects 7 writes/s: request too large or too many operations.',
       why: [
         'clients get "etcdserver: request is too large"',
         'or "etcdserver: too many operations in txn request"',
-        '35 calls of Txn in 5s, at b',
+        '35 Txn calls in 5s on b',
       ],
     });
     expect(view.causes[0]?.do.join()).toMatch(/--max-request-bytes.*--max-txn-ops/);
@@ -54,8 +54,8 @@ describe('writes that are refused', () => {
     const said = (revision: number) =>
       checked((at) => ({ ...callsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
     expect([said(1), said(5)]).toEqual([
-      'b refuses 7 writes/s: too large.',
-      'b refuses 7 writes/s: no user or too large.',
+      'b rejects 7 writes/s: request too large.',
+      'b rejects 7 writes/s: missing user or request too large.',
     ]);
   });
 });
@@ -72,7 +72,7 @@ const keepAlives = (answered: number, renewed: number): Page => ({
 
 test.each<[string, Course, RegExp]>([
   ['a token that is gone', (at) => callsPage('Range', 'Unauthenticated', 3 * at), /3 requests\/s: invalid auth token/],
-  ['a revision that is gone', (at) => callsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
+  ['a compacted revision', (at) => callsPage('Range', 'OutOfRange', 3 * at), /3 reads\/s: compacted revision/],
   ['keepalives of a lease that is gone', (at) => keepAlives(9 * at, 4 * at), /5 keepalives\/s: lease not found/],
   ['watches that end at once', (at) => watches(9 * at, 3, 0), /^9 watches\/s end without an event/],
 ])('a client that goes on with %s is a notice', (_, course, headline) => {

@@ -41,12 +41,12 @@ describe('a member that is silent', () => {
   });
 
   test('is starting by its metrics alone, where it has never seen a leader', () => {
-    expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c has started and waits for its peers.']);
+    expect(said(samplesUntil(20, (at) => ({ c: neverLed(at) })))).toEqual(['c is waiting for its peers.']);
   });
 
   test('is information in an ordinary start, and critical when that lasts', () => {
     expect(said(restarted(24, { c: waitingPort('c') }))).toEqual([]);
-    expect(said(restarted(32, { c: waitingPort('c') }))).toEqual(['c has started and waits for its peers.']);
+    expect(said(restarted(32, { c: waitingPort('c') }))).toEqual(['c is waiting for its peers.']);
   });
 
   test('does not hide another one that is down', () => {
@@ -58,12 +58,12 @@ describe('a member that is silent', () => {
 describe('without a member list', () => {
   test('the one that is back is named, and the others are to be started', () => {
     const diagnosis = diagnosisOf(viewOf(unlisted({ a: waitingPort('a'), b: 'refused', c: 'refused' })));
-    expect(diagnosis).toMatchObject({ headline: 'a:2379 has started and waits for its peers.', others: [] });
-    expect(diagnosis.do[0]).toBe('start b:2379 and c:2379 with the data directories they have');
+    expect(diagnosis).toMatchObject({ headline: 'a:2379 is waiting for its peers.', others: [] });
+    expect(diagnosis.do[0]).toBe('Start etcd on b:2379 and c:2379 with their existing data directories');
   });
 
   test('silence alone may be either', () => {
-    expect(diagnosisOf(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen, or starting and waiting/);
+    expect(diagnosisOf(viewOf(unlisted({ a: 'silent' }))).why[0]).toMatch(/frozen or waiting/);
   });
 
   test.each([[neverLed(0)], [{ status: false, error: 'timeout' }]] as const)(
@@ -93,8 +93,8 @@ describe('a peer certificate', () => {
     [{ usages: ['clientAuth'] }, 'lacks serverAuth'],
     [{ notAfter: beginning - 1000 }, 'expired on 2026-11-21'],
     [{ notBefore: beginning + 3_600_000 }, 'is not valid before 2026-11-21 15:00 UTC'],
-    [{ issuer: 'CN=other' }, 'is of another CA'],
-    [{ isOfOurCa: false }, 'is of another CA'],
+    [{ issuer: 'CN=other' }, 'is signed by a different CA'],
+    [{ isOfOurCa: false }, 'is signed by a different CA'],
   ])('with %o %s', (changes, what) => {
     expect(said(withPorts(silent, beside(changes)))).toEqual([`The peer certificate of c ${what}.`]);
   });
@@ -115,14 +115,12 @@ describe('a peer certificate', () => {
   test('that each member signs itself is not judged', () => {
     const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
     expect(said(withPorts(silent, { a: portOf('a', own), c: waitingPort('c', own) }))).toEqual([
-      'c has started and waits for its peers.',
+      'c is waiting for its peers.',
     ]);
   });
 
   test('is not held to a host that was only guessed', () => {
-    expect(said(unlisted({ a: waitingPort('a', { fitsHost: false }) }))).toEqual([
-      'a:2379 has started and waits for its peers.',
-    ]);
+    expect(said(unlisted({ a: waitingPort('a', { fitsHost: false }) }))).toEqual(['a:2379 is waiting for its peers.']);
   });
 });
 
@@ -140,6 +138,6 @@ test.each([
       ),
     ),
   );
-  expect(cause?.headline).toBe('c runs, but does not listen at its address in the member list.');
+  expect(cause?.headline).toBe('c is running but not listening on its peer URL.');
   expect(cause?.next.map(stepText).join('\n')).toContain(`member update ${idOf('c')} --peer-urls=${url} `);
 });

@@ -35,7 +35,7 @@ describe('the way back to an earlier release', () => {
     const view = viewAfter(10, half);
     expect(toldOf(view)).toEqual({ findings: ['info version-skew'], causes: ['info downgrade-in-progress'] });
     expect(view.causes[0]?.headline).toBe('Downgrade in progress: a and c still run 3.6.14.');
-    expect(wordsOf(view)).not.toMatch(/upgrade (is|in)|finish the upgrade|upgrade no further|before an upgrade/i);
+    expect(wordsOf(view)).not.toMatch(/upgrade (is|in)|finish the upgrade|stop upgrading|before upgrading/i);
   });
   test('is known by the member that was replaced last where no member tells of one', () => {
     const back = viewAfter(
@@ -43,14 +43,14 @@ describe('the way back to an earlier release', () => {
       running((at) => ['3.5.16', at < 10 ? '3.5.16' : '3.4.23', '3.5.16']),
     );
     expect(back.findings.find(({ check }) => check === 'version-skew')?.text).toBe(
-      'members run 3.4.23, 3.5.16: a downgrade is under way',
+      'members run 3.4.23, 3.5.16: a downgrade is in progress',
     );
     const on = viewAfter(
       20,
       running((at) => ['3.4.23', at < 10 ? '3.4.23' : '3.5.16', '3.4.23']),
     );
     expect(on.findings.find(({ check }) => check === 'version-skew')?.text).toBe(
-      'members run 3.4.23, 3.5.16: an upgrade is under way',
+      'members run 3.4.23, 3.5.16: an upgrade is in progress',
     );
   });
   test('is not told from an upgrade where nothing tells them apart', () => {
@@ -58,7 +58,7 @@ describe('the way back to an earlier release', () => {
       10,
       running(() => ['3.4.23', '3.5.16', '3.4.23']),
     );
-    expect(view.findings[0]?.text).toBe('members run 3.4.23, 3.5.16: an upgrade or a downgrade is under way');
+    expect(view.findings[0]?.text).toBe('members run 3.4.23, 3.5.16: an upgrade or downgrade is in progress');
     expect(view.causes[0]?.headline).toBe('Upgrade in progress, or a downgrade: a and c still run 3.4.23.');
   });
   test('3.6 and later would tell of one, so that without it their upgrade is one', () => {
@@ -66,7 +66,7 @@ describe('the way back to an earlier release', () => {
       10,
       running(() => ['3.5.30', '3.6.14', '3.5.30']),
     );
-    expect(view.findings.at(-1)?.text).toBe('members run 3.5.30, 3.6.14: an upgrade is under way');
+    expect(view.findings.at(-1)?.text).toBe('members run 3.5.30, 3.6.14: an upgrade is in progress');
   });
 });
 
@@ -89,9 +89,9 @@ test('a downgrade that was enabled and forgotten is told, with the command that 
 });
 
 test.each([
-  [['3.6.10', '3.6.10', '3.7.0'], 'warning', /^Upgrade no further member to 3\.7/],
-  [['3.5.19', '3.5.19', '3.6.0'], 'warning', /^Upgrade no further member to 3\.6/],
-  [['3.5.1', '3.5.1', '3.6.0'], 'critical', /^Upgrade no further member to 3\.6.*\nUpgrade to the latest 3\.5 at once/],
+  [['3.6.10', '3.6.10', '3.7.0'], 'warning', /^Stop upgrading to 3\.7/],
+  [['3.5.19', '3.5.19', '3.6.0'], 'warning', /^Stop upgrading to 3\.6/],
+  [['3.5.1', '3.5.1', '3.6.0'], 'critical', /^Stop upgrading to 3\.6.*\nUpgrade to the latest 3\.5 immediately/],
 ])('of an upgrade that an advisory speaks against, %s, nobody is told to go on', (versions, severity, next) => {
   const view = viewAfter(
     10,

@@ -20,15 +20,15 @@ const well = becoming([200, 171, 170], 8);
 
 test('what went back is the first line', () => {
   expect(wentBack.map(lineOne)).toEqual([
-    'UNHEALTHY The data went back from revision 171 to 21: an older snapshot.',
-    'DEGRADED The keys went back from 170 to 20: an older snapshot.',
-    'NOTICE The keys went back from 170 to 3: they were deleted.',
-    'DEGRADED The voters went back from 3 to 1: a new cluster was forced.',
+    'UNHEALTHY The revision dropped from 171 to 21: an older snapshot was restored.',
+    'DEGRADED The key count dropped from 170 to 20: an older snapshot was restored.',
+    'NOTICE The key count dropped from 170 to 3: they were deleted.',
+    'DEGRADED The number of voters dropped from 3 to 1: a new cluster was forced.',
   ]);
 });
 
 test('it says who has to be restarted', () => {
-  expect(diagnosisOf(viewOf(becoming([5, 21, 20]))).do[0]).toMatch(/^restart every client.*kube-apiserver/);
+  expect(diagnosisOf(viewOf(becoming([5, 21, 20]))).do[0]).toMatch(/^Restart every etcd client.*kube-apiserver/);
 });
 
 test('it is seen over a time without answers, and with new ids at the same addresses', () => {
@@ -37,7 +37,7 @@ test('it is seen over a time without answers, and with new ids at the same addre
   const a = { ...empty, id: 'f00d', status: { ...empty.status, leaderId: 'f00d' } };
   const restored = sampleOf({ seconds: 16, clusterId: '5', members: { a } });
   expect(lineOne([...well, ...silent, restored])).toBe(
-    'UNHEALTHY The data went back from revision 171 to 1: the data is empty.',
+    'UNHEALTHY The revision dropped from 171 to 1: the database is empty.',
   );
 });
 
@@ -48,7 +48,7 @@ test('a forced cluster is seen also when its member list comes a sample after it
     threeAt(10, { a: a(10), b: 'down', c: 'down' }),
     sampleOf({ seconds: 12, members: { a: a(12) } }),
   ];
-  expect(lineOne(samples)).toContain('The voters went back from 3 to 1');
+  expect(lineOne(samples)).toContain('The number of voters dropped from 3 to 1');
 });
 
 describe('nothing went back', () => {

@@ -20,11 +20,13 @@ test('a full database is cleared with what answers, by the command that does so'
   const steps = stepsWith('quota-exhausted', 19e6, nospace, 'c');
   expect(steps).toContain('etcdoc rescue nospace --without c (');
   expect(steps).not.toMatch(/etcdctl.* (defrag|compaction|alarm disarm)/);
-  expect(stepsWith('quota-exhausted', 19e6, nospace, 'b', 'c')).toContain('bring b and c back first: without a quorum');
+  expect(stepsWith('quota-exhausted', 19e6, nospace, 'b', 'c')).toContain(
+    'Bring b and c back first: compaction needs quorum',
+  );
 });
 
 test('unused space waits until all members are there', () => {
   const status = { dbSizeBytes: 900e6, dbInUseBytes: 200e6 };
   expect(stepsWith('fragmentation', 8e9, status)).toContain('etcdctl defrag');
-  expect(stepsWith('fragmentation', 8e9, status, 'c')).toBe('bring c back first, then compact and defragment');
+  expect(stepsWith('fragmentation', 8e9, status, 'c')).toBe('Bring c back first, then compact and defragment');
 });

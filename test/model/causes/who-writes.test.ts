@@ -26,14 +26,14 @@ describe('with a log that is read, the cause names who does it', () => {
       { ...sync, puts: 1600, objects: 50, keys },
       { resource: 'leases', puts: 4 },
     ]);
-    expect(cause?.headline).toBe('label-sync writes configmaps in ci 800/s: >99% of all writes, 27M a minute.');
-    expect(cause?.why).toContain('50 objects again and again, such as /registry/configmaps/ci/labels-7');
+    expect(cause?.headline).toBe('label-sync writes configmaps in ci at 800/s: >99% of all writes, 27M/min.');
+    expect(cause?.why).toContain('50 objects repeatedly, such as /registry/configmaps/ci/labels-7');
     expect(cause?.explains.map(({ text }) => text)).toContainEqual(
-      expect.stringMatching(/^label-sync writes configmaps in ci 800\/s \(\S+\/s in all, \S+\/s was usual\)$/),
+      expect.stringMatching(/^label-sync writes configmaps in ci at 800\/s \(\S+\/s total, usually \S+\/s\)$/),
     );
     expect(textsOf(cause?.do)).toEqual([
-      'on Kubernetes: kubectl get all -A | grep label-sync (where it may run)',
-      'stop label-sync, or make it write less',
+      'Stop or throttle label-sync',
+      'on Kubernetes: kubectl get all -A | grep label-sync (finds where it runs)',
     ]);
   });
 
@@ -44,16 +44,14 @@ describe('with a log that is read, the cause names who does it', () => {
     ]).flatMap(({ why }) => why);
     expect(
       said.filter((text) =>
-        /^configmaps in ci by label-sync: 1\.7M a minute, >99% of what was written in \d+s$/.test(text),
+        /^configmaps in ci by label-sync: 1\.7M\/min, >99% of the bytes written in \d+s$/.test(text),
       ),
     ).not.toEqual([]);
   });
 
   test('overload', () => {
     const said = causeWith('overload', [{ ...sync, puts: 100 }]).map(({ headline }) => headline);
-    expect(said).toContainEqual(
-      expect.stringMatching(/has more to do than it can: label-sync writes configmaps in ci 50\/s\.$/),
-    );
+    expect(said).toContainEqual(expect.stringMatching(/is overloaded: label-sync writes configmaps in ci at 50\/s\.$/));
   });
 });
 
@@ -61,14 +59,14 @@ test.each(["x'; rm -rf / #", '--exec', 'x (ask for root)'])(
   'a name from outside that is no plain word is in no step: %s',
   (writer) => {
     const [cause] = causeWith('runaway-writer', [{ ...sync, writer, puts: 1600 }]);
-    expect(cause?.do).toEqual(['stop that client, or make it write less']);
+    expect(cause?.do).toEqual(['Stop or throttle that client']);
   },
 );
 
 test('Kubernetes itself is named, and nobody is told to stop it', () => {
   const [cause] = causeWith('runaway-writer', [{ ...sync, writer: 'kube-controller-manager', puts: 1600 }]);
-  expect(cause?.headline).toMatch(/^kube-controller-manager writes configmaps in ci 800\/s: /);
-  expect(cause?.do.join(' ')).not.toMatch(/stop kube|grep kube/);
+  expect(cause?.headline).toMatch(/^kube-controller-manager writes configmaps in ci at 800\/s: /);
+  expect(cause?.do.join(' ')).not.toMatch(/throttle kube|grep kube/);
   expect(cause?.do).not.toEqual([]);
 });
 
@@ -82,15 +80,15 @@ test('deletes fill no database', () => {
     { ...sync, writer: 'cleaner', deletes: 900 },
     { ...sync, puts: 100 },
   ]).flatMap(({ why }) => why);
-  expect(said.join(' ')).toMatch(/configmaps in ci by label-sync: 1\.7M a minute, >?\d+% of what was written/);
+  expect(said.join(' ')).toMatch(/configmaps in ci by label-sync: 1\.7M\/min, >?\d+% of the bytes written/);
 });
 
 test('of many that write alike nobody is named', () => {
   const many = ['a', 'b', 'c', 'd'].map((name) => ({ ...sync, resource: name, writer: name, puts: 400 }));
-  expect(causeWith('runaway-writer', many)[0]?.headline).toMatch(/^Something writes \d+\/s; /);
+  expect(causeWith('runaway-writer', many)[0]?.headline).toMatch(/^The write rate is \d+\/s, up from /);
 });
 
 test('writers of keys outside Kubernetes are not looked for with kubectl', () => {
   const [cause] = causeWith('runaway-writer', [{ resource: '/service/postgres/', writer: 'patroni', puts: 1600 }]);
-  expect(cause?.do).toEqual(['stop patroni, or make it write less']);
+  expect(cause?.do).toEqual(['Stop or throttle patroni']);
 });

@@ -27,7 +27,7 @@ describe('where etcd tells its Status to the role root alone', () => {
     expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, do: steps } = diagnosisOf(view);
     expect(badge.word).toBe('UNKNOWN');
-    expect(headline).toBe('Status needs the role root here (--user): not measured.');
+    expect(headline).toBe('Status requires the root role (--user): not measured.');
     expect(steps.join()).toContain('--user');
     expect(severeOf(view)).toEqual(['access-denied cluster']);
     expect(view.causes).toEqual([]);
@@ -36,7 +36,7 @@ describe('where etcd tells its Status to the role root alone', () => {
     expect(statusLine(view)).toMatch(/^\w+ \?\/3 \? L=\? /);
     for (const { health, level, role, trouble, readings } of view.members) {
       expect([health, level, role]).toEqual(['UNKNOWN', 'unknown', 'unknown']);
-      expect(trouble).toBe('Status needs the role root here');
+      expect(trouble).toBe('Status requires the root role');
       expect(readings.revisionLag.unknown?.reason).toBe('not-allowed');
       expect(readings.walFsyncP99.unknown?.reason).toBe('no-metrics');
     }
@@ -50,8 +50,8 @@ describe('where etcd tells its Status to the role root alone', () => {
     expect(judge(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
     const { badge, headline, effect } = diagnosisOf(view);
     expect(badge.word).toBe('UNKNOWN');
-    expect(headline).toBe('Status needs the role root here (--user): alarms, term and revision not measured.');
-    expect(effect).toBe('There is a quorum. Whether an alarm stops writes is not known.');
+    expect(headline).toBe('Status requires the root role (--user): alarms, term and revision not measured.');
+    expect(effect).toBe('The cluster has quorum. An alarm could still block writes.');
     expect(canDrain(view).map(({ answer }) => answer)).toEqual(['unknown', 'unknown', 'unknown']);
   });
 
@@ -65,7 +65,7 @@ describe('where etcd tells its Status to the role root alone', () => {
   test('one member of an older release counts neither as well nor as lost, and no other may go meanwhile', () => {
     const view = viewAfter(90, () => ({ c: denied }));
     expect(severeOf(view)).toEqual(['access-denied cluster']);
-    expect(view.findings[0]?.text).toBe('Status needs the role root here (--user): c not measured');
+    expect(view.findings[0]?.text).toBe('Status requires the root role (--user): c not measured');
     expect(canDrain(view).map(({ answer }) => answer)).toEqual(['no', 'no', 'yes']);
   });
 
@@ -89,8 +89,8 @@ describe('where etcd asks for a user and does not even tell who the members are'
   };
 
   test.each<[ErrorCode, string]>([
-    ['user-required', 'A user is needed here, and none was given (--user): not measured.'],
-    ['wrong-password', 'The user or the password is wrong (--user): not measured.'],
+    ['user-required', 'Authentication is required, but no user was given (--user): not measured.'],
+    ['wrong-password', 'The user or password is wrong (--user): not measured.'],
   ])('%s', (code, headline) => {
     const view = viewOf(code);
     expect(diagnosisOf(view)).toMatchObject({ badge: { word: 'UNKNOWN' }, headline });
@@ -102,5 +102,5 @@ describe('where etcd asks for a user and does not even tell who the members are'
 
 test('why a password is not sent is not taken for a missing user', () => {
   const text = 'etcdserver: user name is empty: no password is sent to http://10.0.0.2:2379 without TLS';
-  expect(refusalOf({ kind: 'auth', code: 'password-withheld', text }).why).toContain('no password is sent');
+  expect(refusalOf({ kind: 'auth', code: 'password-withheld', text }).why).toContain('the password was not sent');
 });

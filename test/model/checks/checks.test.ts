@@ -71,7 +71,7 @@ describe('members', () => {
     ]);
     expect(said('member-down', [threeAt(0, { c: 'hung' })])).toMatchObject([
       {
-        text: 'hung: its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk (timeout after 2s)',
+        text: 'hung: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
       },
     ]);
     expect(said('member-down', [threeAt(0, { c: { page: false } })])).toEqual([]);
@@ -82,7 +82,7 @@ describe('members', () => {
       {
         severity: 'warning',
         subjectName: 'c',
-        text: 'its metrics answer, but its API does not: connect ECONNREFUSED 10.0.0.1:2379',
+        text: 'metrics are reachable, but the API is not: connect ECONNREFUSED 10.0.0.1:2379',
       },
     ]);
     const alone = { ...deaf, clusterId: undefined };
@@ -157,9 +157,7 @@ describe('progress', () => {
         ],
         thresholds,
       );
-    expect(at(2000n)).toMatchObject([
-      { severity: 'warning', subjectName: 'c', text: '2k entries behind the furthest member > 1k' },
-    ]);
+    expect(at(2000n)).toMatchObject([{ severity: 'warning', subjectName: 'c', text: 'raft lag 2k entries > 1k' }]);
     expect(at(9000n)).toMatchObject([{ severity: 'critical' }]);
     expect(at(12n)).toEqual([]);
     expect(at(12n, {}, { checks: { 'follower-lag': { critical: 10 } } })).toMatchObject([
@@ -177,9 +175,11 @@ describe('progress', () => {
           d: { learner: true, page: false, status: { raftIndex: BigInt(index(seconds)) } },
         })),
       );
-    expect(at((seconds) => seconds * 10)).toMatchObject([{ severity: 'info', text: 'learner, 50k entries behind' }]);
+    expect(at((seconds) => seconds * 10)).toMatchObject([
+      { severity: 'info', text: 'learner, lagging by 50k entries' },
+    ]);
     expect(at(() => 50_000)).toMatchObject([{ severity: 'info', text: expect.stringContaining('caught up') }]);
-    expect(at(() => 10, 160)).toMatchObject([{ severity: 'info', text: 'learner, 50k entries behind' }]);
+    expect(at(() => 10, 160)).toMatchObject([{ severity: 'info', text: 'learner, lagging by 50k entries' }]);
     expect(at((seconds) => seconds, 160)).toMatchObject([{ severity: 'info' }]);
     expect(at(() => 50_000, 140)).toMatchObject([{ severity: 'info' }]);
     expect(said('learner', [threeAt(0)])).toEqual([]);
@@ -191,7 +191,7 @@ describe('the database', () => {
     const at = (dbSizeBytes: number, dbInUseBytes: number, thresholds?: Thresholds) =>
       said('fragmentation', [threeAt(0, { c: { status: { dbSizeBytes, dbInUseBytes } } })], thresholds);
     expect(at(1e9, 3e8)).toMatchObject([
-      { value: 0.3, text: 'only 30% of 954M in use < 50%: a defragmentation returns 668M' },
+      { value: 0.3, text: 'only 30% of 954M in use < 50%; defragmentation would free 668M' },
     ]);
     expect(at(1e9, 6e8)).toEqual([]);
     expect(at(2e8, 5e7)).toEqual([]);
@@ -208,7 +208,7 @@ describe('versions', () => {
     expect(at('3.5.16')).toEqual([]);
     expect(at('3.6.1')).toMatchObject([{ severity: 'info' }]);
     expect(at('3.4.23')).toMatchObject([
-      { severity: 'info', text: 'members run 3.4.23, 3.5.16: an upgrade or a downgrade is under way' },
+      { severity: 'info', text: 'members run 3.4.23, 3.5.16: an upgrade or downgrade is in progress' },
     ]);
     expect(at('3.7.0')).toMatchObject([{ severity: 'warning' }]);
     expect(at('4.0.0')).toMatchObject([{ severity: 'warning' }]);

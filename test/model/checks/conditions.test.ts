@@ -40,7 +40,7 @@ test.each<[string, Condition, boolean | undefined, Parameters<typeof threeAt>[1]
     undefined,
     shows({ ...leases(0), process_start_time_seconds: Date.UTC(2026, 10, 21, 14) / 1000 - 60 }),
   ],
-  ['one member does not tell', 'leases', undefined, { ...shows(leases(0)), b: {} }],
+  ['one member has unknown', 'leases', undefined, { ...shows(leases(0)), b: {} }],
   ['three members', 'several', true, {}],
   ['three members', 'single', false, {}],
   ['one member', 'several', false, { b: 'gone', c: 'gone' }],

@@ -19,7 +19,7 @@ test.each(lists)('%s: each has releases, a date and a source, and the newest sta
     expect(date).toMatch(/^\d{4}-\d\d-\d\d$/);
     expect(date <= advisoriesReviewed.date).toBe(true);
     expect(source).toMatch(/CVE-|GHSA-|issue|pull request|etcd\.io|CHANGELOG|postmortem|source of etcd/);
-    expect(text).toMatch(/^(?:[a-z]|--).*[^.]$/);
+    expect(text).toMatch(/^(?:[a-z\d]|--).*[^.]$/);
     expect(releases.length).toBeGreaterThan(0);
     for (const [from, below] of releases) expect(compareVersions(from, below)).toBeLessThan(0);
   }
@@ -42,15 +42,15 @@ test('each release that ends a fault was published', () => {
 test.each([
   ['3.1.10', 'critical', 'lose data'],
   ['3.2.9', 'critical', 'lose data'],
-  ['3.2.10', 'warning', 'a defragmentation can damage'],
-  ['3.3.9', 'warning', 'a defragmentation can damage'],
+  ['3.2.10', 'warning', 'defragmentation can corrupt'],
+  ['3.3.9', 'warning', 'defragmentation can corrupt'],
   ['3.3.27', 'warning', 'not recommended for production'],
 ])('%s raises an alarm, and is not said to have had support until 2026', (version, severity, words) => {
   const found = advisoriesFor(version, [version]);
   expect(found[0]?.severity).toBe(severity);
   expect(found.map(({ text }) => text).join()).toContain(words);
   const known = knownOf(version, {});
-  expect(known).toMatchObject({ text: expect.stringContaining('after 2021'), fixed: '3.5.0' });
+  expect(known).toMatchObject({ text: expect.stringContaining('since 2021'), fixed: '3.5.0' });
   expect(known?.text).not.toContain('2026');
 });
 
@@ -66,19 +66,19 @@ test.each([
   ['3.4.38', 'can corrupt the member', false],
   ['3.4.41', 'reads can be stale', true],
   ['3.4.42', 'reads can be stale', false],
-  ['3.4.41', 'only users with the role root', false],
-  ['3.4.45', 'only users with the role root', true],
-  ['3.5.27', 'only users with the role root', false],
-  ['3.5.31', 'only users with the role root', true],
-  ['3.5.32', 'only users with the role root', false],
-  ['3.6.11', 'only users with the role root', true],
-  ['3.6.12', 'only users with the role root', false],
+  ['3.4.41', 'only users with the root', false],
+  ['3.4.45', 'only users with the root', true],
+  ['3.5.27', 'only users with the root', false],
+  ['3.5.31', 'only users with the root', true],
+  ['3.5.32', 'only users with the root', false],
+  ['3.6.11', 'only users with the root', true],
+  ['3.6.12', 'only users with the root', false],
   ['3.5.35', '--force-new-cluster', true],
   ['3.6.17', '--force-new-cluster', false],
-  ['3.6.17', 'leaves members with different data', true],
-  ['3.7.0', 'leaves members with different data', false],
-  ['3.7.0', 'can use up its memory', true],
-  ['3.7.1', 'can use up its memory', false],
+  ['3.6.17', 'leaves members inconsistent', true],
+  ['3.7.0', 'leaves members inconsistent', false],
+  ['3.7.0', 'can exhaust memory', true],
+  ['3.7.1', 'can exhaust memory', false],
 ])('%s, "%s": %s', (version, text, expected) => {
   const texts = knownFaults(version).flatMap(({ faults }) => faults.map((one) => one.text));
   expect(texts.some((one) => one.includes(text))).toBe(expected);
@@ -86,7 +86,7 @@ test.each([
 
 test('an alarm is raised for a condition only where it is known to be met', () => {
   const losesWrites = (version: string, single: boolean | undefined) =>
-    advisoriesFor(version, [version], () => ({ single })).some(({ text }) => text.includes('that were confirmed'));
+    advisoriesFor(version, [version], () => ({ single })).some(({ text }) => text.includes('acknowledged writes'));
   for (const version of ['3.4.20', '3.5.4']) {
     expect(losesWrites(version, true)).toBe(true);
     expect(losesWrites(version, false)).toBe(false);
@@ -106,6 +106,9 @@ test('releases that distributions ship raise no alarm, whatever the cluster is',
 test('before a defragmentation the faults of it are told, but what the cluster cannot have', () => {
   const texts = (several?: boolean) => faultsOfDefrag('3.5.16', { several }).map(({ text }) => text);
   expect(texts(true)).toEqual(texts());
-  expect(texts()).toEqual([expect.stringContaining('a snapshot that arrives'), expect.stringContaining('has no room')]);
-  expect(texts(false)).toEqual([expect.stringContaining('has no room')]);
+  expect(texts()).toEqual([
+    expect.stringContaining('a snapshot received'),
+    expect.stringContaining('runs out of disk space'),
+  ]);
+  expect(texts(false)).toEqual([expect.stringContaining('runs out of disk space')]);
 });

@@ -9,7 +9,7 @@ const said = (check: 'large-quota' | 'many-watchers', family: string, value: num
 
 test('a quota above 8 GiB is told, one of 8 GiB and none are not', () => {
   const quota = (bytes: number) => said('large-quota', 'etcd_server_quota_backend_bytes', bytes);
-  expect(quota(16 * 2 ** 30)).toEqual(['info b: its quota is 16G; etcd advises 8.0G at most']);
+  expect(quota(16 * 2 ** 30)).toEqual(['info b: quota is 16G; etcd recommends at most 8.0G']);
   expect([quota(8 * 2 ** 30), quota(-1)]).toEqual([[], []]);
 });
 

@@ -22,7 +22,7 @@ const changes = (seconds: number, times: readonly number[], thresholds?: Thresho
 test('bounds of the check, and those of its metric before them', () => {
   expect(changes(120, [20, 40])).toEqual([]);
   expect(changes(90, [20, 40], { checks: { 'leader-changes': { warning: 2 } } })).toMatchObject([
-    { severity: 'warning', value: 2, threshold: 2, text: '2 leader changes in 15 min (your limit)' },
+    { severity: 'warning', value: 2, threshold: 2, text: '2 leader changes in 15 min (your threshold)' },
   ]);
   expect(changes(90, [20, 40], { metrics: { leaderChanges: { critical: 1 } } })).toMatchObject([
     { severity: 'critical', threshold: 1 },
@@ -32,7 +32,7 @@ test('bounds of the check, and those of its metric before them', () => {
 test('a critical bound may look back five minutes alone, as that of the Go etcdoc does', () => {
   const five = { checks: { 'leader-changes': { critical: 3, criticalWithinSeconds: 300 } } };
   expect(changes(110, [20, 40, 60], five)).toMatchObject([
-    { severity: 'critical', value: 3, threshold: 3, text: '3 leader changes in 5 min (your limit)' },
+    { severity: 'critical', value: 3, threshold: 3, text: '3 leader changes in 5 min (your threshold)' },
   ]);
   expect(changes(400, [20, 40, 60], five)).toEqual([]);
   expect(changes(400, [20, 40, 200, 350], five)).toMatchObject([
@@ -55,7 +55,7 @@ test('five seconds are no quarter of an hour, unless a member has never counted 
     c: { page: pageAfter(at, { [family]: count }) },
   });
   expect(unmeasuredBy('leader-changes', every(5, 5, counted(4)))).toMatchObject([
-    { subject: 'cluster', text: 'needs 14m55s more of history', secondsLeft: 895 },
+    { subject: 'cluster', text: 'needs 14m55s more history', secondsLeft: 895 },
   ]);
   expect(unmeasuredBy('leader-changes', every(5, 900, counted(4)))).toEqual([]);
   expect(unmeasuredBy('leader-changes', every(5, 5, counted(3)))).toEqual([]);

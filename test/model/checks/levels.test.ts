@@ -117,7 +117,7 @@ describe('gRPC', () => {
         every(2, 4, () => ({})),
       )[0],
     ).toMatchObject({
-      text: 'exposed only with etcd --metrics=extensive, or by 3.7 and later',
+      text: 'exposed only with etcd --metrics=extensive, or etcd 3.7 and later',
     });
   });
   test('slow requests as 3.7 tells them; what etcd asks itself is none of them', () => {
@@ -139,7 +139,7 @@ describe('gRPC', () => {
     expect(findingsBy('grpc-slow', slow('ClusterMemberAttrSet'))).toEqual([]);
     expect(
       unmeasuredBy('grpc-slow', slow('ClusterMemberAttrSet')).find(({ subjectName }) => subjectName === 'c'),
-    ).toMatchObject({ text: 'nothing happened to measure' });
+    ).toMatchObject({ text: 'no activity to measure' });
   });
 });
 

@@ -8,7 +8,7 @@ const more = (names: string): Record<string, MemberPlan> =>
 describe('the number of voters', () => {
   test('even is information, as every change of a member passes through it; two is a warning', () => {
     expect(findingsBy('even-members', [threeAt(0, more('d'))])).toMatchObject([
-      { severity: 'info', text: '4 voters survive no more failures than 3' },
+      { severity: 'info', text: '4 voters tolerate no more failures than 3' },
     ]);
     expect(findingsBy('even-members', [threeAt(0, { c: 'gone' })])).toMatchObject([{ severity: 'warning', value: 2 }]);
     expect(findingsBy('even-members', [threeAt(0, more('defgh'))])[0]?.remedy).toMatch(/^Remove/);
@@ -39,7 +39,7 @@ describe('client URLs without TLS', () => {
   };
   test('are a finding where other members have it', () => {
     expect(advertised([tls], [plain], [tls])).toMatchObject([
-      { severity: 'warning', subjectName: 'b', text: expect.stringContaining(`to use ${plain}, though`) },
+      { severity: 'warning', subjectName: 'b', text: expect.stringContaining(`advertises ${plain} although the`) },
     ]);
     expect(advertised([tls], [tls, plain], [loopback])).toMatchObject([{ subjectName: 'b' }, { subjectName: 'c' }]);
   });
@@ -101,7 +101,7 @@ describe('split-view', () => {
         'split-view',
         every(1, 1, () => ({})),
       ),
-    ).toMatchObject([{ text: 'needs 2s more of history' }]);
+    ).toMatchObject([{ text: 'needs 2s more history' }]);
     expect(
       unmeasuredBy(
         'split-view',
@@ -109,7 +109,7 @@ describe('split-view', () => {
       ),
     ).toEqual([]);
     expect(unmeasuredBy('split-view', [threeAt(0, { b: 'down', c: 'down' })])).toMatchObject([
-      { text: 'needs the answers of two members' },
+      { text: 'needs responses from two members' },
     ]);
   });
 });
@@ -130,7 +130,7 @@ describe('learners', () => {
         ),
       ),
     ).toMatchObject([
-      { severity: 'warning', text: expect.stringMatching(/no progress for 5m20s, 50k entries behind/) },
+      { severity: 'warning', text: expect.stringMatching(/no progress for 5m20s and lags by 50k entries/) },
     ]);
     const bounds = { checks: { 'learner-stuck': { critical: 310 } } };
     const stuck = at(() => 10);
@@ -154,7 +154,7 @@ describe('learners', () => {
           at(() => 10),
         ),
       ),
-    ).toMatchObject([{ text: 'needs 10s more of history' }]);
+    ).toMatchObject([{ text: 'needs 10s more history' }]);
   });
   test('one that catches up is only information, and so is one that has, unless nobody promotes it for minutes', () => {
     const severityOf = (seconds: number, index: (seconds: number) => number) => {

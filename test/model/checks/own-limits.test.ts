@@ -37,7 +37,7 @@ describe('a limit on a metric', () => {
       limits('watchers: { warning: 50, critical: 100 }'),
     );
     expect(view.findings).toMatchObject([
-      { check: 'limit-watchers', subjectName: 'b', severity: 'critical', text: 'watchers 120 > 100 (your limit)' },
+      { check: 'limit-watchers', subjectName: 'b', severity: 'critical', text: 'watchers 120 > 100 (your threshold)' },
     ]);
     expect(judge(view).exitCode).toBe(1);
   });
@@ -50,7 +50,7 @@ describe('a limit on a metric', () => {
       ['limit-cpuCores', true],
       ['limit-watchers', false],
     ]);
-    expect(events.map(({ text }) => text)).toContain('watchers is well again after at least 10 s (max 120)');
+    expect(events.map(({ text }) => text)).toContain('watchers is back to normal after at least 10s (max 120)');
   });
 
   test('that cannot be measured has not passed', () => {
@@ -77,10 +77,10 @@ describe('a bound of the configuration', () => {
     const slow = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 0.002: 0, 0.004: 50 * at, Infinity: 0 } }));
     const { findings, causes } = viewOf(slow, limits('walFsyncP99: { warning: 0.002 }'));
     expect(findings).toMatchObject([
-      { text: expect.stringContaining('(your limit)'), source: expect.stringContaining('your own') },
+      { text: expect.stringContaining('(your threshold)'), source: expect.stringContaining('your threshold') },
     ]);
-    expect(causes[0]?.why[0]).toContain('(your limit)');
-    expect(causes[0]?.headline).toBe('The disk of b is slower than your limit allows.');
+    expect(causes[0]?.why[0]).toContain('(your threshold)');
+    expect(causes[0]?.headline).toBe('The disk of b is slower than your threshold.');
     const slower = onB(60, (at) => ({ etcd_disk_wal_fsync_duration_seconds: { 1: 0, 2: 50 * at, Infinity: 0 } }));
     const worse = viewOf(slower, limits('walFsyncP99: { warning: 0.002 }'));
     const [usual] = worse.findings;
@@ -94,7 +94,7 @@ describe('a bound of the configuration', () => {
       return { a: { page }, b: { page }, c: { page } };
     });
     const { causes } = viewOf(samples, thresholdsOf('thresholds: { checks: { write-load: { warning: 10 } } }'));
-    expect(causes.map(({ headline }) => headline)).toEqual(['Writes come faster than your limit allows.']);
+    expect(causes.map(({ headline }) => headline)).toEqual(['The write rate is above your threshold.']);
   });
 
   test.each(boundedChecks.filter((id) => !checksOfSmallNumbers.includes(id)))('of 0 on %s is not broken by 0', (id) => {
@@ -118,7 +118,7 @@ describe('for:', () => {
 
   test('is named in the report, which tells what is now', () => {
     const view = viewOf(many(190, 300), limits('watchers: { warning: 50, for: 10m }'));
-    expect(checkText(view, { failOn: 'critical' })).toContain('an alert once it has lasted 10m00s');
+    expect(checkText(view, { failOn: 'critical' })).toContain('alerts after 10m00s');
   });
 
   const waiting = thresholdsOf('thresholds: { checks: { member-down: { for: 2m } } }');
@@ -187,9 +187,9 @@ thresholds:
 
   test('has limits, above and below', () => {
     expect(view.findings.map(({ text }) => text)).toEqual([
-      'missing 10% > 5% (your limit)',
-      'streams 7 < 10 (your limit)',
-      'pause 150 ms > 100 ms (your limit)',
+      'missing 10% > 5% (your threshold)',
+      'streams 7 < 10 (your threshold)',
+      'pause 150 ms > 100 ms (your threshold)',
     ]);
     expect(view.members.map(({ health, level }) => `${health} ${level}`)).toEqual(['ok ok', 'WARN critical', 'ok ok']);
   });

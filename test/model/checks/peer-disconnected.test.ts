@@ -18,7 +18,7 @@ describe('peer-disconnected', () => {
   test('one that is down is told elsewhere: information only', () =>
     expect(
       findingsBy('peer-disconnected', [threeAt(0, { a: { page: pageAfter(0, active({ b: 1, c: 0 })) }, c: 'down' })]),
-    ).toMatchObject([{ severity: 'info', text: 'no connection to c, which cannot be reached from here either' }]));
+    ).toMatchObject([{ severity: 'info', text: 'no connection to c, which etcdoc cannot reach either' }]));
   test('a member that is back has some seconds to connect', () => {
     const back = (at: number) => ({
       a: { page: pageAfter(at, active({ b: at < 10 ? 1 : 0, c: 1 })) },
@@ -40,7 +40,7 @@ describe('peer-disconnected', () => {
       a: { page: pageAfter(at, { ...active({ b: 1, c: 1 }), ...failures('b', Math.floor(at * rate)) }) },
     });
     expect(findingsBy('peer-disconnected', every(2, 60, failing(0.5)))).toMatchObject([
-      { severity: 'warning', text: 'sends to b fail, 0.5/s', threshold: 0.01 },
+      { severity: 'warning', text: 'sends to b fail at 0.5/s', threshold: 0.01 },
     ]);
     expect(
       findingsBy('peer-disconnected', every(2, 60, failing(0.5)), {
@@ -60,15 +60,15 @@ describe('peer-disconnected', () => {
   test('needs the metrics of each member', () =>
     expect(unmeasuredBy('peer-disconnected', [threeAt(0, { b: { page: false }, c: 'down' })])).toMatchObject([
       { subjectName: 'b', text: 'its metrics cannot be read' },
-      { subjectName: 'c', text: 'the member cannot be reached' },
+      { subjectName: 'c', text: 'the member is unreachable' },
     ]));
 });
 
 describe('snapshot-in-flight', () => {
   test.each([
-    ['etcd_network_snapshot_send_inflights_total{To="x"}', 'sends a snapshot'],
-    ['etcd_network_snapshot_receive_inflights_total{From="x"}', 'receives a snapshot'],
-    ['etcd_server_snapshot_apply_in_progress_total', 'installs a snapshot'],
+    ['etcd_network_snapshot_send_inflights_total{To="x"}', 'is sending a snapshot'],
+    ['etcd_network_snapshot_receive_inflights_total{From="x"}', 'is receiving a snapshot'],
+    ['etcd_server_snapshot_apply_in_progress_total', 'is installing a snapshot'],
   ])('%s', (family, text) => {
     const at = (count: number) => [threeAt(0, { c: { page: pageAfter(0, { [family]: count }) } })];
     expect(findingsBy('snapshot-in-flight', at(1))).toMatchObject([

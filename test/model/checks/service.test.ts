@@ -39,7 +39,7 @@ describe('linearizable-read', () => {
     expect(alerts.find(({ check }) => check === 'linearizable-read')?.clearedAt).toBeUndefined();
   });
   test('not asked yet is no pass', () =>
-    expect(unmeasuredBy('linearizable-read', read(undefined))).toMatchObject([{}, { text: 'not asked yet' }, {}]));
+    expect(unmeasuredBy('linearizable-read', read(undefined))).toMatchObject([{}, { text: 'not queried yet' }, {}]));
 });
 
 describe('write-load', () => {
@@ -57,7 +57,9 @@ describe('write-load', () => {
     });
   test('a medium load is worth a word, a large one a warning', () => {
     expect(findingsBy('write-load', writes(300))).toEqual([]);
-    expect(findingsBy('write-load', writes(2000))).toMatchObject([{ severity: 'info', text: '2k/s written >= 1k/s' }]);
+    expect(findingsBy('write-load', writes(2000))).toMatchObject([
+      { severity: 'info', text: 'write rate 2k/s >= 1k/s' },
+    ]);
     expect(findingsBy('write-load', writes(9000))).toMatchObject([{ severity: 'warning' }]);
   });
 });
@@ -73,7 +75,7 @@ describe('unusual-writes', () => {
 
   test('are told with what was usual', () => {
     expect(findingsBy('unusual-writes', burst(800, 60, 90, 80))).toMatchObject([
-      { severity: 'warning', text: '820/s written, 20/s was usual' },
+      { severity: 'warning', text: 'write rate 820/s, usually 20/s' },
     ]);
     expect(findingsBy('unusual-writes', burst(60, 60, 90, 80))).toEqual([]);
   });
@@ -101,9 +103,9 @@ describe('unusual-writes', () => {
   test('have a line for their begin and their end', () => {
     const { events } = viewOf(burst(800, 60, 120, 180));
     const lines = events.map(({ kind, text }) => `${kind} ${text}`).reverse();
-    expect(lines.filter((line) => /written|writes/.test(line))).toEqual([
-      expect.stringMatching(/^WARN \d+\/s written, 20\/s was usual$/),
-      'OK writes are as usual again (max 820/s)',
+    expect(lines.filter((line) => /write rate/.test(line))).toEqual([
+      expect.stringMatching(/^WARN write rate \d+\/s, usually 20\/s$/),
+      'OK write rate is back to normal (max 820/s)',
     ]);
   });
 });
@@ -188,7 +190,7 @@ describe('false alarms of the field stay silent', () => {
     }));
     expect(findings(hung, 45)).toEqual([]);
     expect(findingsBy('grpc-failed', hung.slice(0, 46))).toMatchObject([
-      { severity: 'info', text: expect.stringMatching(/; it did not answer until 2s ago$/) },
+      { severity: 'info', text: expect.stringMatching(/; it was unreachable until 2s ago$/) },
     ]);
   });
   test('a small database with holes in it', () =>

@@ -71,7 +71,7 @@ describe('the table of checks', () => {
   });
   test('is blind to members that cannot be reached', () => {
     const unmeasured = viewOf([threeAt(0, { a: 'down', b: 'down', c: 'down' })]).unmeasured ?? [];
-    expect(unmeasured.filter(({ text }) => text === 'the member cannot be reached').length).toBeGreaterThan(30);
+    expect(unmeasured.filter(({ text }) => text === 'the member is unreachable').length).toBeGreaterThan(30);
   });
 });
 

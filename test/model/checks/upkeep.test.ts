@@ -61,12 +61,12 @@ describe('growth-forecast', () => {
   test('is unknown before ten minutes, and without a quota', () => {
     expect(findingsBy('growth-forecast', every(10, 300, growing(4 * mib)))).toEqual([]);
     expect(unmeasuredBy('growth-forecast', every(10, 300, growing(4 * mib)))).toMatchObject([
-      { text: 'needs 5m00s more of history' },
-      { text: 'needs 5m00s more of history' },
-      { text: 'needs 5m00s more of history' },
+      { text: 'needs 5m00s more history' },
+      { text: 'needs 5m00s more history' },
+      { text: 'needs 5m00s more history' },
     ]);
     expect(unmeasuredBy('growth-forecast', [threeAt(0, { c: { page: {} } })]).at(-1)).toMatchObject({
-      text: 'it tells no quota',
+      text: 'it reports no quota',
     });
   });
 });
@@ -86,13 +86,13 @@ describe('compaction-stalled', () => {
     };
   test('compacted once, and not for longer than a quarter of an hour', () => {
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(1200)))).toMatchObject([
-      { severity: 'warning', subject: 'cluster', text: 'no compaction for 20m10s, 50k revisions kept' },
+      { severity: 'warning', subject: 'cluster', text: 'no compaction for 20m10s, 50k revisions retained' },
     ]);
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(400)))).toEqual([]);
   });
   test('never since the start an hour ago, while writes come in', () =>
     expect(findingsBy('compaction-stalled', every(2, 10, compacted(-1)))).toMatchObject([
-      { text: 'no compaction since the start 1h00m ago, 100k revisions kept' },
+      { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]));
   test('never, by a 3.4 that knows no time of it', () => {
     const old = (at: number) => {
@@ -101,7 +101,7 @@ describe('compaction-stalled', () => {
       return { a: member, b: member, c: member };
     };
     expect(findingsBy('compaction-stalled', every(2, 10, old))).toMatchObject([
-      { text: 'no compaction since the start 1h00m ago, 100k revisions kept' },
+      { text: 'no compaction since startup 1h00m ago, 100k revisions retained' },
     ]);
   });
   test('critical where the configuration says so', () => {
@@ -124,7 +124,7 @@ describe('compaction-stalled', () => {
     };
     expect(findingsBy('compaction-stalled', every(10, 900, old))).toEqual([]);
     expect(unmeasuredBy('compaction-stalled', every(10, 10, old))).toMatchObject([
-      { text: 'needs 14m50s more of history', secondsLeft: 890 },
+      { text: 'needs 14m50s more history', secondsLeft: 890 },
     ]);
     expect(unmeasuredBy('compaction-stalled', every(10, 30, old))).toEqual([]);
     expect(findingsBy('compaction-stalled', every(10, 960, old))).toMatchObject([
@@ -169,7 +169,7 @@ describe('clock-skew', () => {
       {
         severity: 'warning',
         subjectName: 'c',
-        text: expect.stringMatching(/^clock is 5\.1 s ahead of the others, 3\.8 s at least/),
+        text: expect.stringMatching(/^clock is 5\.1 s ahead of the other members \(at least 3\.8 s\)/),
       },
     ]);
     expect(findingsBy('clock-skew', [threeAt(0, clocks(-5, 0.55)(0))])).toMatchObject([
@@ -190,8 +190,10 @@ describe('clock-skew', () => {
     expect(findingsBy('clock-skew', every(2, 40, dated))).toMatchObject([{ subjectName: 'c' }]);
   });
   test('unknown while the bound is wider than what is looked for', () => {
-    expect(unmeasuredBy('clock-skew', [threeAt(0, clocks(9, 3)(0))])[0]).toMatchObject({ text: 'known only to 3 s' });
-    expect(unmeasuredBy('clock-skew', [threeAt(0)])[0]).toMatchObject({ text: 'its answers carry no date' });
+    expect(unmeasuredBy('clock-skew', [threeAt(0, clocks(9, 3)(0))])[0]).toMatchObject({
+      text: 'only accurate to 3 s',
+    });
+    expect(unmeasuredBy('clock-skew', [threeAt(0)])[0]).toMatchObject({ text: 'its responses have no Date header' });
   });
 });
 

@@ -30,7 +30,7 @@ describe('a command', () => {
       one,
       'member list',
     );
-    expect(stepText(step)).toContain('with plain copies of the TLS files (etcdoc env says how)');
+    expect(stepText(step)).toContain('with unencrypted copies of the TLS files (see etcdoc env)');
   });
 
   test('names the user and never a password', () => {
@@ -71,7 +71,7 @@ describe('a command', () => {
     expect(textOf(member('8e9e05c5', 'http://127.0.0.1:2381/metrics'))).toBe('etcdctl alarm disarm');
     const beside = [12379, 22379].map((port) => member(`${port}`, `http://127.0.0.1:${port}/metrics`));
     expect(textOf(beside[0] as MemberView, beside)).toBe(
-      'ETCDCTL_ENDPOINTS=ENDPOINT etcdctl alarm disarm (put in the client URL of the member for ENDPOINT)',
+      "ETCDCTL_ENDPOINTS=ENDPOINT etcdctl alarm disarm (replace ENDPOINT with the member's client URL)",
     );
   });
 });

@@ -106,7 +106,7 @@ test.each(ids)('no command for %s names a program, a unit or a path that its hos
   for (const { command, where = '' } of commands) {
     if (where.endsWith('on Kubernetes')) continue;
     const unknown = calledBy(command).filter((program) => !isKnown(program));
-    if (!where.includes('with an etcdctl that you bring')) expect(unknown, command).toEqual([]);
+    if (!where.includes('with your own etcdctl (')) expect(unknown, command).toEqual([]);
     const called = [...command.matchAll(/(?:systemctl \w+|journalctl -u) ([^\s;]+)/g)].map(([, unit = '']) => unit);
     expect(
       called.filter((unit) => !units.split(' ').includes(unit)),

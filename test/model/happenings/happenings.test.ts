@@ -45,33 +45,33 @@ describe('the maintenance of a node', () => {
 
   test('goes on until the uncordon', () => {
     expect(linesAfter(50, { cordoned: [10, 60], down: [20, 40] })).toEqual([
-      'info, still: b rebooted as planned: away 20s, writes went on; still cordoned',
+      'info, still: b rebooted as planned: down 20s, writes continued; still cordoned',
     ]);
   });
 
   test('is one line also when the news of the cordon comes a sample late', () => {
     expect(linesAfter(70, { cordoned: [22, 60], down: [20, 40] })).toEqual([
-      'info: b rebooted as planned: away 20s, writes went on',
+      'info: b rebooted as planned: down 20s, writes continued',
     ]);
   });
 
   test('that takes too long is an alarm, and stays one', () => {
     const plan: Plan = { cordoned: [10, 720], down: [20, 700] };
-    expect(linesAfter(680, plan)).toEqual(['critical, still: b down: its reboot does not go as planned']);
-    expect(linesAfter(730, plan)).toEqual(['critical: b rebooted with alarm: away 11m20s, writes went on']);
+    expect(linesAfter(680, plan)).toEqual(['critical, still: b down: the reboot is not going as planned']);
+    expect(linesAfter(730, plan)).toEqual(['critical: b rebooted with an alert: down 11m20s, writes continued']);
   });
 
   test('in which quorum goes does not say that writes went on', () => {
     expect(linesAfter(90, { cordoned: [10, 80], down: [20, 70], otherDown: [30, 50] })).toEqual([
-      'critical: b rebooted with alarm: away 50s, no writes for 20s',
+      'critical: b rebooted with an alert: down 50s, no writes for 20s',
       'critical: quorum was lost: b and c down, no writes for 20s',
     ]);
   });
 
   test('of a member that had failed before is no planned reboot', () => {
     expect(linesAfter(90, { cordoned: [40, 80], down: [10, 70] })).toEqual([
-      'critical: b was down: away 1m00s, writes went on',
-      'info: b cordoned: it had failed before, uncordoned',
+      'critical: b was down: lasted 1m00s, writes continued',
+      'info: b cordoned: it had already failed, uncordoned',
     ]);
   });
 
@@ -82,7 +82,7 @@ describe('the maintenance of a node', () => {
 
 test('a member that was down at the first look was away for that time at least', () => {
   const view = viewAfter(30, (second) => threeAt(second, { b: second < 20 ? 'down' : {} }));
-  expect(linesOf(view)).toEqual(['critical: b was down: away at least 20s']);
+  expect(linesOf(view)).toEqual(['critical: b was down: lasted at least 20s']);
 });
 
 const all = (second: number, plan: MemberPlan) => threeAt(second, { a: plan, b: plan, c: plan });
@@ -94,7 +94,7 @@ test('an uncordon after which pods start has its size', () => {
     const nodes = [{ name: 'w-01', state: second < 60 ? 'cordoned' : 'open' } as const];
     return { ...all(second, { status: { revision } }), writes: writesOf(writers, { nodes }) };
   });
-  expect(linesOf(view)).toEqual(['info: w-01 uncordoned: 50 writes/s, 25 times the usual; etcd took it']);
+  expect(linesOf(view)).toEqual(['info: w-01 uncordoned: 50 writes/s, 25x the usual rate; no impact']);
   expect(told(view)).toMatchObject([{ at: beginning + 60_000, endedAt: beginning + 80_000 }]);
 });
 
@@ -104,7 +104,7 @@ test('that nobody uses etcd does not become the usual thing', () => {
     return all(second, { page, status: { revision: BigInt(900 + 2 * Math.min(60, second)) } });
   });
   expect(linesOf(view)).toEqual(['info, still: clients gone: no watchers, no writes']);
-  expect(view?.causes[0]?.headline).toBe('etcd is well, but nobody uses it: is the API server down?');
+  expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
 });
 
 test('the end of a notice is no second line', () => {

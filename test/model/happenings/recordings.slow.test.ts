@@ -12,10 +12,10 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   test('is six things', () => {
     expect(monitor.latest?.happenings?.map(lineOf)).toEqual([
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
-      '19:07:58 cp-1 rebooted as planned: away 44s; it led, cp-3 leads since',
-      '19:07:28 deployments rolled out in 4 namespaces: 106 writes/s, 46 times the usual; etcd took it',
-      '19:05:55 cp-2 rebooted as planned: away 50s, writes went on',
-      '19:05:03 w-01 and w-02 drained: 70 writes/s, 30 times the usual; etcd took it',
+      '19:07:58 cp-1 rebooted as planned: down 44s; leader moved to cp-3',
+      '19:07:28 deployments rolled out in 4 namespaces: 106 writes/s, 46x the usual rate; no impact',
+      '19:05:55 cp-2 rebooted as planned: down 50s, writes continued',
+      '19:05:03 w-01 and w-02 drained: 70 writes/s, 30x the usual rate; no impact',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
     expect(told(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info', 'warning']);
@@ -36,7 +36,7 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   test('has bursts of writes where no log is read', async () => {
     const { latest } = await played('kubernetes/node-maintenance', (sample) => ({ ...sample, writes: undefined }));
     const loads = told(latest).filter(({ kind }) => kind === 'load');
-    expect(loads.map(({ short }) => short)).toEqual(['a burst of writes', 'a burst of writes']);
+    expect(loads.map(({ short }) => short)).toEqual(['write burst', 'write burst']);
   });
 });
 
@@ -44,18 +44,18 @@ test.each([
   ['incidents/idle', []],
   ['incidents/busy', []],
   ['incidents/snapshot-taken', []],
-  ['incidents/crash', ['cp-1 restarted: away 19s, writes went on']],
-  ['incidents/hang', ['cp-1 did not answer: away 9s']],
+  ['incidents/crash', ['cp-1 restarted: down 19s, writes continued']],
+  ['incidents/hang', ['cp-1 was unresponsive: lasted 9s']],
   ['incidents/rolling-restart', ['all 3 members restarted one by one']],
   ['incidents/rolling-upgrade', ['all 3 members restarted one by one: now 3.5.16']],
   ['incidents/lost-quorum', ['quorum was lost: cp-1 and cp-2 down, no writes for']],
   ['incidents/nospace', ['database full: no writes']],
   ['incidents/partition-healed', ['cp-2: partition']],
-  ['incidents/hung-disk', ['cp-2: entries not stored']],
+  ['incidents/hung-disk', ['cp-2: replication stalled']],
   ['incidents/expired-certificate', ['cp-1: certificate']],
   ['incidents/flapping-leader', ['6 leader changes']],
   ['incidents/leader-moved', ['leader changed: cp-2 -> cp-1']],
-  ['incidents/furious-client', ['a runaway writer: 886 writes/s']],
+  ['incidents/furious-client', ['runaway writer: 886 writes/s']],
   ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
 ])('%s is told as %j, with each event in one of them', async (name, texts) => {
   const { latest } = await played(name);

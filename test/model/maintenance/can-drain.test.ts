@@ -23,12 +23,12 @@ describe('a member can be taken down', () => {
     const alone = { ...view, members, clusterId: undefined };
     expect(answers({ members, ...view })).toEqual({ a: 'no' });
     expect(answers(alone)).toEqual({ a: 'unknown' });
-    expect(reasonsOf(alone, 'a')).toContain('the member list is not known');
+    expect(reasonsOf(alone, 'a')).toContain('the member list is unknown');
   });
   test('not beside one that is down, which may go itself', () => {
     const view = viewAfter(4, () => ({ c: 'down' }));
     expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
-    expect(reasonsOf(view, 'b')).toBe('1 sound voter of 3 would be left, 2 needed: c does not answer');
+    expect(reasonsOf(view, 'b')).toBe('1 healthy voter of 3 would remain, 2 needed: c is unreachable');
   });
   test('not beside one that is slow, cut off or has just started', () => {
     expect(answers(viewAfter(20, (at) => ({ c: { page: slowPage(at, 0.064, 0.128) } })))).toEqual({
@@ -42,7 +42,7 @@ describe('a member can be taken down', () => {
       c: { page: pageAfter(at, { process_start_time_seconds: beginning / 1000 - 20 }) },
     }));
     expect(canDrain(fresh).map(({ answer }) => answer)).toEqual(['wait', 'wait', 'yes']);
-    expect(reasonsOf(fresh, 'b')).toBe('c started 24s ago (sound after 1m00s)');
+    expect(reasonsOf(fresh, 'b')).toBe('c started 24s ago (needs 1m00s uptime)');
   });
   test('shortly after all came back: not yet, and no false count of voters', () => {
     const young = (at: number, seconds: number) => ({
@@ -51,16 +51,16 @@ describe('a member can be taken down', () => {
     const back = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: young(at, 2) }));
     expect(back.findings).toEqual([]);
     expect(new Set(canDrain(back).flatMap(({ reasons }) => reasons))).toEqual(
-      new Set(['a, b, c started 20s to 25s ago (sound after 1m00s)']),
+      new Set(['a, b, c started 20s to 25s ago (needs 1m00s uptime)']),
     );
-    expect(canDrain(back)[0]?.first).toEqual(['wait until every other voter has run for 1m00s']);
+    expect(canDrain(back)[0]?.first).toEqual(['wait until every other voter has been up for 1m00s']);
     expect(drainExitCode(canDrain(back), true)).toBe(1);
     const alsoDown = viewAfter(20, (at) => ({ a: young(at, 5), c: 'down' }));
-    expect(reasonsOf(alsoDown, 'b')).toBe('at most 1 sound voter of 3 would be left, 2 needed: c does not answer');
+    expect(reasonsOf(alsoDown, 'b')).toBe('at most 1 healthy voter of 3 would remain, 2 needed: c is unreachable');
     const bothYoung = viewAfter(20, (at) => ({ a: young(at, 5), b: young(at, 0), c: 'down' }));
     expect(canDrain(bothYoung).find(({ label }) => label === 'c')).toMatchObject({
       answer: 'wait',
-      reasons: ['a, b started 20s to 25s ago (sound after 1m00s)'],
+      reasons: ['a, b started 20s to 25s ago (needs 1m00s uptime)'],
     });
     const alarm = { errors: [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `] };
     const alsoFull = viewAfter(20, (at) => ({ a: { ...young(at, 5), status: alarm }, c: young(at, 2) }));
@@ -68,7 +68,7 @@ describe('a member can be taken down', () => {
   });
   test('not beside one whose gRPC hangs while its metrics go on', () => {
     const view = viewAfter(4, (at) => ({ c: { status: false, error: 'timeout', page: pageAfter(at) } }));
-    expect(reasonsOf(view, 'b')).toContain('c hangs');
+    expect(reasonsOf(view, 'b')).toContain('c is hung');
   });
   test('not during an alarm, a defragmentation or without quorum', () => {
     const errors = [`memberID:${BigInt(`0x${idOf('b')}`)} alarm:NOSPACE `];
@@ -77,7 +77,7 @@ describe('a member can be taken down', () => {
         viewAfter(4, () => ({ a: { status: { errors } } })),
         'c',
       ),
-    ).toContain('alarm NOSPACE is on');
+    ).toContain('alarm NOSPACE is active');
     expect(answers(viewAfter(30, () => ({ a: 'down', b: 'down', c: { status: { leaderId: undefined } } })))).toEqual({
       a: 'no',
       b: 'no',
@@ -101,7 +101,7 @@ describe('a member can be taken down', () => {
     for (const view of [behind({ leaderId: idOf('b'), term: 1n }), behind({ term: 1n })]) {
       expect(answers(view)).toEqual({ a: 'no', b: 'no', c: 'yes' });
       expect(reasonsOf(view, 'b')).toBe(
-        '1 sound voter of 3 would be left, 2 needed: c does not follow the present leader yet',
+        '1 healthy voter of 3 would remain, 2 needed: c does not follow the current leader yet',
       );
     }
   });
@@ -110,7 +110,7 @@ describe('a member can be taken down', () => {
     const silent = { ...viewAfter(4, () => ({})), silentPairs: [{ from: idOf('b'), to: idOf('c') }] };
     for (const view of [noConnection, silent]) {
       expect(answers(view)).toEqual({ a: 'no', b: 'yes', c: 'yes' });
-      expect(reasonsOf(view, 'a')).toBe('b and c do not reach each other: without a there would be no quorum');
+      expect(reasonsOf(view, 'a')).toBe('b and c cannot reach each other, so there would be no quorum without a');
     }
   });
   test('of five also when some do not reach each other: the leader goes to one that reaches all', () => {
@@ -129,7 +129,7 @@ describe('a member can be taken down', () => {
         return { a: member, b: member, c: member };
       });
     expect(answers(quiet(20, 0))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
-    expect(reasonsOf(quiet(20, 0), 'b')).toMatch(/^too little was written while a and c were watched to know/);
+    expect(reasonsOf(quiet(20, 0), 'b')).toMatch(/^the cluster is idle, so the disks of a and c are not verified/);
     // A member can name one entry committed while it still stores it.
     expect(answers(quiet(20, 1))).toEqual({ a: 'unknown', b: 'unknown', c: 'unknown' });
     expect(answers(quiet(20, 4))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
@@ -141,7 +141,7 @@ describe('a member can be taken down', () => {
     }));
     expect(answers(still)).toEqual({ a: 'no', b: 'no', c: 'yes' });
     expect(reasonsOf(still, 'b')).toBe(
-      '1 sound voter of 3 would be left, 2 needed: c has taken no new entry for 8s, while the others go on',
+      '1 healthy voter of 3 would remain, 2 needed: c has stored no new entry for 8s while the others advance',
     );
   });
   test('not known while nobody answers', () =>
@@ -153,22 +153,22 @@ describe('a member can be taken down', () => {
   test('without metrics once it was seen running for a minute, and says what that rests on', () => {
     const hidden = (seconds: number) => viewAfter(seconds, () => ({ c: { page: false } }));
     expect(answers(hidden(20))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
-    expect(reasonsOf(hidden(20), 'b')).toBe('c shows no uptime and was seen running for 20s (sound after 1m00s)');
+    expect(reasonsOf(hidden(20), 'b')).toBe('c reports no uptime and was seen running for 20s (needs 1m00s uptime)');
     expect(answers(hidden(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
-    expect(reasonsOf(hidden(60), 'b')).toContain('the disks of c are not known');
+    expect(reasonsOf(hidden(60), 'b')).toContain('the disks of c are not verified');
   });
   test('without metrics not after a restart between two samples, which only the connection shows', () => {
     const connectedAt = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });
     const restarted = (until: number) =>
       viewAfter(until, (at) => ({ c: { page: false, status: connectedAt(at < 47 ? 0 : 47) } }));
     expect(answers(restarted(60))).toEqual({ a: 'wait', b: 'wait', c: 'yes' });
-    expect(reasonsOf(restarted(60), 'b')).toBe('c shows no uptime and was seen running for 13s (sound after 1m00s)');
+    expect(reasonsOf(restarted(60), 'b')).toBe('c reports no uptime and was seen running for 13s (needs 1m00s uptime)');
     expect(answers(restarted(108))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
   });
   test('beside one of which only the metrics answer, and says so', () => {
     const page = (at: number) => pageAfter(at, { etcd_server_proposals_committed_total: 1000 + at });
     const view = viewAfter(4, (at) => ({ c: { status: false, page: page(at) } }));
-    expect(reasonsOf(view, 'b')).toContain('only the metrics of c answer, not the API');
+    expect(reasonsOf(view, 'b')).toContain('only the metrics of c are reachable, not the API');
   });
 });
 

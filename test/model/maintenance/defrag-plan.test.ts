@@ -25,11 +25,11 @@ describe('the plan', () => {
   test.each([
     ['half in use', sizes(400, 200)],
     ['little in use', sizes(400, 99)],
-    ['nearly full of data, below the quota', sizes(1600, 1500)],
+    ['almost full of data, below the quota', sizes(1600, 1500)],
   ])('leaves out what is not worth it: %s', (_, member) => {
     const { steps, skipped } = plan({ a: sizes(10, 9), b: member, c: sizes(10, 9) });
     expect(steps).toEqual([]);
-    expect(skipped.map(({ because }) => because)).toEqual(Array(3).fill('not worth it: too little space is unused'));
+    expect(skipped.map(({ because }) => because)).toEqual(Array(3).fill('too little space is unused'));
   });
 
   test('takes a member that nears its quota, and says when that returns nothing', () => {
@@ -38,7 +38,7 @@ describe('the plan', () => {
       ['b', '90 % of the quota is used'],
       ['c', '90 % of the quota is used'],
     ]);
-    expect(warnings).toEqual(['b would give back almost nothing: compact or delete first.']);
+    expect(warnings).toEqual(['b would free almost nothing. Compact or delete keys first.']);
   });
 
   test('skips learners and members that do not answer, and warns', () => {
@@ -50,15 +50,15 @@ describe('the plan', () => {
     });
     expect(steps.map(({ label }) => label)).toEqual(['b', 'a']);
     expect(skipped.map(({ label, because }) => `${label}: ${because}`)).toEqual([
-      'c: it does not answer',
-      'd: a learner: it refuses the call',
+      'c: it is unreachable',
+      'd: a learner rejects the request',
     ]);
-    expect(warnings.join(' ')).toContain('c does not answer: bring it back first');
+    expect(warnings.join(' ')).toContain('c is unreachable. Bring it back first');
   });
 
   test('warns when there is no quorum', () => {
     const { warnings } = plan({ a: sizes(500, 120), b: { status: false }, c: { status: false } });
-    expect(warnings[0]).toBe('There is no quorum: do not defragment now.');
+    expect(warnings[0]).toBe('The cluster has no quorum. Do not defragment now.');
   });
 
   test('of no members is empty', () => expect(plan({})).toMatchObject({ steps: [], skipped: [] }));

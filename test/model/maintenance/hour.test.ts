@@ -19,7 +19,7 @@ function said(view: ClusterView): string {
   return [`${badge.word} ${headline}`, goOn && `${goOn.word} ${goOn.text}`, codes].filter(Boolean).join(' | ');
 }
 const saidAt = (...given: Parameters<typeof hourUntil>): string => said(viewOf(hourUntil(...given)));
-const calm = 'HEALTHY All 3 members answer, any one of them may fail. | 00';
+const calm = 'HEALTHY 3/3 members up. Tolerates 1 failure. | 00';
 const rebooting: Course = { cordoned: 10, down: 20 };
 
 describe('three nodes in turn', () => {
@@ -33,15 +33,15 @@ describe('three nodes in turn', () => {
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
     [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
-    [114, 'MAINTENANCE b is back after 50s. Uncordon it. | WAIT c may go in 46s. | 00'],
-    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT c may go in 2s. | 00'],
+    [114, 'MAINTENANCE b is back after 50s. Uncordon it. | WAIT Safe to take down c in 46s. | 00'],
+    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Safe to take down c in 2s. | 00'],
     [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. | 00'],
     [
       270,
-      'MAINTENANCE c is rebooting, as planned, for 40s; b took 50s. | WAIT Leave a alone until c has been back for 1 minute. | 01',
+      'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a up until c has been back for 1 minute. | 01',
     ],
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
-    [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a: it is the last one. | 00'],
+    [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a. It is the last node. | 00'],
     [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
     [1602, calm],
   ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
@@ -53,10 +53,10 @@ describe('three nodes in turn', () => {
 
   test('it does not say that writes never stopped after an election, or where it has not looked', () => {
     expect(saidAt(700, wholeHour, { handsOver: 632 })).toMatch(
-      /; writes (only waited for a new leader|stopped for 2s)\./,
+      /; writes (paused only for leader elections|stopped for 2s)\./,
     );
     const withGap = hourUntil(700).filter(({ at }) => at < wallAt(400) || at > wallAt(500));
-    expect(said(viewOf(withGap))).toContain('not all of it was watched');
+    expect(said(viewOf(withGap))).toContain('not see all of it');
   });
 
   test('one node alone ends the maintenance when nobody goes on; a cordon that is taken back at once', () => {
@@ -67,13 +67,13 @@ describe('three nodes in turn', () => {
   });
 
   test('the next one waits for the uncordon', () => {
-    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Leave c up: b is still cordoned.');
+    expect(saidAt(200, { b: { ...rebooting, back: 40 } })).toContain('WAIT Keep c up: b is still cordoned.');
   });
 });
 
 test('of five, the next one may go at the uncordon, as was said during the reboot', () => {
   const five: Hour = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
-  expect(saidAt(120, five)).toContain('WAIT Leave c alone until b is back and uncordoned.');
+  expect(saidAt(120, five)).toContain('WAIT Keep c up until b is back and uncordoned.');
   expect(saidAt(140, five)).toContain('GO c is next.');
 });
 
@@ -85,11 +85,11 @@ test('the reboot of the only member gets no GO, and is one line', () => {
         members: sample.members.slice(0, 1),
       })),
     );
-  expect(said(alone(18))).toContain('STOP Leave a up: etcd stops with its only voter.');
+  expect(said(alone(18))).toContain('STOP Keep a up: etcd has only one voter.');
   expect(said(alone(30))).toMatch(/^NO ANSWER /);
   expect(said(alone(54))).toContain('GO Uncordon a.');
-  expect(said(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was away for 30s.');
-  expect(told(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with alarm: away 30s']);
+  expect(said(alone(70))).toContain('HEALTHY 1 node rebooted in 50s; etcd was down for 30s.');
+  expect(told(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
 });
 
 describe('an alarm', () => {
@@ -102,13 +102,13 @@ describe('an alarm', () => {
       'two cordons',
       14,
       { b: { cordoned: 10 }, c: { cordoned: 14 } },
-      /^AT RISK b and c are cordoned at the same time\. \| STOP Uncordon c: without both, writes stop\. \| 11$/,
+      /^AT RISK b and c are cordoned at the same time\. \| STOP Uncordon c: writes stop if both go down\. \| 11$/,
     ],
     [
       'two of five',
       14,
       { b: { cordoned: 10 }, c: { cordoned: 14 }, d: {}, e: {} },
-      /^DEGRADED b and c .*STOP Uncordon c: one node at a time\. \| 01$/,
+      /^DEGRADED b and c .*STOP Uncordon c: maintain one node at a time\. \| 01$/,
     ],
     [
       'a cordon too early',
@@ -120,7 +120,7 @@ describe('an alarm', () => {
       'a forgotten uncordon',
       120,
       { b: { ...rebooting, back: 40 }, c: { cordoned: 120 } },
-      /STOP Uncordon b: one node at a time/,
+      /STOP Uncordon b: maintain one node at a time/,
     ],
     [
       'a second node not ready',
@@ -154,11 +154,11 @@ describe('a first look, at second 50,000', () => {
     [
       'the lease tells for how long',
       { b: down(100, 46) },
-      /^MAINTENANCE b is rebooting, as planned, for at least 40s.*01$/,
+      /^MAINTENANCE b is rebooting as planned, down for at least 40s.*01$/,
     ],
     ['and that it is too long', { b: down(1000, 900) }, /^AT RISK b has been down for at least 14m54s.*11$/],
     ['and that it failed first', { b: down(30, 200) }, /^AT RISK b is down.*11$/],
-    ['it tells nothing while no lease is renewed', { a: {}, b: down(100, 900) }, /as planned, for at least 4s/],
+    ['it tells nothing while no lease is renewed', { a: {}, b: down(100, 900) }, /as planned, down for at least 4s/],
     ['an old cordon excuses nothing', { b: down(7200, 0) }, /^AT RISK b is down.*11$/],
     ['a node that is cordoned for good', { b: { cordoned: 0, node: () => ({ cordonedAt: wallAt(0) }) } }, /^HEALTHY/],
     ['all are', { a: { cordoned: 0 }, b: { cordoned: 0 }, c: { cordoned: 0 } }, /^HEALTHY/],
@@ -171,9 +171,9 @@ describe('a first look, at second 50,000', () => {
 });
 
 test('line 2 does not offer the member that is just back', () => {
-  const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } })));
-  expect(after(66)).toBe('a or c may go down in 14s: b is only just back. a leads: move that.');
-  expect(after(80)).toBe('Any one may go down now. a leads: move that.');
+  const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
+  expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. Move the leader off a first.');
+  expect(after(80)).toBe('Safe to take down one member. Move the leader off a first.');
 });
 
 test('the recording of a real Kubernetes, at each moment of what was done', async () => {
@@ -184,12 +184,12 @@ test('the recording of a real Kubernetes, at each moment of what was done', asyn
   const moments = {
     '19:05:20': calm,
     '19:06:02':
-      'MAINTENANCE cp-2 is cordoned; pods left: not known. | WAIT Reboot cp-2 only after kubectl drain has finished. | 00',
-    '19:06:44': 'MAINTENANCE cp-2 is rebooting, as planned, for 40s. | WAIT Leave cp-3 alone',
-    '19:06:56': 'MAINTENANCE cp-2 is back after 50s. Uncordon it. | WAIT cp-3 may go in',
-    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT cp-3 may go in 12s. | 00',
+      'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. | 00',
+    '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-3 up',
+    '19:06:56': 'MAINTENANCE cp-2 is back after 50s. Uncordon it. | WAIT Safe to take down cp-3 in',
+    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Safe to take down cp-3 in 12s. | 00',
     '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. | 00',
-    '19:08:20': 'MAINTENANCE cp-1 is rebooting, as planned, for 22s; cp-2 took 50s. | WAIT',
+    '19:08:20': 'MAINTENANCE cp-1 is rebooting as planned, down for 22s; cp-2 took 50s. | WAIT',
     '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',
   };
   for (const [time, wanted] of Object.entries(moments))

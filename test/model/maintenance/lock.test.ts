@@ -25,13 +25,13 @@ const prepare = (from = view, now = since) =>
   toPreparedLock(legacy, from.members.find(({ label }) => label === 'b') ?? expect.fail(), now);
 
 test.each([
-  [defrag, /^defragmentation by cp-2 since \d\d:\d\d, until that run ends$/, 'stop that run on cp-2'],
+  [defrag, /^defragmentation by cp-2 since \d\d:\d\d, until that run finishes$/, 'stop that run on cp-2'],
   [
     prepare(),
-    /^b is prepared .* by cp-2 since .*restarted, \d\d:\d\d at the latest$/,
+    /^b is prepared .* by cp-2 since .*restarted \(\d\d:\d\d at the latest\)$/,
     'etcdoc drain-ready b --release',
   ],
-  [legacy, /restarted, for 20m00s at most$/, 'etcdoc drain-ready b --release'],
+  [legacy, /restarted \(for 20m00s at most\)$/, 'etcdoc drain-ready b --release'],
   [{ ...defrag, isPermanent: true }, /etcdoc\/reservation never expires/, 'etcdctl del etcdoc/reservation'],
 ])('a lock is described with its holder, its end and how to release it: %#', (lock, reason, release) => {
   const described = describeLock(lock, view);

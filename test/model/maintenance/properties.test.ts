@@ -87,7 +87,7 @@ test('the headline does not say that a failure is tolerated while every member i
   const property = fc.property(randomCluster(allStates), (cluster) => {
     const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
     if (canDrain(view).every(({ answer }) => answer === 'no'))
-      expect(diagnosisOf(view).headline).not.toMatch(/any \w+ of them may fail/);
+      expect(diagnosisOf(view).headline).not.toMatch(/Tolerates/);
   });
   fc.assert(property, { numRuns: 30, examples: [[{ a: 'healthy', b: 'healthy', c: 'receivingSnapshot' }]] });
 });

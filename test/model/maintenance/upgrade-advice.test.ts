@@ -19,7 +19,7 @@ function viewOf(...versions: readonly string[]): ClusterView {
 const all = (version: string) => viewOf(version, version, version);
 const added = (view: ClusterView, by?: DistributionId) =>
   withUpgradeAdvice(view, { distribution: by }).findings.slice(view.findings.length);
-const isKnown = ({ text }: Finding) => text.startsWith('known of ');
+const isKnown = ({ text }: Finding) => / known bugs?\b/.test(text);
 const advised = (view: ClusterView, by?: DistributionId) => added(view, by).filter((one) => !isKnown(one));
 const known = (view: ClusterView, by?: DistributionId) => added(view, by).filter(isKnown);
 
@@ -28,9 +28,9 @@ test('what must be done before 3.6 is told once, with its source and date, and m
     {
       ...{ check: 'version-advisory', severity: 'info', subject: 'cluster' },
       text: expect.stringMatching(
-        /^before an upgrade to 3\.6: bring all members to 3\.5\.26 or later, as .*check v2store/,
+        /^before upgrading to 3\.6: upgrade all members to 3\.5\.26 or later, because .*check v2store/,
       ),
-      remedy: 'Then upgrade to the latest 3.6, 3.6.17 at least.',
+      remedy: 'Then upgrade to the latest 3.6 (3.6.17 or later).',
       source: expect.stringMatching(/zombie_members_upgrade \(2025-12-21\)$/),
     },
   ]);
@@ -42,9 +42,7 @@ test('what must be done before 3.6 is told once, with its source and date, and m
 test('in brief, known faults are counted, and the worst is told', () => {
   const view = all('3.5.16');
   const texts = withUpgradeAdvice(view, { brief: true }).findings.map(({ text }) => text);
-  expect(texts.at(-1)).toMatch(
-    /^known of 3\.5\.16: \d+ faults, the worst can rarely damage data \(etcdoc check -v names each\)$/,
-  );
+  expect(texts.at(-1)).toMatch(/^3\.5\.16 has \d+ known bugs$/);
 });
 
 test.each([
@@ -56,7 +54,7 @@ test.each([
 ])('from %s the way to %s is told: %s', (version, next, step) => {
   const [advice, ...others] = advised(all(version));
   expect(others).toEqual([]);
-  expect(advice?.text.startsWith(`before an upgrade to ${next}: `)).toBe(true);
+  expect(advice?.text.startsWith(`before upgrading to ${next}: `)).toBe(true);
   expect(advice?.text).toContain(step);
 });
 
@@ -72,9 +70,9 @@ test('where a distribution brings etcd, that is what to upgrade, and flags that 
   expect(advised(all('3.5.30'), 'rke2')).toEqual([]);
   const [advice] = advised(all('3.5.16'), 'rke2');
   expect(advice?.text).not.toContain('--enable-v2');
-  expect(advice?.remedy).toBe('Then upgrade RKE2, which brings its own etcd.');
+  expect(advice?.remedy).toBe('Then upgrade RKE2, which bundles etcd.');
   const [faults] = known(all('3.5.16'), 'kubeadm');
-  expect(faults?.remedy).toBe('Upgrade kubeadm to a release that brings etcd 3.5.37 or later.');
+  expect(faults?.remedy).toBe('Upgrade kubeadm to a release with etcd 3.5.37 or later.');
   expect(faults?.text).not.toMatch(/Kubernetes|--client-crl-file/);
 });
 
@@ -91,7 +89,7 @@ test('of the newest release nothing is known, and of later ones it is said that 
   expect(known(all(advisoriesReviewed.releases.at(-1) ?? ''))).toEqual([]);
   for (const version of ['3.5.99', '3.7.99', '3.8.0', '4.0.0']) {
     const view = all(version);
-    const text = `${version} is newer than the advisories known here, of ${advisoriesReviewed.date}`;
+    const text = `${version} is newer than etcdoc's advisories (${advisoriesReviewed.date})`;
     expect(added(view).map((one) => one.text)).toContain(text);
     expect(view.unmeasured?.filter(({ check }) => check === 'version-advisory')).toHaveLength(3);
   }

@@ -35,7 +35,7 @@ describe('--rules', () => {
     for (const sample of samples(60, 30, 999)) monitor.push(sample);
     const texts = monitor.latest?.unmeasured?.map(({ text }) => text) ?? [];
     expect(texts).toContain('etcdGRPCRequestsSlow: no member exposes grpc_server_handling_seconds_bucket');
-    expect(texts).toContain('etcdHighFsyncDurations: needs 14m00s more of history');
+    expect(texts).toContain('etcdHighFsyncDurations: needs 14m00s more history');
     expect(texts.some((text) => text.startsWith('etcdMembersDown: no member'))).toBe(false);
   });
 });

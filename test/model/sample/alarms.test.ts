@@ -47,9 +47,9 @@ const withAlarms = (...errors: string[]): MemberPlan => ({ page: pageAfter(100),
 
 describe('while an alarm is on', () => {
   test.each([
-    ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, and may differ from member to member\.$/],
+    ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, but results can differ between members\.$/],
     ['alarm:NOSPACE', 'NO WRITES', /^Writes fail\. Reads and deletes still work\.$/],
-    ['alarm:3 ', 'AT RISK', /^Whether writes work is not known from here\.$/],
+    ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
   ])('%s: nothing says that writes work', (error, badge, effect) => {
     const told = withAlarms(error);
     const view = viewOf([threeAt(0, { a: told, b: told, c: told })]);
@@ -72,8 +72,8 @@ describe('while an alarm is on', () => {
   });
 
   test.each([
-    ['3.5.6', /etcd 3\.5\.6 refuses the deletes of Kubernetes while the database is over its quota/],
-    ['3.4.19', /etcd 3\.4\.19 refuses the deletes of Kubernetes/],
+    ['3.5.6', /etcd 3\.5\.6 rejects Kubernetes deletes while the database is over its quota/],
+    ['3.4.19', /etcd 3\.4\.19 rejects Kubernetes/],
     ['3.5.7', /reads and deletes still work/],
     ['3.4.20', /reads and deletes still work/],
   ])('a full database of %s says which deletes work', (version, says) => {

@@ -31,7 +31,7 @@ test.each<[string, ClusterWeight, ClusterWeight]>([
     { endpoints: 2, voters: 3, revision: 1n },
     { endpoints: 1, voters: 3, revision: 9_000n },
   ],
-  ['nothing is known', {}, {}],
+  ['means no data', {}, {}],
 ])('none is clearly meant: %s', (_, one, other) => {
   expect([isClearlyMeant(one, other), isClearlyMeant(other, one)]).toEqual([false, false]);
 });

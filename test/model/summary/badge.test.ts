@@ -63,7 +63,7 @@ test('a member that has just gone is told as that, also where two of five may fa
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))));
   const { badge, headline, others, dont } = diagnosisOf(monitor.latest ?? clusterView([]));
-  expect([badge.word, headline, others]).toEqual(['UNHEALTHY', 'e does not answer: a restart, or a failure.', []]);
+  expect([badge.word, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
   expect(dont).toContain('take another voter down');
 });
 
@@ -71,10 +71,7 @@ test('while fewer answer than a quorum needs, nobody is told that writes work', 
   const { latest } = await playTo('quorum-lost-and-regained', 10);
   const { badge, headline, effect } = diagnosisOf(latest ?? clusterView([]));
   expect([latest?.quorum.state, badge.word]).toEqual(['unknown', 'AT RISK']);
-  expect([headline, effect]).toEqual([
-    'Only 1 of 3 voters is healthy, 2 are needed.',
-    'Whether writes work is not known from here.',
-  ]);
+  expect([headline, effect]).toEqual(['Only 1 of 3 voters is healthy, 2 needed.', 'Whether writes work is unknown.']);
 });
 
 test('several members that do not answer are named in one sentence, and not once more', () => {
@@ -83,7 +80,7 @@ test('several members that do not answer are named in one sentence, and not once
   for (let at = 0; at <= 60; at += 2)
     monitor.push(threeAt(at, Object.fromEntries(all.map((name) => [name, name > 'c' && at > 40 ? 'down' : {}]))));
   const { badge, headline, others } = diagnosisOf(monitor.latest ?? clusterView([]));
-  expect([badge.word, headline, others]).toEqual(['AT RISK', 'd and e do not answer.', []]);
+  expect([badge.word, headline, others]).toEqual(['AT RISK', 'd and e are unreachable.', []]);
 });
 
 test.each([

@@ -33,7 +33,7 @@ test.each<[string, Record<string, MemberPlan>, string, string]>([
   ['all is well', {}, 'MAINTENANCE', 'GO'],
   ['a member only lags', { b: { status: { appliedIndex: 200n } } }, 'DEGRADED', 'GO'],
   ['the database is full', { a: { status: { errors: alarmErrors('a', 'NOSPACE') } } }, 'NO WRITES', 'STOP'],
-  ['there is no leader', { a: leaderless, b: leaderless, c: leaderless }, 'NO WRITES', 'STOP'],
+  ['no leader', { a: leaderless, b: leaderless, c: leaderless }, 'NO WRITES', 'STOP'],
   ['one more failure would lose quorum', { b: leaderless }, 'AT RISK', 'STOP'],
 ])('the last step of a maintenance when %s', (_, changes, badge, word) => {
   expect(diagnoseLastStep(changes)).toEqual([badge, word]);

@@ -27,7 +27,7 @@ test('a metrics page alone tells neither how many members there are nor who lead
     return createMonitor({ windowSeconds: 60 }).push({ ...told, clusterId: undefined, members });
   };
   expect(statusLine(viewOf(1))).toBe('etcd 1/? OK L=?');
-  expect(viewOf(1).members[0]).toMatchObject({ health: 'ok', trouble: 'only its metrics page is asked' });
+  expect(viewOf(1).members[0]).toMatchObject({ health: 'ok', trouble: 'only its metrics are queried' });
   expect(statusLine(viewOf(0))).toContain(' no-leader');
 });
 

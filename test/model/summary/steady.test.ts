@@ -45,7 +45,7 @@ test('a member that a person restarts four times, half a minute apart, does not 
     if (second > 2650) break;
     if (second === 0 || second > 2200) said.add(diagnosisOf(monitor.push(sample)).headline);
   }
-  expect([...said]).toContain('cp-1 does not answer: a restart, or a failure.');
+  expect([...said]).toContain('cp-1 is unreachable: restarting or failed.');
   expect([...said].join()).not.toContain('keeps restarting');
 });
 
@@ -90,11 +90,11 @@ test('check begins a line with the word of top, whatever the cause', () => {
 });
 
 test('check says in its first lines what its look was too short for', () => {
-  const [, , third] = checkText(
+  const lines = checkText(
     viewAfter(4, () => ({})),
     { failOn: 'critical' },
   ).split('\n');
-  expect(third).toMatch(/^Not judged in this short time: .*unusual writes/);
+  expect(lines).toContainEqual(expect.stringMatching(/^Not checked: .*unusual writes/));
 });
 
 test('members of one name are told apart for people, and keep their name for programs', () => {

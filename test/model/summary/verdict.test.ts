@@ -36,7 +36,11 @@ test('members that etcdoc itself cannot ask are no dead processes', () => {
   const view = viewAfter(30, () => ({ c: { status: false, page: false, error: 'local' } }));
   expect(view.causes.filter(({ severity }) => severity !== 'info')).toEqual([]);
   expect(view.findings).toContainEqual(
-    expect.objectContaining({ check: 'member-down', severity: 'warning', text: expect.stringMatching(/^not asked: /) }),
+    expect.objectContaining({
+      check: 'member-down',
+      severity: 'warning',
+      text: expect.stringMatching(/^not queried: /),
+    }),
   );
 });
 
@@ -47,7 +51,7 @@ test('what etcdoc cannot ask is counted neither as healthy nor as lost', () => {
   for (const { findings } of [one, two]) expect(findings.map(({ check }) => check)).not.toContain('quorum-margin');
   const five = viewAfter(30, () => ({ b: 'down', c: 'down', d: own, e: {} }));
   expect(five.findings.find(({ check }) => check === 'quorum-margin')?.text).toBe(
-    'one more failure stops all writes: 2 of 5 voters healthy, 1 not known',
+    'one more failure stops all writes: 2 of 5 voters healthy, 1 unknown',
   );
   expect(judge(one)).toEqual({ verdict: 'degraded', exitCode: 0 });
   expect(judge(two)).toEqual({ verdict: 'unknown', exitCode: 3 });

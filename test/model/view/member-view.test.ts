@@ -60,18 +60,18 @@ describe('health', () => {
 
 describe('trouble', () => {
   test('says why a member is down', () => {
-    expect(memberC('down').trouble).toBe('cannot be reached: connect ECONNREFUSED 10.0.0.1:2379');
+    expect(memberC('down').trouble).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
     expect(memberC('hung').trouble).toBe(
-      'no answer: its host may be off or cut off, or etcd frozen, starved of CPU or waiting for its disk (timeout after 2s)',
+      'not responding: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
     );
     expect(memberC({ status: false, error: 'timeout', page: pageAfter(0) }).trouble).toBe(
-      'no answer: its metrics answer, so overloaded or waiting for its disk (timeout after 2s)',
+      'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
     );
   });
   test('says what is missing and what would fill it', () => {
     const { trouble, access } = memberC({ page: false });
     expect(access).toBe('api-only');
-    expect(trouble).toMatch(/no metrics \(connect ECONNREFUSED .*etcd-expose-metrics: true.*--listen-metrics-urls/);
+    expect(trouble).toMatch(/no metrics \(connect ECONNREFUSED .*--listen-metrics-urls.*etcd-expose-metrics: true/);
   });
   test('is absent where all is well', () => expect(memberC({}).trouble).toBeUndefined());
 });

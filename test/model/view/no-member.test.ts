@@ -10,10 +10,10 @@ const whyWith = (...kinds: ErrorKind[]) =>
   );
 
 test('who refuses the password has been reached', () => {
-  expect(whyWith('auth')).toBe('no member lets this user in: a: auth');
-  expect(whyWith('refused')).toBe('no member could be reached: a: refused');
+  expect(whyWith('auth')).toBe('all members reject this user: a: auth');
+  expect(whyWith('refused')).toBe('all members are unreachable: a: refused');
 });
 
 test('without a sample the endpoints are named', () => {
-  expect(whyNoMember(undefined, ['a', 'b'])).toBe('no member could be reached: a, b');
+  expect(whyNoMember(undefined, ['a', 'b'])).toBe('all members are unreachable: a, b');
 });

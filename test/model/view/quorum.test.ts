@@ -26,11 +26,11 @@ describe('quorum', () => {
     ['two hung, the survivor sees no leader', over(0, { a: noLeader, b: 'hung', c: 'hung' }), 'lost', 3, 0, 0],
     ['two down a moment ago, the survivor still names a leader', over(2, { b: 'down', c: 'down' }), 'unknown', 3, 1, 0],
     ['one answers and goes on seeing a leader', over(20, { b: 'hung', c: 'hung' }), 'ok', 3, 1, 0],
-    ['nobody answers', over(60, { a: 'down', b: 'down', c: 'down' }), 'unknown', 3, 0, 0],
+    ['cluster unreachable', over(60, { a: 'down', b: 'down', c: 'down' }), 'unknown', 3, 0, 0],
     ['an election with all up', over(4, { a: noLeader, b: noLeader, c: noLeader }), 'unknown', 3, 0, 0],
     ['all up and no leader for long', over(20, { a: noLeader, b: noLeader, c: noLeader }), 'lost', 3, 0, 0],
     ['one cut off from its peers', over(20, { c: noLeader }), 'ok', 3, 2, 0],
-    ['a learner has no vote', over(0, { d: learner }), 'ok', 3, 3, 1],
+    ['a learner', over(0, { d: learner }), 'ok', 3, 3, 1],
     ['a learner down takes no vote', over(0, { d: { ...learner, status: false, page: false } }), 'ok', 3, 3, 1],
     [
       'a learner does not make up for a voter',
@@ -48,7 +48,7 @@ describe('quorum', () => {
       3,
       0,
     ],
-    ['metrics alone tell of the leader', over(0, { b: { status: false }, c: { status: false } }), 'ok', 3, 3, 1],
+    ['metrics only) of the leader', over(0, { b: { status: false }, c: { status: false } }), 'ok', 3, 3, 1],
     ['one member', over(0, { b: 'gone', c: 'gone' }), 'ok', 1, 1, 0],
   ])('%s', (_, samples, state, voters, healthy, canLose) =>
     expect(last(samples).quorum).toEqual({ state, voters, healthy, needed: Math.floor(voters / 2) + 1, canLose }),
@@ -59,7 +59,7 @@ describe('quorum', () => {
     monitor.push(threeAt(0));
     expect(monitor.push(threeAt(2, { a: noLeader, b: 'down', c: 'down' })).quorum.state).toBe('lost');
     expect(monitor.push(threeAt(4)).quorum.state).toBe('ok');
-    expect(monitor.latest?.events.map(({ text }) => text)).toContain('quorum regained after 2s');
+    expect(monitor.latest?.events.map(({ text }) => text)).toContain('quorum restored after 2s');
   });
 });
 
@@ -67,10 +67,12 @@ describe('what is said of it', () => {
   test('lost', () => {
     const [worst] = last(over(0, { a: noLeader, b: 'down', c: 'down' })).findings;
     expect(worst).toMatchObject({ check: 'quorum-lost', severity: 'critical', value: 1, threshold: 2 });
-    expect(worst?.text).toBe('quorum lost: 1 of 3 voters answer, 2 needed');
+    expect(worst?.text).toBe('quorum lost: 1 of 3 voters respond, 2 needed');
   });
   test('lost as far as we can see', () =>
-    expect(last(over(0, { a: noLeader, b: 'hung', c: 'hung' })).findings[0]?.text).toMatch(/out of our sight$/));
+    expect(last(over(0, { a: noLeader, b: 'hung', c: 'hung' })).findings[0]?.text).toMatch(
+      /a quorum that etcdoc cannot reach$/,
+    ));
   test('an election is no loss of quorum', () => {
     const said = checksOf(over(2, { a: noLeader, b: noLeader, c: noLeader }));
     expect(said).toContain('no-leader');
@@ -104,10 +106,10 @@ describe('a metrics page alone', () => {
     expect(last(blind({ '2': 0, '3': 0 })).quorum.state).toBe('unknown');
     expect(checksOf(blind({ '2': 0, '3': 0 }))).not.toContain('quorum-lost');
     expect(saidOf(blind({ '2': 0, '3': 0 }), 'no-leader')).toBe(
-      'no leader for at least 30s: a sees none and is connected to no peer; what other members see is not known here',
+      'no leader for at least 30s: a sees none and is connected to no peer; the view of the other members is unknown',
     );
     expect(saidOf(blind({ '2': 1, '3': 0 }), 'no-leader')).toMatch(/: a sees none and is connected to 1 of its peers;/);
-    expect(saidOf(blind({}), 'no-leader')).toMatch(/: a sees none; what other/);
+    expect(saidOf(blind({}), 'no-leader')).toMatch(/: a sees none; the view of the other/);
   });
   test('whose member sees a leader is of a quorum', () =>
     expect(last([alone(0, { '2': 1 }, 1)]).quorum.state).toBe('ok'));
@@ -164,7 +166,7 @@ describe('the leader', () => {
   test('elected again counts', () => {
     const view = last([led(0, 'a', 2n), led(2, 'a', 4n)]);
     expect(view.leader.changes).toBe(1);
-    expect(view.events[0]?.text).toBe('leader changed: a elected again, term 4');
+    expect(view.events[0]?.text).toBe('leader changed: a re-elected, term 4');
   });
   test('leaves a hole in the timeline while nobody can be asked', () => {
     const view = last([led(0, 'a', 2n), threeAt(2, { a: 'down', b: 'down', c: 'down' }), led(4, 'a', 2n)]);

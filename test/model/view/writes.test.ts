@@ -41,7 +41,7 @@ test('what was only counted is in the total', () => {
   const found = writesAfter([{ writes: writesOf([row('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
   expect(found?.total.writesPerSecond).toBe(50);
   expect(found?.others.writesPerSecond).toBe(45);
-  expect(found?.problem).toMatch(/^90 more entries were only counted/);
+  expect(found?.problem).toMatch(/^90 more entries were counted/);
 });
 
 test('what etcd refuses behind its log is only tried', () => {
@@ -50,7 +50,7 @@ test('what etcd refuses behind its log is only tried', () => {
     ...sampleOf({ seconds: 0, members: { a: { status } } }),
     writes: writesOf([row('web')]),
   });
-  expect(view.writes?.problem).toMatch(/^these are only tried: .* alarm CORRUPT is on$/);
+  expect(view.writes?.problem).toMatch(/^these are only attempts: .* the CORRUPT alarm is active$/);
 });
 
 describe('the log of a member that is down', () => {

@@ -41,10 +41,10 @@ describe('alarms without a member, and no quota', () => {
       cluster: { alarms: [{ type: 'CORRUPT', member: '0', name: '' }] },
     });
     for (const action of [['defrag', '--cluster'], ['compact'], ['disarm']])
-      expect((await program.run([...action, '--yes'])).stdout).toMatch(/^REFUSED .*alarm CORRUPT is on/);
+      expect((await program.run([...action, '--yes'])).stdout).toMatch(/^REFUSED .*CORRUPT alarm is active/);
 
     const ended = await program.run(['disarm', 'CORRUPT', '--yes']);
-    expect(ended.stdout).toMatch(/\nOK disarm: the alarm CORRUPT is over; writes work/);
+    expect(ended.stdout).toMatch(/\nOK disarm: the alarm CORRUPT is disarmed; writes work/);
     await api.put('key', 'value');
   });
 

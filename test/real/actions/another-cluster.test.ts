@@ -21,7 +21,10 @@ test('what was agreed to for one cluster is not done to another one behind the s
     address.leadTo(second.endpoints[0] ?? '');
     let result: ActionResult | undefined;
     for await (const event of run?.(signal) ?? []) if (event.kind === 'result') result = event.result;
-    expect(result).toMatchObject({ how: 'stopped', summary: expect.stringContaining('another cluster answers now') });
+    expect(result).toMatchObject({
+      how: 'stopped',
+      summary: expect.stringContaining('a different cluster is responding now'),
+    });
     // Nothing was compacted: the first revision can still be read.
     await expect(other.compact(2n)).resolves.toBeDefined();
   } finally {

@@ -69,7 +69,7 @@ test('Ctrl-C in the pause after the leader has handed over leaves it at that', a
   const flags = ['--endpoints', leader.clientUrl, '--move-leader', '--wait-between-defrags=60s', '-o', 'json'];
   const ending = new AbortController();
   const running = program.run(['defrag', '--compaction=false', ...flags], { signal: ending.signal });
-  await eventually(async () => (await currentLeader(cluster)) !== leader, { what: 'another leader' });
+  await eventually(async () => (await currentLeader(cluster)) !== leader, { what: 'could start an election' });
   ending.abort();
   const { code, stdout } = await running;
   expect(code).toBe(130);
@@ -98,7 +98,7 @@ test('when a member dies half way the others are left alone', async () => {
   expect(defragmentedIn(stdout)).toEqual([first.name]);
   expect(stdout).toContain(`FAILED  ${second.name} could not be defragmented: `);
   expect(stdout).toContain(`after   ${second.name} is NOT healthy (`);
-  expect(stdout).toContain('note    --continue-on-error does not go on after etcd has failed');
+  expect(stdout).toContain('note    --continue-on-error does not apply after etcd failed');
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/not done: (the defragmentation of m\d(, )?){3} $/);
   await restart(cluster, second);
 });
@@ -109,7 +109,7 @@ test('a member that freezes half way is noticed by its pings', async () => {
   const { code, stdout } = await during(first, async () => pause(first)).finally(() => resume(first));
   expect(code).toBe(1);
   expect(stdout).toContain(`FAILED  ${first.name} could not be defragmented: `);
-  expect(stdout).toMatch(/has not answered a ping/);
+  expect(stdout).toMatch(/has not responded to a ping/);
   expect(defragmentedIn(stdout)).toEqual([]);
 });
 
@@ -145,10 +145,10 @@ test('a damaged database, a lost quorum and a missing voter are refused', async 
     return results.map(({ stdout }) => stdout).join('');
   };
   await first.api.raiseAlarm(second.id, 'CORRUPT');
-  expect(await refused()).toContain('alarm CORRUPT is on');
+  expect(await refused()).toContain('CORRUPT alarm is active');
   await first.api.disarmAlarm(second.id, 'CORRUPT');
   await kill9(third);
-  expect(await refused()).toContain('m3 does not answer');
+  expect(await refused()).toContain('m3 is unreachable');
   await kill9(second);
   await kill9(first);
   const { code, stdout } = await program.run(['defrag', '--cluster', '--endpoints', cluster.endpoints.slice(3).join()]);

@@ -60,7 +60,7 @@ test('the plan says that there is no room on the disk here, and asks for a look 
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
     code: 0,
     stdout: expect.stringMatching(
-      / - m1, m2 and m3 run 3\.4\.\d+: a member whose disk has no room for a defragmentation ends with the next write\. - m2 has no room for a defragmentation: the copy of its data takes \d+M, .* Free room there first, unless .* - m1 and m3 need room on disk for a copy of the data, \d+M at most: see df there first\. /,
+      / - m1, m2 and m3 run 3\.4\.\d+: a member that runs out of disk space during defragmentation crashes on the next write\. - m2 lacks disk space for defragmentation: the copy of its data needs \d+M, .* Free disk space first, unless .* - m1 and m3 need disk space for a copy of the data, \d+M at most\. Check df first\. /,
     ),
   });
 });
@@ -70,7 +70,7 @@ test('a member that could not be defragmented is told to end with the next write
   expect(code).toBe(1);
   expect(defragmentedIn(stdout)).toEqual([]);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
-    /FAILED defrag: m2 could not be defragmented: .*no space left on device; m2 runs 3\.4\.\d+ and ends with the next write: free room on its disk, remove member\/snap\/db\.tmp\.\* in its data directory, and start it again/,
+    /FAILED defrag: m2 could not be defragmented: .*no space left on device; m2 runs 3\.4\.\d+ and will crash on the next write: free disk space, remove member\/snap\/db\.tmp\.\* in its data directory and restart it/,
   );
   await cluster.members[0]?.api.put('next', 'write');
   await eventually(() => !isRunning(member), { what: 'the end of m2' });

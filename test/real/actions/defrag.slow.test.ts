@@ -111,7 +111,7 @@ test('a learner is left out, and refused when it is the only one', async () => {
     const all = await program.run(['defrag', '--cluster']);
     expect(all.code, all.stdout).toBe(0);
     expect(defragmentedIn(all.stdout)).toHaveLength(3);
-    expect(all.stdout).toContain('- late is left out: a learner refuses it');
+    expect(all.stdout).toContain('- late is skipped: learners reject defragmentation');
     const endpoints = [...cluster.endpoints, learner.clientUrl].join();
     const alone = await program.run(['defrag', '--endpoints', learner.clientUrl], {});
     expect(alone.stdout).toMatch(/^(REFUSED|UNKNOWN) defrag: nothing was changed: /);

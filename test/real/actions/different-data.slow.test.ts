@@ -31,7 +31,7 @@ test('the alarm CORRUPT stays while a member holds other data, and ends when tha
   await api.disarmAlarm('0', 'CORRUPT');
   await odd.api.put('later', 'value');
   await api.raiseAlarm('0', 'CORRUPT');
-  await disarmSays(1, /hold different data.* not done: the end of the alarm/);
+  await disarmSays(1, /hold different data.* not done: disarming/);
   await disarmSays(1, /--no-expand/, '--no-expand', '--endpoints', leader.clientUrl);
 
   await removeMember(cluster, odd);

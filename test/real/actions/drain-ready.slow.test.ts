@@ -26,7 +26,7 @@ test('a member that runs on is not back, however short it has run; a restart bef
   const alone = await program.run(['drain-ready', name, '--since', '10m']);
   expect({ code: alone.code, stderr: alone.stderr }).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('--since: nothing is waited for'),
+    stderr: expect.stringContaining('--since: it applies only with --wait'),
   });
 });
 
@@ -37,7 +37,7 @@ test('a member is prepared to be taken down, and its return is waited for', asyn
   expect(ready.code, ready.stdout).toBe(0);
   // The kernel reports the start time of a process up to a second too early.
   expect(performance.now() - startedAt).toBeGreaterThan(58_000);
-  expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} can be taken down now`));
+  expect(ready.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is safe to take down now`));
   expect(await currentLeader(cluster)).not.toBe(leader);
   const killedAt = new Date().toISOString();
   await kill9(leader);
@@ -50,12 +50,12 @@ test('a member is prepared to be taken down, and its return is waited for', asyn
   const late = await program.run(['drain-ready', leader.name, '--wait', '--timeout', '2s', ...endpoints]);
   expect({ code: late.code, stdout: late.stdout }).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining(`${leader.name} does not answer`),
+    stdout: expect.stringContaining(`${leader.name} is unreachable`),
   });
   // It may be back before the wait begins.
   const waiting = program.run(['drain-ready', leader.name, '--wait', '--since', killedAt, ...endpoints]);
   await restart(cluster, leader);
   const back = await waiting;
   expect(back.code, back.stdout).toBe(0);
-  expect(back.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is back and in step`));
+  expect(back.stdout).toMatch(new RegExp(`OK drain-ready: ${leader.name} is back and caught up`));
 });

@@ -37,7 +37,7 @@ test('a compaction that etcd has taken is done, although nobody waited for its e
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
     code: 130,
     stdout: expect.stringMatching(
-      / done compacted to revision .* STOPPED compact: cancelled; compacted to .*; m1, m2 and m3 may still remove old revisions $/,
+      / done compacted to revision .* STOPPED compact: cancelled; compacted to .*; m1, m2 and m3 could still be removing old revisions $/,
     ),
   });
 });
@@ -76,7 +76,7 @@ test('at the question Ctrl-C changes nothing, and says so', async () => {
   await member().api.put('often', 'x');
   const terminal = await openProgram(['compact'], { columns: 160, env: { ...host, ...program.env } });
   try {
-    await terminal.until((screen) => screen.includes('To do it, type'), 'the question');
+    await terminal.until((screen) => screen.includes('To confirm, type'), 'the question');
     terminal.send('\x03');
     expect((await terminal.exited).code).toBe(130);
     expect(terminal.screen()).toMatch(/\nNothing was changed\.\s*$/);
@@ -99,7 +99,7 @@ test('a snapshot that a person ends leaves nothing, and is not said to have fail
   }
   expect(result).toMatchObject({
     how: 'cancelled',
-    summary: `cancelled; nothing is left of ${file}; not done: the snapshot of ${name}`,
+    summary: `cancelled; ${file} was not written; not done: the snapshot of ${name}`,
   });
   expect(readdirSync(cluster.directory).filter((one) => one.includes('ended.db'))).toEqual([]);
 });

@@ -30,7 +30,7 @@ test('a rescue that is undone by a writer has failed: it says who writes, and to
     expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(
-        / FAILED rescue: .*it is full again .*: stop what writes .*busy.* first.*the alarm NOSPACE is on again: every write is refused; 3 members defragmented /,
+        / FAILED rescue: .*the database is full again .*: stop the writer of .*busy.* first.*the NOSPACE alarm is active again, so all writes are rejected; 3 members defragmented /,
       ),
     });
     expect(await alarms()).toContain('NOSPACE');

@@ -34,15 +34,15 @@ test('a full database is cleared in one command: the alarm ends and clients writ
   const refused = await program.run(['disarm', '--yes']);
   expect(refused.code).toBe(1);
   expect(refused.stdout.replace(/\s+/g, ' ')).toMatch(
-    /REFUSED disarm: .* of its quota: the alarm would soon be back; make room first/,
+    /REFUSED disarm: .* of its quota: the alarm would come back; free space first/,
   );
   expect(await alarms()).toContain('NOSPACE');
 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code, stdout).toBe(0);
-  expect(stdout).toMatch(/ done +\d+ keys, about .*; most of it /);
-  expect(stdout).toMatch(/ done +the alarm NOSPACE is over\n.* done +writes work: one took /);
-  expect(stdout).toMatch(/ done +the data does not grow; nobody has written for \d+ s\n/);
+  expect(stdout).toMatch(/ done +\d+ keys, about .*; the largest resource is /);
+  expect(stdout).toMatch(/ done +the alarm NOSPACE is disarmed\n.* done +writes work: a test write took /);
+  expect(stdout).toMatch(/ done +the data is not growing; no writes in \d+ s\n/);
   expect(await alarms()).toBe('');
   await member().put('after', 'it');
   for (const { dbSize } of (await program.told()).values()) expect(dbSize).toBeLessThan(quotaBytes / 2);
@@ -54,15 +54,15 @@ test('etcd-defrag --auto-disalarm does so, too, and without it the alarm stays u
   await fillWithRevisions();
   const alone = await program.run(['defrag', '--cluster']);
   expect(alone.code).toBe(0);
-  expect(alone.stdout.replace(/\s+/g, ' ')).toMatch(/the alarm NOSPACE is still on.*etcdoc disarm/);
+  expect(alone.stdout.replace(/\s+/g, ' ')).toMatch(/the NOSPACE alarm is still active.*etcdoc disarm/);
   expect(await alarms()).toContain('NOSPACE');
   const ended = await program.run(['disarm', '--yes']);
-  expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is over; writes work: /);
+  expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is disarmed; writes work: /);
   expect(await alarms()).toBe('');
   await fillWithRevisions();
   const { code, stdout } = await program.run(['defrag', '--cluster', '--auto-disalarm']);
   expect(code, stdout).toBe(0);
-  expect(stdout).not.toContain('still on');
+  expect(stdout).not.toContain('still active');
   expect(await alarms()).toBe('');
 });
 
@@ -76,7 +76,7 @@ test('when the data itself is too much, it says so and leaves the files alone', 
   const { code, stdout } = await program.run(['rescue', 'nospace', '--yes']);
   expect(code).toBe(1);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /STOPPED the data of m\d alone fills its quota: delete what is not needed, or raise --quota-backend-bytes/,
+    /STOPPED the live data of m\d fills its quota: delete unneeded keys, or raise --quota-backend-bytes/,
   );
   expect(defragmentedIn(stdout)).toEqual([]);
   expect(await alarms()).toContain('NOSPACE');

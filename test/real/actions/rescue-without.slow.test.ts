@@ -67,7 +67,7 @@ test('with a member away the refusal tells the command that clears the others, a
   const refused = await run(['rescue', 'nospace', '--yes', ...at]);
   expect(refused.code).toBe(1);
   expect(oneLine(refused.stdout)).toContain(
-    `nothing was changed: ${dead.name} does not answer; the others are a quorum`,
+    `nothing was changed: ${dead.name} is unreachable; the other members have quorum`,
   );
   const checked = oneLine((await run(['check', ...at])).stdout);
   expect(checked).toContain(`etcdoc rescue nospace --without ${dead.name} `);
@@ -76,7 +76,7 @@ test('with a member away the refusal tells the command that clears the others, a
   const { code, stdout } = await run(toldCommand(refused.stdout));
   expect(code, stdout).toBe(0);
   expect(defragmentedIn(stdout)).toHaveLength(2);
-  expect(oneLine(stdout)).toMatch(/ OK rescue: .*the alarm NOSPACE is over; writes work: .*; when m\d is back, /);
+  expect(oneLine(stdout)).toMatch(/ OK rescue: .*the alarm NOSPACE is disarmed; writes work: .*; when m\d is back, /);
   expect(await alarms()).toBe('');
   await there(dead)[0]?.api.put('clients', 'write again');
   await bringBack(dead);

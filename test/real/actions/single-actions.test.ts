@@ -24,7 +24,7 @@ describe('consent', () => {
     expect(code).toBe(2);
     expect(stdout).toMatch(new RegExp(`^Plan: move the leader from ${leader.name} to m\\d\n`));
     expect(stderr).toMatch(
-      /^etcdoc: there is no terminal to ask on: add --yes to agree to this: Move the leader from .*\n$/,
+      /^etcdoc: there is no terminal to prompt on: add --yes to confirm: Move the leader from .*\n$/,
     );
     expect(await currentLeader(cluster)).toBe(leader);
   });
@@ -41,7 +41,7 @@ describe('consent', () => {
       const terminal = await openProgram(['move-leader', target.name], { columns: 120, env });
       try {
         await terminal.until(
-          (screen) => screen.includes(`To do it, type ${target.name} (the name of the member):`),
+          (screen) => screen.includes(`To confirm, type ${target.name} (the name of the member):`),
           'the question',
         );
         terminal.send(`${word}\r`);
@@ -56,7 +56,7 @@ describe('consent', () => {
     expect(await currentLeader(cluster)).toBe(before);
     expect(await typed(target.name)).toMatchObject({
       code: 0,
-      screen: expect.stringContaining(`${target.name} leads now`),
+      screen: expect.stringContaining(`to ${target.name}`),
     });
     expect(await currentLeader(cluster)).toBe(target);
   });

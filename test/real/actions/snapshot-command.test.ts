@@ -43,7 +43,7 @@ test('a name that is taken and a folder that is missing are refused before etcd 
     const ended = {
       code: 2,
       stdout: '',
-      stderr: `etcdoc: cannot write ${file}: the file exists already, and is not overwritten: name another one, or add --replace\n`,
+      stderr: `etcdoc: cannot write ${file}: the file already exists and will not be overwritten: choose another path, or add --replace\n`,
     };
     expect(await program.run(['snapshot', file, ...more], nobody)).toEqual(ended);
     const missing = join(directory, 'missing', 'one.db');
@@ -62,6 +62,6 @@ test('it is had without a quorum, too, when it matters most', async () => {
   const file = join(directory, 'last.db');
   const { code, stdout } = await program.run(['snapshot', file, '--endpoints', third.clientUrl]);
   expect(code, stdout).toBe(0);
-  expect(stdout).toContain('It may not be the latest state');
+  expect(stdout).toContain('It is possibly not the latest state');
   expect(existsSync(file)).toBe(true);
 });

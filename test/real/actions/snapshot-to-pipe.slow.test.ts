@@ -57,11 +57,11 @@ test('a reader that ends too soon, and a full disk, are failures in words', asyn
   const early = await shell('snapshot "$@" | head -c 1000 > /dev/null');
   expect(early.codes).toBe('1 0');
   expect(early.stderr.replaceAll(/\s+/g, ' ')).toContain(
-    'FAILED snapshot: the snapshot of m1 failed: cannot write to standard output: the program that reads it has ended; what was written to standard output is no whole snapshot',
+    'FAILED snapshot: the snapshot of m1 failed: cannot write to standard output: the reader has exited; the snapshot on standard output is incomplete',
   );
   const full = await shell('snapshot "$@" > /dev/full');
   expect(full.codes).toBe('1');
-  expect(full.stderr).toContain('no space is left on the device');
+  expect(full.stderr).toContain('no space left on device');
 });
 
 test('a terminal is refused', async () => {
@@ -69,7 +69,7 @@ test('a terminal is refused', async () => {
   const terminal = await openProgram(['snapshot', '-'], { columns: 160, env });
   try {
     expect((await terminal.exited).code).toBe(2);
-    expect(terminal.screen()).toContain('etcdoc: snapshot -: standard output is a terminal: name a file');
+    expect(terminal.screen()).toContain('etcdoc: snapshot -: standard output is a terminal: pass a file');
   } finally {
     await terminal.close();
   }

@@ -30,7 +30,7 @@ test.each(Object.entries(faults))(
     const heal = await begin(cluster, stalled);
     try {
       // It answers no more when its database had something to store, too.
-      const why = new RegExp(`${stalled.name} (has taken no new entry|hangs)`);
+      const why = new RegExp(`${stalled.name} (has stored no new entry|is hung)`);
       const defrag = await run('defrag', '--cluster', '--compaction=false');
       expect(defrag.said).toMatch(why);
       expect(defrag.code).toBe(1);

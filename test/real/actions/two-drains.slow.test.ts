@@ -74,7 +74,7 @@ test('the leader stays where it is when the others do not reach each other', asy
     const { code, stdout } = await actingOn(split).run(['drain-ready', leader.name, '--yes']);
     expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
       code: 1,
-      stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 do not reach each other/),
+      stdout: expect.stringMatching(/FAILED drain-ready: .*m2 and m3 cannot reach each other/),
     });
     expect(await currentLeader(split)).toBe(leader);
   } finally {

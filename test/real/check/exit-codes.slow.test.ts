@@ -28,13 +28,14 @@ afterAll(async () => {
 });
 
 describe('0: healthy', () => {
-  test('says so first, what it asked last, and little of what it could not know', async () => {
+  test('is short by default, and ends with the endpoints and the window under -v', async () => {
     const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
     expect(code).toBe(0);
     for (const { name } of cluster.members) expect(stdout).toMatch(new RegExp(`^${name} `, 'm'));
-    const unknown = stdout.split('NOT MEASURED\n')[1]?.split('\n\n')[0]?.split('\n') ?? [];
-    expect(unknown.length).toBeLessThanOrEqual(6);
-    expect(stdout.replaceAll('\n', ' ')).toMatch(
+    expect(stdout.match(/^Not checked: /gm)).toHaveLength(1);
+    expect(stdout).not.toContain('NOT MEASURED');
+    const verbose = await checkUntilVerdict('HEALTHY', '-v', ...reach);
+    expect(verbose.stdout.replaceAll('\n', ' ')).toMatch(
       /etcdoc \d+\.\d+\.\d+ on \S+: asked http:.*, \d+ samples, window 1 s $/,
     );
   });
@@ -100,7 +101,7 @@ describe('1: a critical finding', () => {
       expect(code).toBe(1);
       expect(stdout).toMatch(/^UNHEALTHY: [1-9]/);
       expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));
-      expect(stdout.indexOf('FINDINGS')).toBeLessThan(stdout.indexOf('MEMBERS'));
+      expect(stdout.indexOf('FINDINGS')).toBeGreaterThan(stdout.indexOf('MEMBERS'));
     } finally {
       await restart(cluster, gone);
     }
@@ -118,7 +119,7 @@ describe('2: wrong usage or configuration', () => {
         [['--windw', '2'], /unknown option/],
         [['--window', '0.1'], /--window: 0.1 is too short/],
         [['--fail-on', 'info'], /--fail-on: unknown value info/],
-        [['--at', '2026-11-21T14:00:00Z'], /--at: there is no replay/],
+        [['--at', '2026-11-21T14:00:00Z'], /--at: it applies only to a replay/],
         [['--config', config], /bad\.yaml line 3/],
         [['--cacert', '/nope'], /cannot read \/nope/],
       ] as const) {

@@ -20,7 +20,7 @@ afterAll(async () => {
 });
 
 /** The end of the report on a terminal. */
-const lastLine = 'etcdoc check -v tells everything.';
+const lastLine = 'Run etcdoc check -v for details.';
 
 test('on a terminal the wait is counted down on one line, which is gone when the report comes', async () => {
   const args = ['check', '--window', '3', '--endpoints', cluster.endpoints[0] ?? ''];

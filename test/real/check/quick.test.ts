@@ -27,12 +27,12 @@ afterAll(() => cluster?.stop());
 test('a line per member, and what was not measured is said and not called well', async () => {
   const { code, stdout } = await checkUntilVerdict('HEALTHY', ...reach);
   expect(code).toBe(0);
-  expect(stdout).toMatch(/^HEALTHY, as far as one look tells: 0 critical, 0 warning/);
-  expect(stdout).toMatch(/quorum 3\/3 ok, can lose 1, leader m\d, /);
+  expect(stdout).toMatch(/^HEALTHY \(quick check\): 0 critical, 0 warning/);
+  expect(stdout).toMatch(/quorum 3\/3 ok, tolerates 1 failure, leader m\d, /);
   for (const { name } of cluster.members)
-    expect(stdout).toMatch(new RegExp(`^${name} +(leader|follower) +answers +3\\.`, 'm'));
+    expect(stdout).toMatch(new RegExp(`^${name} +(leader|follower) +up +3\\.`, 'm'));
   expect(stdout.replaceAll('\n', ' ')).toContain(
-    'Not measured: latencies, rates and whatever needs two samples; etcdoc check measures them',
+    'Not checked: latencies and rates. Run etcdoc check without --quick for these',
   );
 });
 

@@ -74,7 +74,7 @@ test('a recording gets the diagnosis that the live cluster got; --at the one of 
 
   const early = await runProgram(['check', '--replay', file, '--at', '2001-01-01T00:00:00Z']);
   expect(early).toMatchObject({ code: 2, stdout: '' });
-  expect(early.stderr).toMatch(/^etcdoc: --at: the recording begins at 2\S+Z: name a later moment\n$/);
+  expect(early.stderr).toMatch(/^etcdoc: --at: the recording starts at 2\S+Z: choose a later time\n$/);
 });
 
 /** How many samples the recording holds, once there are so many. */

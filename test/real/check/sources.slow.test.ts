@@ -30,7 +30,7 @@ describe('only a metrics URL: a node whose certificates one cannot read', () => 
   });
 
   test.each([
-    ['nobody listens at the endpoint', async () => await refusedUrl(), 'nothing listens on'],
+    ['nobody listens at the endpoint', async () => await refusedUrl(), 'nothing is listening on'],
     ['the endpoint wants a certificate', async () => cluster.endpoints[0] ?? '', 'certificate'],
   ])('%s', async (_, endpoint, why) => {
     const asked = ['--metrics-urls', page, '--endpoints', await endpoint(), ...config];
@@ -43,14 +43,14 @@ describe('only a metrics URL: a node whose certificates one cannot read', () => 
       expect(member.readings.walFsyncP99.value).toBeGreaterThan(0);
       expect(report.unmeasured).toContainEqual(expect.objectContaining({ check: 'alarm-nospace' }));
     });
-    const { code, stdout } = await checkUntilVerdict('HEALTHY', ...asked);
+    const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked);
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^HEALTHY, as far as metrics alone tell: /);
+    expect(stdout).toMatch(/^HEALTHY \(metrics only\): /);
     const seen = stdout.replaceAll(/\n +/g, ' ');
     expect(seen).toContain('member list unknown');
     expect(seen).toContain(why);
-    expect(seen).toContain('No endpoint answers the API: who the other members are');
-    expect(seen).toMatch(/--endpoints of a member, with --cacert, --cert and --key/);
+    expect(seen).toContain('The API is unreachable, so other members');
+    expect(seen).toMatch(/Pass a member with --endpoints, and --cacert, --cert and --key/);
   });
 
   test('a finding of the page alone fails the check', async () => {
@@ -84,13 +84,15 @@ describe('only gRPC: HTTP is elsewhere, as on RKE2 and K3s', () => {
       }
       expect(report.unmeasured).toContainEqual(expect.objectContaining({ check: 'wal-fsync-p99' }));
     });
-    const { code, stdout } = await checkUntilVerdict('HEALTHY', ...asked, ...config);
+    const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked, ...config);
     expect(code).toBe(0);
     expect(stdout).toMatch(/^HEALTHY: 0 critical, 0 warning, \d info/);
     const seen = stdout.replaceAll(/\n +/g, ' ');
-    expect(seen).toContain('m1, m2, m3: no disk latency, RTT and rates (see FINDINGS)');
-    expect(seen).toMatch(/its metrics cannot be read: .*wal-fsync-p99/);
-    expect(seen).toContain('do: etcd-expose-metrics: true on RKE2 or K3s, --listen-metrics-urls');
+    expect(seen).toContain('m1, m2, m3: no disk latency, RTT or rates (see FINDINGS)');
+    expect(seen).toMatch(/wal-fsync-p99; .*its metrics cannot be read/);
+    expect(seen).toContain(
+      'do: Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass',
+    );
     expect(seen).not.toContain(tls.key);
   });
 });

@@ -34,8 +34,8 @@ test.each(['plain', 'apart'] as const)(
     const log = which === 'apart' ? walDir : asked.member.dataDir;
     expect(texts.get('disk')).toContain(log);
     // Both directories are on one disk here.
-    expect(texts.get('fsync')).toContain(`the disk under ${asked.cluster.directory} makes`);
-    expect(texts.get('writers')).toContain(`etcd's log in ${log}`);
+    expect(texts.get('fsync')).toContain(`fdatasync under ${asked.cluster.directory} takes`);
+    expect(texts.get('writers')).toContain(`the WAL in ${log}`);
     for (const id of ['logs', 'clients']) expect(texts.get(id)).toContain(`Read: ${asked.member.logFile}: `);
     expect(texts.get('backup')).toContain(asked.member.dataDir);
     expect(stdout).not.toContain(other.cluster.directory);
@@ -62,6 +62,6 @@ test('an etcd that has ended is not taken for the one that still runs', async ()
   await plain.cluster.stop();
   const { stdout } = await runProgram(argsFor(plain.member.clientUrl, 'disk', 'fsync', 'logs'));
   for (const text of textsOf(stdout).values())
-    expect(text).toMatch(/^no etcd of this host is known to listen at .*: name its directory with --data-dir$/);
+    expect(text).toMatch(/^no local etcd is known to listen at .*: pass its directory with --data-dir$/);
   expect(stdout).not.toContain(apart.cluster.directory);
 });

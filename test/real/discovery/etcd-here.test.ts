@@ -34,7 +34,7 @@ test('who writes is on the screen with the endpoint alone, from a log in a direc
   const top = await openTop(apart.cluster, ['--host-root', '/']);
   onTestFinished(top.stop);
   top.send('W');
-  await top.shows(/who writes +[\d.]+\/s in all/);
+  await top.shows(/writers +[\d.]+\/s total/);
 });
 
 test('behind a proxy it is the one whose log is of the cluster that answers', async () => {
@@ -48,5 +48,5 @@ test('behind a proxy it is the one whose log is of the cluster that answers', as
 test('nothing is written beside the data of another cluster than the one that answers', async () => {
   const { apart, plain } = etcds();
   const [fsync] = await diagnose(plain.member.clientUrl, ['fsync'], '--yes', '--data-dir', apart.member.dataDir);
-  expect(fsync?.summary).toMatch(/ holds the data of another cluster \(\w+\) than the one that answers \(\w+\)/);
+  expect(fsync?.summary).toMatch(/ holds the data of another cluster \(\w+\), not of the queried one \(\w+\)/);
 });

@@ -19,7 +19,7 @@ const askTheTest = 'echo "called $(basename "$0") $*"; read done';
 
 test('the loop of the README reboots three nodes as it is written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
-  const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('README.md', 'utf8')) ?? [];
+  const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
   const path = await programsInPath(cluster.directory, '3.4', { kubectl: askTheTest, ssh: askTheTest });
   const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
   const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });

@@ -87,7 +87,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
     test('checks it once as root, which the key belongs to', async () => {
       const { code, stdout, stderr } = await run([...mounted, '--user=0:0'], '--once', '--window', '1', ...connection);
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-      expect(stdout).toContain('quorum 1/1 ok');
+      expect(stdout).toContain('1/1 member up');
     });
 
     test('says in one line that its own user may not read the key', async () => {
@@ -190,7 +190,7 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       expect((await ctr('images', 'import', archive)).code).toBe(0);
       const { code, stdout, stderr } = await once('--user=0:0');
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-      expect(stdout).toContain('quorum 3/3 ok');
+      expect(stdout).toContain('3/3 members up');
       const denied = await once();
       expect(denied.code).toBe(1);
       expect(denied.stdout.replace(/\s+/g, ' ')).toContain(`permission denied: /${data}/db/etcd/config: run as root`);

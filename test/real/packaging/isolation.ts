@@ -13,5 +13,5 @@ function refusal(): string | undefined {
     { encoding: 'utf8' },
   );
   if (status === 0) return undefined;
-  return (error?.message ?? stderr.trim()) || `unshare ended with ${status}`;
+  return (error?.message ?? stderr.trim()) || `unshare exited with ${status}`;
 }

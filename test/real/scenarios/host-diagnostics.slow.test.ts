@@ -115,8 +115,8 @@ describe.each(clustersHere([{ version: '3.4' }, { version: '3.5' }]))('the host 
     const connection = connectionTo(cluster, { dataDir: member.dataDir });
     const { result } = await runPrepared(disk, { view: undefined, connection });
     await load.stop();
-    if (result === undefined) throw new Error('it gave no result');
-    if (/lies on no disk/.test(result.summary)) return skip(result.summary);
+    if (result === undefined) throw new Error('it returned no result');
+    if (/is not on a local disk/.test(result.summary)) return skip(result.summary);
     expect(result.summary).toMatch(/^a write to \S+ takes /);
     const { writers } = result.data as { readonly writers: readonly DiskWriter[] };
     expect(writers).toContainEqual(expect.objectContaining({ pid: writer.pid, name: 'dd', onSameDisk: true, file }));

@@ -49,7 +49,7 @@ export function isWell(view: ClusterView, members: number): boolean {
 
 /** A view in few words, for the message of a test that failed. */
 export function summary(view: ClusterView | undefined): string {
-  if (view === undefined) return 'nothing yet';
+  if (view === undefined) return 'waiting for';
   const { quorum, leader, freshness, endpoints } = view;
   const said = { quorum, leader: leader.name, freshness: freshness.state, health: healthWords(view), endpoints };
   const trouble = view.members.flatMap(({ label, trouble }) => (trouble === undefined ? [] : [`${label} ${trouble}`]));

@@ -29,7 +29,7 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
   await top.logs(event(name, 'attention'));
   await pressAll(top, [
     ['7', /ENTER test: disk/],
-    ['enter', new RegExp(`^Diagnostic: The disk of etcd.*\\n.*If ${name} runs on another one`, 'm')],
+    ['enter', new RegExp(`^Diagnostic: Disk activity.*\\n.*If ${name} runs elsewhere`, 'm')],
     ['esc', /^> disk/m],
     ['esc', showsFrame],
     ['esc', /ENTER all steps/],

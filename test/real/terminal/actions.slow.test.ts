@@ -52,11 +52,11 @@ test('with it the steps have a key, which clears a full database while the scree
   onScreen(['--allow-actions'], async (terminal) => {
     await terminal.until((screen) => screen.includes(' X etcdoc rescue nospace'), 'the key beside the step');
     terminal.send('X');
-    const asked = await terminal.until((screen) => screen.includes('To do it, type'), 'the plan and its question');
+    const asked = await terminal.until((screen) => screen.includes('To confirm, type'), 'the plan and its question');
     expect(asked).toMatch(/^\d\. defragment m\d: /m);
-    const [, word = ''] = /To do it, type (\w+) /.exec(asked) ?? [];
+    const [, word = ''] = /To confirm, type (\w+) /.exec(asked) ?? [];
     terminal.send('no\r');
-    await terminal.until((screen) => screen.includes(`type ${word} to do it`), 'that this was not the word');
+    await terminal.until((screen) => screen.includes(`type ${word} to confirm`), 'that this was not the word');
     expect(await isFull()).toBe(true);
     terminal.send(`${word}\r`);
     await terminal.until(

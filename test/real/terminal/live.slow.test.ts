@@ -82,14 +82,14 @@ test('a mark and a recording of the live session: on the screen, and in the file
 test('a diagnostic runs from the list, shows its verdict, and Esc goes back step by step', async () => {
   const terminal = await openLive();
   await pressAll(terminal, [
-    ['D', /^Diagnostics: /m],
+    ['D', /^Diagnostics$/m],
     ['g', /^> health/m],
     ['enter', /^Diagnostic: .*\n(OK|WARNING) /m],
-    ['esc', /^Diagnostics: [\s\S]*^> health/m],
+    ['esc', /^Diagnostics\n[\s\S]*^> health/m],
     ['down', /^> writers/m],
     // The log of the etcd that is asked is on this host.
-    ['enter', /^Diagnostic: Who writes +running[\s\S]*reading the log/m],
-    ['esc', /^Diagnostics: [\s\S]*^> writers/m],
+    ['enter', /^Diagnostic: Top writers +running[\s\S]*reading the WAL/m],
+    ['esc', /^Diagnostics\n[\s\S]*^> writers/m],
     ['esc', showsFrame],
   ]);
 });

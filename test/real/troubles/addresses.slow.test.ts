@@ -132,7 +132,7 @@ test('the advertised URLs that are advised end the finding', async () => {
   const { when } = watch(cluster, cluster.members[0]?.advertisedUrl ?? '');
   const cause = causeIn(await when((view) => areAllRead(view) && causeIn(view)?.severity === 'info'));
   const steps = cause?.do.filter((step) => typeof step === 'string') ?? [];
-  await advertise(cluster, ({ name }) => steps.find((step) => step.startsWith(`on ${name}: `))?.split('=')[1] ?? '');
+  await advertise(cluster, ({ name }) => steps.find((step) => step.endsWith(` on ${name}`))?.split(/[= ]/)[2] ?? '');
   const advertisesOwn = ({ members }: ClusterView) =>
     members.every(({ sample }) => cluster.endpoints.includes(sample.clientUrls.join()));
   expect(causeIn(await when((view) => areAllRead(view) && advertisesOwn(view)))).toBeUndefined();

@@ -13,7 +13,7 @@ test('the room that leases take is told as theirs, and about as large as it is',
   const { stdout } = await runProgram(['diagnose', 'keyspace', '--endpoints', clientUrl, '--daemon-port', '0']);
   const said = stdout.replaceAll(/\s+/g, ' ');
   const [, inUse, ofLeases] =
-    /(\d+)K of the database are in use: at least 3,000 leases take about (\d+)K/.exec(said) ?? [];
+    /(\d+)K of the database are in use: at least 3,000 leases use about (\d+)K/.exec(said) ?? [];
   expect(Number(ofLeases) / Number(inUse), said).toBeGreaterThan(0.7);
   expect(said).not.toContain('older revisions');
 });

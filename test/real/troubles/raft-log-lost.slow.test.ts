@@ -45,7 +45,7 @@ test('a member without its log keeps restarting, and is a member again after the
   await kill9(member);
   const logs = await runProgram(['diagnose', 'logs', '--log-file', member.logFile, ...flags]);
   expect(logs.stdout).toMatch(/^CRIT logs: data lost /);
-  expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files hold nothing/);
+  expect((await runProgram(['inspect', member.dataDir])).stdout).toMatch(/^WARNING +These files contain/);
 
   for (const command of commandsIn(report))
     expect(logs.stdout).toContain(`- ${command.replace(/^.* (?=etcdctl)/, '')}\n`);

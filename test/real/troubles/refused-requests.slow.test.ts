@@ -94,8 +94,8 @@ test.each(versions)("etcd %s: clients without the right user are told, and etcdo
     expect(text).toMatch(/Put \d+ .*?"etcdserver: permission denied"/);
     return text;
   });
-  expect(said).toMatch(/has refused Put \d+ times: "etcdserver: permission denied"/);
-  expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", to the user guest, for \/app\/config\//);
+  expect(said).toMatch(/rejected Put \d+ times: "etcdserver: permission denied"/);
+  expect(said).toMatch(/In the log \d+ times: "etcdserver: permission denied", for user guest, for \/app\/config\//);
   expect(said).toMatch(/In the log \d+ times: "etcdserver: invalid auth token"/);
   expect(said).not.toContain('unknown.1');
   expect(said).not.toMatch(/127\.0\.0\.1 etcd /);

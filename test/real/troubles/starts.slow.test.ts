@@ -35,7 +35,7 @@ async function withUsualPorts(options: ClusterOptions): Promise<LabCluster> {
 test.each<[string, () => Promise<PeerPair>, string]>([
   ['lacks its address', async () => ({ isForOtherHost: true }), 'elsewhere.invalid'],
   ['has expired', async () => expired(), 'notAfter='],
-  ['is of another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
+  ['is another CA', async () => ({ authority: await createAuthority('other') }), 'other'],
 ])('a peer certificate that %s is named and shown, and a new file mends it', async (_, pair, shown) => {
   const cluster = await lab.cluster({ members: 3, version: '3.5', tls: 'mtls' });
   const member = await someFollower(cluster);
@@ -91,7 +91,7 @@ test('a member on another host is reached again by the command as it is printed'
   const peerUrl = await moveToOtherHost(member);
   const updateIn = (steps: readonly Parameters<typeof commandOf>[0][]) =>
     steps.map((step) => commandOf(step)).find((command) => command?.endsWith(`--peer-urls=${peerUrl}`));
-  const view = await watched.untilView('its new address', (now) => updateIn(diagnosisOf(now).do) !== undefined);
+  const view = await watched.untilView('; use the address', (now) => updateIn(diagnosisOf(now).do) !== undefined);
   const env = { PATH: [dirname((await etcdBinary('3.5')).etcdctl), process.env.PATH].join(delimiter) };
   expect(await runLine(updateIn(diagnosisOf(view).do) ?? '', env)).toMatchObject({ code: 0 });
   await watched.untilView('a cluster that is well', (now) => isWell(now, 3));

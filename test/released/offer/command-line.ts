@@ -5,7 +5,7 @@ import { shellOutput } from './run.ts';
 /** Every command with its arguments and flags, as its help has them, and what the shells complete after it. */
 export async function commandLine(): Promise<Offered> {
   const { stdout } = await runProgram(['--help']);
-  const names = [...section(stdout, 'Commands:').matchAll(/^ {2}([a-z][\w-]*)/gm)]
+  const names = [...listCommandRows(stdout).matchAll(/^ {2}([a-z][\w-]*)/gm)]
     .map(([, name = '']) => name)
     .filter((name) => name !== 'help');
   const commands = await Promise.all(names.map(async (name) => [name, await commandOf(name)] as const));
@@ -15,8 +15,17 @@ export async function commandLine(): Promise<Offered> {
 async function commandOf(name: string): Promise<Offered> {
   const { stdout } = await runProgram([name, '--help']);
   const [, words = ''] = /^Usage: etcdoc \S+ ?(.*)$/m.exec(stdout) ?? [];
-  const rows = stdout.split(/^(?= {2}-)/m).slice(1);
-  return { arguments: words.split(' ').filter((word) => word !== '[options]'), flags: rows.flatMap(flagOf) };
+  const connection = stdout.includes('help connection') ? (await runProgram(['help', 'connection'])).stdout : '';
+  const rows = [stdout, connection].flatMap((help) =>
+    help
+      .replace(/^Examples:.*?\n\n(?=\S)/ms, '')
+      .split(/^(?= {2}-)/m)
+      .slice(1),
+  );
+  return {
+    arguments: words.split(' ').filter((word) => word !== '[options]'),
+    flags: [...new Set(rows.flatMap(flagOf))],
+  };
 }
 
 /** What the help says of one flag; the text behind it may go on in the next lines. */
@@ -31,7 +40,12 @@ function flagOf(row: string): readonly string[] {
   ];
 }
 
-const section = (help: string, title: string): string => help.split(`\n${title}\n`)[1]?.split('\n\n')[0] ?? '';
+/** The rows of "Commands:", or of the task groups that replaced it. */
+const listCommandRows = (help: string): string =>
+  help
+    .split('\n\n')
+    .filter((block) => /^(?!Examples|Options)[A-Z][\w ]*:\n/.test(block))
+    .join('\n');
 
 /** What each shell offers after a command: bash answers itself, the others are read. */
 async function completion(commands: readonly string[]): Promise<Offered> {

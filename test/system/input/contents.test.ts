@@ -75,7 +75,8 @@ test('without the program the error says what to do', async () => {
   const refusal = new InputError('refused', 'it is an xz file', { where: 'unpack it first', command: 'xz -dc FILE' });
   await expect(unpackedBy('no-such-xz', none, refusal).next()).rejects.toMatchObject({
     fault: 'refused',
-    message: 'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that itself where no-such-xz is installed)',
+    message:
+      'it is an xz file: unpack it first: xz -dc FILE (etcdoc does that automatically if no-such-xz is installed)',
   });
 });
 
@@ -143,7 +144,7 @@ test('what is not opened comes with the command that opens it', async () =>
   expect(await read('age-encryption.org/v1\n')).toMatchObject([
     {
       fault: 'refused',
-      why: `it is a file that age has encrypted: decrypt it first: age --decrypt -i KEY -o PLAIN '${path}'`,
+      why: `it is a file encrypted with age: decrypt it first: age --decrypt -i KEY -o PLAIN '${path}'`,
     },
   ]));
 

@@ -62,7 +62,7 @@ describe('what is read', () => {
     expect(store.refresh()).toBe(true);
     file('ca', new X509Certificate(ca).raw);
     expect(store.refresh()).toBe(false);
-    expect(store.problem()).toContain(`stay in use: ${path} is a certificate in DER form`);
+    expect(store.problem()).toContain(`stay in use: ${path} is a DER certificate`);
   });
 });
 
@@ -75,67 +75,63 @@ describe('the wrong file is named, with its cause', () => {
     [
       'a CA in DER',
       { ca: new X509Certificate(ca).raw },
-      '--ca: ca is a certificate in DER form, not PEM: convert it, and name the new file: openssl x509 -inform der -in ca > ca.pem',
+      '--ca: ca is a DER certificate, not PEM: convert it, and use the new file: openssl x509 -inform der -in ca > ca.pem',
     ],
-    ['a certificate in DER', { cert: new X509Certificate(cert).raw }, '--cert: cert is a certificate in DER form'],
+    ['a DER certificate', { cert: new X509Certificate(cert).raw }, '--cert: cert is a DER certificate'],
     [
       'a key in DER',
       { key: privateKey.export({ type: 'sec1', format: 'der' }) },
-      '--key: key is a private key in DER form, not PEM: convert it, and name the new file: (umask 077; openssl pkey -inform der -in key > key.pem)',
+      '--key: key is a DER private key, not PEM: convert it, and use the new file: (umask 077; openssl pkey -inform der -in key > key.pem)',
     ],
     [
       'swapped',
       { cert: key, key: cert },
-      '--cert: cert is a private key, and key (--key) is a certificate: they are swapped',
+      '--cert: cert is a private key, and key (--key) is a certificate: swap the two',
     ],
-    ['a key as CA', { ca: key }, '--ca: ca holds no certificate: it is a private key: name the certificate of the CA'],
-    ['the certificate twice', { key: cert }, '--key: key holds no private key: it is a certificate'],
+    ['a key as CA', { ca: key }, '--ca: ca contains no certificate: it is a private key: pass the CA certificate'],
+    ['the certificate twice', { key: cert }, '--key: key contains no private key: it is a certificate'],
     ['encrypted', { key: privateKey.export({ type: 'pkcs8', ...locked }) }, '--key: key is an encrypted key'],
     ['encrypted, old form', { key: privateKey.export({ type: 'sec1', ...locked }) }, '--key: key is an encrypted key'],
     [
       'a public key',
       { key: createPublicKey(key).export({ type: 'spki', format: 'pem' }) },
-      '--key: key holds no private key: it is a public key',
+      '--key: key contains no private key: it is a public key',
     ],
-    ['OpenSSH', { key: key.replaceAll('PRIVATE', 'OPENSSH PRIVATE') }, 'holds no private key: it is a key of OpenSSH'],
-    ['empty', { key: ' \n' }, '--key: key holds no private key in PEM form: it is empty'],
-    ['binary', { cert: Buffer.from([1, 0, 0, 7, 9]) }, '--cert: cert holds no certificate in PEM form: it is no text'],
+    ['OpenSSH', { key: key.replaceAll('PRIVATE', 'OPENSSH PRIVATE') }, 'contains no private key: it is an OpenSSH'],
+    ['empty', { key: ' \n' }, '--key: key contains no PEM private key: it is empty'],
+    ['binary', { cert: Buffer.from([1, 0, 0, 7, 9]) }, '--cert: cert contains no PEM certificate: it is not text'],
     [
       'packed',
       { key: gzipSync(key) },
       '--key: key is a gzip file: unpack it first: (umask 077; gzip -dc key > key-plain)',
     ],
-    ['base64', { ca: base64(ca) }, '--ca: ca is PEM in base64'],
-    ['written line ends', { key: JSON.stringify(key) }, '--key: key is PEM whose line ends are written out as \\n'],
+    ['base64', { ca: base64(ca) }, '--ca: ca is base64'],
+    ['written line ends', { key: JSON.stringify(key) }, '--key: key is PEM with literal \\n instead of line breaks'],
     [
       'a Secret without it',
       { ca: `kind: Secret\ndata:\n  tls.key: ${base64(key)}\n` },
-      'holds no certificate: it is a Secret',
+      'contains no certificate: it is a Kubernetes Secret',
     ],
     ['of another certificate', { cert: ca }, '--key: key is not the key of cert: '],
-    ['a chain upside down', { cert: ca + cert }, '--cert: cert has the certificate of key as number 2 of 2'],
+    ['a chain upside down', { cert: ca + cert }, '--cert: cert has the certificate for key at position 2 of 2'],
     [
       'cut off',
       { key: key.slice(0, 100) },
-      '--key: key is damaged: the key in lines 1 to 3 has no END line, it is cut off',
+      '--key: key is damaged: the key in lines 1 to 3 is truncated (no END line)',
     ],
     [
       'a line lost',
       between(lines.toSpliced(2, 1)),
-      `the certificate in lines ${second} to ${end - 1} has lost or gained`,
+      `the certificate in lines ${second} to ${end - 1} has missing or extra`,
     ],
-    ['no base64', between(lines.with(2, '...')), `lines ${second} to ${end} has characters that are no base64`],
+    ['not base64', between(lines.with(2, '...')), `lines ${second} to ${end} has characters that are not base64`],
     ['no BEGIN', between(lines.slice(1)), `line ${end - 1} has no BEGIN line`],
-    ['no END', between(lines.slice(0, -1)), `lines ${second} to ${end - 1} has no END line`],
-    [
-      'other dashes',
-      between(lines.map((line) => line.replaceAll('-----', '\u2014\u2013'))),
-      'END line that was changed',
-    ],
+    ['no END', between(lines.slice(0, -1)), `lines ${second} to ${end - 1} is truncated (no END line`],
+    ['other dashes', between(lines.map((line) => line.replaceAll('-----', '\u2014\u2013'))), 'END line'],
     [
       'no certificate inside',
       between(lines.with(1, `${lines[1]?.slice(0, 8)}${'A'.repeat(56)}`)),
-      'was changed, or is of a kind',
+      'was modified, or has an unsupported type',
     ],
   ])('%s', (_, given, text) => {
     const said = refusal(given);
@@ -155,12 +151,12 @@ test('the sound CAs of a damaged bundle are used, and that is said; a whole bund
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
   expect(readTrusted({ path }).pem).toBe(ca);
   expect(unreadCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
-    /is damaged: .* it is cut off: .*others in it are used/,
+    /is damaged: .* is truncated .*others in it are used/,
   );
   file('ca', ca + otherCa);
   expect([store.refresh(), store.problem()]).toEqual([true, undefined]);
   file('ca', ca + otherCa.slice(0, 300));
-  expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the last good ones stay')]);
+  expect([store.refresh(), store.problem()]).toEqual([false, expect.stringContaining('the previous ones stay')]);
   expect(() => readTrusted(file('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 

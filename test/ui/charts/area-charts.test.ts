@@ -57,7 +57,7 @@ describe('the database', () => {
 
   test('the largest one stands against its quota, with what it grows by', () => {
     const [title, first, ...rest] = seen('database', { view: full(0.5), trend: trendsOf({ dbSizeBytes: [4 * gibi] }) });
-    expect(title).toContain('4.0G of 8.0G   grows 1.0G an hour');
+    expect(title).toContain('4.0G of 8.0G   growing 1.0G/h');
     expect(first).toMatch(/^ +8\.0G ┈+$/);
     expect(rest.map((line) => line.endsWith('⣿'))).toEqual([false, true, true]);
   });
@@ -77,8 +77,8 @@ describe('the database', () => {
         })),
       );
     const trend = trendsOf({ dbSizeBytes: [gibi] });
-    expect(seen('database', { view: without('quotaBytes'), trend })[0]).toMatch(/^database +2\.1G +grows/);
-    expect(seen('database', { view: without('dbSizeBytes'), trend })[2]?.trim()).toBe('its size is not known');
+    expect(seen('database', { view: without('quotaBytes'), trend })[0]).toMatch(/^database +2\.1G +growing/);
+    expect(seen('database', { view: without('dbSizeBytes'), trend })[2]?.trim()).toBe('size unknown');
   });
 
   test('its colours follow the bounds of the quota, those of the configuration too', () => {

@@ -15,8 +15,8 @@ const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]
 
 describe('the title', () => {
   test.each([
-    ['sets the member in trouble against the others', slowDisk(), undefined, 'cp-3 now 38.2 ms  the others 4.1 ms'],
-    ['names the selected member where none is in trouble', well, 'a', 'cp-1 now 4.1 ms   the others 4.1 ms'],
+    ['sets the member in trouble against the others', slowDisk(), undefined, 'cp-3 now 38.2 ms  others 4.1 ms'],
+    ['names the selected member where none is in trouble', well, 'a', 'cp-1 now 4.1 ms   others 4.1 ms'],
     ['names the one in trouble whatever is selected', slowDisk(), '8e9e05c5', 'cp-3 now 38.2 ms'],
     [
       'has the highest value and the bound while all is well',
@@ -106,7 +106,7 @@ test('without any value it says why instead of drawing a calm line', () => {
     const readings = { ...base.readings, walFsyncP99: { ...reading(undefined, 'unknown'), unknown } };
     return seen({ view: view([{ ...base, readings }]), trend: trendOf([]) }).join('\n');
   };
-  expect(without({ reason: 'no-metrics' })).toContain('nothing to draw yet: no metrics');
-  expect(without({ reason: 'collecting', secondsLeft: 4 })).toMatch(/nothing to draw yet: .*4s/);
-  expect(seen().join()).not.toContain('nothing to draw');
+  expect(without({ reason: 'no-metrics' })).toContain('no data yet: no metrics');
+  expect(without({ reason: 'collecting', secondsLeft: 4 })).toMatch(/no data yet: .*4s/);
+  expect(seen().join()).not.toContain('no data');
 });

@@ -8,7 +8,7 @@ import type { Look } from '../../../src/ui/pane.ts';
 
 function draw(metric: MetricId, values: readonly (number | undefined)[], glyphs: Look['glyphs'] = 'ascii'): string {
   const warning = registry[metric].levels?.warning;
-  if (warning === undefined) throw new Error(`${metric} has no bounds`);
+  if (warning === undefined) throw new Error(`${metric} has no thresholds`);
   return values.map((value) => glyphOf(value, warning, { glyphs, colors: 'none' })).join('');
 }
 

@@ -15,7 +15,7 @@ test('each follower has a line of its own, as the leader of a real cluster measu
   expect(newest).toEqual(followers.map((one) => expect.closeTo(shown.rtt[id]?.[one.id]?.value ?? -1, 3)));
   expect(Math.max(...newest)).toBeGreaterThan(10 * Math.min(...newest));
   const lines = screen(charts['round-trip'].draw(stage({ view: shown, trend: monitor.trend, rows: 12, look })));
-  expect(lines).toMatch(new RegExp(`^RTT from ${name} +cp-\\d now \\d+ ms +the others \\d`));
+  expect(lines).toMatch(new RegExp(`^RTT from ${name} +cp-\\d now \\d+ ms +others \\d`));
   expect(lines).toMatch(new RegExp(`-6m +${followers.map(({ label }) => `── ${label}`).join(' +')} +now$`));
 });
 
@@ -28,5 +28,5 @@ test('a slow link between two followers is not hidden by the good links of the l
     rtt: { b: { a: reading(0.001), c: reading(0.001) } },
   });
   const lines = charts['round-trip'].draw(stage({ view: shown, trend: trendOf([0.08]), rows: 12, look }));
-  expect(screen(lines)).toMatch(/^longest RTT +a now 80\.0 ms/);
+  expect(screen(lines)).toMatch(/^highest RTT +a now 80\.0 ms/);
 });

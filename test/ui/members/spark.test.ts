@@ -73,7 +73,7 @@ describe('the colour', () => {
     ['is red for a critical one', [since(25, { severity: 'critical' })], ['calm ===', 'critical ===']],
     ['is not that of another member', [since(25, { subject: 'b71f2c10' })], ['calm ======']],
     ['is not that of another check', [since(25, { check: 'backend-commit-p99' })], ['calm ======']],
-    ['is not that of what is no trouble', [since(25, { severity: 'info' })], ['calm ======']],
+    ['is not that of what is harmless', [since(25, { severity: 'info' })], ['calm ======']],
   ] as const)('%s', (_, alerts, expected) => {
     expect(runsOf(alerts, high)).toEqual(expected);
   });

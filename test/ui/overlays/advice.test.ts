@@ -42,8 +42,8 @@ test('a cause has all its evidence and all its steps, however long', () => {
   const numbers = ['one', 'two', 'three', 'four', 'five'];
   const evidence = numbers.map((word) => `the evidence number ${word}`);
   const next = numbers.map((word) => `do the step number ${word}`);
-  const text = pageAbout({ evidence, next, against: 'not the network', dont: 'restart cp-1', confidence: 'low' });
-  for (const said of [...evidence, ...next, 'not the network', 'confidence low']) expect(text).toContain(said);
+  const text = pageAbout({ evidence, next, against: 'not only the network', dont: 'restart cp-1', confidence: 'low' });
+  for (const said of [...evidence, ...next, 'not only the network', 'low confidence']) expect(text).toContain(said);
   expect(text).toMatch(/^ {2}why {3}the evidence number one$/m);
   expect(text).toMatch(/^ {2}do {4}do the step number one$/m);
   expect(text).toMatch(/^ {2}don't {1}restart cp-1$/m);
@@ -63,7 +63,7 @@ test('what a cause explains is not said again, and what it does not explain has 
 
 test('the exports for short commands are said once', () => {
   const text = pageAbout({ exports: 'eval "$(etcdoc env)"', next: [{ command: 'etcdctl defrag' }] });
-  expect(text.replace(/ \\\n +/g, ' ').split('once per shell: eval "$(etcdoc env)"')).toHaveLength(2);
+  expect(text.replace(/ \\\n +/g, ' ').split('on the main screen: eval "$(etcdoc env)"')).toHaveLength(2);
 });
 
 describe('what nobody could measure', () => {
@@ -89,5 +89,5 @@ describe('what nobody could measure', () => {
 });
 
 test('a cluster that is well has nothing on it', () => {
-  expect(pageOf(view([member('a', 'cp-1')]))).toContain('nothing is wrong in what could be measured');
+  expect(pageOf(view([member('a', 'cp-1')]))).toContain('no problem was found in what could be measured');
 });

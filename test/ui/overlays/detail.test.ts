@@ -31,7 +31,7 @@ test('quantiles and buckets are those of the window', () => {
   expect(text).toMatch(/p50 1\.5 ms {2}p90 39 ms {2}p99 62 ms/);
   expect(text).toMatch(/\(1, 2\] ms +400 {2}#+/);
   expect(text).not.toContain('(64, inf]');
-  expect(text).toContain('backend commit  nothing to compare in the window');
+  expect(text).toContain('backend commit  no observations in the window');
 });
 
 describe('where the metrics came from', () => {
@@ -50,7 +50,7 @@ describe('where the metrics came from', () => {
       { metricsError: { kind: 'http', text: 'http://cp-1:2381/metrics: 403' } },
     );
     expect(text).toContain('nowhere: http: http://cp-1:2381/metrics: 403');
-    expect(text).toContain('api-only: gRPC answers, metrics do not');
+    expect(text).toContain('api-only: gRPC is reachable, metrics are not');
     expect(text).toMatch(/serving certificate +not seen/);
     expect(detailOf({}, {})).toMatch(/metrics from +nowhere$/m);
   });
@@ -61,9 +61,9 @@ describe('where the metrics came from', () => {
       { relayAgeSeconds: 6 },
       { metrics: { ...read, from: 'http://10.0.0.12:8080/member', relay } },
     );
-    expect(text).toMatch(/metrics from +the etcdoc daemon at 10\.0\.0\.12:8080, 6s old; every 15s it reads/);
+    expect(text).toMatch(/metrics from +the etcdoc daemon at 10\.0\.0\.12:8080, 6s old; it scrapes/);
     expect(text).toContain('http://127.0.0.1:2381/metrics\\x1b[2J');
-    expect(text).toContain('full: gRPC, and metrics by the etcdoc daemon beside it');
+    expect(text).toContain('full: gRPC, and metrics from the etcdoc daemon on its host');
   });
 });
 
@@ -86,21 +86,21 @@ test('its own events are there, and those of no other', () => {
 
 test('a wide screen has two columns, and all that a narrow one has', () => {
   const words = (columns: number) => new Set(detail({ columns }).split(/ {2,}|\n/));
-  expect(detail({ columns: 160 })).toMatch(/^Member +How it was asked$/m);
+  expect(detail({ columns: 160 })).toMatch(/^Member +Connection$/m);
   expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
 });
 
 test('the host is shown as far as it is known, and by whom it was read', () => {
-  expect(detailOf({}, {})).toMatch(/^Its host\n {2}not read +only known there/m);
+  expect(detailOf({}, {})).toMatch(/^Host\n {2}not read +needs etcdoc on that host/m);
   const readings = { ...member('a', 'cp-1').readings, hostCpuRatio: { value: 0.97, level: 'ok' } as const };
   const text = detailOf({ readings }, { host: { upSeconds: 1, from: 'http://10.0.0.11:8080/member' } });
-  expect(text).toMatch(/^Its host\n {2}read +by the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
-  expect(text).not.toContain('host CPU stolen');
+  expect(text).toMatch(/^Host\n {2}read +by the etcdoc daemon at 10.0.0.11:8080\n {2}host CPU used +97%$/m);
+  expect(text).not.toContain('host CPU steal');
 });
 
 test('the control plane is shown where etcd has its leases', () => {
-  expect(detail({})).not.toContain('Control plane');
+  expect(detail({})).not.toContain('control plane');
   const components = [{ kind: 'scheduler', host: 'cp-2', renewedAt: 0, lives: true }] as const;
   const text = detail({ view: { ...view([member('a', 'cp-1')]), controlPlane: { readAt: 0, components } } });
-  expect(text).toMatch(/^Control plane of Kubernetes\n.*\n {2}scheduler +cp-2 leads$/m);
+  expect(text).toMatch(/^Kubernetes control plane\n.*\n {2}scheduler +cp-2 is the leader$/m);
 });

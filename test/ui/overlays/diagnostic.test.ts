@@ -40,14 +40,14 @@ describe('a diagnostic that runs', () => {
   });
 
   test('names a step that lasts once', () => {
-    const text = screen(linesOf([progress(1, 60, 'reading the log'), progress(2, 60, 'reading the log')], true));
-    expect(text).toMatch(/2\/60\n {2}reading the log$/m);
-    expect(text.match(/reading the log/g)).toHaveLength(1);
+    const text = screen(linesOf([progress(1, 60, 'reading the WAL'), progress(2, 60, 'reading the WAL')], true));
+    expect(text).toMatch(/2\/60\n {2}reading the WAL$/m);
+    expect(text.match(/reading the WAL/g)).toHaveLength(1);
   });
 
   test.each([
     [true, 'starting'],
-    [false, 'ended without a result'],
+    [false, 'finished without a result'],
   ])('running %s without any answer: %s', (running, expected) => {
     expect(textOf(linesOf([], running))[1]?.trim()).toBe(expected);
   });
@@ -63,7 +63,7 @@ describe('a diagnostic that runs', () => {
 test('a question stands alone, with the keys that answer it', () => {
   const overlay = { kind: 'diagnostic', id: 'hashkv', events: [], running: true, question: 'It writes 10M.' } as const;
   const text = screen(overlays.diagnostic(overlayStage({ state: { ...calmState, overlay } })));
-  expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nENTER runs it {3}Esc goes back/m);
+  expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nENTER runs it {3}Esc cancels/m);
   expect(text).not.toContain('running');
 });
 

@@ -39,14 +39,14 @@ test('b goes to the time of the chosen row', () => {
 });
 
 test('b says when that time is no longer held', () => {
-  expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('no sample of 19:03:45 is held');
+  expect(page({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is no longer in the history');
 });
 
 test('the page stays while a filter is typed, which looks at the single events too', () => {
   const press = page();
-  expect(press('/', ...'uncord')).toMatch(/6 things {3}3 with uncord[\s\S]*filter: uncord_/);
+  expect(press('/', ...'uncord')).toMatch(/6 events {3}3 with uncord[\s\S]*filter: uncord_/);
   expect(press('enter')).toMatch(/3 with uncord[\s\S]*y copy/);
-  expect(press('/', 'x', 'esc')).toMatch(/6 things +how long/);
+  expect(press('/', 'x', 'esc')).toMatch(/6 events +duration/);
 });
 
 test('the chosen row stays in sight', () => {

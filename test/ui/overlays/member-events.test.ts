@@ -15,8 +15,8 @@ const seen = (given: Partial<PaneProps> = {}) => textOf(linesOf(given)).map((lin
 describe('an alert in the detail of a member', () => {
   test('says how long and how bad', () => {
     const [first, second] = seen();
-    expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, still, worst 71\.4 ms$/);
-    expect(second).toMatch(/^14:01:50 ! cp-3 backend commit p99 .* 21s, still, worst 118 ms$/);
+    expect(first).toMatch(/^14:01:48 ! cp-3 WAL fsync p99 38\.2 ms > 10 ms +23s, ongoing, worst 71\.4 ms$/);
+    expect(second).toMatch(/^14:01:50 ! cp-3 backend commit p99 .* 21s, ongoing, worst 118 ms$/);
   });
 
   test('names its cause', () => {
@@ -37,8 +37,8 @@ describe('an alert in the detail of a member', () => {
   test('is told from what only waits for its end', () => {
     const { findings } = slowDisk();
     const [first, second] = linesOf({ view: slowDisk({ findings: findings.slice(1) }) });
-    expect(textOf([first ?? []])[0]).toMatch(/backend commit .* 21s, still/);
-    expect(textOf([second ?? []])[0]).toMatch(/WAL fsync .* just over/);
+    expect(textOf([first ?? []])[0]).toMatch(/backend commit .* 21s, ongoing/);
+    expect(textOf([second ?? []])[0]).toMatch(/WAL fsync .* just resolved/);
     expect(tonesOf(second).join()).not.toContain('warning');
   });
 
@@ -51,10 +51,10 @@ describe('an alert in the detail of a member', () => {
 
 describe('a line', () => {
   test.each([
-    [40, 'cp-3 fsync p99 38.2 ms', '23s, still, worst 71.4 ms'],
-    [59, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, still'],
-    [60, 'cp-3 fsync p99 38.2 ms', '23s, still, worst 71.4 ms'],
-    [80, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, still, worst 71.4 ms'],
+    [40, 'cp-3 fsync p99 38.2 ms', '23s, ongoing, worst 71.4 ms'],
+    [58, 'cp-3 fsync p99 38.2 ms > 10 ms', '23s, ongoing'],
+    [62, 'cp-3 fsync p99 38.2 ms', '23s, ongoing, worst 71.4 ms'],
+    [80, 'cp-3 WAL fsync p99 38.2 ms > 10 ms', '23s, ongoing, worst 71.4 ms'],
   ])('of %i columns says what, how long and how bad', (columns, what, how) => {
     const text = seen({ columns }).join(' ').replace(/\s+/g, ' ');
     expect(text).toContain(`! ${what} ${how}`);

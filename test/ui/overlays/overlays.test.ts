@@ -104,12 +104,12 @@ describe('the log', () => {
   const log = (filter: string) => textOf(draw({ kind: 'log' }, { state: { ...calmState, filter, ongoingOnly: true } }));
 
   test('has what is over too, whatever the screen under it leaves out', () => {
-    expect(log('').join('\n')).toMatch(/all of it {3}5 things(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
+    expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
   });
 
   test('says how much a filter finds, and when it finds nothing', () => {
     const [title, first, second] = log('drain');
-    expect(title).toContain('5 things   1 with drain');
+    expect(title).toContain('5 events   1 with drain');
     expect(first).toContain('start drain');
     expect(second?.trim()).toBe('');
     expect(log('zzz')[1]).toContain('nothing matches the filter');

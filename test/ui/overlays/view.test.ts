@@ -22,7 +22,7 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
     state: initialState,
     columns: 100,
     rows: 30,
-    tools: { quit() {}, repaint() {}, suspend() {}, text: () => 'the whole screen' },
+    tools: { quit() {}, repaint() {}, suspend() {}, text: () => 'the screen' },
   });
   const press = (...more: readonly string[]) => {
     for (const key of more) screen.press(key);
@@ -34,21 +34,21 @@ function screenAfter(keys: readonly string[], given: Partial<Host> = {}) {
 describe('V', () => {
   test('shows what was changed, and the file that it belongs into', () => {
     const { text, press } = screenAfter(['I', 'H']);
-    expect(text).toContain('\nPut these lines into /etc/etcdoc/config.yaml, and etcdoc top starts like this.');
+    expect(text).toContain('\nAdd these lines to /etc/etcdoc/config.yaml to start etcdoc top with this view.');
     expect(text).toContain('\nview:\n  reverse: true\n  header: false\n\n');
     expect(press('esc')).not.toContain('view:');
   });
 
   test('says that a view which is there already has to go', () => {
     const hasView = { config: { ...config, hasView: true } };
-    expect(screenAfter(['I'], hasView).text).toContain('config.yaml in place of its view:, and');
-    expect(screenAfter([], hasView).text).toContain('Take view: out of /etc/etcdoc/config.yaml, and');
+    expect(screenAfter(['I'], hasView).text).toContain('config.yaml, replacing its view: section, to');
+    expect(screenAfter([], hasView).text).toContain('Remove view: from /etc/etcdoc/config.yaml to start');
   });
 
   test('shows what there is to set where nothing was changed', () => {
     const { text } = screenAfter([]);
-    expect(text).toContain('\nNothing differs from the defaults.');
-    expect(text).toMatch(/\n#view:\n# {2}interval: 2 +# seconds between samples, 0\.5 at least\n/);
+    expect(text).toContain('\nThis is the default view.');
+    expect(text).toMatch(/\n#view:\n# {2}interval: 2 +# seconds between samples, at least 0\.5\n/);
   });
 
   test('lets y copy these lines alone, also before the first sample', () => {

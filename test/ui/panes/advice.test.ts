@@ -54,7 +54,7 @@ describe('a command', () => {
   test('is whole or is referred to, never cut, at any width', () => {
     const steps = [
       onHost(cp3, 'iostat -x 1', 'look at await and %util'),
-      { command: longCommand, remark: 'gives back space' },
+      { command: longCommand, remark: 'would free space' },
     ];
     const whole = new Set<boolean>();
     for (let columns = 40; columns <= 160; columns++) {

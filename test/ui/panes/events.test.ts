@@ -34,9 +34,9 @@ describe('what goes on', () => {
       { text: 'down', severity: 'critical' },
     );
     expect(seen({ view }).map((line) => line.replace(/ +/g, ' '))).toEqual([
-      'what happened',
-      '14:01:21 X down 50s, still',
-      '14:01:21 ! slow 50s, still',
+      'events',
+      '14:01:21 X down 50s, ongoing',
+      '14:01:21 ! slow 50s, ongoing',
       '14:01:21 o over 49s',
     ]);
   });
@@ -51,16 +51,16 @@ describe('what goes on', () => {
 
   test('stands alone where the person asked for that', () => {
     const [title, ...lines] = seenWith({ ongoingOnly: true });
-    expect(title).toContain('x shows what is over');
+    expect(title).toContain('x shows resolved ones');
     expect(lines.filter(Boolean)).toHaveLength(2);
-    expect(seenWith({ ongoingOnly: true }, { view: view([member('a', 'cp-1')]) })[1]).toBe('nothing goes on');
+    expect(seenWith({ ongoingOnly: true }, { view: view([member('a', 'cp-1')]) })[1]).toBe('no ongoing events');
   });
 });
 
 describe('a line', () => {
   const short = 'w-01 and w-02 drained';
-  const medium = `${short}: 70 writes/s; etcd took it`;
-  const text = `${short}: 70 writes/s, 30 times the usual; etcd took it`;
+  const medium = `${short}: 70 writes/s; no impact`;
+  const text = `${short}: 70 writes/s, 30x the usual rate; no impact`;
 
   test.each([
     [40, short],
@@ -102,7 +102,7 @@ describe('a filter', () => {
 
   test('that finds nothing says so', () => {
     expect(seenWith({ filter: 'zzz' })[1]).toBe('nothing matches the filter');
-    expect(seen({ view: view([member('a', 'cp-1')]) })[1]).toBe('nothing happened so far');
+    expect(seen({ view: view([member('a', 'cp-1')]) })[1]).toBe('no events yet');
   });
 });
 

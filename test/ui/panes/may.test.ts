@@ -23,55 +23,63 @@ const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
 
 describe('a member may be taken down', () => {
   test.each([
-    ['any follower, and the leader after a move', well, 'Any one may go down now. cp-2 leads: move that.'],
-    ['not the only one', well.slice(1, 2), 'None may go down: etcd stops with its only voter.'],
-    ['none beside one that is down', [...well.slice(0, 2), down('cp-3')], 'None may go down: cp-3 does not answer.'],
+    [
+      'any follower, and the leader after a move',
+      well,
+      'Safe to take down one member. Move the leader off cp-2 first.',
+    ],
+    ['not the only one', well.slice(1, 2), 'Not safe to take a member down: etcd has only one voter.'],
+    [
+      'none beside one that is down',
+      [...well.slice(0, 2), down('cp-3')],
+      'Not safe to take a member down: cp-3 is unreachable.',
+    ],
     [
       'one more of five',
       [...well, memberView('cp-4', { readings: readingsOf(long) }), down('cp-5')],
-      'Any one may go down now. cp-2 leads: move that.',
+      'Safe to take down one member. Move the leader off cp-2 first.',
     ],
     [
       'none that have just started',
       withReadings({ uptimeSeconds: 20 }),
-      'Any one may go down in 40s: 3 voters have only just started. cp-2 leads: move that.',
+      'Safe to take down one member in 40s: 3 voters just started. Move the leader off cp-2 first.',
     ],
   ])('%s', (_, members, expected) => {
-    expect(seen('take down', members)).toBe(expected);
+    expect(seen('drain', members)).toBe(expected);
   });
 });
 
 describe('the database may grow', () => {
   test.each([
-    ['with what it grows by', {}, '26% of 8.0G used, grows 1.1M an hour'],
-    ['which is left out where it is next to nothing', { dbGrowthBytesPerSecond: 0.1 }, '26% of 8.0G used'],
+    ['with what it grows by', {}, '26% of 8.0G used, growing 1.1M/h'],
+    ['which is ignored where it is next to nothing', { dbGrowthBytesPerSecond: 0.1 }, '26% of 8.0G used'],
     ['where the quota is not known', { quotaBytes: undefined, dbGrowthBytesPerSecond: 0 }, '26% of the quota used'],
     ['and is not named where nobody knows its share', { quotaUsedRatio: undefined }, undefined],
   ])('%s', (_, given, expected) => {
-    expect(seen('grow', withReadings(given))).toBe(expected);
+    expect(seen('quota', withReadings(given))).toBe(expected);
   });
 
   test('without a quota, and how large it is', () => {
     const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
     const free = well.map((one) => ({ ...one, readings: { ...one.readings, quotaBytes: none, quotaUsedRatio: none } }));
-    expect(seen('grow', free)).toBe('2.1G used, no quota is set, grows 1.1M an hour');
+    expect(seen('quota', free)).toBe('2.1G used, no quota is set, growing 1.1M/h');
   });
 
   test('counts the fullest one', () => {
     const [first, ...others] = well;
     const fuller = memberView('cp-1', { ...first, readings: readingsOf({ ...long, quotaUsedRatio: 0.5 }) });
-    expect(seen('grow', [...others, fuller])).toMatch(/^50% /);
+    expect(seen('quota', [...others, fuller])).toMatch(/^50% /);
   });
 });
 
 describe('a defragmentation', () => {
   const gibi = 2 ** 30;
   test.each([
-    ['is not due while most of the file is data', {}, 'not due: 61% of the file is data'],
+    ['is not due while most of the file is in use', {}, 'not needed: 61% of the file is in use'],
     [
       'says what it gives back, the leader last',
       { dbSizeBytes: 4 * gibi, dbInUseBytes: gibi, dbInUseRatio: 0.25 },
-      'cp-1, cp-3 and cp-2: gives back 9.0G',
+      'cp-1, cp-3 and cp-2: would free 9.0G',
     ],
     ['is not named where sizes are not known', { dbInUseBytes: undefined, dbInUseRatio: undefined }, undefined],
   ])('%s', (_, given, expected) => {
@@ -83,9 +91,9 @@ test('a narrow list has a title and breaks its lines, a wide one neither', () =>
   const lines = (columns: number) => mayLines(stage({ view: clusterView(well), columns, rows: 12, state: askedFor }));
   const narrow = textOf(lines(40));
   expect(narrow.slice(0, 3).map((line) => line.trimEnd())).toEqual([
-    'you may',
-    '  take down Any one may go down now.',
-    '            cp-2 leads: move that.',
+    'maintenance',
+    '  drain     Safe to take down one',
+    '            member. Move the leader off',
   ]);
   expect(lines(60)).toHaveLength(3);
   expect(tonesOf(lines(60)[1])[0]).toBe('ok:o');

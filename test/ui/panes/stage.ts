@@ -135,6 +135,7 @@ const fsyncFinding: Finding = {
   threshold: 0.01,
   unit: 'seconds',
   text: 'WAL fsync p99 38.2 ms > 10 ms',
+  shorter: ['fsync p99 38.2 ms > 10 ms', 'fsync p99 38.2 ms'],
   remedy: 'Look at its disk (iostat -x 1) and at other writers on the device.',
   source: 'etcd FAQ (10 ms)',
 };
@@ -144,6 +145,7 @@ const commitFinding: Finding = {
   value: 0.061,
   threshold: 0.025,
   text: 'backend commit p99 61.0 ms > 25 ms',
+  shorter: ['commit p99 61.0 ms > 25 ms', 'commit p99 61.0 ms'],
 };
 
 function alert(finding: Finding, raisedAt: number, [min, max]: readonly number[]): Alert {

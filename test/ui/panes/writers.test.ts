@@ -36,7 +36,7 @@ const order = (lines: readonly string[]) => {
 
 test('stands beside the charts where there is room', () => {
   const lines = shown(busy);
-  const at = lines.findIndex((line) => line.includes('who writes   57/s in all'));
+  const at = lines.findIndex((line) => line.includes('writers   57/s total'));
   expect(lines[at + 1]?.slice(80)).toMatch(/^label-sync +configmaps +50\/s$/);
 });
 
@@ -50,13 +50,13 @@ test('when all who wrote often have stopped, its head is about the past', () => 
       });
     return screenOf(monitor, 120, 40, { focus: 'members' });
   };
-  expect(after(busy)).toMatch(/who writes {3}\d+\/s in all/);
-  expect(after(writesOf([]))).toMatch(/who wrote {3}\d+\/s in all/);
+  expect(after(busy)).toMatch(/writers {3}\d+\/s total/);
+  expect(after(writesOf([]))).toMatch(/recent writers {3}\d+\/s total/);
 });
 
 describe('alone on the screen', () => {
   test('it says who writes what, where, how often and how much', () => {
-    expect(shown(busy, alone, 100)[3]).toBe('who writes   57/s in all, 7.6M a min');
+    expect(shown(busy, alone, 100)[3]).toBe('writers   57/s total, 7.6M/min');
     expect(order(shown(busy, alone, 100))).toEqual([
       'label-sync: configmaps in ci',
       'kubelet: nodes',
@@ -79,10 +79,10 @@ describe('alone on the screen', () => {
   });
 
   test.each([
-    [undefined, /run this as root on a control-plane node, or name the data directory with --data-dir/],
-    [writesOf([], { seconds: 0, problem: 'etcd’s log in /x may only be read as root' }), /may only be read as root/],
-    [writesOf([], { seconds: 0 }), /the next sample tells/],
-    [writesOf([]), /nobody/],
+    [undefined, /available here\. Run etcdoc as root on a control-plane node, or pass --data-dir/],
+    [writesOf([], { seconds: 0, problem: 'only root can read the WAL in /x' }), /only root can read/],
+    [writesOf([], { seconds: 0 }), /waiting for the next sample/],
+    [writesOf([]), /no writes/],
   ])('without anybody it says why', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
 });
 

@@ -59,7 +59,7 @@ test.each([
   for (const [columns, rows] of sizes) {
     const lines = screenOf(monitor, columns, rows).split('\n');
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
-    expect(lines[0]).toContain(`${short[0]} does not answ`);
+    expect(lines[0]).toContain(`${short[0]} is unreach`);
   }
 });
 
@@ -69,7 +69,7 @@ describe.each(clusters)('%j', (whole, short) => {
     const lines = screen.split('\n');
     // The table: a line for each, called by what no other has.
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
-    expect(screen).toMatch(new RegExp(`^ AT RISK {2}(${short.join('|')}) does not ans`));
+    expect(screen).toMatch(new RegExp(`^ AT RISK {2}(${short.join('|')})( is unreachable|: member down)`));
     expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) down`));
     for (const name of whole) expect(screen).not.toContain(name.slice(0, 7));
   });

@@ -12,7 +12,12 @@ type Moment = {
 };
 
 const moments: readonly Moment[] = [
-  { recording: 'healthy-3', at: 19, moment: 'well', says: [/^ HEALTHY {2}All 3 members answer/, /may go down/] },
+  {
+    recording: 'healthy-3',
+    at: 19,
+    moment: 'well',
+    says: [/^ HEALTHY {2}3\/3 members up/, /Safe to take down one member/],
+  },
   {
     recording: 'slow-disk',
     at: 34,
@@ -28,10 +33,15 @@ const moments: readonly Moment[] = [
     recording: 'member-killed',
     at: 16,
     moment: 'down',
-    says: [/^ AT RISK {2}cp-1 does not answer/, /^■ cp-1 .*connection refused/m, /^do +on cp-1/m, /^don't /m],
+    says: [/^ AT RISK {2}cp-1 is unreachable/, /^■ cp-1 .*connection refused/m, /^do +Start etcd on cp-1/m, /^don't /m],
   },
   { recording: 'member-killed', at: 29, moment: 'back', says: [/^ HEALTHY /, /● cp-1 restarted/] },
-  { recording: 'hung', at: 18, moment: 'hung', says: [/^ AT RISK {2}cp-1 does not respond/, /^■ cp-1 .*no answer/m] },
+  {
+    recording: 'hung',
+    at: 18,
+    moment: 'hung',
+    says: [/^ AT RISK {2}cp-1 is not responding/, /^■ cp-1 .*no response/m],
+  },
   {
     recording: 'quorum-lost-and-regained',
     at: 18,
@@ -43,11 +53,11 @@ const moments: readonly Moment[] = [
     recording: 'nospace',
     at: 14,
     moment: 'full',
-    says: [/^ NO WRITES {2}The database is full/, /17M of its quota of 16M/, /etcdoc rescue nospace/, /^don't disarm/m],
+    says: [/^ NO WRITES {2}The database is full/, /17M of its 16M quota/, /etcdoc rescue nospace/, /^don't disarm/m],
   },
   { recording: 'learner', at: 14, moment: 'learner', says: [/^ HEALTHY /, /cp-4 +learner/] },
   { recording: 'learner', at: 25, moment: 'promoted', says: [/^ HEALTHY /, /cp-4 was promoted/] },
-  { recording: 'five-members', at: 25, moment: 'moved', says: [/any two of them may fail/, /cp-5/, /leader changed/] },
+  { recording: 'five-members', at: 25, moment: 'moved', says: [/Tolerates 2 failures/, /cp-5/, /leader changed/] },
   { recording: 'rolling-upgrade-3.4-3.5', at: 18, moment: 'mixed', says: [/3\.4\.\d+/, /3\.5\.\d+/, /^Upgrade/m] },
 ];
 

@@ -71,15 +71,15 @@ function lookForK0s(host: HostFiles): Place[] {
   const read = readYaml(host, config);
   const storage = read.state === 'value' ? valueAt(read.value, 'spec', 'storage') : undefined;
   if (textOf(valueAt(storage, 'type')) === 'kine')
-    return [{ path: config, outcome: notEtcd('k0s keeps its data in a database through kine: there is no etcd') }];
+    return [{ path: config, outcome: notEtcd('k0s uses kine instead of etcd') }];
   const external = valueAt(storage, 'etcd', 'externalCluster');
   if (external !== undefined && external !== null) {
-    const distribution = 'k0s with an etcd of its own';
+    const distribution = 'k0s with external etcd';
     return [{ path: config, outcome: evaluateExternal(host, external), distribution, isApart: true }];
   }
   const ca = `${data}/pki/etcd/ca.crt`;
   if (host.read(ca).state === 'absent' && isThere(host, `${data}/bin`) && read.state !== 'value')
-    return [{ path: ca, outcome: notEtcd('this k0s runs no etcd: run etcdoc on a controller') }];
+    return [{ path: ca, outcome: notEtcd('this k0s node does not run etcd: run etcdoc on a controller') }];
   const [server, peer] = [`${data}/pki/etcd/server`, `${data}/pki/etcd/peer`];
   const files = { dataDir: `${data}/etcd`, ca, server, peer, client: `${data}/pki/apiserver-etcd-client` };
   const flags = textsOf(valueAt(storage, 'etcd', 'extraArgs'));

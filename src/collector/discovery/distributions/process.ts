@@ -18,7 +18,7 @@ export function lookAtProcesses(host: HostFiles, most?: number): Place[] {
   const inContainer = (one: Process) => Number(fileSystemOf(host, one) !== host);
   const processes = processesOf(host, 'etcd', most).toSorted((a, b) => inContainer(a) - inContainer(b));
   if (processes.length === 0)
-    return [{ path: '/proc/*/cmdline', outcome: { state: 'absent', reason: 'no etcd runs' } }];
+    return [{ path: '/proc/*/cmdline', outcome: { state: 'absent', reason: 'no etcd process is running' } }];
   const places = processes.map((one) => ({ path: `/proc/${one.pid}/cmdline`, outcome: evaluate(host, one) }));
   return places.toSorted((a, b) => Number(isUntrusted(a.outcome)) - Number(isUntrusted(b.outcome)));
 }

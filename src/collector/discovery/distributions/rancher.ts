@@ -23,7 +23,7 @@ function look(host: HostFiles, product: Product): Place[] {
   const external = settings['datastore-endpoint'];
   if (external !== undefined) {
     const outcome = datastore(host, external, settings, name);
-    const distribution = `${name} with an etcd of its own`;
+    const distribution = `${name} with external etcd`;
     return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isApart: true }];
   }
   const path = `${data}/server/db/etcd/config`;
@@ -54,12 +54,12 @@ function embedded(host: HostFiles, path: string, data: string, name: string): Ou
   const read = readEtcdConfigFile(host, path);
   if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: pairsIn(data) });
   if (read.outcome.state !== 'absent') return read.outcome;
-  if (isThere(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite here: there is no etcd`);
+  if (isThere(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
   if (isThere(host, `${data}/server`))
     return notEtcd(
-      `this server of ${name} has no ${path}: run etcdoc on one that runs etcd, or in a container mount that file, too`,
+      `this ${name} server has no ${path}: run etcdoc on a server that runs etcd, or mount that file into the container`,
     );
-  if (isThere(host, `${data}/agent`)) return notEtcd(`this is an agent of ${name}: run etcdoc on one of its servers`);
+  if (isThere(host, `${data}/agent`)) return notEtcd(`this is a ${name} agent: run etcdoc on a server`);
   return read.outcome;
 }
 
@@ -72,7 +72,7 @@ function datastore(
 ): Outcome {
   if (!/^https?:/.test(endpoint)) {
     const kind = /^(\w+):/.exec(endpoint)?.[1] ?? 'another database';
-    return notEtcd(`${name} keeps its data in ${kind} through kine: there is no etcd`);
+    return notEtcd(`${name} uses ${kind} through kine instead of etcd`);
   }
   const pairs = namedPair(settings['datastore-certfile'], settings['datastore-keyfile']);
   const endpoints = endpointsFromList(endpoint, true);

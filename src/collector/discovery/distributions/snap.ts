@@ -42,7 +42,7 @@ function snap(row: SnapRow): Distribution {
     look: (host) => {
       const path = `${row.args}/etcd`;
       if (usesDqlite(host, row))
-        return [{ path, outcome: notEtcd(`${rows[row.id].name} uses dqlite here: there is no etcd`) }];
+        return [{ path, outcome: notEtcd(`${rows[row.id].name} uses dqlite instead of etcd`) }];
       return [
         placeAt(host, path, (text) =>
           evaluateRead(host, effectiveSettings(host, argumentsIn(text, row)), { pairs: row.pairs }),

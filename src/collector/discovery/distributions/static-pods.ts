@@ -105,7 +105,7 @@ export const apiserver: Distribution = {
 };
 
 const evaluateClient = (host: HostFiles, path: string): Outcome =>
-  evaluatePod(host, path, { word: /--etcd-servers/, otherwise: 'names no --etcd-servers' }, ({ words, hostPath }) => {
+  evaluatePod(host, path, { word: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ words, hostPath }) => {
     // The whole command may be one argument of a shell.
     const flags = words.flatMap((word) => word.split(/\s+/));
     return evaluateFlags(host, flags, hostPath);
@@ -115,7 +115,7 @@ function evaluateFlags(host: HostFiles, words: readonly string[], hostPath = (pa
   const flags = readFlags(words);
   const servers = flags['etcd-servers'];
   if (servers === undefined) return absent;
-  if (servers.startsWith('unix:')) return notEtcd('the API server talks to kine or dqlite: there is no etcd');
+  if (servers.startsWith('unix:')) return notEtcd('the API server uses kine or dqlite instead of etcd');
   const path = (flag: string) => (flags[flag] === undefined ? undefined : hostPath(flags[flag]));
   const pairs = namedPair(path('etcd-certfile'), path('etcd-keyfile'));
   const endpoints = endpointsFromList(servers, true);

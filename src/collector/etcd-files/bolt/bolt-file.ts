@@ -54,7 +54,7 @@ function* readAll(pages: Pages, { root, freelist }: BoltMeta, visit: VisitBucket
 function* readBuckets(pages: Pages, root: number): Generator<void, readonly Bucket[]> {
   const buckets: Bucket[] = [];
   yield* walk(pages, root, (key, value, isBucket) => {
-    if (!isBucket || value.length < 16) pages.report(root, 'it holds something that is no bucket');
+    if (!isBucket || value.length < 16) pages.report(root, 'it contains an entry that is not a bucket');
     else
       buckets.push({
         name: key.toString('latin1'),
@@ -88,8 +88,7 @@ function checkFreelist(pages: Pages, id: number): void {
   const isLong = page.count === 0xffff;
   const count = isLong ? readNumber(page.bytes, pageHeader) : page.count;
   const first = pageHeader + (isLong ? 8 : 0);
-  if (page.kind !== 'freelist' || first + count * 8 > page.bytes.length)
-    pages.report(id, 'it is no list of free pages');
+  if (page.kind !== 'freelist' || first + count * 8 > page.bytes.length) pages.report(id, 'it is not a freelist page');
   else for (let at = 0; at < count; at += 1) pages.claim(readNumber(page.bytes, first + at * 8));
 }
 
@@ -109,7 +108,7 @@ function* walk(pages: Pages, root: number, visit: VisitElement, which: 'all' | '
       const children = childrenOf(page, id, pages);
       waiting.push(...(which === 'last' ? children.slice(-1) : children.reverse()));
     } else if (page?.kind === 'leaf') elements(page, id);
-    else if (page) pages.report(id, 'it holds something else');
+    else if (page) pages.report(id, 'it has the wrong page type');
     yield;
   }
 }
@@ -117,14 +116,14 @@ function* walk(pages: Pages, root: number, visit: VisitElement, which: 'all' | '
 /** Visits the elements of a bucket so small that it lies inside the value of another one. */
 function walkInline(pages: Pages, bytes: Buffer, within: number, visit: VisitElement): void {
   const count = bytes.length < pageHeader ? 0 : bytes.readUInt16LE(10);
-  if (bytes.length < pageHeader + count * 16) pages.report(within, 'a bucket in it is broken');
+  if (bytes.length < pageHeader + count * 16) pages.report(within, 'a bucket in it is corrupt');
   else visitInOrder(pages, visit)({ kind: 'leaf', count, bytes }, within);
 }
 
 /** Elements of a branch page: pos u32, ksize u32, page u64. Only pages that nobody else refers to. */
 function childrenOf({ count, bytes }: Page, id: number, pages: Pages): number[] {
   const children: number[] = [];
-  if (count === 0) pages.report(id, 'it leads nowhere');
+  if (count === 0) pages.report(id, 'it is an empty branch page');
   for (let at = 0; at < count; at += 1) {
     const child = readNumber(bytes, pageHeader + at * 16 + 8);
     if (pages.claim(child)) children.push(child);
@@ -143,7 +142,7 @@ function visitInOrder(pages: Pages, visit: VisitElement): (page: Page, id: numbe
       const middle = start + bytes.readUInt32LE(element + 8);
       const end = middle + bytes.readUInt32LE(element + 12);
       if (end > bytes.length) {
-        pages.report(id, 'an entry in it reaches beyond its end');
+        pages.report(id, 'an entry extends beyond the page');
         continue;
       }
       const key = bytes.subarray(start, middle);

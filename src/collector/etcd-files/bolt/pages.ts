@@ -35,9 +35,9 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
   const claim = (page: number): boolean => {
     const [at, bit] = [Math.floor(page / 8), 1 << (page % 8)];
     const before = claimed[at] ?? 0;
-    if (page < 2 || page >= pages) report(page, 'there can be no such page');
-    else if (page >= inFile) report(page, 'it lies behind the end of the file');
-    else if (before & bit) report(page, 'two places refer to it');
+    if (page < 2 || page >= pages) report(page, 'the page number is out of range');
+    else if (page >= inFile) report(page, 'it is beyond the end of the file');
+    else if (before & bit) report(page, 'it is referenced twice');
     else {
       claimed[at] = before | bit;
       return true;
@@ -65,19 +65,19 @@ export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fi
     /** The page, or undefined when it is broken: then the fault is noted. */
     read: (page: number) => {
       const start = readBytes(page, pageBytes);
-      if (start === undefined) return void report(page, 'the file ends in it');
+      if (start === undefined) return void report(page, 'it is truncated');
       const kind = kinds[start.readUInt16LE(8)];
       const count = start.readUInt16LE(10);
       const length = (start.readUInt32LE(12) + 1) * pageBytes;
-      if (readNumber(start, 0) !== page || kind === undefined) return void report(page, 'it holds something else');
-      if (length > longestPage) return void report(page, 'its length cannot be right');
+      if (readNumber(start, 0) !== page || kind === undefined) return void report(page, 'it has an invalid header');
+      if (length > longestPage) return void report(page, 'its length is invalid');
       // What overflows belongs to this page alone. So no file makes its reader read more than there is.
       for (let more = 1; more < length / pageBytes; more += 1) if (!claim(page + more)) return undefined;
       const bytes = length === pageBytes ? start : readBytes(page, length);
-      if (bytes === undefined) return void report(page, 'the file ends in it');
+      if (bytes === undefined) return void report(page, 'it is truncated');
       used += length / pageBytes;
       if (kind !== 'freelist' && pageHeader + count * 16 > length)
-        return void report(page, 'its count cannot be right');
+        return void report(page, 'its entry count is invalid');
       return { kind, count, bytes };
     },
     /** All are counted, the first ones are kept. */

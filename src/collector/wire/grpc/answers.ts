@@ -58,7 +58,7 @@ function readFrom<F extends Fields>(reader: BinaryReader, length: number, fields
   const names = Object.keys(fields);
   const found = Object.fromEntries(names.map((name) => [name, fields[name]?.missing()]));
   const end = reader.pos + length;
-  if (end > reader.len) throw new Error('the message is cut short');
+  if (end > reader.len) throw new Error('the message is truncated');
   while (reader.pos < end) {
     const [number, wire] = reader.tag();
     const name = names.find((one) => fields[one]?.number === number);

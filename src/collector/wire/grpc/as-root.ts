@@ -8,7 +8,7 @@ export async function asRoot<T>(call: Promise<T>): Promise<T> {
   } catch (error) {
     if (!isDenied(error)) throw error;
     const { message, grpcCode } = error;
-    const text = `only a user with the role root may do this (--user): ${message}`;
+    const text = `this requires a user with the root role (--user): ${message}`;
     throw new EtcdError('auth', text, { cause: error, ...(grpcCode !== undefined && { grpcCode }) });
   }
 }

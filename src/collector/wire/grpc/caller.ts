@@ -70,11 +70,11 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     const from = servers.get(connection) ?? (await whoAnswers(connection, withinMs, options));
     servers.set(connection, from);
     const other = whyNot(from);
-    if (other !== undefined) throw new OtherServer('other', `${url.origin} leads to ${other}`);
+    if (other !== undefined) throw new OtherServer('other', `${url.origin} is served by ${other}`);
   };
 
   const whoAnswers = async (connection: Http2Connection, withinMs: number, { headers, signal }: GrpcCallOptions) => {
-    const late = deadlineErrors(`${url.host} gave no answer within ${withinMs} ms`);
+    const late = deadlineErrors(`${url.host} did not respond within ${withinMs} ms`);
     const { deadline, done } = startDeadline(withinMs, signal, late);
     try {
       const options = { headers, signal: deadline };
@@ -157,7 +157,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     const time = startDeadline(
       deadlineMs,
       signal ?? context.signal,
-      deadlineErrors(`${url.host} gave no answer within ${deadlineMs} ms`),
+      deadlineErrors(`${url.host} did not respond within ${deadlineMs} ms`),
     );
     let token: string | undefined;
     const tokenFor = async () => {

@@ -150,7 +150,7 @@ export type WantedValues = Pick<Range, 'key' | 'end' | 'revision' | 'minModRevis
 type WantedKeys = KeyRange & { readonly limit: number; readonly want: 'count' | 'keys' | 'sizes' };
 
 function writesOf({ events, canceled, cancelReason }: WatchResponse): readonly Write[] {
-  if (canceled) throw new RpcFailure(codes.unknown, cancelReason || 'the member has ended the watch');
+  if (canceled) throw new RpcFailure(codes.unknown, cancelReason || 'the member closed the watch');
   return events.flatMap(({ type, kv }): Write[] => {
     if (kv === undefined) return [];
     const { key: written, value } = kv;

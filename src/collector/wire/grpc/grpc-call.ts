@@ -36,12 +36,12 @@ export async function callGrpc(
       reject(failure);
       cancel(stream);
     };
-    const onAbort = () => fail(new RpcFailure(codes.canceled, 'the call was given up', signal.reason));
+    const onAbort = () => fail(new RpcFailure(codes.canceled, 'the call was cancelled', signal.reason));
     signal.addEventListener('abort', onAbort, { once: true });
     const said = noteStatus(stream, fail);
     stream.on('data', (chunk: Buffer) => {
       length += chunk.length;
-      if (length > maxBytes) fail(new RpcFailure(codes.resourceExhausted, 'the answer is larger than 4 MiB'));
+      if (length > maxBytes) fail(new RpcFailure(codes.resourceExhausted, 'the response is larger than 4 MiB'));
       else chunks.push(chunk);
     });
     stream.on('close', () => {
@@ -112,17 +112,17 @@ function framed(message: Uint8Array): Buffer {
 
 /** The one message of an answer, without its frame. */
 function messageIn(body: Buffer): Uint8Array {
-  if (body.length < prefixBytes) throw new RpcFailure(codes.internal, 'the answer has no message');
-  if (body[0] !== 0) throw new RpcFailure(codes.internal, 'the answer is compressed, which was not asked for');
+  if (body.length < prefixBytes) throw new RpcFailure(codes.internal, 'the response has no message');
+  if (body[0] !== 0) throw new RpcFailure(codes.internal, 'the response is unexpectedly compressed');
   if (body.readUInt32BE(1) !== body.length - prefixBytes)
-    throw new RpcFailure(codes.internal, 'the answer is not as long as it says');
+    throw new RpcFailure(codes.internal, 'the response has the wrong length');
   return body.subarray(prefixBytes);
 }
 
 /** The failure when a proxy or a web server answers instead of etcd. */
 function notGrpc(head: IncomingHttpHeaders): RpcFailure | undefined {
   const status = Number(head[':status']);
-  const type = head['content-type'] ?? 'nothing named';
+  const type = head['content-type'] ?? 'no content type';
   if (status !== 200) return new RpcFailure(codes.unknown, `HTTP ${status}`);
   return type.startsWith('application/grpc') ? undefined : new RpcFailure(codes.unknown, `HTTP 200 with ${type}`);
 }
@@ -134,7 +134,7 @@ function failureOf({ head, trailers }: Status, reset: number): RpcFailure | unde
     return new RpcFailure(Number(status), decoded(trailers?.['grpc-message'] ?? head?.['grpc-message']));
   }
   if (head === undefined) return new RpcFailure(codes.unavailable, `stream closed with error code ${reset}`);
-  return new RpcFailure(codes.internal, 'the answer has no gRPC status');
+  return new RpcFailure(codes.internal, 'the response has no gRPC status');
 }
 
 /** The protocol wants percent-encoding. The text of a server that does not encode stays as it is. */
@@ -236,8 +236,8 @@ function splitMessages(bytes: Buffer): { readonly messages: readonly Uint8Array[
   let rest = bytes;
   while (rest.length >= prefixBytes) {
     const length = rest.readUInt32BE(1);
-    if (rest[0] !== 0) throw new RpcFailure(codes.internal, 'the answer is compressed, which was not asked for');
-    if (length > maxMessage) throw new RpcFailure(codes.resourceExhausted, 'an answer is larger than 64 MiB');
+    if (rest[0] !== 0) throw new RpcFailure(codes.internal, 'the response is unexpectedly compressed');
+    if (length > maxMessage) throw new RpcFailure(codes.resourceExhausted, 'a response is larger than 64 MiB');
     if (rest.length < prefixBytes + length) break;
     messages.push(rest.subarray(prefixBytes, prefixBytes + length));
     rest = rest.subarray(prefixBytes + length);

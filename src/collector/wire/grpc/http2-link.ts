@@ -80,7 +80,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
     serverHere = localAddressOf(socket);
     if (url.protocol === 'https:' && (socket as TLSSocket).alpnProtocol !== 'h2') {
       socket.destroy();
-      throw new EtcdError('rpc', `${url.host} speaks TLS but not HTTP/2: it is not a port for etcd clients`);
+      throw new EtcdError('rpc', `${url.host} speaks TLS but not HTTP/2, so it is not an etcd client port`);
     }
     const opened = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
     opened.once('connect', () => opened.setLocalWindowSize(windowBytes));

@@ -29,7 +29,7 @@ async function untilSilent(link: Http2Link, { everyMs, timeoutMs }: KeepAlive, e
   while (true) {
     await pause(Math.max(everyMs, shortestKeepAliveMs), undefined, { signal: ended });
     if (await link.answersPing(timeoutMs)) continue;
-    const silent = new EtcdError('timeout', `the member has not answered a ping for ${timeoutMs} ms`);
+    const silent = new EtcdError('timeout', `the member has not responded to a ping for ${timeoutMs} ms`);
     link.drop(silent);
     throw silent;
   }

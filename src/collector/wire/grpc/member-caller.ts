@@ -75,8 +75,8 @@ export function createMemberCaller(endpoint: string, context: MemberContext): Me
           problems.push(errorMessage(error));
         }
       }
-      const what = `no known address leads to ${member.nameOf(member.id)}`;
-      throw new EtcdError('other', `${what} (${problems.join('; ')}): give its own address with --endpoints`);
+      const what = `no known address reaches ${member.nameOf(member.id)}`;
+      throw new EtcdError('other', `${what} (${problems.join('; ')}): pass its own address with --endpoints`);
     };
   return { ask: where(otherCluster), askMember: where(otherMember), link, close };
 }

@@ -16,9 +16,9 @@ export type PasswordRule = (endpoint: URL, local?: LocalAddress) => Refusal | Pr
  */
 export function passwordRuleFor(connection: Pick<Connection, 'endpoints'> & Partial<Connection>): PasswordRule {
   const { endpoints, origin: foundBy, untrustedUser, hostRoot, tls } = connection;
-  const unlessGiven = 'if it is right, give it with --endpoints';
+  const unlessGiven = 'if you trust it, pass it with --endpoints';
   if (untrustedUser !== undefined)
-    return () => `no password is sent to what a process of ${untrustedUser} names: ${unlessGiven}`;
+    return () => `the password is not sent to an address taken from a process of ${untrustedUser}: ${unlessGiven}`;
   const given = endpoints.map(parseEndpoint);
   const origins = new Set(given.map(({ origin }) => origin));
   const everyPlain = given.every(({ protocol }) => protocol === 'http:');
@@ -26,7 +26,7 @@ export function passwordRuleFor(connection: Pick<Connection, 'endpoints'> & Part
   const byAddress = ({ protocol, hostname, origin }: URL): Refusal => {
     if (protocol === 'https:' || origins.has(origin)) return undefined;
     if (everyPlain && (beyondLoopback || isLoopback(hostname))) return undefined;
-    return `no password is sent to ${origin} without TLS: let the member advertise https, or give that URL with --endpoints`;
+    return `the password is not sent to ${origin} without TLS: make the member advertise https, or pass that URL with --endpoints`;
   };
   if (foundBy === undefined) return byAddress;
   // It reads the settings of a running etcd, as discovery has done before.
@@ -34,7 +34,7 @@ export function passwordRuleFor(connection: Pick<Connection, 'endpoints'> & Part
   const byListener = async (endpoint: URL, local: LocalAddress): Promise<Refusal> => {
     const listener = (await loaded).untrustedUserAt(local, hostRoot);
     if (listener === undefined) return byAddress(endpoint);
-    return `no password is sent to ${endpoint.origin}, where a process of ${listener} listens: ${unlessGiven}`;
+    return `the password is not sent to ${endpoint.origin}, where a process of ${listener} is listening: ${unlessGiven}`;
   };
   return (endpoint, local) => {
     // While etcd is down any user can listen on its port. Only a certificate proves that etcd answers.

@@ -121,7 +121,7 @@ export const rpcs = {
       const request = { bytes: to.finish(), isLast: false };
       const options = { headers, signal: AbortSignal.any([AbortSignal.timeout(forMs), signal]) };
       const end = await streamGrpc(connection, '/etcdserverpb.Watch/Watch', request, onMessage, options);
-      if (end === 'whole') throw new RpcFailure(codes.unavailable, 'the member has ended the watch');
+      if (end === 'whole') throw new RpcFailure(codes.unavailable, 'the member closed the watch');
     },
 };
 
@@ -165,6 +165,6 @@ function decode<Answer extends Fields>(answer: Answer, bytes: Uint8Array): Messa
   try {
     return readMessage(answer, bytes);
   } catch (error) {
-    throw new RpcFailure(codes.internal, `the answer cannot be read: ${(error as Error).message}`);
+    throw new RpcFailure(codes.internal, `the response cannot be decoded: ${(error as Error).message}`);
   }
 }

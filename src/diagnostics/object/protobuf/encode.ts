@@ -41,7 +41,7 @@ function messageBytes(message: string, value: unknown, place: Place): Uint8Array
   if (isList) return recordBytes(message, { '=': value }, place);
   if (value === null) return recordBytes(message, form?.empty ?? {}, place);
   if (form !== undefined) return recordBytes(message, form.store(value) ?? wrong(place.path, form.wanted), place);
-  if (!isRecord(value)) return wrong(place.path, 'fields with their names');
+  if (!isRecord(value)) return wrong(place.path, 'a mapping of fields');
   refuseUnknown(message, value, place);
   return recordBytes(message, value, place);
 }
@@ -57,8 +57,7 @@ function refuseUnknown(message: string, record: Fields, { path }: Place): void {
   const unknown = Object.keys(record).find((name) => !names.includes(name) && numberInName(name) === undefined);
   if (unknown === undefined) return;
   const meant = nearest(unknown, names);
-  const advice =
-    meant === undefined ? 'leave it out, or store the object with --encoding json' : `did you mean ${meant}?`;
+  const advice = meant === undefined ? 'remove it, or store the object with --encoding json' : `did you mean ${meant}?`;
   throw new Error(`${`${path}.${unknown}`.slice(1)}: Kubernetes up to 1.${newestRelease} has no such field: ${advice}`);
 }
 
@@ -69,7 +68,7 @@ function recordBytes(message: string, record: Fields, place: Place): Uint8Array 
     const value = name === '...' ? inlinedIn(record, field) : (record[name] ?? null);
     if (value === null && stored.has(number)) continue;
     const at = name === '...' || name === '=' ? place : below(place, `.${name}`);
-    if (name !== '...' && stored.has(number)) wrong(at.path, `it by its name or as field ${number}, not both`);
+    if (name !== '...' && stored.has(number)) wrong(at.path, `either its name or field ${number}, not both`);
     stored.set(number, valuesOf(field, value, at));
   }
   return writeFields(stored);
@@ -89,7 +88,7 @@ function valuesOf({ type, shape, isAlwaysStored }: Field, value: unknown, place:
       ? value.map((one, at) => storedOf(type, one, below(place, `[${at}]`)))
       : wrong(place.path, 'a list');
   if (shape !== 'map') return [storedOf(type, value, place)];
-  if (!isRecord(value)) return wrong(place.path, 'keys with their values');
+  if (!isRecord(value)) return wrong(place.path, 'a mapping');
   return Object.keys(value)
     .sort(byBytes)
     .map((key) => {
@@ -108,7 +107,7 @@ function storedOf(type: string, value: unknown, place: Place): Stored {
   if (type === 'string')
     return typeof value === 'string' || value === null
       ? ofBytes(Buffer.from(value ?? ''))
-      : wrong(path, 'a text; in quotes where it looks like a number, true or false');
+      : wrong(path, 'a string (quoted if it looks like a number, true or false)');
   if (type === 'bool')
     return typeof value === 'boolean' || value === null
       ? ofInteger(Number(value), 32, path)

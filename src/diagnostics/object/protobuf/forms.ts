@@ -62,7 +62,7 @@ const quantity: Form = {
 
 const intOrString: Form = {
   fields: '1 type int64, 2 number int32, 3 text string',
-  wanted: 'a whole number or a text',
+  wanted: 'an integer or a string',
   show: ({ type = 0, number = 0, text = '' }) => (type === 0 ? number : type === 1 ? text : undefined),
   store: (value) => {
     if (typeof value === 'string') return { type: 1, text: value };

@@ -111,11 +111,11 @@ function storeValue(value: unknown, path: string): Stored {
   if (form === 'base64' && bytes !== undefined) return ofBytes(bytes);
   if (form === 'fixed32' && bytes?.length === 4) return { wire: WireType.Bit32, value: bytes };
   if (form === 'fixed64' && bytes?.length === 8) return { wire: WireType.Bit64, value: bytes };
-  return wrong(path, 'a whole number, a text, or fields by number');
+  return wrong(path, 'an integer, a string or numbered fields');
 }
 
 export function ofInteger(given: unknown, bits: 32 | 64, path: string): Stored {
   const value = typeof given === 'bigint' ? given : Number.isSafeInteger(given) ? BigInt(Number(given)) : undefined;
-  if (value === undefined || BigInt.asIntN(bits, value) !== value) return wrong(path, `a whole number of ${bits} bits`);
+  if (value === undefined || BigInt.asIntN(bits, value) !== value) return wrong(path, `a ${bits}-bit integer`);
   return { wire: WireType.Varint, value };
 }

@@ -1,6 +1,6 @@
 /** Says what has to stand at a place of a document. Never what stands there: it may be secret. */
 export function wrong(path: string, wanted: string): never {
-  throw new Error(`${path.slice(1)}: write ${wanted}`);
+  throw new Error(`${path.slice(1)}: expected ${wanted}`);
 }
 
 /** Bytes, or their base64. */

@@ -48,7 +48,7 @@ export function createTimes({ changedAt, isOfHost }: LogOrigin): Times {
     known.near = shownNear(stamp, known.near ?? firstNear());
     if (matters && !notes.has('year')) {
       const [year, by] = [new Date(known.near).getUTCFullYear(), isYearOfLog ? 'other lines of the log' : end.by];
-      notes.set('year', `Some times have no year: ${year} is taken for the first of them, from ${by}.`);
+      notes.set('year', `Some timestamps have no year. The first is assumed to be in ${year}, based on ${by}.`);
     }
     return known.near;
   }
@@ -63,8 +63,9 @@ export function createTimes({ changedAt, isOfHost }: LogOrigin): Times {
   function withZone(shown: number, ofLog: number | undefined, matters: boolean): number {
     const offset = ofLog ?? (isOfHost ? hostOffset(shown) : 0);
     if (matters && !notes.has('zone')) {
-      const why = ofLog !== undefined ? ', as other lines of the log show' : isOfHost ? ', the zone of this host' : '';
-      notes.set('zone', `Some times have no zone: they are taken as ${zoneText(offset)}${why}.`);
+      const why =
+        ofLog !== undefined ? ', like other lines of the log' : isOfHost ? ', the time zone of this host' : '';
+      notes.set('zone', `Some timestamps have no time zone and are assumed to be ${zoneText(offset)}${why}.`);
     }
     return shown - offset;
   }
@@ -81,7 +82,7 @@ export function createTimes({ changedAt, isOfHost }: LogOrigin): Times {
       const [first, last] = text.split(/, ends? at /, 2).map(stampIn);
       if (first === undefined) return;
       const at = last?.shown ?? first.shown + 364 * dayMs;
-      if (last !== undefined || at < end.at) end = { at, by: 'the heading of the journal' };
+      if (last !== undefined || at < end.at) end = { at, by: 'the journal header' };
       known.around ??= (last ?? first).offset;
     },
     timeOf(stamps, matters) {

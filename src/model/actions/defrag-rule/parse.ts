@@ -42,7 +42,7 @@ export function parse(text: string, names: readonly string[]): Term {
     if (token.text === '-') return { term: negated(operand()), at };
     if (token.text !== '(') throw missing(token, before);
     const { term } = operation(0);
-    if (peek().kind === 'end') throw new RuleError(at, 'this ( is not closed', 'write ) where its part ends');
+    if (peek().kind === 'end') throw new RuleError(at, 'this ( is not closed', 'add a closing )');
     if (peek().text !== ')') throw surplus(peek());
     position += 1;
     return { term, at };
@@ -52,23 +52,23 @@ export function parse(text: string, names: readonly string[]): Term {
 function numberOf({ text, at }: Token): Term {
   const term = numeral(text);
   if (term === undefined)
-    throw new RuleError(at, `${shown(text)} is no number`, 'write it without a unit, as 0.8 or 200*1024*1024');
+    throw new RuleError(at, `${shown(text)} is not a number`, 'write it without a unit, as 0.8 or 200*1024*1024');
   return term;
 }
 
 function named({ text, at }: Token, names: readonly string[]): Term {
   if (text === 'true' || text === 'false') return { kind: 'condition', value: () => text === 'true' };
-  if (!names.includes(text)) throw new RuleError(at, `there is no variable ${shown(text)}`, suggestion(text, names));
+  if (!names.includes(text)) throw new RuleError(at, `unknown variable ${shown(text)}`, suggestion(text, names));
   return { kind: 'float', value: (variables) => variables[text] ?? Number.NaN };
 }
 
 function opposite({ term, at }: Placed): Term {
-  if (term.kind !== 'condition') throw new RuleError(at, '! needs a condition', 'write it as !(dbSize > 100)');
+  if (term.kind !== 'condition') throw new RuleError(at, '! needs a condition', 'use !(dbSize > 100)');
   return { kind: 'condition', value: (variables) => !term.value(variables) };
 }
 
 function negated({ term, at }: Placed): Term {
-  if (term.kind === 'condition') throw new RuleError(at, '- needs a number', 'write ! for the opposite of a condition');
+  if (term.kind === 'condition') throw new RuleError(at, '- needs a number', 'use ! to negate a condition');
   return negative(term);
 }
 
@@ -79,29 +79,29 @@ function joined({ text: sign }: Token, operator: Operator, left: Placed, right: 
     right.term.kind === 'integer' &&
     right.term.value === 0n
   )
-    throw new RuleError(right.at, 'this divides by zero', 'write another number');
+    throw new RuleError(right.at, 'division by zero', 'use another number');
   const term = combine(operator, left.term, right.term);
   if (term !== undefined) return term;
   const wantsConditions = operator.conditions !== undefined;
   const { at } = (left.term.kind === 'condition') === wantsConditions ? right : left;
   if (!wantsConditions)
-    throw new RuleError(at, `${sign} needs numbers, this is a condition`, 'join conditions with && or ||');
+    throw new RuleError(at, `${sign} needs numbers, but this is a condition`, 'join conditions with && or ||');
   if (!operator.compare)
-    throw new RuleError(at, `${sign} needs conditions, this is a number`, 'compare it, as in dbSize > 100');
-  throw new RuleError(at, `${sign} compares this number to a condition`, 'write two numbers or two conditions');
+    throw new RuleError(at, `${sign} needs conditions, but this is a number`, 'compare it, as in dbSize > 100');
+  throw new RuleError(at, `${sign} compares a number with a condition`, 'use two numbers or two conditions');
 }
 
 function missing({ text, at }: Token, before: Token | undefined): RuleError {
-  if (before?.text === '%') return new RuleError(at, '% needs a number after it', 'write 0.8 for 80 percent');
-  const problem = text === '' ? 'the rule ends too early' : `a value is missing before ${text}`;
-  return new RuleError(at, problem, 'write a number or a variable');
+  if (before?.text === '%') return new RuleError(at, '% needs a number after it', 'use 0.8 for 80 percent');
+  const problem = text === '' ? 'the rule is incomplete' : `a value is missing before ${text}`;
+  return new RuleError(at, problem, 'add a number or a variable');
 }
 
 /** What stands where an operator or the end has to be. */
 function surplus({ text, at }: Token): RuleError {
-  if (text === ')') return new RuleError(at, 'this ) closes nothing', 'remove it, or write ( where its part begins');
+  if (text === ')') return new RuleError(at, 'unmatched )', 'remove it, or add an opening (');
   const known = Object.keys(operators).join(' ');
-  return new RuleError(at, `an operator is missing before ${shown(text)}`, `write one of ${known}`);
+  return new RuleError(at, `an operator is missing before ${shown(text)}`, `add one of ${known}`);
 }
 
 function shown(word: string): string {

@@ -29,11 +29,11 @@ const strange = /--|\+\+|\/\*|[\s\S]/uy;
 const signs = [...Object.keys(operators), '!', '(', ')'].sort((a, b) => b.length - a.length);
 
 const advice: Readonly<Record<string, string>> = {
-  '=': 'write == to compare',
-  '&': 'write && where both conditions have to hold',
-  '|': 'write || where one condition is enough',
-  '--': 'write a space between the two',
-  '++': 'write one +',
+  '=': 'use == to compare',
+  '&': 'use && for "and"',
+  '|': 'use || for "or"',
+  '--': 'put a space between them',
+  '++': 'use a single +',
   '/*': 'close the comment with */',
 };
 
@@ -71,10 +71,10 @@ function meaningless(text: string, at: number): RuleError {
   if (!/^[\p{L}\p{N}\p{P}\p{S}]/u.test(text))
     return new RuleError(
       at,
-      `the character U+${code.toString(16).toUpperCase().padStart(4, '0')} has no meaning here`,
-      'write a plain space or nothing',
+      `unexpected character U+${code.toString(16).toUpperCase().padStart(4, '0')}`,
+      'replace it with a plain space, or remove it',
     );
-  return new RuleError(at, `${text} has no meaning here`, advice[text] ?? `the operators are ${signs.join(' ')}`);
+  return new RuleError(at, `unexpected ${text}`, advice[text] ?? `the operators are ${signs.join(' ')}`);
 }
 
 const decimal = String.raw`\d+(?:_\d+)*`;

@@ -6,14 +6,14 @@ export const dataFaults: readonly Fault[] = [
     date: '2026-12-15',
     releases: until('3.5.37'),
     rare: true,
-    text: 'a power loss right after a defragmentation can bring older data back',
+    text: 'a power loss right after defragmentation can bring back older data',
     source: 'source of etcd 3.5.37, mvcc/backend',
   },
   {
     date: '2026-11-18',
     releases: until('3.5.36', '3.6.17', '3.7.4'),
     rare: true,
-    text: '--force-new-cluster can ruin a member',
+    text: '--force-new-cluster can corrupt a member',
     source: 'etcd issue 22646, pull requests 22688, 22686, 22685',
   },
   {
@@ -21,7 +21,7 @@ export const dataFaults: readonly Fault[] = [
     releases: [['3.4.0', '3.7.0']],
     when: ['several', 'otherClients'],
     rare: true,
-    text: 'a transaction that writes, and reads at a compacted revision, leaves members with different data',
+    text: 'a transaction that writes and also reads a compacted revision leaves members inconsistent',
     source: 'etcd issue 18667, pull request 21432',
   },
   {
@@ -30,14 +30,14 @@ export const dataFaults: readonly Fault[] = [
     when: ['several'],
     rare: true,
     defragmenting: 'always',
-    text: 'a snapshot that arrives during a defragmentation can corrupt the member',
+    text: 'a snapshot received during defragmentation can corrupt the member',
     source: 'etcd issue 20271, pull requests 20659, 20653, 20650',
   },
   {
     date: '2024-11-12',
     releases: until('3.5.17'),
     rare: true,
-    text: 'a transaction that fails can leave part of its writes',
+    text: 'a failed transaction can leave partial writes',
     source: 'etcd pull request 18799',
   },
   {
@@ -45,7 +45,7 @@ export const dataFaults: readonly Fault[] = [
     releases: until('3.4.31', '3.5.13'),
     when: ['several', 'leases'],
     rare: true,
-    text: 'a replaced leader can revoke leases in use',
+    text: 'a former leader can revoke active leases',
     source: 'etcd pull requests 17465, 17425',
   },
 ];

@@ -10,7 +10,7 @@ export const refusals: readonly Fault[] = [
       ['3.6.0', '3.6.12'],
     ],
     when: ['users'],
-    text: 'only users with the role root can see the status of members',
+    text: 'only users with the root role can read member status',
     source: 'etcd issue 21663, pull requests 21815, 21811',
   },
   {

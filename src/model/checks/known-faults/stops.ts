@@ -5,7 +5,7 @@ export const stops: readonly Fault[] = [
   {
     date: '2026-11-18',
     releases: until('3.7.4'),
-    text: 'a member can fail to start over log entries of an earlier release',
+    text: 'a member can fail to start on WAL entries from an earlier release',
     source: 'etcd issue 22633, pull request 22804',
   },
   {
@@ -20,7 +20,7 @@ export const stops: readonly Fault[] = [
     date: '2026-07-23',
     releases: until('3.5.33', '3.6.14', '3.7.1'),
     when: ['tls'],
-    text: 'whoever reaches its TLS port can use up its memory',
+    text: 'anyone who reaches the TLS port can exhaust memory',
     source: 'CVE-2026-73500, GHSA-6vch-q96h-7gc3',
   },
   {
@@ -34,7 +34,7 @@ export const stops: readonly Fault[] = [
     date: '2024-11-12',
     releases: until('3.4.35', '3.5.17'),
     defragmenting: 'without room',
-    text: 'a member whose disk has no room for a defragmentation ends with the next write',
+    text: 'a member that runs out of disk space during defragmentation crashes on the next write',
     source: 'etcd issue 18810, pull requests 18843, 18842',
   },
   {

@@ -13,10 +13,10 @@ export const diskMetrics = {
     check: {
       id: 'wal-fsync-p99',
       outlastsWindow: true,
-      remedy: "Look at that member's disk (iostat -x 1), for other writers and for a failing or network-backed volume.",
+      remedy: "Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.",
       source: 'etcd FAQ (10 ms); etcd mixin etcdHighFsyncDurations (0.5 s)',
     },
-    help: 'How long the disk takes to make a log write durable.',
+    help: 'Time that the disk takes to make a WAL write durable.',
   },
   backendCommitP99: {
     title: 'backend commit p99',
@@ -28,10 +28,9 @@ export const diskMetrics = {
     check: {
       id: 'backend-commit-p99',
       outlastsWindow: true,
-      remedy:
-        "Look at that member's disk; if WAL fsync is fine, look for large writes or a database being read heavily.",
+      remedy: "Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.",
       source: 'etcd FAQ (25 ms); etcd mixin etcdHighCommitDurations (0.25 s)',
     },
-    help: 'How long the database takes to commit a batch to disk.',
+    help: 'Time that the database takes to commit a batch to disk.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -8,15 +8,15 @@ export const networkMetrics = {
     title: 'mean peer RTT',
     unit: 'seconds',
     recipe: { kind: 'roundTrip' },
-    column: { header: 'peers', width: 7, weight: 80, show: 'withUnit' },
+    column: { header: 'peer RTT', width: 8, weight: 80, show: 'withUnit' },
     levels: { warning: 0.05, critical: 0.15 },
     check: {
       id: 'peer-rtt-p99',
       remedy:
-        'Look at the network between the members: loss, saturation, distance; raise heartbeat and election time-outs only if the distance is real.',
+        'Check the network between the members for loss, saturation and distance. Raise the heartbeat interval and election timeout only if the latency is permanent.',
       source: 'OpenShift guidance (50 ms); etcd mixin etcdMemberCommunicationSlow (0.15 s)',
     },
-    help: "Mean round trip to the peer that is furthest away, by the member's own probers; etcd writes it down every 30 s; judged once two in a row bear it out. A peer that was away is left out for 90 s.",
+    help: "Mean RTT to the slowest peer, from the member's own probes. etcd records it every 30 s, and etcdoc alerts after 2 samples. A peer that was down is excluded for 90 s.",
   },
   peerSentBytesPerSecond: {
     title: 'peer traffic sent',
@@ -36,6 +36,6 @@ export const networkMetrics = {
     title: 'snapshots in flight',
     unit: 'count',
     recipe: { kind: 'gauge', family: 'etcd_network_snapshot_send_inflights_total', appears: true },
-    help: 'Snapshots being sent to members that fell too far behind.',
+    help: 'Snapshots being sent to lagging members.',
   },
 } as const satisfies Record<string, MetricEntry>;

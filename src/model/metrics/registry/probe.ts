@@ -4,10 +4,10 @@ import type { MetricEntry } from './entry.ts';
 /** What etcdoc measures itself. */
 export const probeMetrics = {
   statusRttSeconds: {
-    title: 'Status round trip',
+    title: 'Status latency',
     unit: 'seconds',
     recipe: status('rttSeconds'),
-    help: 'How long the member took to answer Status, as seen from here.',
+    help: 'Response time of the Status call, as seen from etcdoc.',
   },
   linearizableReadSeconds: {
     title: 'linearizable read',
@@ -15,6 +15,6 @@ export const probeMetrics = {
     recipe: { kind: 'linearizable' },
     levels: { warning: 0.5, critical: 2 },
     judgedBy: 'linearizable-read',
-    help: 'How long a read through the leader took, on its own slow clock.',
+    help: 'Latency of a linearizable read. It is probed less often than the other metrics.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -15,7 +15,7 @@ export const processMetrics = {
     unit: 'bytes',
     recipe: gauge('process_resident_memory_bytes'),
     column: { header: 'memory', width: 6, weight: 61 },
-    help: 'Resident memory; the mapped database makes it a multiple of the data in use.',
+    help: 'Resident memory. The memory-mapped database makes it a multiple of the data in use.',
   },
   openFdsRatio: {
     title: 'file descriptors used',
@@ -25,8 +25,8 @@ export const processMetrics = {
     levels: { warning: 0.8, critical: 0.95 },
     check: {
       id: 'fd-usage',
-      remedy: 'Raise the limit (LimitNOFILE) and look for clients that open connections and leave them.',
-      source: 'etcd metrics guide: at the limit etcd cannot create log files and panics',
+      remedy: 'Raise the limit (LimitNOFILE), and look for clients that leak connections.',
+      source: 'etcd metrics guide: at the limit etcd cannot create WAL files and panics',
       forSeconds: 10,
     },
     help: 'Open file descriptors as a share of the limit.',

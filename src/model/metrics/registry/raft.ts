@@ -7,18 +7,18 @@ export const raftMetrics = {
     title: 'raft index lag',
     unit: 'entries',
     recipe: behind('raftIndex'),
-    column: { header: 'behind', width: 6, weight: 90 },
+    column: { header: 'lag', width: 6, weight: 90 },
     levels: { warning: 1000, critical: 5000 },
     judgedBy: 'follower-lag',
-    help: 'Committed entries that the furthest member has and this one has not; a few always differ because members are read a moment apart.',
+    help: 'Committed entries that this member lacks compared with the most advanced one. A small lag is normal, because members are polled a moment apart.',
   },
   standstillSeconds: {
-    title: 'no new entry',
+    title: 'replication stall',
     unit: 'seconds',
     recipe: { kind: 'standstill' },
     levels: { critical: 3 },
     judgedBy: 'no-new-entry',
-    help: 'For how long this member has taken no entry of the log although others had more, however few these are.',
+    help: 'Time for which this member has stored no new entry although others had more.',
   },
   applyBacklog: {
     title: 'apply backlog',
@@ -31,8 +31,9 @@ export const raftMetrics = {
     levels: { warning: 500, critical: 5000 },
     check: {
       id: 'apply-backlog',
-      remedy: 'Reduce load on this member and look for slow applies: large ranges, a slow disk, CPU starvation.',
-      source: 'etcd refuses writes beyond 5000 (maxGapBetweenApplyAndCommitIndex)',
+      remedy:
+        'Reduce the load on this member, and look for the cause of slow applies: large ranges, a slow disk or CPU starvation.',
+      source: 'etcd rejects writes above 5000 (maxGapBetweenApplyAndCommitIndex)',
     },
     help: 'Entries committed but not yet applied by this member.',
   },
@@ -42,7 +43,7 @@ export const raftMetrics = {
     recipe: behind('revision'),
     levels: { warning: 1000 },
     judgedBy: 'revision-lag',
-    help: 'Revisions that the furthest member has and this one has not.',
+    help: 'Revisions that this member lacks compared with the most advanced one.',
   },
   leaderChanges: {
     title: 'leader changes',
@@ -59,7 +60,7 @@ export const raftMetrics = {
     levels: { warning: 100, critical: 1000 },
     check: {
       id: 'proposals-pending',
-      remedy: "Look at the leader's disk and at the write load: proposals come faster than they are committed.",
+      remedy: "Check the leader's disk and the write load: proposals arrive faster than they are committed.",
       source: 'Rancher etcd rules (100, 1000)',
       forSeconds: 10,
     },
@@ -72,17 +73,17 @@ export const raftMetrics = {
     levels: { warning: 0.1, critical: 5, least: 5 },
     check: {
       id: 'proposals-failed',
-      remedy: 'Look at leader changes and quorum: proposals fail while there is no leader that can commit them.',
+      remedy: 'Check leader changes and quorum: proposals fail while no leader can commit them.',
       source: 'etcd mixin etcdHighNumberOfFailedProposals (5/s)',
       forSeconds: 60,
     },
-    help: 'Proposals that failed: elections or lost quorum.',
+    help: 'Proposals that failed, usually during an election or without quorum.',
   },
   proposalsCommittedPerSecond: {
     title: 'proposals committed',
     unit: 'perSecond',
     recipe: indexRate('etcd_server_proposals_committed_total'),
-    help: 'Raft entries committed; the family is a gauge by type and survives restarts.',
+    help: 'Raft entries committed. etcd exposes this as a gauge that survives restarts.',
   },
   proposalsAppliedPerSecond: {
     title: 'proposals applied',
@@ -98,7 +99,8 @@ export const raftMetrics = {
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'slow-apply',
-      remedy: "Look at this member's disk and CPU, and for large ranges and transactions in its log (took too long).",
+      remedy:
+        'Check this member\'s disk and CPU, and search its log for large ranges and transactions ("took too long").',
       source: 'etcd FAQ: apply normally takes less than 50 ms; Rancher etcd rules',
       forSeconds: 30,
     },
@@ -111,7 +113,7 @@ export const raftMetrics = {
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'slow-read-index',
-      remedy: 'Look at the link to the leader and at the leader itself: it answers late whether it still leads.',
+      remedy: 'Check the leader and the connection to it: it is slow to confirm reads.',
       source: 'etcd_server_slow_read_indexes_total; Rancher etcd rules',
       forSeconds: 30,
     },
@@ -121,11 +123,11 @@ export const raftMetrics = {
     title: 'heartbeat failures',
     unit: 'perSecond',
     recipe: rate('etcd_server_heartbeat_send_failures_total', undefined, { atLeast: minutes(1) }),
-    column: { header: 'late beats/s', width: 4, weight: 28 },
+    column: { header: 'hb fails/s', width: 4, weight: 28 },
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'heartbeat-failures',
-      remedy: "Look at the leader's disk and CPU: it sends heartbeats late, and followers may elect another leader.",
+      remedy: "Check the leader's disk and CPU: its heartbeats are late, so followers could start an election.",
       source: 'etcd_server_heartbeat_send_failures_total: later than twice the heartbeat interval',
       forSeconds: 30,
     },

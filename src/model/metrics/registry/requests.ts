@@ -31,11 +31,11 @@ export const requestMetrics = {
     levels: { warning: 0.01, critical: 0.05, least: 5 },
     check: {
       id: 'grpc-failed',
-      remedy: 'Look at quorum, quota and disk first: failed calls are mostly their effect; then at which method fails.',
+      remedy: 'Check quorum, quota and disk first, because they cause most failures. Then check which method fails.',
       source: 'etcd mixin etcdHighNumberOfFailedGRPCRequests (1 %, 5 %)',
       forSeconds: 60,
     },
-    help: "Share of gRPC calls that failed by the server's fault; streams that clients leave are not counted.",
+    help: 'Share of gRPC calls that failed with a server error. Streams that clients cancel are not counted.',
   },
   grpcP99: {
     title: 'gRPC p99',
@@ -52,18 +52,18 @@ export const requestMetrics = {
     levels: { warning: 0.15, critical: 3 },
     check: {
       id: 'grpc-slow',
-      remedy: 'Look at disk and CPU of this member, then for large ranges and transactions of single clients.',
+      remedy: "Check this member's disk and CPU, then look for clients with large ranges and transactions.",
       source: 'etcd mixin etcdGRPCRequestsSlow (0.15 s); OpenShift (3 s)',
       forSeconds: 60,
     },
-    needs: 'etcd --metrics=extensive, or by 3.7 and later',
-    help: 'How long unary calls take on the server, defragmentation aside; exposed only with --metrics=extensive, or by etcd 3.7 and later.',
+    needs: 'etcd --metrics=extensive, or etcd 3.7 and later',
+    help: 'Server-side latency of unary calls, except defragmentation. Needs etcd --metrics=extensive, or etcd 3.7 and later.',
   },
   putsPerSecond: {
     title: 'puts',
     unit: 'perSecond',
     recipe: rate('etcd_mvcc_put_total', undefined, shortWindow),
-    help: 'Puts executed, those inside transactions included.',
+    help: 'Puts executed, including those in transactions.',
   },
   rangesPerSecond: {
     title: 'ranges',
@@ -75,13 +75,13 @@ export const requestMetrics = {
     title: 'writes',
     unit: 'perSecond',
     recipe: first(indexRate('etcd_debugging_mvcc_current_revision'), { kind: 'revisionRate' }),
-    help: 'Revisions written per second: each put, delete or transaction that changes something is one.',
+    help: 'Revisions written per second. Each put, delete or transaction that changes something counts once.',
   },
   txnsPerSecond: {
     title: 'transactions',
     unit: 'perSecond',
     recipe: rate('grpc_server_handled_total', { grpc_method: 'Txn' }, shortWindow),
-    help: 'Transactions that clients sent: Kubernetes writes by nothing else. etcd_mvcc_txn_total counts only those of several operations.',
+    help: 'Transactions sent by clients. Kubernetes writes only with transactions. etcd_mvcc_txn_total counts only those with several operations.',
   },
   deletesPerSecond: {
     title: 'deletes',
@@ -103,8 +103,8 @@ export const requestMetrics = {
     levels: { warning: 100 },
     check: {
       id: 'slow-watchers',
-      remedy: 'Look for clients that watch old revisions or read slowly, and at the CPU and network of this member.',
-      source: 'etcd keeps watchers that lag in a set of their own (unsynced)',
+      remedy: "Look for clients that watch old revisions or read slowly, and check this member's CPU and network.",
+      source: 'etcd tracks lagging watchers as unsynced',
       forSeconds: 60,
     },
     help: 'Watchers that have not caught up.',
@@ -122,9 +122,9 @@ export const requestMetrics = {
     help: 'Bytes received from gRPC clients.',
   },
   refusedPerSecond: {
-    title: 'requests refused',
+    title: 'requests rejected',
     unit: 'perSecond',
     recipe: rate(handledCalls, refusedCalls, shortWindow),
-    help: 'Requests that were refused for a fault of the client: too large, without a user, for a lease or a revision that is gone.',
+    help: 'Requests rejected because of a client error: too large, unauthenticated, an expired lease or a compacted revision.',
   },
 } as const satisfies Record<string, MetricEntry>;

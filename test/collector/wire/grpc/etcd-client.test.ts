@@ -151,12 +151,12 @@ describe('each failure is one error with a kind', () => {
     ['no trailers', 'no-trailers', 'rpc', /./],
     ['a stream that is reset', 'reset', 'reset', /closed the connection/],
     ['a connection that is closed', 'close', 'reset', /closed the connection/],
-    ['no answer', 'never', 'timeout', /gave no answer within 400 ms/],
+    ['no answer', 'never', 'timeout', /did not respond within 400 ms/],
     ['an HTTP error', { http: 404, contentType: 'text/html', body: '<html>' }, 'rpc', /./],
     ['a web page', { http: 200, contentType: 'text/html', body: '<html>' }, 'rpc', /./],
     ['a frame that lies about its length', { raw: grpcFrame(new Uint8Array(3), 1000) }, 'rpc', /./],
     ['a frame of four gigabytes', { raw: grpcFrame(new Uint8Array(3), 0xffff_ffff) }, 'rpc', /./],
-    ['a compressed frame that was not asked for', { raw: grpcFrame(new Uint8Array(3), 3, true) }, 'rpc', /./],
+    ['an unexpectedly compressed frame', { raw: grpcFrame(new Uint8Array(3), 3, true) }, 'rpc', /./],
     ['bytes that are no protobuf', { message: Buffer.from([0x0a, 0xff, 0xff, 0xff]) }, 'rpc', /./],
   ])('%s', async (_, answer, kind, text) => {
     const server = await fake({ 'Maintenance/Status': answer });
@@ -168,7 +168,7 @@ describe('each failure is one error with a kind', () => {
   test('nobody listens', async () => {
     expect(await failure(clientOf(await refusedUrl()))).toEqual({
       kind: 'refused',
-      text: expect.stringContaining('nothing listens on'),
+      text: expect.stringContaining('nothing is listening on'),
     });
   });
 
@@ -179,7 +179,7 @@ describe('each failure is one error with a kind', () => {
     const tls = await failure(clientOf(silent.url.replace('http:', 'https:'), undefined, 200));
     expect(tls).toEqual({
       kind: 'timeout',
-      text: expect.stringContaining('did not answer the TLS handshake within 200 ms'),
+      text: expect.stringContaining('did not complete the TLS handshake within 200 ms'),
     });
   });
 
@@ -197,7 +197,7 @@ describe('each failure is one error with a kind', () => {
     const status = failure(client, 20_000);
     await eventually(() => server.calls.includes('Maintenance/Status'), { what: 'the first call' });
     await expect(client.read('linearizable', 200)).rejects.toMatchObject({ kind: 'timeout' });
-    expect(await status).toEqual({ kind: 'timeout', text: expect.stringContaining('gave no answer within 200 ms') });
+    expect(await status).toEqual({ kind: 'timeout', text: expect.stringContaining('did not respond within 200 ms') });
   });
 });
 

@@ -71,5 +71,5 @@ test('of ten thousand members the first are looked at, and a notice says so', as
   const sample = await firstSample(server.url);
   expect(sample.members).toHaveLength(mostMembers);
   const view = createMonitor({ windowSeconds: 60 }).push(sample);
-  expect(view.notices).toEqual(['the member list has 10000 members: only the first 100 are looked at']);
+  expect(view.notices).toEqual(['the member list has 10000 members: only the first 100 are monitored']);
 });

@@ -116,7 +116,7 @@ test('a member that advertises http gets neither password nor token where https 
   expect(second.server.calls).not.toContain('Auth/Authenticate');
   expect(second.seen).toEqual([]);
   expect(members.map(({ status }) => status?.version)).toEqual(['3.5.30', undefined]);
-  const why = `no password is sent to ${second.server.url} without TLS: let the member advertise https, or give that URL with --endpoints`;
+  const why = `the password is not sent to ${second.server.url} without TLS: make the member advertise https, or pass that URL with --endpoints`;
   expect(members[1]?.statusError).toEqual({ kind: 'auth', code: 'password-withheld', text: `${refusal.text}: ${why}` });
 });
 
@@ -134,7 +134,9 @@ test('an endpoint that a process of an untrusted user names gets nothing', async
   const { endpoints } = await sampleOf({ endpoints: [first.server.url], untrustedUser: 'mallory (uid 1000)' });
   expect(first.server.calls).not.toContain('Auth/Authenticate');
   expect(first.seen).toEqual([]);
-  expect(endpoints[0]?.error.text).toContain('no password is sent to what a process of mallory (uid 1000) names');
+  expect(endpoints[0]?.error.text).toContain(
+    'the password is not sent to an address taken from a process of mallory (uid 1000)',
+  );
 });
 
 test.each([
@@ -172,7 +174,7 @@ describe.skipIf(onBun)('an endpoint that discovery found', () => {
     const url = `http://localhost:${port}`;
     for (const address of ['127.0.0.1', '::1']) {
       expect(await passwordRuleFor({ endpoints: [url], ...found })(new URL(url), { address, port })).toBe(
-        `no password is sent to ${url}, where a process of uid 54321 listens: if it is right, give it with --endpoints`,
+        `the password is not sent to ${url}, where a process of uid 54321 is listening: if you trust it, pass it with --endpoints`,
       );
       expect(passwordRuleFor({ endpoints: [url] })(new URL(url), { address, port })).toBeUndefined();
     }

@@ -99,7 +99,7 @@ test('a member that refuses its Status says who it is with its member list', asy
   await clientsOf(server, { ...wanted, id: 'a1' }).reader.read('serializable', 10_000);
   expect(server.calls).toContain('KV/Range');
   await expect(clientsOf(server, { ...wanted, id: 'a2' }).reader.read('serializable', 10_000)).rejects.toThrow(
-    'leads to a1',
+    'is served by a1',
   );
 });
 

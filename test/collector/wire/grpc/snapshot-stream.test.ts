@@ -92,7 +92,7 @@ test('a member that sends nothing for too long, or only empty parts, is given up
   for (const client of [silent, empty])
     await expect(client.snapshot(async () => undefined, { silenceMs: 300 })).rejects.toMatchObject({
       kind: 'timeout',
-      message: expect.stringMatching(/gave no answer within 300 ms$/),
+      message: expect.stringMatching(/did not respond within 300 ms$/),
     });
 });
 

@@ -18,11 +18,11 @@ const changed = (day: string): LogOrigin => ({ isOfHost: false, changedAt: Date.
 test('a time without a zone is UTC in a named file, and of the host in its own log', () => {
   expect(timesOf([older('2025-03-04 12:15')])).toEqual({
     times: ['2025-03-04T12:15'],
-    notes: ['Some times have no zone: they are taken as UTC.'],
+    notes: ['Some timestamps have no time zone and are assumed to be UTC.'],
   });
   expect(timesOf([older('2025-03-04 12:15')], { isOfHost: true })).toEqual({
     times: ['2025-03-04T04:15'],
-    notes: ['Some times have no zone: they are taken as UTC+08:00, the zone of this host.'],
+    notes: ['Some timestamps have no time zone and are assumed to be UTC+08:00, the time zone of this host.'],
   });
 });
 
@@ -37,8 +37,8 @@ test('year and zone of a prefix come from a later line that has both', () => {
   expect(timesOf(lines, changed('2030-01-01'))).toEqual({
     times: ['2026-12-22T07:18', '2026-12-22T07:19'],
     notes: [
-      'Some times have no year: 2026 is taken for the first of them, from other lines of the log.',
-      'Some times have no zone: they are taken as UTC+05:30, as other lines of the log show.',
+      'Some timestamps have no year. The first is assumed to be in 2026, based on other lines of the log.',
+      'Some timestamps have no time zone and are assumed to be UTC+05:30, like other lines of the log.',
     ],
   });
 });
@@ -66,7 +66,9 @@ test('a log goes over New Year in both orders', () => {
 test('a log is not torn where the date of its file lies', () => {
   const { times, notes } = timesOf([systemd('Dec 20 10:00'), systemd('Dec 30 10:00')], changed('2026-12-24'));
   expect(times).toEqual(['2025-12-20T10:00', '2025-12-30T10:00']);
-  expect(notes[0]).toBe('Some times have no year: 2025 is taken for the first of them, from the date of the file.');
+  expect(notes[0]).toBe(
+    'Some timestamps have no year. The first is assumed to be in 2025, based on the date of the file.',
+  );
 });
 
 test('a line of klog has a time', () => {

@@ -49,7 +49,7 @@ export function unlisted(ports: Readonly<Record<string, PeerPortSample | 'refuse
       error:
         port === 'refused'
           ? { kind: 'refused', text: 'connection refused' }
-          : { kind: 'timeout', text: 'no answer within 1800 ms' },
+          : { kind: 'timeout', text: 'no response within 1800 ms' },
       peerPort: typeof port === 'string' ? undefined : port,
     }),
   );

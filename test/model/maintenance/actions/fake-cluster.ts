@@ -25,7 +25,7 @@ const connection = connectionTo({ endpoints: ['https://a:2379'], tls: undefined 
 export const sleep = (seconds: number) => new Promise((resolve) => setTimeout(resolve, seconds * 1000));
 
 export function failWithTimeout(): never {
-  throw new EtcdError('timeout', 'no answer within 5000 ms');
+  throw new EtcdError('timeout', 'no response within 5000 ms');
 }
 
 /** Plans to defragment every member, with the leader moved away before its turn. */
@@ -160,7 +160,7 @@ export async function startAction(makePlan: MakePlan, options: RunOptions = {}):
   options.onPlanned?.();
   const run = await prepared.agree(async () => true);
   for await (const event of run?.(signal) ?? []) if (event.kind === 'result') return event.result;
-  throw new Error('the action ended without a result');
+  throw new Error('the action finished without a result');
 }
 
 export const runAction = (makePlan: MakePlan, options?: RunOptions) => finish(startAction(makePlan, options));

@@ -91,8 +91,8 @@ test('an action stops when another has taken its expired lock, and leaves that l
 });
 
 test.each([
-  ['getLatest', new EtcdError('timeout', 'no answer within 5000 ms')],
-  ['putIf', new EtcdError('rpc', 'etcdserver: too many requests')],
+  ['getLatest', new EtcdError('timeout', 'no response within 5000 ms')],
+  ['putIf', new EtcdError('rpc', 'etcdserver: too many concurrent requests')],
 ] as const)('nothing changes when the lock is unknown because %s fails', async (call, error) => {
   const cluster = startFakeCluster();
   cluster.hooks[call] = () => Promise.reject(error);

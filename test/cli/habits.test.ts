@@ -1,0 +1,103 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../lab/cluster.ts';
+import { refusedUrl } from '../lab/hostile-tcp.ts';
+import type { LabCluster } from '../lab/lab-cluster.ts';
+import { type Ended, runProgram } from './program.ts';
+
+// What users of etcdctl, kubectl and other command-line tools expect to work.
+
+const replay = (name: string) => ['--replay', join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`)];
+const linesOf = ({ stdout }: Ended) => stdout.trimEnd().split('\n');
+
+test.each(['version', '-v'])('%s prints the version', async (word) => {
+  expect(await runProgram([word])).toEqual(await runProgram(['--version']));
+});
+
+test.each([['-w', 'json'], ['--write-out', 'json'], ['--write-out=json']])('check %s prints JSON', async (...flag) => {
+  const { code, stdout } = await runProgram(['check', ...replay('healthy-3'), ...flag]);
+  expect([code, JSON.parse(stdout).verdict]).toEqual([0, 'healthy']);
+});
+
+describe('the report of check', () => {
+  const quorumLost = [...replay('quorum-lost-and-regained'), '--at', '2026-11-21T04:19:35Z'];
+
+  test('has at most 12 lines for a healthy cluster, and more with -v', async () => {
+    const lines = linesOf(await runProgram(['check', ...replay('healthy-3')]));
+    expect(lines[0]).toMatch(/^HEALTHY/);
+    expect(lines.length).toBeLessThanOrEqual(12);
+    expect(linesOf(await runProgram(['check', '-v', ...replay('healthy-3')])).length).toBeGreaterThan(24);
+  });
+
+  test('fits one screen with --brief, also in a pipe', async () => {
+    const brief = await runProgram(['check', '--brief', ...quorumLost]);
+    const full = await runProgram(['check', ...quorumLost]);
+    expect([brief.code, full.code]).toEqual([1, 1]);
+    expect(linesOf(brief).length).toBeLessThanOrEqual(24);
+    expect(linesOf(full).length).toBeGreaterThan(24);
+    expect(brief.stdout).toMatch(/^MEMBER /m);
+    expect(brief.stdout).toMatch(/^do +Start etcd on cp-1 or cp-2 to restore quorum$/m);
+  });
+});
+
+describe('help', () => {
+  test.each([40, 80])('wraps at %i columns, except for commands to copy', async (columns) => {
+    for (const args of [['--help'], ['top', '--help'], ['help', 'connection']]) {
+      const lines = linesOf(await runProgram(args, { env: { COLUMNS: `${columns}` } }));
+      expect(lines.length).toBeGreaterThan(20);
+      expect(lines.filter((line) => line.length > columns && !/^ +(sudo )?etcdoc |^ +--cert /.test(line))).toEqual([]);
+    }
+  });
+
+  test('starts with examples, and lists rare connection flags only under help connection', async () => {
+    const { stdout } = await runProgram(['top', '--help']);
+    expect(stdout).toMatch(/Examples:.*Options:.*--endpoints/s);
+    expect(stdout).not.toContain('--discovery-srv');
+    expect((await runProgram(['help', 'connection'])).stdout).toContain('--discovery-srv');
+  });
+});
+
+// With this window, a run that does not stop early hits the test timeout.
+const hourLong = ['--window', '1h'];
+
+test('check stops early when every endpoint refuses', async () => {
+  const { code, stdout } = await runProgram(['check', ...hourLong, '--endpoints', await refusedUrl()]);
+  expect(code).toBe(3);
+  expect(stdout).toContain('refused');
+});
+
+describe('on a running member', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-habits-'));
+  let cluster: LabCluster;
+  const run = (...args: string[]) => runProgram([...args, '--endpoints', cluster.endpoints.join()]);
+  beforeAll(async () => {
+    cluster = await startCluster({ members: 1 });
+  });
+  afterAll(async () => {
+    await cluster?.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  test('--can-drain rejects an unknown member early', async () => {
+    const { code, stderr } = await run('check', ...hourLong, '--can-drain', 'foo');
+    expect(code).toBe(2);
+    expect(stderr).toContain('unknown member foo');
+  });
+
+  test('record compresses a file named .gz', async () => {
+    const file = join(directory, 'short.ndjson.gz');
+    expect((await run('record', file, '--duration', '2', '--interval', '0.5')).code).toBe(0);
+    const lines = gunzipSync(readFileSync(file)).toString().trimEnd().split('\n');
+    expect(lines.map((line) => JSON.parse(line)).length).toBeGreaterThan(1);
+    expect((await runProgram(['top', '-b', '--replay', file])).stdout).toContain('m1');
+  });
+
+  test('keys accepts the short resource names of kubectl', async () => {
+    await cluster.members[0]?.api.put('/registry/configmaps/default/settings', 'x');
+    await cluster.members[0]?.api.put('/registry/pods/default/web', 'x');
+    expect((await run('keys', 'cm')).stdout).toBe('/registry/configmaps/default/settings\n');
+  });
+});
