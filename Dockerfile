@@ -1,13 +1,13 @@
-# etcdoc as an image: one executable and the C library, no shell, no package manager, not root.
+# The image contains the executable and the C library. It has no shell or package manager, and does not run as root.
 #
-# Both bases can be given by digest, or come from a mirror:
+# You can pin both base images by digest, or pull them from a mirror:
 #   docker build -t etcdoc \
 #     --build-arg NODE_IMAGE=docker.io/library/node:24-trixie-slim@sha256:... \
 #     --build-arg RUNTIME_IMAGE=gcr.io/distroless/base-nossl-debian13:nonroot@sha256:... .
 ARG NODE_IMAGE=docker.io/library/node:24-trixie-slim
 ARG RUNTIME_IMAGE=gcr.io/distroless/base-nossl-debian13:nonroot
 
-# The machine that builds makes the executable of every architecture.
+# The build stage cross-compiles for every architecture.
 FROM --platform=$BUILDPLATFORM $NODE_IMAGE AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc LICENSE ./
@@ -24,7 +24,7 @@ RUN npm run build:binary ${TARGETARCH:-host} \
 FROM $RUNTIME_IMAGE
 COPY --from=build /image/ /
 LABEL org.opencontainers.image.title="etcdoc" \
-      org.opencontainers.image.description="A live view, a doctor and a daemon for etcd clusters" \
+      org.opencontainers.image.description="top for etcd: a live monitor, health check and daemon for etcd clusters" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="0.9.0"
 USER 65532:65532

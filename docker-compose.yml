@@ -1,5 +1,5 @@
-# etcdoc as a container beside etcd on a host without Kubernetes: docker compose up --build --detach
-# Change what differs on your host in the environment (or a .env file): ETCDOC_ENDPOINTS, ETCDOC_PKI, ETCDOC_USER.
+# Runs etcdoc next to etcd on a host without Kubernetes: docker compose up --build --detach
+# Configure it with ETCDOC_ENDPOINTS, ETCDOC_PKI and ETCDOC_USER, in the environment or a .env file.
 name: etcdoc
 services:
   etcdoc:
@@ -7,10 +7,10 @@ services:
     build: .
     command: ["serve"]
     restart: unless-stopped
-    # etcd's metrics and often etcd itself listen on the host's loopback alone.
+    # etcd often listens only on the host's loopback interface.
     network_mode: host
-    # Who may read the client key: the image's own user where the key is given to it (setfacl -m u:65532:r client.key), else 0:0, which
-    # without capabilities reads only what root owns.
+    # This user must be able to read the client key. Either grant access to the image's user (setfacl -m u:65532:r
+    # client.key) or use 0:0, which without capabilities can read only root's files.
     user: "${ETCDOC_USER:-65532:65532}"
     read_only: true
     cap_drop: ["ALL"]
@@ -25,9 +25,9 @@ services:
       ETCDOC_KEY: /etc/etcd/pki/client.key
       ETCDOC_LISTEN: "${ETCDOC_LISTEN:-0.0.0.0:8080}"
     volumes:
-      # Only the client's own three files: no CA key belongs in here.
+      # Mount only the three client files, never the CA key.
       - "${ETCDOC_PKI:-/etc/etcd/pki}:/etc/etcd/pki:ro"
-      # config.yaml in it, if there is one; the directory, so that a changed file is seen.
+      # The directory of the optional config.yaml. Mounting the directory lets the daemon see changes.
       - "${ETCDOC_CONFIG_DIR:-/etc/etcdoc}:/etc/etcdoc:ro"
     logging:
       driver: json-file

@@ -1,7 +1,7 @@
 # etcdoc on every node that runs etcd: kubectl apply -f manifests/etcdoc.yaml
-# Made from manifests/base by `npm run generate`.
+# Generated from manifests/base by `npm run generate`.
 ---
-# An identity without rights: the pods ask the Kubernetes API nothing and get no token.
+# The pods do not call the Kubernetes API, so this account has no permissions and no token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -19,21 +19,20 @@ metadata:
   labels:
     app.kubernetes.io/name: etcdoc
 data:
-  # The daemon looks at this file again when it changes; a file it cannot use is said in the log, and the one before stays in force.
+  # The daemon reloads this file when it changes. If the new file is invalid, it logs an error and keeps the old one.
   config.yaml: |
-    # Metrics only: each pod reads the page that the etcd beside it serves on loopback without TLS, and nothing else. Whoever holds
-    # an etcd client certificate reads and writes every object of the cluster, secrets and roles included, past the API server: it
-    # is cluster-admin. manifests/with-certs mounts one, for what only the gRPC side tells (alarms, the members beside the one
-    # here, a read through the leader). Without a certificate every call would be one that etcd refuses, and logs: none is made.
+    # Metrics only: each pod scrapes the plain HTTP metrics endpoint of its local etcd. It has no client certificate,
+    # because that certificate bypasses the API server and is equivalent to cluster-admin. Use manifests/with-certs for
+    # the checks that need gRPC (alarms, the member list, linearizable reads).
     etcd:
       endpoints: []
       metrics_urls: http://127.0.0.1:2381/metrics
     serve:
       listen: ':8080'
-      # The headless Service: by its name the daemons find each other, so that one of them speaks for the cluster.
+      # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
       peers: etcdoc
 ---
-# Headless: Prometheus finds each pod by it. What is not ready is listed all the same, for that is when its numbers matter.
+# Prometheus discovers each pod through this headless Service, including pods that are not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -77,14 +76,14 @@ spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # etcd's metrics are on the loopback of the node. The port of this pod is then open on every address of the node: a firewall
-      # or a token (`token_file` in the ConfigMap) says who may ask.
+      # etcd serves metrics on the node's loopback interface. With hostNetwork, this pod's port is open on every node
+      # address. Restrict it with a firewall or a token (`token_file` in the ConfigMap).
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       priorityClassName: system-node-critical
       terminationGracePeriodSeconds: 20
-      # One of these has to hold. kubeadm and k0s label their control plane, the value is "" or "true" and of no matter. RKE2 and K3s
-      # label etcd itself besides: of theirs, a server without that label runs none (split roles, or K3s on SQLite).
+      # Any one term is enough. kubeadm and k0s label control-plane nodes. RKE2 and K3s also label etcd nodes, and their
+      # servers without that label run no etcd (split roles, or K3s on SQLite).
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -104,7 +103,7 @@ spec:
                   - key: node.kubernetes.io/instance-type
                     operator: NotIn
                     values: [rke2, k3s]
-      # Whatever keeps other pods off these nodes, and while a node is not ready: that is when somebody has to look.
+      # Tolerate every taint: monitoring matters most on nodes that are not ready.
       tolerations:
         - operator: Exists
       securityContext:
@@ -131,7 +130,7 @@ spec:
             - name: http
               containerPort: 8080
               protocol: TCP
-          # Its own loop, not etcd: a restart of this pod mends no etcd.
+          # This probes etcdoc's own loop, not etcd. Restarting this pod would not fix etcd.
           livenessProbe:
             httpGet:
               path: /livez
@@ -150,7 +149,7 @@ spec:
             requests:
               cpu: 20m
               memory: 128Mi
-            # No limit on CPU: throttled, it would measure its own waiting.
+            # There is no CPU limit, because throttling would distort the latency measurements.
             limits:
               memory: 256Mi
           securityContext:

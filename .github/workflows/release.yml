@@ -1,4 +1,4 @@
-# A tag such as v1.2.3 becomes a release: tested, built, attached to it, and pushed as an image. Each step is a script that runs on any Debian 12.
+# Tests, builds and publishes a release and an image for a tag such as v1.2.3. Each step also runs on plain Debian 12.
 name: release
 on:
   push:

@@ -6,16 +6,15 @@ metadata:
   labels:
     app.kubernetes.io/name: etcdoc
 data:
-  # The daemon looks at this file again when it changes; a file it cannot use is said in the log, and the one before stays in force.
+  # The daemon reloads this file when it changes. If the new file is invalid, it logs an error and keeps the old one.
   config.yaml: |
-    # Metrics only: each pod reads the page that the etcd beside it serves on loopback without TLS, and nothing else. Whoever holds
-    # an etcd client certificate reads and writes every object of the cluster, secrets and roles included, past the API server: it
-    # is cluster-admin. manifests/with-certs mounts one, for what only the gRPC side tells (alarms, the members beside the one
-    # here, a read through the leader). Without a certificate every call would be one that etcd refuses, and logs: none is made.
+    # Metrics only: each pod scrapes the plain HTTP metrics endpoint of its local etcd. It has no client certificate,
+    # because that certificate bypasses the API server and is equivalent to cluster-admin. Use manifests/with-certs for
+    # the checks that need gRPC (alarms, the member list, linearizable reads).
     etcd:
       endpoints: []
       metrics_urls: http://127.0.0.1:2381/metrics
     serve:
       listen: ':8080'
-      # The headless Service: by its name the daemons find each other, so that one of them speaks for the cluster.
+      # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
       peers: etcdoc

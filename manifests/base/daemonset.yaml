@@ -23,14 +23,14 @@ spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # etcd's metrics are on the loopback of the node. The port of this pod is then open on every address of the node: a firewall
-      # or a token (`token_file` in the ConfigMap) says who may ask.
+      # etcd serves metrics on the node's loopback interface. With hostNetwork, this pod's port is open on every node
+      # address. Restrict it with a firewall or a token (`token_file` in the ConfigMap).
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
       priorityClassName: system-node-critical
       terminationGracePeriodSeconds: 20
-      # One of these has to hold. kubeadm and k0s label their control plane, the value is "" or "true" and of no matter. RKE2 and K3s
-      # label etcd itself besides: of theirs, a server without that label runs none (split roles, or K3s on SQLite).
+      # Any one term is enough. kubeadm and k0s label control-plane nodes. RKE2 and K3s also label etcd nodes, and their
+      # servers without that label run no etcd (split roles, or K3s on SQLite).
       affinity:
         nodeAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -50,7 +50,7 @@ spec:
                   - key: node.kubernetes.io/instance-type
                     operator: NotIn
                     values: [rke2, k3s]
-      # Whatever keeps other pods off these nodes, and while a node is not ready: that is when somebody has to look.
+      # Tolerate every taint: monitoring matters most on nodes that are not ready.
       tolerations:
         - operator: Exists
       securityContext:
@@ -77,7 +77,7 @@ spec:
             - name: http
               containerPort: 8080
               protocol: TCP
-          # Its own loop, not etcd: a restart of this pod mends no etcd.
+          # This probes etcdoc's own loop, not etcd. Restarting this pod would not fix etcd.
           livenessProbe:
             httpGet:
               path: /livez
@@ -96,7 +96,7 @@ spec:
             requests:
               cpu: 20m
               memory: 128Mi
-            # No limit on CPU: throttled, it would measure its own waiting.
+            # There is no CPU limit, because throttling would distort the latency measurements.
             limits:
               memory: 256Mi
           securityContext:

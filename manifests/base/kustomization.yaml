@@ -1,4 +1,4 @@
-# What manifests/etcdoc.yaml holds in one file, as a base to build on. Needs kubectl 1.21 or newer (kubectl apply -k).
+# The kustomize base for manifests/etcdoc.yaml. It needs kubectl 1.21 or later (kubectl apply -k).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

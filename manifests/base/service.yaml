@@ -1,4 +1,4 @@
-# Headless: Prometheus finds each pod by it. What is not ready is listed all the same, for that is when its numbers matter.
+# Prometheus discovers each pod through this headless Service, including pods that are not ready.
 apiVersion: v1
 kind: Service
 metadata:

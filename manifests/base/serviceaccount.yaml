@@ -1,4 +1,4 @@
-# An identity without rights: the pods ask the Kubernetes API nothing and get no token.
+# The pods do not call the Kubernetes API, so this account has no permissions and no token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

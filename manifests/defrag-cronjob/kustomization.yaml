@@ -1,4 +1,4 @@
-# kubectl apply -k manifests/defrag-cronjob is RKE2; the others: manifests/defrag-cronjob/k3s, kubeadm.
+# This folder defaults to RKE2. For other distributions, apply manifests/defrag-cronjob/k3s or kubeadm.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

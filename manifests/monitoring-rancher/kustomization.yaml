@@ -1,4 +1,4 @@
-# The same for Rancher's monitoring: its release label, and the namespace in which its Grafana looks for dashboards.
+# The variant for Rancher Monitoring. It sets Rancher's release label and dashboard namespace.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,14 +1,15 @@
-# kubectl apply -k manifests/monitoring, where the Prometheus operator and Grafana's sidecar for dashboards run.
+# kubectl apply -k manifests/monitoring
+# Requires the Prometheus Operator and Grafana's dashboard sidecar.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - servicemonitor.yaml
   - prometheusrule.yaml
   - dashboard.yaml
-  # Where Prometheus scrapes etcd itself, the alerts of the field besides; of each set the same rules that `--rules` evaluates.
+  # If Prometheus scrapes etcd directly, you can add the rule sets that `--rules` evaluates:
   # - prometheusrule-mixin.yaml
   # - prometheusrule-platform9.yaml
-# kube-prometheus-stack looks for the name of its Helm release; an operator that selects everything does not mind.
+# kube-prometheus-stack selects by Helm release name. An operator that selects everything ignores this label.
 labels:
   - pairs:
       release: kube-prometheus-stack

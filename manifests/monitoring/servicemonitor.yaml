@@ -1,4 +1,4 @@
-# For the Prometheus operator. Apart from etcdoc.yaml, because kubectl applies nothing of a file with a kind that the cluster lacks.
+# This needs the Prometheus Operator's CRD, so it is separate from etcdoc.yaml.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -17,15 +17,15 @@ spec:
       path: /metrics
       interval: 30s
       scrapeTimeout: 10s
-      # etcdoc has a label `endpoint` of its own, that of a member.
+      # Keep etcdoc's own `endpoint` label, which identifies a member.
       honorLabels: true
       relabelings:
-        # Not the service's name: the etcd mixin counts every target as a member whose job has `etcd` in its name.
+        # Rename the job: the etcd mixin treats every target with `etcd` in its job name as a member.
         - targetLabel: job
           replacement: doctor
         - sourceLabels: [__meta_kubernetes_pod_node_name]
           targetLabel: node
-      # With `token_file` in the configuration, the same token from a Secret in this namespace:
+      # If the config sets `token_file`, provide the same token from a Secret in this namespace:
       # authorization:
       #   type: Bearer
       #   credentials:

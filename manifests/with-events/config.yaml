@@ -11,6 +11,6 @@ data:
       metrics_urls: http://127.0.0.1:2381/metrics
     serve:
       listen: ':8080'
-      # The headless Service: by its name the daemons find each other, so that one of them speaks for the cluster.
+      # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
       peers: etcdoc
       kubernetes_events: {}

@@ -7,13 +7,13 @@ metadata:
     app.kubernetes.io/name: etcdoc-defrag
     app.kubernetes.io/version: 0.9.0
 spec:
-  # Early on each working day: few clients write at night, and a failure is seen some hours later. By the rule below most runs defragment
-  # nothing. The clock is that of kube-controller-manager, often UTC; `timeZone` names another one.
+  # Runs early on weekdays, when load is low and someone will notice a failure soon. Most runs defragment nothing (see
+  # the rule below). The time zone is that of kube-controller-manager, often UTC, unless you set `timeZone`.
   schedule: 17 3 * * 1-5
   concurrencyPolicy: Forbid
-  # A run that could not start within an hour is left out.
+  # Skip a run that cannot start within an hour.
   startingDeadlineSeconds: 3600
-  # The log of a run is kept as long as its job: those of a week.
+  # Keep a week of jobs and their logs.
   successfulJobsHistoryLimit: 5
   failedJobsHistoryLimit: 5
   jobTemplate:
@@ -21,13 +21,14 @@ spec:
       labels:
         app.kubernetes.io/name: etcdoc-defrag
     spec:
-      # etcdoc changes nothing while a member is missing or behind, and says which: a second try at once would end the same way.
+      # etcdoc refuses to run while a member is down or lagging, so an immediate retry would fail too.
       backoffLimit: 0
-      # Five members with 8 GiB each take about ten minutes on fast disks. A member that is being defragmented at this time still ends it.
+      # Five members of 8 GiB take about ten minutes on fast disks. etcd finishes a running defragmentation even after
+      # this deadline.
       activeDeadlineSeconds: 7200
       template:
         metadata:
-          # Not the name that the pods of the DaemonSet have: the Service would list this pod, too.
+          # This name differs from the DaemonSet's, so that the Service does not select this pod.
           labels:
             app.kubernetes.io/name: etcdoc-defrag
             app.kubernetes.io/version: 0.9.0
@@ -36,9 +37,9 @@ spec:
           serviceAccountName: etcdoc-defrag
           automountServiceAccountToken: false
           enableServiceLinks: false
-          # To reach the member at 127.0.0.1:2379, which names the others. This pod opens no port.
+          # The job connects to 127.0.0.1:2379 and discovers the other members there. It opens no port.
           hostNetwork: true
-          # The nodes that run etcd, as in the DaemonSet.
+          # Select the etcd nodes, as the DaemonSet does.
           affinity:
             nodeAffinity:
               requiredDuringSchedulingIgnoredDuringExecution:
@@ -58,7 +59,7 @@ spec:
                       - key: node.kubernetes.io/instance-type
                         operator: NotIn
                         values: [rke2, k3s]
-          # The taints of a control plane, and no others: a node that is cordoned or not ready gets no pod.
+          # Tolerate only control-plane taints, so that the job avoids cordoned and not-ready nodes.
           tolerations:
             - key: node-role.kubernetes.io/control-plane
               operator: Exists
@@ -68,7 +69,8 @@ spec:
               operator: Exists
             - key: CriticalAddonsOnly
               operator: Exists
-          # The key is root's, mode 0600. Root here has no capability: it reads the files of root and of its group, and no others.
+          # The key belongs to root with mode 0600. Without capabilities, root can read only its own and its group's
+          # files.
           securityContext:
             runAsNonRoot: false
             runAsUser: 0
@@ -87,13 +89,13 @@ spec:
                 - --key=/etc/etcd-client/client.key
                 - --cluster
                 - --auto-disalarm
-                # Less than half of the file is in use, or more than 80 % of the quota is taken: then `etcdoc diagnose defrag-plan` advises it,
-                # too. Not where less than 5 % of the file would come back.
+                # Defragment when less than half of the file is in use, or the file exceeds 80% of the quota, as `etcdoc
+                # diagnose defrag-plan` advises. Skip members that would shrink by less than 5%.
                 - --defrag-rule
                 - >-
                   (dbSizeInUse > 100*1024*1024 && dbSizeInUse/dbSize < 0.5)
                   || (dbQuotaUsage > 0.8 && dbSizeFree/dbSize > 0.05)
-              # It takes 76 MB with three members, 108 MB with five.
+              # The job uses 76 MB with three members and 108 MB with five.
               resources:
                 requests:
                   cpu: 20m
@@ -105,7 +107,7 @@ spec:
                 readOnlyRootFilesystem: true
                 capabilities:
                   drop: [ALL]
-              # Three files, each mounted by itself: the directories they lie in hold keys of certificate authorities too.
+              # The three files are mounted individually, because their directories also contain CA keys.
               volumeMounts:
                 - name: etcd-ca
                   mountPath: /etc/etcd-client/ca.crt

@@ -1,5 +1,5 @@
-# A defragmentation of the whole cluster at night, by the rule in cronjob.yaml. The overlays beside this folder say where the client
-# certificate lies on the host: this alone starts no pod.
+# Nightly defragmentation of the whole cluster. Apply one of the overlays next to this folder: they add the host paths
+# of the client certificate, without which the pod cannot start.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

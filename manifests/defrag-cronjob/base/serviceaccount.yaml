@@ -1,4 +1,4 @@
-# An identity without rights: the pod asks the Kubernetes API nothing and gets no token.
+# The job does not call the Kubernetes API, so this account has no permissions and no token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,5 +1,5 @@
-# RKE2: the certificate its API server shows etcd. A data-dir other than the usual one goes into files.yaml.
-# Each server defragments its member when it starts: the job is for servers that run for months between two starts.
+# RKE2. Uses the API server's client certificate. For a custom data-dir, edit files.yaml.
+# RKE2 defragments a member at startup, so this job is for servers that run for months without a restart.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

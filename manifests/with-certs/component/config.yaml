@@ -5,7 +5,7 @@ metadata:
   namespace: kube-system
 data:
   config.yaml: |
-    # The member beside this pod, by gRPC with the client certificate of the node, and its metrics page on loopback.
+    # Connect to the local member over gRPC with the node's client certificate, and scrape its metrics on loopback.
     etcd:
       endpoints: https://127.0.0.1:2379
       ca_file: /etc/etcd-client/ca.crt

@@ -6,17 +6,16 @@ metadata:
 spec:
   template:
     spec:
-      # The key is root's, mode 0600, and a container cannot be given one file of another owner. Root here has no capability: not
-      # even DAC_OVERRIDE, so it reads the files that belong to root and to its group, and none of others.
+      # The key belongs to root with mode 0600, so the container runs as root. It has no capabilities, not even
+      # DAC_OVERRIDE, and can read only root's and its group's files.
       securityContext:
         runAsNonRoot: false
         runAsUser: 0
         runAsGroup: 0
       containers:
         - name: etcdoc
-          # Three files, each mounted by itself: the directories they lie in hold keys of certificate authorities too. A file that
-          # is replaced by a new one of the same name is seen after a restart (kubectl rollout restart); one that is written
-          # again in place, at once.
+          # The three files are mounted individually, because their directories also contain CA keys. A file that is
+          # rewritten in place is picked up immediately. A file that is replaced needs `kubectl rollout restart`.
           volumeMounts:
             - name: etcd-ca
               mountPath: /etc/etcd-client/ca.crt

@@ -1,5 +1,4 @@
-# gRPC beside the metrics: the client certificate of the node, as its distribution keeps it, at one place in the container.
-# The overlays beside this one say where it lies on the host.
+# Adds gRPC access with the node's client certificate. The overlays next to this folder set the host paths.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

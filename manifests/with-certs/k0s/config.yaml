@@ -5,7 +5,7 @@ metadata:
   namespace: kube-system
 data:
   config.yaml: |
-    # k0s has no listener for metrics alone: they are on the client port, behind the same certificate.
+    # k0s has no separate metrics listener. It serves metrics on the client port, behind the same certificate.
     etcd:
       endpoints: https://127.0.0.1:2379
       ca_file: /etc/etcd-client/ca.crt

@@ -1,4 +1,4 @@
-# k0s: controllers that run workloads (k0s controller --enable-worker); elsewhere no pod can see the etcd beside it.
+# k0s. Works only on controllers that run workloads (k0s controller --enable-worker).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

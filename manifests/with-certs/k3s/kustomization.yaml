@@ -1,4 +1,4 @@
-# K3s with embedded etcd: the certificate its API server shows etcd. A data-dir other than the usual one goes into files.yaml.
+# K3s with embedded etcd. Uses the API server's client certificate. For a custom data-dir, edit files.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

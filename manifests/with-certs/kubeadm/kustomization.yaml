@@ -1,4 +1,4 @@
-# kubeadm: the certificate of its health check.
+# kubeadm. Uses the health check client certificate.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

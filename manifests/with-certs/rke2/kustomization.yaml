@@ -1,4 +1,4 @@
-# RKE2: the certificate its API server shows etcd. A data-dir other than the usual one goes into files.yaml.
+# RKE2. Uses the API server's client certificate. For a custom data-dir, edit files.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# An Event on a node, which is in no namespace, lies in `default`.
+# Nodes have no namespace, so their Events go to `default`.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -11,13 +11,13 @@ spec:
           env:
             - name: ETCDOC_DATA_DIR
               value: /var/lib/etcd
-          # The log holds every object of the cluster as it was written, Secrets too, in clear text unless the API server encrypts them.
-          # etcdoc keeps names and sizes alone; whoever may enter this pod can read the file.
+          # The WAL contains every written object, including Secrets in plain text unless encryption at rest is enabled.
+          # etcdoc keeps only names and sizes, but anyone who can exec into this pod can read the files.
           volumeMounts:
             - name: etcd-log
               mountPath: /var/lib/etcd/member/wal
               readOnly: true
-          # k0s, and RKE2 with its CIS profile, run etcd as a user of its own: its log is that user's, mode 0600.
+          # k0s, and RKE2 with the CIS profile, run etcd as a separate user. That user owns the WAL, with mode 0600.
           securityContext:
             capabilities:
               add: [DAC_READ_SEARCH]

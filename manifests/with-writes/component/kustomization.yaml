@@ -1,5 +1,5 @@
-# Who writes to etcd: the log of the member beside this pod, and nothing else of its data directory. The overlays beside this one say
-# where it lies on the host.
+# Shows who writes to etcd. It mounts only the local member's WAL directory. The overlays next to this folder set the
+# host path.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

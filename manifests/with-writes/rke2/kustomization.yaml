@@ -1,4 +1,4 @@
-# As manifests/with-certs/rke2, and who writes. Another data directory goes into log.yaml.
+# manifests/with-certs/rke2 plus WAL access. For a custom data directory, edit log.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
