@@ -31,13 +31,9 @@ export function findingLines(view: ClusterView): string {
 
 /** Time, quorum, leader and freshness of the data. */
 export function clusterLines(view: ClusterView): string {
-  const { quorum, leader } = view;
+  const { leader } = view;
   const facts = [
-    ...(view.clusterId === undefined
-      ? ['member list unknown']
-      : isQuorumHidden(view)
-        ? [`quorum ?/${quorum.voters} unknown`]
-        : [`quorum ${quorum.healthy}/${quorum.voters} ${quorum.state}`, ...describeMargin(quorum)]),
+    ...describeQuorum(view),
     `leader ${leader.name ?? leader.id ?? (hasNoLeader(view) ? 'none' : 'unknown')}`,
     `term ${view.term ?? '-'}`,
     `revision ${view.revision ?? '-'}`,
@@ -54,7 +50,12 @@ export function stamp(at: number): string {
   return new Date(at).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-function describeMargin({ state, unknown, canLose }: ClusterView['quorum']): string[] {
-  if (unknown !== undefined) return [`${unknown} unknown`];
-  return state === 'unknown' ? [] : [`tolerates ${plural(canLose, '# failure')}`];
+function describeQuorum(view: ClusterView): string[] {
+  const { state, healthy, voters, unknown, canLose } = view.quorum;
+  if (view.clusterId === undefined) return ['member list unknown'];
+  if (isQuorumHidden(view)) return [`quorum ?/${voters} unknown`];
+  // Without a leader no voter is healthy, and "0/3" would contradict "1 of 3 voters left".
+  if (state !== 'ok' && healthy === 0) return [`quorum ${state}`];
+  const margin = unknown === undefined ? `tolerates ${plural(canLose, '# failure')}` : `${unknown} unknown`;
+  return [`quorum ${healthy}/${voters} ${state}`, margin];
 }

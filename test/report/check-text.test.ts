@@ -122,7 +122,7 @@ describe('what a check could not look at has not passed', () => {
 
   test('with nobody of those who are known, or no endpoint, each reason once', () => {
     const known = text(createMonitor({ windowSeconds: 60 }).push(threeAt(0, { a: 'down', b: 'down', c: 'down' })));
-    expect(known.replace(/\s+/g, ' ')).toContain('quorum 0/3 unknown, leader unknown');
+    expect(known.replace(/\s+/g, ' ')).toContain('quorum unknown, leader unknown');
     expect(known).not.toContain('The API');
     const error = { kind: 'refused', text: 'connection refused' } as const;
     const endpoints = ['https://a:2379', 'https://b:2379'].map((endpoint) => ({ endpoint, error }));

@@ -29,7 +29,7 @@ export function limitShortage(moment: Moment, member: MemberView): Shortage | un
   };
 }
 
-export const takeLimitOff = "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
+const takeLimitOff = "Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
 
 /** Whether this wait for each turn on a processor accounts for the times that etcd measures of its disk. */
 export const accountsForDisk = ({ readings }: MemberView, waitSeconds: number): boolean =>

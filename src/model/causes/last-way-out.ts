@@ -1,5 +1,5 @@
 import { formatInteger, joinNames, namesOf, plural } from '../basics/format.ts';
-import { isGiven, type Optional, remarked, type Step } from '../basics/step.ts';
+import { isGiven, type Optional, remarked, type Step, saidBefore } from '../basics/step.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { isLearner } from '../sample/access.ts';
 import { compareVersions } from '../sample/versions.ts';
@@ -45,10 +45,20 @@ export function lastWayOut(context: CauseContext, gone: readonly MemberView[]): 
       silent.length > 0 &&
         `Check on the hosts of ${joinNames(silent)} whether etcd is running: members that are unreachable from here can still form a quorum`,
       `Last resort, only if ${namesOf(gone)} cannot come back with ${plural(gone, 'its', 'their')} data: create a new cluster from the data of ${label}. Do not restore an older snapshot:`,
-      ...(own?.steps ?? restoreSteps(context, best, others, gone)),
-      commands.etcdoc('diagnose hashkv', 'final check: all members must hold the same data', best),
+      ...numberLastResort([
+        ...(own?.steps ?? restoreSteps(context, best, others, gone)),
+        commands.etcdoc('diagnose hashkv', 'final check: all members must hold the same data', best),
+      ]),
     ],
   };
+}
+
+/** Marks each step, so that nobody mistakes it for routine advice when reading it alone. */
+function numberLastResort(steps: readonly Optional<Step>[]): Step[] {
+  return steps.filter(isGiven).map((step, index, all) => {
+    const label = `last resort ${index + 1}/${all.length}`;
+    return typeof step === 'string' ? `${label}: ${step}` : saidBefore(label, step, ', ');
+  });
 }
 
 /** So long ago a member that is gone may have told its revision. */

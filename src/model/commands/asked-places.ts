@@ -51,7 +51,7 @@ function placeOfMember(member: MemberView): AskedPlace {
     port: portOf(sample.endpoint || sample.clientUrls[0], 2379),
     sample,
     member,
-    error: sample.statusError ?? (access === 'down' ? { kind: 'other', text: 'no answer' } : undefined),
+    error: sample.statusError ?? (access === 'down' ? { kind: 'other', text: 'no response' } : undefined),
     peerPort: sample.peerPort,
   };
 }

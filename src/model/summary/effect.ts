@@ -4,7 +4,7 @@ import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { BadgeRow } from './badge-row.ts';
 
-/** "Writes fail since 14:01:20 (51s). Reads and deletes still work." */
+/** "No writes since 14:01:20 (51s). Reads and deletes still work." */
 export function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
   const { fails } = row;
   const works = typeof row.works === 'string' ? row.works : row.works(view);

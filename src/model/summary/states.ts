@@ -36,7 +36,7 @@ const noticed: readonly CauseId[] = [
 ];
 const withoutLeader = {
   works: 'Only stale reads work.',
-  fails: { what: 'Writes and linearizable reads fail', since: 'no-leader' },
+  fails: { what: 'No writes or linearizable reads', since: 'no-leader' },
 } as const;
 
 /**
@@ -82,7 +82,7 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: ['entries-not-stored', 'nothing-committed'],
     headline: () => 'The leader is not committing writes.',
     works: 'Reads work.',
-    fails: { what: 'Writes fail', since: 'nothing-committed' },
+    fails: { what: 'No writes', since: 'nothing-committed' },
   },
   {
     word: 'NO WRITES',
@@ -102,7 +102,7 @@ export const badges: readonly BadgeRow[] = [
     explainedBy: ['quota-exhausted', 'alarm-nospace'],
     headline: () => 'The database is full: etcd rejects all writes.',
     works: (view) => `${capitalised(worksWhileFull(view))}.`,
-    fails: { what: 'Writes fail', since: 'alarm-nospace' },
+    fails: { what: 'No writes', since: 'alarm-nospace' },
   },
   {
     word: 'AT RISK',

@@ -21,7 +21,7 @@ export function writesFamilies(writes: WritesView | undefined): readonly Family[
   return [
     gaugeFamily(
       'etcdoc_resource_writes_per_second',
-      'Puts and deletes of the whole cluster by resource, from the log on the disk of one member.',
+      'Puts and deletes of the whole cluster by resource, from the WAL of one member.',
       series((sum) => sum.writes),
     ),
     gaugeFamily(

@@ -48,7 +48,7 @@ const withAlarms = (...errors: string[]): MemberPlan => ({ page: pageAfter(100),
 describe('while an alarm is on', () => {
   test.each([
     ['alarm:CORRUPT ', 'NO WRITES', /^Writes and deletes fail\. Reads work, but results can differ between members\.$/],
-    ['alarm:NOSPACE', 'NO WRITES', /^Writes fail\. Reads and deletes still work\.$/],
+    ['alarm:NOSPACE', 'NO WRITES', /^No writes\. Reads and deletes still work\.$/],
     ['alarm:3 ', 'AT RISK', /^Whether writes work is unknown\.$/],
   ])('%s: nothing says that writes work', (error, badge, effect) => {
     const told = withAlarms(error);

@@ -61,12 +61,12 @@ describe('since when', () => {
       ({ kind, subjectName }) => kind === 'OK' && subjectName === 'c',
     )?.text;
   test('is not known of what was so at the first look', () => {
-    expect(diagnosisOf(fullFrom(0)).effect).toMatch(/^Writes fail for at least 30s\. /);
+    expect(diagnosisOf(fullFrom(0)).effect).toMatch(/^No writes for at least 30s\. /);
     expect(fullFrom(0).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBe(true);
     expect(endOfAbsence(0, 20)).toBe('reachable again after at least 20s');
   });
   test('is known of what began later', () => {
-    expect(diagnosisOf(fullFrom(10)).effect).toMatch(/^Writes fail since \d\d:\d\d:10 \(20s\)\. /);
+    expect(diagnosisOf(fullFrom(10)).effect).toMatch(/^No writes since \d\d:\d\d:10 \(20s\)\. /);
     expect(fullFrom(10).happenings?.find(({ kind }) => kind === 'trouble')?.wasFound).toBeUndefined();
     expect(endOfAbsence(2, 20)).toBe('reachable again after 18s');
   });

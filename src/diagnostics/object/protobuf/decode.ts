@@ -77,7 +77,7 @@ function mapOf(type: string, values: readonly Stored[], reading: Reading): unkno
     return [shownValue('string', only(pair.get(1)), reading), value ? shownValue(type, only(value), reading) : null];
   });
   const map = Object.fromEntries(entries);
-  if (Object.keys(map).length < entries.length) throw new Error('a key stands twice');
+  if (Object.keys(map).length < entries.length) throw new Error('duplicate key');
   return map;
 }
 
