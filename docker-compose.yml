@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.9.0
+    image: etcdoc:0.10.0
     build: .
     command: ["serve"]
     restart: unless-stopped
