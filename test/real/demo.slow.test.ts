@@ -32,7 +32,7 @@ test('where no etcd can be had the demo says so in one line and replays the reco
     const env = { ...inheritedBy('none'), PATH: empty, ETCDOC_LAB_CACHE: empty, ETCD_BIN: '' };
     const { code, stdout, stderr } = await run(demo, { ...env, ETCD_BIN_3_4: '', ETCD_BIN_3_5: '' });
     expect({ code, stderr }).toMatchObject({ code: 0 });
-    expect(stderr.split('\n').filter((line) => line.startsWith('No etcd: '))).toHaveLength(1);
+    expect(stderr.split('\n').filter((line) => line.startsWith('etcd was not found '))).toHaveLength(1);
     expect(stderr).toContain('Replaying recordings/demo.ndjson.gz');
     expect(stdout.match(/quorum 3\/3 ok/g)).toHaveLength(3);
   } finally {
