@@ -31,7 +31,9 @@ const common: Options = {
   hookTimeout: 10 * minute,
   expect: { poll: { timeout: 90_000 } },
 };
-const unit: Options = { ...common, maxWorkers: '100%', sequence: { groupOrder: 0 } };
+// Unit tests run at low priority. Beside the live tests they get a tenth of a core, so a minute of work takes ten.
+const unitTimeouts: Options = { testTimeout: 45 * minute, hookTimeout: 45 * minute };
+const unit: Options = { ...common, ...unitTimeouts, maxWorkers: '100%', sequence: { groupOrder: 0 } };
 const live: Options = { ...common, maxWorkers: 6, sequence: { groupOrder: 1 } };
 
 const projects: readonly Options[] = [

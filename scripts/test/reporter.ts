@@ -21,11 +21,16 @@ function toFileResult(module: TestModule): FileResult {
   const listTests = (state: 'passed' | 'skipped') =>
     Array.from(module.children.allTests(state), ({ fullName }) => fullName);
   // The summary is often all that is kept of a CI run, so it has the start of each error.
-  const failed = Array.from(module.children.allTests('failed'), (test) => {
-    const message = test.result().errors?.[0]?.message ?? '';
-    return `${test.fullName}: ${message.replaceAll(/\s+/g, ' ').slice(0, 600)}`;
-  });
-  // A file can also fail while it loads or in a hook.
+  const describeFailure = (name: string, errors: readonly { message: string }[] = []) =>
+    `${name}: ${(errors[0]?.message ?? '').replaceAll(/\s+/g, ' ').slice(0, 600)}`;
+  const failedTests = Array.from(module.children.allTests('failed'), (test) =>
+    describeFailure(test.fullName, test.result().errors),
+  );
+  // A file can also fail while it loads or in a hook. Vitest reports the tests after a failed hook as skipped.
+  const failedHooks = [module, ...module.children.allSuites()]
+    .filter((suite) => suite.errors().length > 0)
+    .map((suite) => describeFailure(`${'fullName' in suite ? suite.fullName : ''} (outside a test)`, suite.errors()));
+  const failed = [...failedTests, ...failedHooks];
   if (module.state() === 'failed' && failed.length === 0) failed.push('(outside a test)');
   return {
     project: module.project.name,

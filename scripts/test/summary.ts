@@ -49,7 +49,7 @@ export function summarize(
 ): { readonly lines: readonly string[]; readonly isGreen: boolean } {
   const listTests = (state: 'failed' | 'skipped' | 'flaky') =>
     results.flatMap((result) => (result[state] ?? []).map((name) => `${result.project} ${result.file} > ${name}`));
-  const failures = listTests('failed').map((name) => `FAILED ${name}`);
+  const failures: string[] = [];
   const flaky = listTests('flaky').map((name) => `FLAKY ${name}`);
   const skips: string[] = [];
   for (const name of listTests('skipped')) {
@@ -57,6 +57,8 @@ export function summarize(
     if (isCi && allowed === undefined) failures.push(`FAILED ${name} (skipped, and not in allowedSkips)`);
     else skips.push(`skipped ${name}${allowed ? ` (${allowed.reason})` : ''}`);
   }
+  // Real failures come last, where a truncated log still shows them.
+  failures.push(...listTests('failed').map((name) => `FAILED ${name}`));
   const passed = results.reduce((sum, result) => sum + result.passed, 0);
   const totals = `${passed} passed, ${failures.length} failed, ${skips.length} skipped${flaky.length > 0 ? `, ${flaky.length} flaky` : ''}`;
   const costliest = results.toSorted((a, b) => b.cpuSeconds - a.cpuSeconds).slice(0, 10);
