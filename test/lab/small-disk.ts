@@ -18,6 +18,16 @@ export async function moveToSmallDisk(cluster: LabCluster, member: LabMember): P
   const top = join(cluster.directory, `disk-${member.name}`);
   const [dataDir, other] = [join(top, 'data'), join(top, 'other')];
   const resize = (bytes: number) => execFileSync('mount', ['-o', `remount,size=${bytes}`, top]);
+  // The resize fails if etcd preallocates a WAL segment after the usage was read.
+  const shrink = (retries = 20): void => {
+    const { blocks, bfree, bsize } = statfsSync(top);
+    try {
+      resize((blocks - bfree) * bsize + otherBytes);
+    } catch (error) {
+      if (retries === 0) throw error;
+      shrink(retries - 1);
+    }
+  };
   mkdirSync(top);
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${roomyBytes}`, 'lab', top]);
   await terminate(member);
@@ -28,9 +38,9 @@ export async function moveToSmallDisk(cluster: LabCluster, member: LabMember): P
     dataDir,
     fill: () => {
       // It lies in memory: a smaller disk costs less than a larger file.
-      const { blocks, bfree, bsize } = statfsSync(top);
-      resize((blocks - bfree) * bsize + otherBytes);
-      writeFileSync(other, Buffer.alloc(statfsSync(top).bavail * bsize));
+      shrink();
+      const { bavail, bsize } = statfsSync(top);
+      writeFileSync(other, Buffer.alloc(bavail * bsize));
     },
     makeRoom: () => {
       rmSync(other);
