@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { clipboardSequence } from '../../src/cli/process/clipboard.ts';
+import { clipboardSequence, copyToClipboard } from '../../src/cli/process/clipboard.ts';
 import { outputPath, shortPath, writeNew } from '../../src/cli/process/output-file.ts';
 import { createRecordingSwitch } from '../../src/cli/run/recording-switch.ts';
 import { createScreenHost } from '../../src/cli/run/screen-host.ts';
@@ -41,10 +41,20 @@ describe('the clipboard', () => {
   });
 
   test('is reached through tmux and screen', () => {
-    expect(clipboardSequence('a', { TMUX: '/tmp/t,1,0' })).toBe('\x1bPtmux;\x1b\x1b]52;c;YQ==\x07\x1b\\');
+    expect(clipboardSequence('a', { TMUX: '/tmp/t,1,0' })).toBe(
+      '\x1b]52;c;YQ==\x07\x1bPtmux;\x1b\x1b]52;c;YQ==\x07\x1b\\',
+    );
     const parts = clipboardSequence('x'.repeat(200), { STY: '1.pts' }) ?? '';
     expect(parts.split('\x1b\\').filter(Boolean).length).toBeGreaterThan(2);
     expect(decode(parts.replaceAll('\x1bP', '').replaceAll('\x1b\\', ''))).toBe('x'.repeat(200));
+  });
+
+  test('falls back to the sequence if tmux cannot be run', async () => {
+    const written: string[] = [];
+    const message = await copyToClipboard('a', { TMUX: '/tmp/t,1,0', PATH: '/nonexistent' }, (text) =>
+      written.push(text),
+    );
+    expect([message, written.length]).toEqual(['copied if the terminal allows it', 1]);
   });
 
   test('is not flooded', () => expect(clipboardSequence('x'.repeat(100_000), {})).toBeUndefined());

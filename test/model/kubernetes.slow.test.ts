@@ -161,7 +161,7 @@ describe('the timeline', () => {
     ['06:26', '06:35', ['3 members: slow disk']],
     ['06:35', '06:36', ['clients gone: no watchers, no writes']],
     ['06:39', '06:43', []],
-    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: 98 writes/s, 44x the usual rate; no impact']],
+    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no impact, 98 writes/s, 44x the usual rate']],
     ['06:45', '06:48', ['cp-2 rebooted as planned: down 52s, writes continued']],
     ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
     ['06:51', '06:52', ['read burst: 7.8MB/s']],

@@ -5,6 +5,8 @@ import { readSamples } from './read-samples.ts';
 export type ReplayOptions = {
   /** Where to begin, in ms since epoch. The samples before it come at once, to fill the history. */
   readonly at?: number | undefined;
+  /** Called when the samples before `at` have all been delivered. */
+  readonly onReached?: (() => void) | undefined;
   /** A multiple of real time (1). 0 pauses, Infinity gives everything at once. */
   readonly speed?: number | undefined;
 };
@@ -30,9 +32,12 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
 
   async function* samples(): AsyncGenerator<ClusterSample, void> {
     let before: ClusterSample | undefined;
+    let isSeeking = true;
     for await (const sample of readSamples(path)) {
-      if (before !== undefined && sample.at >= (options.at ?? Number.NEGATIVE_INFINITY)) {
-        await waitFor(sample.mono - before.mono);
+      if (sample.at >= (options.at ?? Number.NEGATIVE_INFINITY)) {
+        if (isSeeking) options.onReached?.();
+        isSeeking = false;
+        if (before !== undefined) await waitFor(sample.mono - before.mono);
       }
       if (closed) return;
       yield sample;

@@ -1,4 +1,4 @@
-/** ★ What --color may say: `16` for the palette of the terminal, as on a light background. */
+/** ★ What --color may say: `16` uses the terminal's own palette. */
 export const colorChoices = ['auto', 'always', 'never', '16', '256'] as const;
 export type ColorChoice = (typeof colorChoices)[number];
 

@@ -109,16 +109,13 @@ type Headline = {
   readonly takes: boolean;
 };
 
-/**
- * "Writes 131/s, 60 times the usual, since 06:43; fsync p99 1 ms: etcd takes it.", and with what it is, where that is known:
- * "A drain of w-01: writes 131/s, 60 times the usual, since 06:43; fsync p99 1 ms: etcd takes it."
- */
+/** The verdict comes first, because a narrow screen drops sentences from the end: "Drain of w-01: no impact. Writes at 131/s ..." */
 function burstHeadline({ activity, mostly, what, rate, times, since, fsync, takes }: Headline): string {
-  const lead = activity === undefined ? '' : `${activity}: `;
+  const name = capitalised(activity ?? (what === 'writes' ? 'write burst' : 'read burst'));
   const who = mostly === undefined ? '' : `, ${mostly}`;
-  const disk = fsync === undefined ? '' : `; fsync p99 ${formatSeconds(fsync)}`;
-
-  return `${capitalised(`${lead}${what}`)} at ${rate}${times} since ${clockTime(since).slice(0, 5)}${who}${disk}${takes ? '; no impact' : ''}.`;
+  const disk = fsync === undefined ? '' : ` WAL fsync p99 is ${formatSeconds(fsync)}.`;
+  const figures = `${capitalised(what)} at ${rate}${times} since ${clockTime(since).slice(0, 5)}${who}`;
+  return `${name}${takes ? ': no impact' : ''}. ${figures}.${disk}`;
 }
 
 const hasWarnings = ({ findings }: CauseContext): boolean => findings.some(({ severity }) => severity !== 'info');

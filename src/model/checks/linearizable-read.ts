@@ -28,6 +28,7 @@ function failedRead(member: MemberView): CheckFinding | undefined {
   return {
     severity: 'critical',
     text: `linearizable read failed: ${error.text}`,
+    shorter: ['linearizable read failed', 'read failed'],
     remedy: 'Check quorum and the leader: this member cannot confirm reads, so its clients wait or fail.',
     source: 'a linearizable read, as clients send it',
   };
@@ -40,6 +41,7 @@ function slowRead(member: MemberView, { levelsOf }: CheckContext): CheckFinding 
       ...breach,
       unit: 'seconds',
       text: `linearizable read took ${formatSeconds(breach.value)} > ${formatSeconds(breach.threshold ?? 0)}`,
+      shorter: [`read took ${formatSeconds(breach.value)}`],
       remedy: "Check the leader's disk and load, and this member's connection to it.",
       source: 'a linearizable read, as clients send it',
     }

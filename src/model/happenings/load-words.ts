@@ -20,7 +20,7 @@ export type Load = {
   hadTrouble: boolean;
 };
 
-/** "w-01 and w-02 drained: 70 writes/s, 30 times the usual; etcd took it" */
+/** "w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate" */
 export function loadWords(load: Load): Words {
   const { kind, peak, writer } = load;
   const [short, what = short] = titles[kind](load);
@@ -28,10 +28,12 @@ export function loadWords(load: Load): Words {
   const size = kind === 'reads' ? `${formatBytes(peak.rate)}B/s` : `${formatCount(peak.rate)} writes/s`;
   const times = peak.times === undefined ? '' : `, ${peak.times}x the usual rate`;
   const isWell = !load.hadTrouble && kind !== 'runaway';
-  const verdict = isWell ? '; no impact' : '';
   const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${whatIsWritten(writer)}` : '';
-  const main = `${what}: ${size}`;
-  return { short, text: main + times + verdict + written, shorter: [main + verdict, main] };
+  // The verdict comes first, so that every shorter form keeps it.
+  const verdict = isWell ? 'no impact, ' : '';
+  const main = `${what}: ${verdict}${size}`;
+  const shortest = isWell ? [`${what}: no impact`, `${short}: no impact`] : [];
+  return { short, text: main + times + written, shorter: [main + times, main, ...shortest] };
 }
 
 /** What each kind is called: for little room, and where there is more. */

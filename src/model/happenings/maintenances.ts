@@ -1,7 +1,9 @@
+import { clockTime } from '../basics/clock.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { listForms } from '../basics/message.ts';
 import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
 import type { EventEntry } from '../view/finding.ts';
+import { isRebooting } from '../view/reboots.ts';
 import { type Now, type Thread, type Threads, type Words, worsen } from './thread.ts';
 import { pauseSince, wholeSeconds, wordsOf, writesText } from './words.ts';
 
@@ -82,6 +84,9 @@ function advance(one: Maintenance, steps: NodeSteps, { view, moment }: Now): voi
   }
   const isAlarm = view.findings.some(({ subject, severity }) => subject === steps.memberId && severity === 'critical');
   if (isAlarm && isDown(steps) && !steps.unplanned) worsen(thread, 'critical');
+  // The event follows the headline when the reboot goes as planned again.
+  else if (!one.lostQuorum && view.members.some((member) => member.id === steps.memberId && isRebooting(view, member)))
+    thread.severity = 'info';
   thread.endedAt = goesOn(steps) ? undefined : view.at;
   thread.words = maintenanceWords(one);
 }
@@ -96,8 +101,13 @@ function maintenanceWords(one: Maintenance): Words {
   if (!isDown(steps))
     return wordsOf(`${name} cordoned${drained ? ', drained' : ''}`, [uncordoned && 'uncordoned without a reboot']);
   if (thread.severity !== 'info') return wordsOf(`${name} down`, ['the reboot is not going as planned']);
-  const down = steps.foundDown ? 'down before etcdoc started' : 'down';
-  return wordsOf(`${name} rebooting as planned`, ['cordoned', drained, down, uncordoned]);
+  const timed = (step: string, at: number | undefined) => at !== undefined && `${step} ${clockTime(at)}`;
+  return wordsOf(`${name} rebooting as planned`, [
+    timed('cordoned', steps.cordonedAt) || 'cordoned',
+    timed('drained', steps.drainedAt),
+    steps.foundDown ? 'down before etcdoc started' : timed('down', steps.downAt),
+    uncordoned,
+  ]);
 }
 
 function rebootedWords({ name, steps, thread, pauseSeconds, leader, lostQuorum }: Maintenance): Words {

@@ -63,7 +63,8 @@ export function troubleWords({ cause, names, findings }: Trouble): Words {
     const [first] = findings;
     const where = first?.subjectType === 'endpoint' || first?.subjectType === 'file' ? `${first.subjectName}: ` : who;
     return {
-      short: `${who}${checkTitle(first?.check)}`,
+      // A title such as "linearizable read" does not say what is wrong.
+      short: `${who}${first?.shorter?.at(-1) ?? checkTitle(first?.check)}`,
       text: `${where}${first?.text}`,
       shorter: first?.shorter?.map((form) => where + form),
     };

@@ -1,3 +1,4 @@
+import { rememberRecent } from '../basics/get-or-create.ts';
 import type { Step } from '../basics/step.ts';
 import { type Commands, commandsFor } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
@@ -39,6 +40,9 @@ export function canDrain(facts: Facts, distribution?: DistributionId, reach?: Co
   const commands = commandsFor(distribution, reach, facts);
   return facts.members.map((member) => canDrainOne(facts, member, commands));
 }
+
+/** `canDrain` without a distribution. It is cached, because the headline and line 2 both need it on every frame. */
+export const listDrains: (facts: Facts) => readonly Drain[] = rememberRecent((facts: Facts) => canDrain(facts), 1);
 
 export function canDrainOne(facts: Facts, member: MemberView, commands?: Commands): Drain {
   const { id: memberId, label, role, sample } = member;

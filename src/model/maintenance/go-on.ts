@@ -113,7 +113,7 @@ function whileDown({ view, member, steps, next }: AtNode): Stage {
   const { label } = member;
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: bringBack(member) };
   // Where the others can spare one more, `canDrain` does not wait for the minute.
-  const until = view.quorum.healthy > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
+  const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
   return {
     headline: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${downForText(view, steps)}.`,
     brief: `${label} is ${steps.isUpgrade ? 'restarting' : 'rebooting'} as planned, down ${downSinceText(view, steps)}`,
@@ -131,8 +131,9 @@ function afterReboot({ view, member, steps, next }: AtNode): Stage {
   if (sample.node?.ready === false)
     return { headline: `${back}; its node is not ready yet.`, goOn: wait(`Uncordon ${label} when its node is ready.`) };
   if (steps.isUpgrade) return { headline: `${back}.`, goOn: waitForUncordon(label) };
-  const headline = `${back}. Uncordon it.`;
-  if (next !== undefined) return { headline, goOn: answerForNext(view, next) };
+  // The headline gives no order, because the line below it may say WAIT about the next node.
+  const headline = `${back} and can be uncordoned.`;
+  if (next !== undefined) return { headline, brief: `${label} can be uncordoned`, goOn: answerForNext(view, next) };
   const { healthy, needed, voters } = view.quorum;
   if (healthy < voters && healthy <= needed) return { headline, goOn: { word: 'STOP', text: mendFirst } };
   return { headline, goOn: go(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
@@ -172,7 +173,7 @@ const bringBack = ({ label }: MemberView): GoOn => ({
 /** Undefined where the member may go. */
 function refusal({ label, answer, isTransient, brief, secondsLeft }: Drain): GoOn | undefined {
   if (answer === 'yes' || answer === 'after') return undefined;
-  if (secondsLeft !== undefined) return wait(`Safe to take down ${label} in ${formatDuration(secondsLeft)}.`);
+  if (secondsLeft !== undefined) return wait(`Keep ${label} up for another ${formatDuration(secondsLeft)}.`);
   return { word: isTransient ? 'WAIT' : 'STOP', text: `Keep ${label} up: ${brief}.`, shorter: [`Keep ${label} up.`] };
 }
 

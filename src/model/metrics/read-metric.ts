@@ -41,7 +41,7 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
   if (!buckets || level === 'ok' || levels?.below) return { ...read, level };
   const bounds = level === 'critical' ? [levels?.critical, levels?.warning] : [levels?.warning];
   const confirmed = bounds.findIndex((bound) => bound !== undefined && isConfirmed(evaluation, bound, levels?.least));
-  if (confirmed < 0) return { ...read, level: 'unknown' };
+  if (confirmed < 0) return { ...read, level: 'unknown', slow: countSlow(buckets, levels) };
   return { ...read, level: level === 'critical' && confirmed === 0 ? 'critical' : 'warning' };
 }
 
@@ -49,16 +49,25 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
 const leastSlow = 5;
 const leastOfFew = 2;
 
+const countNeeded = (buckets: BucketIncrease, least = leastSlow): number =>
+  Math.min(least, Math.max(leastOfFew, surelyAbove(buckets, 0) / 2));
+
+function countSlow(buckets: BucketIncrease, { warning, critical = 0, least }: Levels = {}): Reading['slow'] {
+  const bound = warning ?? critical;
+  const count = surelyAbove(buckets, bound);
+  const possible = surelyAbove(buckets, buckets.bounds.findLast((one) => one <= bound) ?? 0);
+  return { count, needed: Math.ceil(countNeeded(buckets, least)), isExact: count === possible };
+}
+
 /**
  * Whether a quantile is beyond `bound` for certain, with enough observations. When the bound lies inside the quantile's bucket, it is not
  * known on which side of it the observations are, unless the mean of that bucket is beyond it.
  */
-function isConfirmed({ buckets, bucket, sum }: Evaluation, bound: number, least = leastSlow): boolean {
+function isConfirmed({ buckets, bucket, sum }: Evaluation, bound: number, least?: number): boolean {
   if (!buckets || !bucket) return false;
   const [low, high] = bucket;
   const above = surelyAbove(buckets, bound);
-  const all = surelyAbove(buckets, 0);
-  const isEnough = (slow: number) => slow >= Math.min(least, Math.max(leastOfFew, all / 2));
+  const isEnough = (slow: number) => slow >= countNeeded(buckets, least);
   if (low >= bound) return isEnough(above);
   const inside = surelyAbove(buckets, low) - surelyAbove(buckets, high);
   return sum !== undefined && leastMean(buckets, bucket, sum) > bound && isEnough(above + inside);

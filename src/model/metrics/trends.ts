@@ -23,6 +23,8 @@ export type TrendRequest = {
   readonly peerId?: string | undefined;
   readonly columns: number;
   readonly secondsPerColumn: number;
+  /** Ends with the last complete column, so that the trend changes only once per column. */
+  readonly isClosed?: boolean | undefined;
 };
 
 /** One column of a trend. */
@@ -30,6 +32,9 @@ type Column = { readonly value?: number | undefined; readonly failed: boolean };
 
 /** A column that can no longer change, with the number of its first sample. */
 type KnownColumn = Column & { readonly start: number };
+
+/** A closed trend stays the same object until the next column is complete, so that it is cheap to compare. */
+type TrendCache = { readonly known: Map<number, KnownColumn>; closed?: Trend };
 
 /** A member at the moments of one column, oldest first; `windowSeconds` is for recipes that do not give their own window. */
 type ColumnSpan = {
@@ -43,19 +48,16 @@ const trendsOfMember = 16;
 
 /** Returns a function that computes a trend up to a moment. It remembers the columns that can no longer change. */
 export function createTrends(ownMetrics?: OwnMetrics) {
-  const memory = new Map<string, Map<number, KnownColumn>>();
+  const memory = new Map<string, TrendCache>();
 
-  function columnsOf(
-    { metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest,
-    moment: Moment | undefined,
-  ) {
+  function cacheOf({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, moment: Moment | undefined) {
     const key = `${moment?.forwardFrom} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
-    const known = memory.get(key) ?? new Map<number, KnownColumn>();
+    const cache = memory.get(key) ?? { known: new Map<number, KnownColumn>() };
     memory.delete(key);
-    memory.set(key, known);
+    memory.set(key, cache);
     dropOldest(memory, trendsOfMember * Math.max(4, moment?.sample.members.length ?? 0));
-    dropOldest(known, 4 * columns);
-    return known;
+    dropOldest(cache.known, 4 * columns);
+    return cache;
   }
 
   return (request: TrendRequest, moment: Moment | undefined, windowSeconds: number): Trend => {
@@ -64,11 +66,16 @@ export function createTrends(ownMetrics?: OwnMetrics) {
     const recipe = usual.kind === 'roundTrip' ? { ...usual, to: peerId } : usual;
     const width = secondsPerColumn * 1000;
     const current = Math.floor((moment?.at ?? 0) / width);
-    const known = columnsOf(request, moment);
+    const newest = request.isClosed ? current - 1 : current;
+    const startAt = (newest - columns + 1) * width;
+    const cache = cacheOf(request, moment);
+    const { known, closed } = cache;
+    if (request.isClosed && closed?.startAt === startAt && closed.values.length === columns) return closed;
     const drawn: Column[] = [];
     let end = moment?.sampleNumber ?? -1;
+    if (request.isClosed) end -= momentsSince(current * width, end, moment).length;
     for (let back = 0; back < columns; back++) {
-      const column = current - back;
+      const column = newest - back;
       let drawnColumn = column < current ? known.get(column) : undefined;
       if (drawnColumn === undefined) {
         const moments = momentsSince(column * width, end, moment);
@@ -80,11 +87,9 @@ export function createTrends(ownMetrics?: OwnMetrics) {
       end = drawnColumn.start - 1;
     }
     drawn.reverse();
-    return {
-      startAt: (current - columns + 1) * width,
-      values: drawn.map(({ value }) => value),
-      failed: drawn.map(({ failed }) => failed),
-    };
+    const trend = { startAt, values: drawn.map(({ value }) => value), failed: drawn.map(({ failed }) => failed) };
+    if (request.isClosed) cache.closed = trend;
+    return trend;
   };
 }
 

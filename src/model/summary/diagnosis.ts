@@ -1,7 +1,7 @@
 import { joinNames, plural } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { isUnusedCluster } from '../causes/unusual-load.ts';
-import { canDrain } from '../maintenance/can-drain.ts';
+import { listDrains } from '../maintenance/can-drain.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
@@ -141,7 +141,7 @@ function describeTolerance(view: ClusterView): string {
   if (unknown.length > 0)
     return `Disk latency${unknown.length === members.length ? '' : ` of ${nameList(unknown)}`} is unknown`;
   if (quorum.canLose === 0) return 'No fault tolerance';
-  const drains = canDrain(view).filter(({ memberId }) => members.some((one) => one.id === memberId && isVoter(one)));
+  const drains = listDrains(view).filter(({ memberId }) => members.some((one) => one.id === memberId && isVoter(one)));
   const refusal = drains.every((drain) => drain.answer === 'no') ? drains[0] : undefined;
   return refusal ? `Not safe to take one down: ${refusal.brief}` : `Tolerates ${plural(quorum.canLose, '# failure')}`;
 }

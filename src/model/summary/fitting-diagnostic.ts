@@ -79,7 +79,7 @@ const explained: Readonly<Partial<Record<DiagnosticId, readonly (CauseId | Check
   'defrag-plan': ['fragmentation'],
 };
 
-const costly: ReadonlySet<DiagnosticId> = new Set(['hashkv', 'keyspace'] as const);
+export const isCostlyDiagnostic = (id: string | undefined): boolean => id === 'hashkv' || id === 'keyspace';
 
 /** For the trouble that is told first, else for the next one that has a diagnostic, else for a burst that goes on. */
 export function diagnosticForView(view: ClusterView): FittingDiagnostic | undefined {
@@ -108,7 +108,7 @@ export function diagnosticForHappening(happening: Happening, view: ClusterView):
 function firstFitting(troubles: readonly Pick<Problem, 'id' | 'subject'>[]): FittingDiagnostic | undefined {
   for (const { id: trouble, subject } of troubles) {
     const id = diagnosticIds.find((one) => explained[one]?.includes(trouble));
-    if (id !== undefined) return { id, subject, isCostly: costly.has(id) };
+    if (id !== undefined) return { id, subject, isCostly: isCostlyDiagnostic(id) };
   }
   return undefined;
 }

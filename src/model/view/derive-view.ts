@@ -3,6 +3,7 @@ import { isBeyondBound } from '../basics/severity.ts';
 import { hasStoredEntry, secondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { localStartTime } from '../history/process-start.ts';
+import { rateOverTime } from '../history/rate-over-time.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { type MetricContext, metricContextAt } from '../metrics/evaluation.ts';
 import { metricOf, type OwnMetrics, ownMetricIds, type Readings } from '../metrics/own-metrics.ts';
@@ -62,6 +63,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     term: termOf(sample),
     revision: revisionOf(sample),
     revisionPerSecond: revisionPerSecond(moment),
+    usualWritesPerSecond: rateOverTime(moment, revisionOf)?.usual,
     compactRevision: compactRevision(sample),
     versions: versionsOf(sample),
     clusterVersion: clusterVersionOf(sample),

@@ -105,7 +105,8 @@ function writerView(
 ): WriterView {
   return {
     resource: of.resource,
-    writer: of.writer,
+    // These records have no field manager, and only API servers write them.
+    writer: of.writer ?? (of.resource === 'masterleases' ? 'kube-apiserver' : undefined),
     owner,
     ...ratesOf(count, seconds),
     namespaces: heaviestFirst(namespaces).map(([name]) => name),

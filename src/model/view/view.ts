@@ -44,6 +44,8 @@ export type ClusterView = {
   readonly term?: bigint | undefined;
   readonly revision?: bigint | undefined;
   readonly revisionPerSecond?: number | undefined;
+  /** The median write rate before now, or before the current burst. */
+  readonly usualWritesPerSecond?: number | undefined;
   readonly compactRevision?: number | undefined;
   /** etcd versions of the reachable members, lowest first; more than one during an upgrade. */
   readonly versions: readonly string[];

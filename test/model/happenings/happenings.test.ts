@@ -18,8 +18,13 @@ type Span = readonly [from: number, to: number];
 const within = (second: number, [from, to]: Span = [0, 0]) => second >= from && second < to;
 
 describe('the maintenance of a node', () => {
-  type Plan = { readonly cordoned: Span; readonly down?: Span; readonly otherDown?: Span };
-  const linesAfter = (seconds: number, { cordoned, down, otherDown }: Plan) =>
+  type Plan = {
+    readonly cordoned: Span;
+    readonly down?: Span;
+    readonly otherDown?: Span;
+    readonly otherCordoned?: Span;
+  };
+  const linesAfter = (seconds: number, { cordoned, down, otherDown, otherCordoned }: Plan) =>
     linesOf(
       viewAfter(seconds, (second) => {
         const a = within(second, otherDown)
@@ -32,7 +37,7 @@ describe('the maintenance of a node', () => {
         });
         const nodeOf = (name: string) => ({
           name,
-          cordoned: name === 'b' && within(second, cordoned),
+          cordoned: within(second, { b: cordoned, c: otherCordoned }[name]),
           cordonedAt: beginning - 1000,
         });
         return { ...sample, members: sample.members.map((member) => ({ ...member, node: nodeOf(member.name) })) };
@@ -59,6 +64,14 @@ describe('the maintenance of a node', () => {
     const plan: Plan = { cordoned: [10, 720], down: [20, 700] };
     expect(linesAfter(680, plan)).toEqual(['critical, still: b down: the reboot is not going as planned']);
     expect(linesAfter(730, plan)).toEqual(['critical: b rebooted with an alert: down 11m20s, writes continued']);
+  });
+
+  test('is as planned again when a second cordon is taken back', () => {
+    const plan: Plan = { cordoned: [10, 90], down: [20, 80], otherCordoned: [30, 38] };
+    expect(linesAfter(34, plan)).toContain('critical, still: b down: the reboot is not going as planned');
+    expect(linesAfter(50, plan).join('\n')).toMatch(
+      /^info, still: b rebooting as planned: cordoned [\d:]+, down [\d:]+$/m,
+    );
   });
 
   test('in which quorum goes does not say that writes went on', () => {
@@ -94,7 +107,7 @@ test('an uncordon after which pods start has its size', () => {
     const nodes = [{ name: 'w-01', state: second < 60 ? 'cordoned' : 'open' } as const];
     return { ...all(second, { status: { revision } }), writes: writesOf(writers, { nodes }) };
   });
-  expect(linesOf(view)).toEqual(['info: w-01 uncordoned: 50 writes/s, 25x the usual rate; no impact']);
+  expect(linesOf(view)).toEqual(['info: w-01 uncordoned: no impact, 50 writes/s, 25x the usual rate']);
   expect(told(view)).toMatchObject([{ at: beginning + 60_000, endedAt: beginning + 80_000 }]);
 });
 

@@ -13,9 +13,9 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
     expect(monitor.latest?.happenings?.map(lineOf)).toEqual([
       '19:08:50 cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms; backend commit p99 63 ms > 25 ms',
       '19:07:58 cp-1 rebooted as planned: down 44s; leader moved to cp-3',
-      '19:07:28 deployments rolled out in 4 namespaces: 106 writes/s, 46x the usual rate; no impact',
+      '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
       '19:05:55 cp-2 rebooted as planned: down 50s, writes continued',
-      '19:05:03 w-01 and w-02 drained: 70 writes/s, 30x the usual rate; no impact',
+      '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
     expect(told(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info', 'warning']);

@@ -3,12 +3,14 @@ import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import { whoMayGo } from '../../../src/model/maintenance/who-may-go.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { judge } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { viewOf } from '../causes/views.ts';
 import { told } from '../happenings/told.ts';
+import { pageAfter, threeAt } from '../samples.ts';
 import { clock, watch } from '../watch-recording.ts';
 import { type Course, type Hour, hourUntil, wallAt, wholeHour } from './hour.ts';
 
@@ -33,15 +35,15 @@ describe('three nodes in turn', () => {
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. | 00'],
     [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
-    [114, 'MAINTENANCE b is back after 50s. Uncordon it. | WAIT Safe to take down c in 46s. | 00'],
-    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Safe to take down c in 2s. | 00'],
+    [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Keep c up for another 46s. | 00'],
+    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep c up for another 2s. | 00'],
     [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. | 00'],
     [
       270,
       'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a up until c has been back for 1 minute. | 01',
     ],
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
-    [690, 'MAINTENANCE a is back after 50s. Uncordon it. | GO Uncordon a. It is the last node. | 00'],
+    [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
     [700, 'HEALTHY 3 nodes rebooted in 11m; writes never stopped. | 00'],
     [1602, calm],
   ])('second %i: %s', (seconds, wanted) => expect(said(views[seconds / 2] ?? expect.fail())).toContain(wanted));
@@ -165,15 +167,15 @@ describe('a first look, at second 50,000', () => {
     [
       'its process is younger than the cordon',
       { b: { ...down(200, 0), back: now - 20 } },
-      /^MAINTENANCE b is back\. Uncordon it/,
+      /^MAINTENANCE b is back and can be uncordoned/,
     ],
   ])('%s', (_, hour, wanted) => expect(look(hour)).toMatch(wanted));
 });
 
 test('line 2 does not offer the member that is just back', () => {
   const after = (seconds: number) => whoMayGo(viewOf(hourUntil(seconds, { b: { down: 10, back: 20 } }))).text;
-  expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. Move the leader off a first.');
-  expect(after(80)).toBe('Safe to take down one member. Move the leader off a first.');
+  expect(after(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
+  expect(after(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
 });
 
 test('the recording of a real Kubernetes, at each moment of what was done', async () => {
@@ -186,8 +188,8 @@ test('the recording of a real Kubernetes, at each moment of what was done', asyn
     '19:06:02':
       'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. | 00',
     '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-3 up',
-    '19:06:56': 'MAINTENANCE cp-2 is back after 50s. Uncordon it. | WAIT Safe to take down cp-3 in',
-    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Safe to take down cp-3 in 12s. | 00',
+    '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Keep cp-3 up for another',
+    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep cp-3 up for another 12s. | 00',
     '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. | 00',
     '19:08:20': 'MAINTENANCE cp-1 is rebooting as planned, down for 22s; cp-2 took 50s. | WAIT',
     '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',
@@ -241,4 +243,14 @@ test.each<[string, Partial<MemberSample>]>([
 test('the leader is not moved to a node that is cordoned', () => {
   expect(pickSuccessor(viewOf(hourUntil(18)))?.label).toBe('b');
   expect(pickSuccessor(viewOf(hourUntil(20)))?.label).toBe('c');
+});
+
+test('the first samples say that they are still checking, not that the cluster is idle', () => {
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const answers = [0, 2, 4, 6].map((seconds) => {
+    const idle = { status: { raftIndex: 100n, appliedIndex: 100n, revision: 50n }, page: pageAfter(0) };
+    return whoMayGo(monitor.push(threeAt(seconds, { a: idle, b: idle, c: idle }))).text;
+  });
+  expect(answers.map((text) => text.startsWith('Checking'))).toEqual([true, true, true, false]);
+  expect(answers.at(-1)).toContain('cluster is idle');
 });

@@ -24,6 +24,17 @@ describe('a trend', () => {
     expect(trend.failed).toEqual([false, false, false, false, false]);
   });
 
+  test('that is closed leaves out the open column, and is the same object until that closes', () => {
+    const monitor = monitorOf(steady(13));
+    const closed = () => monitor.trend({ ...ask, metric: 'putsPerSecond', isClosed: true });
+    const first = closed();
+    expect(first).toMatchObject({ startAt: beginning - 15_000, values: [undefined, undefined, undefined, 10, 10] });
+    monitor.push(threeAt(14, {}, { interval: 1 }));
+    expect(closed()).toBe(first);
+    monitor.push(threeAt(15, {}, { interval: 1 }));
+    expect(closed().values).toEqual([undefined, undefined, 10, 10, 10]);
+  });
+
   test('does not move while its column lasts', () => {
     const monitor = monitorOf(steady(11));
     const starts = [11, 12, 13, 14, 15].map((seconds) => {
