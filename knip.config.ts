@@ -5,7 +5,7 @@ const config: KnipConfig = ({ production }) => ({
   entry: [
     'src/cli/main.ts!',
     // The build puts these in place of parts of Ink.
-    'src/ui/ink/{log-update,measure-text,output,squash-text-nodes,string-width,widest-line}.ts!',
+    'src/ui/ink/{log-update,output,string-width}.ts!',
     'scripts/*.{js,ts}!',
     // vitest loads these by path.
     'scripts/test/reporter.ts',

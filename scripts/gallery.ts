@@ -11,7 +11,8 @@ import { parseOrExit, say, step } from './steps.ts';
 
 // Plays states of real clusters and draws what `etcdoc top` shows of each, on a terminal of each size: STATE-SIZE.svg while it lasts,
 // STATE-after-SIZE.svg a minute after it is over, and times.md with how soon the headline was true. Slow disks need strace.
-// gallery.ts [STATE...] --out DIR [--sizes 80x24,...] [--runs N] [--calm SECONDS] [--light]
+// gallery.ts [STATE...] --out DIR [--sizes 80x24,...] [--runs N] [--calm SECONDS] [--light] [--record]
+// --record also saves STATE.ndjson.gz. test/fixtures/gallery has those of the states without a recorded incident.
 
 keepDataInMemory();
 const options = parseOrExit('gallery', () => galleryOptions(process.argv.slice(2)));
@@ -29,7 +30,7 @@ process.exit(failed.length > 0 ? 1 : 0);
 
 async function play(
   fault: GalleryFault,
-  { sizes, directory, runs, calmSeconds, ground }: GalleryOptions,
+  { sizes, directory, runs, calmSeconds, ground, record }: GalleryOptions,
 ): Promise<Result> {
   const { name, description } = fault;
   const plays: Played[] = [];
@@ -41,7 +42,8 @@ async function play(
         writeFileSync(join(directory, file), screenSvg(screenOf(terminal, columns, rows), look));
       };
       // The first run makes the pictures, the others repeat the times.
-      const playing = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw };
+      const recording = record && run === 1 ? join(directory, `${name}.ndjson.gz`) : undefined;
+      const playing = { sizes: run === 1 ? sizes : [], calmSeconds, ground, draw, recording };
       plays.push(await step(`${name}, run ${run} of ${runs}: ${description}`, () => playState(fault, playing)));
     }
     return { name, description, plays };

@@ -72,12 +72,10 @@ export function checkInk(installed: string): void {
   );
 }
 
-/** What of Ink src/ui/ink takes the place of: its own way from a laid-out tree to text costs most of a refresh, and to the terminal half of its bytes. */
+/** The modules of Ink that src/ui/ink replaces. docs/measurements.md shows what each of them saves. */
 const replacedParts: Readonly<Record<string, string>> = {
   'output.js': 'output.ts',
   'log-update.js': 'log-update.ts',
-  'measure-text.js': 'measure-text.ts',
-  'squash-text-nodes.js': 'squash-text-nodes.ts',
 };
 
 const leanOutput: Plugin = {
@@ -140,10 +138,7 @@ export const bundleOptions = {
   logLevel: 'warning',
   // By the second one undici leaves out its experimental parser, as it does in Node itself.
   define: { 'process.env.NODE_ENV': '"production"', esbuildDetection: 'true' },
-  alias: {
-    'string-width': here('../src/ui/ink/string-width.ts'),
-    'widest-line': here('../src/ui/ink/widest-line.ts'),
-  },
+  alias: { 'string-width': here('../src/ui/ink/string-width.ts') },
   plugins: [withoutDevtools, withoutFetch, lessOfUndici, leanOutput, embedVersion(manifest.version)],
 } satisfies BuildOptions;
 

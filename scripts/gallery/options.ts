@@ -10,6 +10,7 @@ export type GalleryOptions = {
   readonly runs: number;
   readonly calmSeconds: number;
   readonly ground: Look['ground'];
+  readonly record: boolean;
 };
 
 /** Reads the command line of the gallery; throws with what is wrong and what there is. */
@@ -22,6 +23,7 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
       out: { type: 'string' },
       runs: { type: 'string', default: '1' },
       calm: { type: 'string', default: '60' },
+      record: { type: 'boolean', default: false },
       light: { type: 'boolean', default: false },
     },
   });
@@ -34,6 +36,7 @@ export function galleryOptions(args: readonly string[]): GalleryOptions {
     directory: values.out,
     runs: numberOf('--runs', values.runs, 1),
     calmSeconds: numberOf('--calm', values.calm, 0),
+    record: values.record,
     ground: values.light ? 'light' : 'dark',
   };
 }

@@ -39,13 +39,15 @@ export type PlayOptions = {
   readonly ground: Look['ground'];
   /** How long all is well before the fault. */
   readonly calmSeconds: number;
+  /** The file to record the state to. */
+  readonly recording?: string | undefined;
   readonly draw: (terminal: Terminal, size: Size, moment: 'during' | 'after') => void;
 };
 
 /** Plays a state on a cluster of its own, with the program on a terminal of each size. */
 export async function playState(
   fault: GalleryFault,
-  { sizes, ground, calmSeconds, draw }: PlayOptions,
+  { sizes, ground, calmSeconds, draw, recording }: PlayOptions,
 ): Promise<Played> {
   const cluster = await startFaultCluster(fault);
   const load = startLoad(cluster, { putsPerSecond: 15, rangesPerSecond: 40, ...fault.load, seconds: 3_600 });
@@ -61,8 +63,11 @@ export async function playState(
   }
   const opened = performance.now();
   const flags = flagsFor(cluster, active?.endpoints);
-  const open = (size: Size) => ({ size, terminal: openTop(flags, size, ground, active?.env) });
-  const watched = open(watchedSize);
+  const open = (size: Size, ...more: readonly string[]) => ({
+    size,
+    terminal: openTop([...flags, ...more], size, ground, active?.env),
+  });
+  const watched = open(watchedSize, ...(recording === undefined ? [] : ['--record', recording]));
   const pictured = sizes.map((size) => (isSame(size, watchedSize) ? watched : open(size)));
   const watch = watchHeadline(watched.terminal);
   const drawAll = async (moment: 'during' | 'after') => {

@@ -15,7 +15,7 @@ export async function playMaintenance(cluster: LabCluster, terminal: Terminal): 
   const leader = await currentLeader(cluster);
   for (const [done, member] of cluster.members.filter((one) => one !== leader).entries()) {
     const pods = Array.from({ length: 14 }, (_, at) => `api-${member.name}-${at}`);
-    await shows(/Safe to take down one member|GO .* is next/);
+    await shows(/Safe to take down: |GO .* is next/);
     await kubernetes.putNode(member.name, 'cordoned');
     for (const pod of pods) await kubernetes.evictPod(pod, member.name);
     await shows(/pods are left/);
@@ -25,7 +25,7 @@ export async function playMaintenance(cluster: LabCluster, terminal: Terminal): 
     if (done > 0) return sleep(rebootMs / 2);
     await sleep(rebootMs);
     await reboot.recover();
-    await shows(/Uncordon it/);
+    await shows(/can be uncordoned/);
     await kubernetes.putNode(member.name, 'ready');
   }
 }

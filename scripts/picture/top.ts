@@ -2,6 +2,7 @@ import { sleep } from '../../test/lab/wait.ts';
 import { openTerminal, type Terminal } from '../../test/terminal/terminal.ts';
 import { programFile } from '../fresh-build.ts';
 import type { Look } from './canvas.ts';
+import { grounds } from './colours.ts';
 
 export type Size = { readonly columns: number; readonly rows: number };
 
@@ -17,17 +18,21 @@ export function openTop(
     XDG_CONFIG_HOME: '/nonexistent',
     COLORTERM: undefined,
     TZ: 'UTC',
-    // Sixteen colours follow the terminal's own palette; of more, the program chooses those that suit a dark ground.
-    TERM: ground === 'light' ? 'xterm' : 'xterm-256color',
+    COLORFGBG: undefined,
     ...variables,
   };
-  return openTerminal(process.execPath, [programFile, 'top', ...args], { columns, rows, env });
+  return openTerminal(process.execPath, [programFile, 'top', ...args], {
+    columns,
+    rows,
+    env,
+    background: grounds[ground].background,
+  });
 }
 
 /** What line 1 says without what stands at its right end: the badge's word, a blank, the sentence. */
 export function headlineOf(screen: string): string {
   const [line = ''] = screen.split('\n', 1);
-  const [said = ''] = line.trim().split(/ {3,}/);
+  const [said = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
   return said.replaceAll(/ +/g, ' ');
 }
 

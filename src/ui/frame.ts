@@ -1,28 +1,27 @@
-import type { TrendRequest } from '../model/metrics/trends.ts';
 import { type Diagnosis, diagnosisOf } from '../model/summary/diagnosis.ts';
 import { blankView } from '../model/view/blank-view.ts';
 import { withShortNames } from '../model/view/short-view.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { chartsFor } from './charts/charts.ts';
-import { adviceRows } from './header/advice.ts';
+import { placeCharts } from './charts/charts.ts';
 import { type FrameFacts, isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
 import { layoutOf } from './layout/layout.ts';
 import { type Needs, sideColumns } from './layout/stacks.ts';
-import type { Look, PaneProps } from './pane.ts';
-import { mayRows } from './panes/may.ts';
-import { writersNeed } from './panes/writers.ts';
+import type { Look, PaneContext } from './pane.ts';
+import { countAlertRows } from './panes/alerts.tsx';
+import { countEndpointRows } from './panes/endpoints.tsx';
+import { countMaintenanceRows } from './panes/maintenance.tsx';
+import { rankWriters } from './panes/writers.tsx';
 import type { UiState } from './state.ts';
 
-/** All that one frame is drawn from; the same frame always looks the same. */
-export type Frame = ReturnType<typeof frameOf> & Pick<PaneProps, 'scrolledTo'>;
+/** Everything that one frame is drawn from. The same frame always looks the same. */
+export type Frame = ReturnType<typeof frameOf> & Pick<PaneContext, 'scrolledTo'>;
 
-/** The frame that host and state amount to in a terminal of this size. */
 export function frameOf(host: Host, state: UiState, look: Look, columns: number, rows: number) {
   const { monitor } = host;
   const number = state.paused;
   const whole = number === undefined ? monitor.latest : monitor.viewAt(number);
-  const view = whole && withShortNames(whole);
+  const view = whole && host.replay?.seekingTo === undefined ? withShortNames(whole) : undefined;
   const facts: FrameFacts = {
     mode: host.mode,
     paused: number !== undefined,
@@ -32,29 +31,34 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
     recordingBytes: host.recording?.bytes,
     replay: host.replay,
   };
-  const diagnosis = diagnosisNow(view ?? blankView, facts);
-  const needs: Needs = {
-    members: view?.members.length ?? 0,
-    goOn: diagnosis.goOn !== undefined,
-    ...adviceRows(diagnosis, look, columns),
-    may: view ? mayRows(view, diagnosis, state, sideColumns(columns)) : 0,
-    writers: writersNeed(view ?? blankView, diagnosis),
-  };
-  return {
-    view,
+  const shown = view ?? blankView;
+  const diagnosis = diagnosisNow(shown, facts);
+  const context: PaneContext = {
+    view: shown,
     diagnosis,
-    charts: chartsFor(view ?? blankView, diagnosis, state),
-    trend: (request: TrendRequest) => monitor.trend(request, number),
+    trend: (request) => monitor.trend(request, number),
     state,
-    facts,
+    look,
     columns,
     rows,
-    look,
-    needs,
-    layout: layoutOf(columns, rows, needs, state),
-    host,
+    now: facts.paused ? shown.at : Math.max(facts.now, shown.at),
+    acts: host.whyNoActions === undefined,
   };
+  const hasMembers = shown.members.length > 0;
+  const needs: Needs = {
+    members: hasMembers ? Math.min(shown.members.length, maxMemberRows) : countEndpointRows(context, host),
+    goOn: diagnosis.goOn !== undefined,
+    alerts: countAlertRows(context),
+    charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
+    maintenance: countMaintenanceRows({ ...context, columns: sideColumns(columns) }),
+    writers: rankWriters(context),
+  };
+  const layout = layoutOf(columns, rows, needs, state);
+  return { view, diagnosis, state, facts, columns, rows, look, context, needs, layout, host };
 }
+
+/** With more members, the table scrolls. */
+const maxMemberRows = 7;
 
 /** That all was well says nothing of now when no samples come any more. */
 function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
@@ -75,10 +79,10 @@ function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   };
 }
 
-/** What a pane of this frame is given, for its room. */
-export function paneProps(frame: Frame, view: ClusterView, columns: number, rows: number): PaneProps {
-  const { trend, state, look, facts, diagnosis, charts, scrolledTo } = frame;
-  const now = facts.paused ? view.at : Math.max(facts.now, view.at);
-  const acts = frame.host.whyNoActions === undefined;
-  return { view, diagnosis, charts, trend, state, look, columns, rows, now, acts, scrolledTo };
-}
+/** Returns the context of a pane with the given size. */
+export const createContext = ({ context, scrolledTo }: Frame, columns: number, rows: number): PaneContext => ({
+  ...context,
+  columns,
+  rows,
+  scrolledTo,
+});

@@ -48,8 +48,10 @@ export type Host = {
   setSpeed?(speed: number): void;
   /** Replay only: stands still, or goes on at the pace asked for. */
   hold?(still: boolean): void;
-  /** Replay only: the pace that was asked for, and whether the recording has been played to its end. */
-  readonly replay?: { readonly speed: number; readonly ended: boolean } | undefined;
+  /** Replay only: the requested speed, whether the recording has ended, and the time of `--at` until it is reached. */
+  readonly replay?:
+    | { readonly speed: number; readonly ended: boolean; readonly seekingTo?: number | undefined }
+    | undefined;
   /** The config file that settings of the screen belong into, whether it has a `view:`, and what was said of colours and glyphs. */
   readonly config?:
     | { readonly file: string; readonly hasView: boolean; readonly color: ColorChoice; readonly glyphs: GlyphChoice }

@@ -1,7 +1,8 @@
 import { render } from 'ink';
 import { App, type InkApp } from './app.tsx';
-import { plainText } from './frame-lines.ts';
+import { plainText } from './dashboard.tsx';
 import type { Host } from './host.ts';
+import { backgroundQuery, createInputFilter, filterStream } from './keys/terminal-input.ts';
 import type { Look } from './pane.ts';
 import { createScreen } from './screen.ts';
 import { ScreenBoundary } from './screen-boundary.tsx';
@@ -12,6 +13,7 @@ export type RunOptions = {
   readonly look: Look;
   /** Whether standard input is a terminal that keys come from. */
   readonly keys: boolean;
+  readonly queriesBackground?: boolean | undefined;
   readonly alternateScreen: boolean;
   /** Closes the screen from outside. */
   readonly signal?: AbortSignal | undefined;
@@ -20,12 +22,28 @@ export type RunOptions = {
 
 const eraseScreen = '\u001b[H\u001b[2J';
 
+/** Only the exit waits for the terminal's reply. The first frame does not. */
+const queryTimeoutMs = 500;
+
 /** Shows the screen until a key leaves it or the signal closes it; rejects with what broke it, once the terminal is itself again. */
 export async function runScreen(host: Host, options: RunOptions): Promise<'quit' | 'closed'> {
   const { stdout } = process;
   let app: InkApp | undefined;
   let reason: 'quit' | 'closed' = 'closed';
-  const leave = () => app?.exit();
+  let query: { readonly done: Promise<void>; readonly finish: () => void } | undefined;
+  // A reply that arrives after the exit would be typed into the shell.
+  const leave = () => (query ? void query.done.then(() => app?.exit()) : app?.exit());
+  const queryBackground = () => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = setTimeout(() => query?.finish(), queryTimeoutMs);
+    const finish = () => {
+      clearTimeout(timer);
+      query = undefined;
+      resolve();
+    };
+    query = { done: promise, finish };
+    stdout.write(backgroundQuery);
+  };
   const repaint = () => {
     instance.clear();
     if (options.alternateScreen) stdout.write(eraseScreen);
@@ -66,11 +84,18 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
     screen.resize(columns, rows);
     repaint();
   };
+  const filter = createInputFilter({
+    onBackground: screen.setBackground,
+    onKey: screen.press,
+    onQueryDone: () => query?.finish(),
+  });
+  const onRawMode = options.queriesBackground ? queryBackground : undefined;
   const instance = render(
     <ScreenBoundary>
-      <App screen={screen} keys={options.keys} onStart={started} onResize={resized} />
+      <App screen={screen} keys={options.keys} onStart={started} onResize={resized} onRawMode={onRawMode} />
     </ScreenBoundary>,
     {
+      ...(options.keys && { stdin: filterStream(process.stdin, filter) }),
       alternateScreen: options.alternateScreen,
       incrementalRendering: true,
       interactive: true,
@@ -85,6 +110,7 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
     await instance.waitUntilExit();
     return reason;
   } finally {
+    query?.finish();
     screen.close();
     options.signal?.removeEventListener('abort', leave);
     stdout.off('error', brokenPipe);

@@ -4,6 +4,7 @@ import { perform, type ScreenTools } from './effects.ts';
 import { type Frame, frameOf } from './frame.ts';
 import { isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
+import { diagnosticLetters } from './keys/diagnostic-keys.ts';
 import { typedBy } from './keys/key-names.ts';
 import { rowOf } from './keys/keymap.ts';
 import { pastedLine } from './keys/paste.ts';
@@ -11,7 +12,7 @@ import { familyKeys, logKeys } from './keys/screen-keys.ts';
 import { layoutOf, visiblePanes } from './layout/layout.ts';
 import { sortableColumns } from './members/columns.ts';
 import { createRuns } from './on-demand.ts';
-import type { Look } from './pane.ts';
+import type { Background, Look } from './pane.ts';
 import type { Action, Context } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
 import { promptOf, type UiState } from './state.ts';
@@ -28,7 +29,7 @@ export type ScreenOptions = {
 };
 
 export function createScreen(host: Host, options: ScreenOptions) {
-  let { state, columns, rows } = options;
+  let { state, look, columns, rows } = options;
   let version = 0;
   let paints = 0;
   let drawn: { readonly version: number; readonly frame: Frame } | undefined;
@@ -46,11 +47,12 @@ export function createScreen(host: Host, options: ScreenOptions) {
     } else if ((state.scroll[where] ?? 0) > first) state = { ...state, scroll: { ...state.scroll, [where]: first } };
   };
 
-  const draw = () => frameOf(host, state, options.look, columns, rows);
+  const draw = () => frameOf(host, state, look, columns, rows);
   const frame = () => {
     if (drawn?.version === version) return drawn.frame;
     let next = draw();
-    const visible = panesOf(next);
+    // Before the first sample, the layout is not known yet.
+    const visible = next.view ? panesOf(next) : [state.focus];
     // Keys never go to a pane that is not on the screen: one that was alone on it, or that has no room any more.
     const focus = [state.focus, 'members' as const].find((pane) => visible.includes(pane)) ?? visible[0] ?? 'members';
     if (focus !== state.focus) {
@@ -104,6 +106,11 @@ export function createScreen(host: Host, options: ScreenOptions) {
       paints += 1;
       changed();
     },
+    setBackground(background: Background) {
+      if (background === look.background) return;
+      look = { ...look, background };
+      changed();
+    },
     resize(newColumns: number, newRows: number) {
       [columns, rows] = [newColumns, newRows];
       changed();
@@ -123,13 +130,18 @@ export function createScreen(host: Host, options: ScreenOptions) {
 /** What a key means where it is pressed; a key that cannot act says why. */
 function actionOf(key: string, state: UiState, host: Host, context: () => Context): Action | undefined {
   const { overlay } = state;
+  if (key === 'f10') return { kind: 'quit' };
   if (promptOf(state)) return promptAction(key);
   if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return wordAction(key);
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
   if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
   if (overlay.kind === 'metrics' && familyKeys.has(key)) return familyKeys.get(key);
+  if (overlay.kind === 'diagnostics') {
+    const index = host.diagnostics.findIndex(({ id }) => diagnosticLetters.get(id) === key);
+    if (index >= 0) return { kind: 'pickDiagnostic', index };
+  }
   const row = rowOf(key);
-  if (!row) return undefined;
+  if (!row) return { kind: 'message', message: { text: 'unknown key; ? shows the keys', tone: 'warning' } };
   const reason = row.whenDisabled?.(state, host, context());
   if (reason === undefined) return typeof row.action === 'function' ? row.action(key) : row.action;
   return { kind: 'message', message: { text: `${key}: ${reason}`, tone: 'warning' } };
@@ -162,7 +174,7 @@ function wordAction(key: string): Action | undefined {
 
 /** The panes on the screen, or under what lies over it. */
 const panesOf = ({ needs, state, columns, rows }: Frame) =>
-  visiblePanes(layoutOf(columns, rows, needs, { ...state, overlay: { kind: 'none' } }));
+  visiblePanes(layoutOf(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
 
 function contextOf(frame: Frame): Context {
   const { view, state, facts, look, columns, rows, host } = frame;

@@ -1,99 +1,121 @@
-import { Chalk, type ChalkInstance } from 'chalk';
-import type { PrintableText } from '../text/clean.ts';
-import { type Line, type Look, memberTone, places, type Shade, type Tone } from './pane.ts';
+import { Chalk } from 'chalk';
+import type { Background, Line, Look, Tone } from './pane.ts';
 
-type Style = (text: string) => string;
-type Styles = Readonly<Partial<Record<Tone, Style>>>;
+type Styles = Readonly<Partial<Record<Tone, (text: string) => string>>>;
 
-/** A line as its tones are drawn. */
-export const paintLine = (line: Line, look: Look): string =>
-  line.reduce((painted, { text, tone }) => painted + paint(text, tone, look), '');
-
-function paint(text: PrintableText, tone: Tone, look: Look): string {
-  const style = styles[look.colors][tone];
-  return style === undefined || text === '' ? text : style(text);
+/** Returns the line with the escape sequences of its tones. */
+export function paintLine(line: Line, { colors, background = 'dark' }: Look): string {
+  const styles = colors === 'none' ? monochrome : themes[colors][background];
+  return line.reduce((painted, { text, tone }) => painted + (styles[tone]?.(text) ?? text), '');
 }
 
-// The terminal was judged already: chalk is not to judge it again.
-const few = new Chalk({ level: 1 });
-const many = new Chalk({ level: 2 });
+// The color level is already decided, so chalk must not detect it again.
+const basic = new Chalk({ level: 1 });
+const extended = new Chalk({ level: 2 });
 
-const shades = (name: 'reads' | 'writes', styleOf: (shade: Shade) => Style): Styles =>
-  Object.fromEntries(([0, 1, 2, 3, 4] as const).map((shade) => [`${name}-${shade}`, styleOf(shade)]));
-
-/** None of them is the colour of a warning or an alarm. */
-const members = (styles: readonly Style[]): Styles =>
-  Object.fromEntries(places.map((place) => [memberTone(place), styles[place]]));
-
-/** Colours by number, dark at the base line of a chart and bright at its top. */
-const ramps = { reads: [24, 31, 38, 74, 117], writes: [23, 29, 36, 79, 122] } as const;
-
-const number = (code: number, on: ChalkInstance = many): ChalkInstance => on.ansi256(code);
-
-/** Without colours only bold and inverse tell tones apart. */
-const withoutColour: Styles = {
-  bold: few.bold,
-  warning: few.bold,
-  critical: few.bold,
-  key: few.bold,
-  selected: few.inverse,
-  past: few.inverse,
-  'badge-ok': few.inverse,
-  'badge-warning': few.inverse,
-  'badge-critical': few.inverse,
-  'badge-unknown': few.inverse,
-  'badge-planned': few.inverse,
+const monochrome: Styles = {
+  bold: basic.bold,
+  warning: basic.bold,
+  critical: basic.bold,
+  key: basic.bold,
+  selected: basic.inverse,
+  past: basic.inverse,
+  'badge-ok': basic.inverse,
+  'badge-caution': basic.inverse,
+  'badge-warning': basic.inverse,
+  'badge-critical': basic.inverse,
+  'badge-unknown': basic.inverse,
+  'badge-planned': basic.inverse,
 };
 
-/** The palette that the user chose. Yellow and cyan of the bright half cannot be read on white, blue not on black: the dark half is used. */
-const sixteen: Styles = {
-  bold: few.bold,
-  dim: few.dim,
-  faint: few.dim,
-  ok: few.green,
-  warning: few.bold.yellow,
-  critical: few.bold.red,
-  accent: few.cyan,
-  key: few.bold.cyan,
-  selected: few.inverse,
-  past: few.bold.white.bgBlue,
-  'badge-ok': few.black.bgGreen,
-  'badge-warning': few.black.bgYellow,
-  'badge-critical': few.bold.white.bgRed,
-  'badge-unknown': few.inverse,
-  'badge-planned': few.black.bgCyan,
-  calm: few.green,
-  others: few.dim,
-  filling: few.yellow,
-  ...shades('reads', () => few.blue),
-  ...shades('writes', () => few.green),
-  ...members([few.magenta, few.blue, few.cyan, few.green, few.dim, few.magentaBright, few.blueBright]),
-};
+/** The terminal's own palette. Labels stay plain, because the dim attribute halves their contrast. */
+function createBasicTheme(warning: 'yellow' | 'magenta', accent: 'cyan' | 'blue'): Styles {
+  return {
+    bold: basic.bold,
+    ok: basic.green,
+    warning: basic.bold[warning],
+    critical: basic.bold.red,
+    accent: basic[accent],
+    key: basic.bold[accent],
+    selected: basic.inverse,
+    past: basic.inverse[accent],
+    'badge-ok': basic.inverse.green,
+    'badge-caution': basic.inverse[warning],
+    'badge-warning': basic.inverse[warning],
+    'badge-critical': basic.inverse.red,
+    'badge-unknown': basic.inverse,
+    'badge-planned': basic.inverse[accent],
+    calm: basic.green,
+    series: basic[accent],
+  };
+}
 
-const styles: Readonly<Record<Look['colors'], Styles>> = {
-  none: withoutColour,
-  '16': sixteen,
+type Palette = Readonly<Record<'dim' | 'ok' | 'warning' | 'critical' | 'accent' | 'calm' | 'spike' | 'series', number>>;
+
+/** Badges set both colors, so they are the same on every background. */
+function createExtendedTheme(palette: Palette): Styles {
+  const { bold } = extended;
+  const badge = (foreground: number, background: number) => bold.ansi256(foreground).bgAnsi256(background);
+  return {
+    bold,
+    dim: extended.ansi256(palette.dim),
+    ok: extended.ansi256(palette.ok),
+    warning: bold.ansi256(palette.warning),
+    critical: bold.ansi256(palette.critical),
+    accent: extended.ansi256(palette.accent),
+    key: bold.ansi256(palette.accent),
+    selected: extended.inverse,
+    past: badge(231, 25),
+    'badge-ok': badge(16, 78),
+    'badge-caution': badge(16, 221),
+    'badge-warning': badge(16, 208),
+    'badge-critical': badge(231, 160),
+    'badge-unknown': badge(16, 245),
+    'badge-planned': badge(16, 75),
+    calm: extended.ansi256(palette.calm),
+    spike: extended.ansi256(palette.spike),
+    series: extended.ansi256(palette.series),
+  };
+}
+
+const themes: Readonly<Record<'16' | '256', Readonly<Record<Background, Styles>>>> = {
+  '16': {
+    dark: createBasicTheme('yellow', 'cyan'),
+    // Yellow and cyan are unreadable on white in most palettes.
+    light: createBasicTheme('magenta', 'blue'),
+    unknown: createBasicTheme('yellow', 'cyan'),
+  },
   '256': {
-    bold: many.bold,
-    dim: number(245),
-    faint: number(240),
-    ok: number(78),
-    warning: number(215, many.bold),
-    critical: number(203, many.bold),
-    accent: number(75),
-    key: number(75, many.bold),
-    selected: many.inverse,
-    past: number(231, many.bold).bgAnsi256(25),
-    'badge-ok': number(16, many.bold).bgAnsi256(78),
-    'badge-warning': number(16, many.bold).bgAnsi256(215),
-    'badge-critical': number(231, many.bold).bgAnsi256(160),
-    'badge-unknown': number(16, many.bold).bgAnsi256(245),
-    'badge-planned': number(16, many.bold).bgAnsi256(75),
-    calm: number(65),
-    others: number(242),
-    filling: number(185),
-    ...shades('reads', (shade) => number(ramps.reads[shade])),
-    ...shades('writes', (shade) => number(ramps.writes[shade])),
-    ...members([140, 68, 72, 175, 144, 116, 250].map((code) => number(code))),
+    dark: createExtendedTheme({
+      dim: 246,
+      ok: 78,
+      warning: 215,
+      critical: 203,
+      accent: 75,
+      calm: 65,
+      spike: 242,
+      series: 38,
+    }),
+    light: createExtendedTheme({
+      dim: 242,
+      ok: 28,
+      warning: 130,
+      critical: 160,
+      accent: 26,
+      calm: 65,
+      spike: 245,
+      series: 31,
+    }),
+    // Mid-tones stay readable on both. They suit a dark background slightly better, as that is more common.
+    unknown: createExtendedTheme({
+      dim: 244,
+      ok: 65,
+      warning: 166,
+      critical: 197,
+      accent: 32,
+      calm: 65,
+      spike: 243,
+      series: 32,
+    }),
   },
 };

@@ -33,7 +33,7 @@ async function packageOf(version: string, kind: 'deb' | 'rpm'): Promise<string> 
 
 const rpm = 'rpm --dbpath /var/lib/packages-of-this-test';
 const install = {
-  // ENTER at each question: the file that is there stays.
+  // Enter at each question: the file that is there stays.
   deb: (file: string) => `yes '' | dpkg --force-architecture --install ${file}`,
   rpm: (file: string) => `${rpm} --initdb && ${rpm} --upgrade --nodeps --force-debian --ignorearch ${file}`,
 };

@@ -106,7 +106,7 @@ test('what cannot be removed is told with the command for it, and is gone once t
   await eventually(async () => (await keysOn(member)) === 0, { timeoutMs: 150_000, what: 'no key' });
 });
 
-test('in top ENTER agrees; Esc removes the keys, and to leave the program removes them first', async () => {
+test('in top Enter agrees; Esc removes the keys, and to leave the program removes them first', async () => {
   const on = await start({ members: 1 });
   const [member] = on.members as [LabMember];
   const terminal = await openProgram(['top', '--endpoints', on.endpoints.join(',')], { columns: 120 });
@@ -114,18 +114,18 @@ test('in top ENTER agrees; Esc removes the keys, and to leave the program remove
     await terminal.until((screen) => screen.includes(member.name), 'the member');
     // A disk that is slow here would open the list at another one.
     terminal.send('Dg');
-    await terminal.until((screen) => screen.includes('> health'), 'the list');
+    await terminal.until((screen) => screen.includes('> h  health'), 'the list');
     terminal.send('j'.repeat(diagnostics.findIndex(({ id }) => id === 'perf')));
-    await terminal.until((screen) => screen.includes('> perf'), 'perf in the list');
+    await terminal.until((screen) => screen.includes('> p  perf'), 'perf in the list');
     terminal.send('\r');
-    await terminal.until((screen) => /Writes 150 times[\s\S]*ENTER runs it/.test(screen), 'the question');
+    await terminal.until((screen) => /Writes 150 times[\s\S]*Enter runs it/.test(screen), 'the question');
     expect(await keysOn(member)).toBe(0);
     terminal.send('\r');
     await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the load' });
     terminal.send('\u001b');
     await eventually(async () => (await keysOn(member)) === 0, { what: 'no key after Esc' });
     terminal.send('\r');
-    await terminal.until((screen) => screen.includes('ENTER runs it'), 'the question again');
+    await terminal.until((screen) => screen.includes('Enter runs it'), 'the question again');
     terminal.send('\r');
     await eventually(async () => (await keysOn(member)) > 50, { what: 'keys of the second load' });
     terminal.send('q');

@@ -14,7 +14,7 @@ import { openReplay, openTop } from './top.ts';
 const esc = '\x1b';
 /** All that the program itself has to say to a terminal: styles, cursor, cells and rows that go or come, its modes, and the clipboard. */
 const own = new RegExp(
-  `${esc}\\[(?:m\\r(?!\\n)|[\\d;]*m|\\d*[ABCDEGKHJP@]|\\d+;\\d+H|\\?(?:7|25|1049|2026|2004)[hl])`,
+  `${esc}\\[(?:m\\r(?!\\n)|[\\d;]*m|\\d*[ABCDEGKHJP@]|\\d+;\\d+H|\\?(?:7|25|1049|2026|2004)[hl])|${esc}\\]11;\\?${esc}\\\\${esc}\\[c`,
   'g',
 );
 const controls = /[\p{Cc}\p{Cf}\p{Co}\p{Zl}\p{Zp}]/gu;
@@ -120,18 +120,18 @@ test('what stands right of a hostile name stands where it stood beside a plain o
   const lines = terminal.lines();
   const head = lines.findIndex((line) => line.startsWith('  MEMBER '));
   const shown = (row: number, column: number) => terminal.cell(row, column).text.trim();
-  const titles = [...(lines[head] ?? '').matchAll(/ (?:ms|lag|RTT)(?= )/g)];
-  expect(titles.length).toBeGreaterThanOrEqual(3);
+  const titles = [...(lines[head] ?? '').matchAll(/ (?:LAG|RTT|QUOTA)(?= |$)/g)];
+  expect(titles.length).toBeGreaterThanOrEqual(2);
   for (const { 0: title, index } of titles) {
     const end = index + title.length;
     for (const row of [head + 1, head + 2, head + 3]) {
-      expect(shown(row, end - 1), `${title}: ${lines[row]}`).toMatch(/[\ds]/);
+      expect(shown(row, end - 1), `${title}: ${lines[row]}`).toMatch(/[\ds%]/);
       expect(shown(row, end), `${title}: ${lines[row]}`).toBe('');
     }
   }
   // What happened stands beside the charts, with a gap between them.
-  const events = lines.findIndex((line) => line.endsWith('   events'));
-  const first = lines[events]?.indexOf('events') ?? 0;
+  const events = lines.findIndex((line) => line.endsWith('   [7] Events'));
+  const first = lines[events]?.indexOf('[7]') ?? 0;
   for (let row = events + 1; row < 38; row += 1) expect(shown(row, first - 1), lines[row]).toBe('');
   expect(shown(events + 1, first)).toMatch(/\d/);
   expect(shown(0, 119), 'line 1 is right-aligned').not.toBe('');

@@ -1,5 +1,5 @@
 import { type Press, type Shown, without } from './press.ts';
-import { heldOn, isBright, selectedMember, showsEnd, showsFrame, showsHelp } from './screen-words.ts';
+import { cellAt, heldOn, selectedMember, showsEnd, showsFrame, showsHelp } from './screen-words.ts';
 import type { Terminal } from './terminal.ts';
 import { endOf, fixture } from './top.ts';
 
@@ -7,22 +7,25 @@ import { endOf, fixture } from './top.ts';
 export const keyRecording = fixture('slow-disk');
 const end = await endOf(keyRecording);
 
-/** The words that the panes begin with, by digit; the others have no room at this size. */
+/** The titles of the panes that have room at this size, by digit. */
 const titles: Readonly<Record<string, string>> = {
-  1: 'why ',
-  3: 'fsync p99   cp-2',
-  4: 'reads ',
-  7: 'events',
-  9: 'leaders, last',
+  1: '[1] Alerts',
+  3: '[3] WAL fsync',
+  4: '[4] Writes',
+  7: '[7] Events',
 };
-const brightOn = (terminal: Terminal) => Object.keys(titles).filter((digit) => isBright(terminal, titles[digit] ?? ''));
+const focusedOn = (terminal: Terminal) =>
+  Object.keys(titles).filter((digit) => cellAt(terminal, titles[digit] ?? '')?.inverse);
 const focused =
   (digit: string): Shown =>
   (_, terminal) =>
-    brightOn(terminal).join() === digit;
-/** Keys go to the member table, which marks no title. */
-const noFocus: Shown = (screen, terminal) => /MEMBER/.test(screen) && brightOn(terminal).length === 0;
-const absent = (digit: string) => without(new RegExp(titles[digit] ?? ''));
+    focusedOn(terminal).join() === digit;
+/** Keys go to the member table, which has no title. */
+const noFocus: Shown = (screen, terminal) => /MEMBER/.test(screen) && focusedOn(terminal).length === 0;
+const absent =
+  (digit: string): Shown =>
+  (screen) =>
+    !screen.includes(titles[digit] ?? '') && screen.includes(`hidden; ${digit} undoes this`);
 const selected =
   (name: string): Shown =>
   (_, terminal) =>
@@ -31,8 +34,8 @@ const held =
   (age: string): Shown =>
   (screen) =>
     heldOn(screen) === age;
-const noRoom = /zoomed because it does not fit next to the other panes/;
-const whole = /MEMBER[\s\S]*events/;
+const noRoom = /zoomed; Esc goes back/;
+const whole = /MEMBER[\s\S]*Events/;
 const paced = /: not available in replay/;
 const playedOut = /: the recording has ended/;
 
@@ -41,10 +44,12 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
   'help, header, density': [
     ['?', showsHelp],
     ['esc', showsFrame],
+    ['f1', showsHelp],
+    ['esc', showsFrame],
     ['h', showsHelp],
     ['?', showsFrame],
-    ['H', /^.*\n\nwhy /],
-    ['H', /^.*\nReads and writes work.*\n\nwhy /],
+    ['H', /^.*\n\n {2}MEMBER /],
+    ['H', /^.*\nReads and writes work.*\n\n {2}MEMBER /],
     ['v', /layout: wide/],
     ['v', /layout: compact/],
     ['v', /layout: normal/],
@@ -53,18 +58,18 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['esc', showsFrame],
   ],
   'pausing and stepping': [
-    ['space', held('STOPPED')],
+    ['space', held('PAUSED')],
     ['space', showsEnd],
-    ['p', held('STOPPED')],
+    ['p', held('PAUSED')],
     ['Z', showsEnd],
-    ['z', held('STOPPED')],
+    ['z', held('PAUSED')],
     ['[', held('1s')],
     ['T', held('2s')],
     [']', held('1s')],
-    ['t', held('STOPPED')],
+    ['t', held('PAUSED')],
     ['t', /t: this is the newest sample/],
     ['{', held('10s')],
-    ['}', held('STOPPED')],
+    ['}', held('PAUSED')],
     ['L', showsEnd],
     ['L', /L: already live/],
     [']', /\]: this is the newest sample/],
@@ -78,7 +83,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['esc', without(/jump to/)],
     ['b', held('10s'), '-10s\r'],
     ['b', /invalid time "x"; use 14:01 or -5m/, 'x\r'],
-    ['b', (screen) => heldOn(screen) === 'STOPPED' && screen.includes(end), `${end}\r`],
+    ['b', (screen) => heldOn(screen) === 'PAUSED' && screen.includes(end), `${end}\r`],
     ['L', showsEnd],
     ['+', new RegExp(`\\+${playedOut.source}`)],
     ['=', new RegExp(`=${playedOut.source}`)],
@@ -90,9 +95,9 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['esc', without(/not available in replay/)],
   ],
   'focus, hiding and the zoom': [
-    ['tab', focused('3')],
-    ['right', focused('4')],
-    ['shift-tab', focused('3')],
+    ['tab', focused('1')],
+    ['right', focused('3')],
+    ['shift-tab', focused('1')],
     ['left', noFocus],
     ...Object.keys(titles).flatMap((digit): Press[] => [
       [digit, focused(digit)],
@@ -100,19 +105,20 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
       [digit, focused(digit)],
     ]),
     ['2', noFocus],
-    ['2', without(/MEMBER/)],
+    ['2', /^members hidden: 2 shows them$/m],
     ['2', noFocus],
     ['5', noRoom],
     ['e', whole],
     ['6', noRoom],
+    ['9', /\[9\] Leaders\ncp-1 +▇+\n/],
     ['esc', whole],
-    ['8', /drain[\s\S]*zoomed because it does not fit next to the other panes/],
+    ['8', /drain[\s\S]*zoomed; Esc goes back/],
     ['esc', whole],
-    ['0', /writers[\s\S]*zoomed because it does not fit next to the other panes/],
+    ['0', /writers[\s\S]*zoomed; Esc goes back/],
     ['esc', whole],
-    ['W', /writers\nWriters are read from etcd's WAL/],
+    ['W', /Top writers\nWriters are read from etcd's WAL/],
     ['W', whole],
-    ['e', without(/events/)],
+    ['e', without(/Events/)],
     ['e', whole],
     ['3', focused('3')],
     ['e', without(/MEMBER/)],
@@ -147,20 +153,20 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['f', /^Columns /m],
     ['down', /^> \[~\] commit/m],
     ['space', /^> \[ \] commit/m],
-    ['f', /MEMBER .* ms +lag/],
+    ['f', /MEMBER .* FSYNC p99, \S+ +LAG/],
     ['f', /^Columns /m],
     ['down', /^> \[ \] commit/m],
     ['enter', /^> \[x\] commit/m],
     ['space', /^> \[~\] commit/m],
-    ['esc', /MEMBER .* ms {2}commit/],
+    ['esc', /MEMBER .* COMMIT p99/],
   ],
   'window, metric and scale of charts': [
     ['w', /window 300 s/],
     ['w', /window 900 s/],
     // The last commits alone were slower.
-    ['w', /^. cp-2 .* 254! [\s\S]*window 30 s/m],
-    ['w', /^. cp-2 .* 253! [\s\S]*window 60 s/m],
-    ['c', /^reads [\s\S]*^fsync p99 [\s\S]*chart: reads and writes/m],
+    ['w', /^. cp-2 .* 254 ms! [\s\S]*window 30 s/m],
+    ['w', /^. cp-2 .* 253 ms! [\s\S]*window 60 s/m],
+    ['c', /^\[4\] WAL fsync [\s\S]*^\[3\] Writes [\s\S]*chart: reads and writes/m],
     ['A', /scale by visible values/],
     ['A', /scale by thresholds/],
   ],
@@ -177,7 +183,7 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
     ['/', /filter: abd_/, 'abc\x7fd'],
     ['ctrl-u', /filter: _/],
     ['esc', without(/filter: _/)],
-    ['a', (_, terminal) => !isBright(terminal, '▲ cp-2: slow') && isBright(terminal, '▲ cp-2   ')],
+    ['a', (_, terminal) => !cellAt(terminal, '▲ cp-2: WAL')?.bold && cellAt(terminal, '▲ cp-2   ')?.bold === true],
     ['a', /a: no alert needs acknowledging/],
     ['l', /^Event log {3}2 events /m],
     ['enter', /^ +[\d:]+ {2}cp-2 WAL fsync/m],
@@ -190,4 +196,4 @@ export const keyScripts: Readonly<Record<string, readonly Press[]>> = {
 };
 
 /** Keys that are pressed elsewhere: they end or stop the program, write files, or paint again. */
-export const keysElsewhere = ['O', 'q', 'ctrl-c', 'ctrl-z', 'ctrl-l', 'o', 'y'];
+export const keysElsewhere = ['O', 'q', 'ctrl-c', 'f10', 'ctrl-z', 'ctrl-l', 'o', 'y'];

@@ -101,7 +101,7 @@ test('+ and - change the pace of a recording that still plays', async () => {
     ['+', /replay x2 [\s\S]*speed x2/],
     ['-', /replay {2}[\s\S]*speed x1\b/],
     ['-', /replay x0\.5 [\s\S]*speed x0\.5/],
-    ['space', (screen) => heldOn(screen) === 'STOPPED'],
+    ['space', (screen) => heldOn(screen) === 'PAUSED'],
     ['space', /replay x0\.5 /],
   ]);
 });

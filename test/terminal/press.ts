@@ -17,6 +17,8 @@ const special: Readonly<Record<string, string>> = {
   pageup: '\x1b[5~',
   pagedown: '\x1b[6~',
   backspace: '\x7f',
+  f1: '\x1bOP',
+  f10: '\x1b[21~',
 };
 
 /** What a terminal sends for a key of the keymap. */

@@ -1,17 +1,17 @@
 import { badgeWords } from '../../src/model/summary/badge-row.ts';
-import type { Terminal } from './terminal.ts';
+import type { Cell, Terminal } from './terminal.ts';
 
 /*
  * What tests wait for on the screen of `etcdoc top`. When the words of the screen change, this is the place to follow them.
  */
 
 /** Line 1 begins with the state of the cluster; before it stands how old that is, unless it is the newest and goes on. */
-const state = new RegExp(`^ (?:(\\S+) AGO  |(STOPPED)  )?(${badgeWords.join('|')}) `, 'm');
+const state = new RegExp(`^ (?:(\\S+) AGO  |(PAUSED)  )?(${badgeWords.join('|')}) `, 'm');
 
 /** The state that line 1 names; undefined while no sample is on the screen. */
 export const stateOn = (screen: string): string | undefined => state.exec(screen)?.[3];
 
-/** How old the sample on the screen is, as in `10s`; `STOPPED` for the newest while the display is held; undefined while it is not. */
+/** How old the sample on the screen is, as in `10s`; `PAUSED` for the newest while the display is held; undefined while it is not. */
 export function heldOn(screen: string): string | undefined {
   const [, age, stopped] = state.exec(screen) ?? [];
   return age ?? stopped;
@@ -55,9 +55,23 @@ export function selectedMember(terminal: Terminal): string | undefined {
   return lines.find((line, row) => /^[●▲■○o!X?] /.test(line) && terminal.cell(row, 2).inverse)?.split(' ')[1];
 }
 
-/** Whether these words are on the screen and begin bright: of a pane that keys go to, and of an alert that nobody has acknowledged. */
-export function isBright(terminal: Terminal, words: string): boolean {
+/** Returns the first cell of these words, if they are on the screen. */
+export function cellAt(terminal: Terminal, words: string): Cell | undefined {
   const lines = terminal.lines();
   const row = lines.findIndex((line) => line.includes(words));
-  return row >= 0 && terminal.cell(row, lines[row]?.indexOf(words) ?? 0).bold;
+  return row < 0 ? undefined : terminal.cell(row, lines[row]?.indexOf(words) ?? 0);
+}
+
+/** Lists what is missing of the four things that the screen shows in every state. A maintenance moves the table down by one line. */
+export function listMissingPanes(screen: string): string[] {
+  const lines = screen.split('\n');
+  const shift = Number(/^ (GO|WAIT|STOP) /.test(lines[1] ?? ''));
+  const head = lines[3 + shift] ?? '';
+  const found = {
+    table: /^ {2}(MEMBER|\+\d+) /.test(head),
+    sparklines: /FSYNC p99.*COMMIT p99/.test(head),
+    counter: /leader changes \(\S+\): (\d+|-)$/.test(lines[1 + shift] ?? ''),
+    alerts: lines.slice(4 + shift).some((line) => line.startsWith('[1] Alerts: ')),
+  };
+  return Object.entries(found).flatMap(([pane, isThere]) => (isThere ? [] : pane));
 }

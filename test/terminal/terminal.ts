@@ -50,6 +50,8 @@ export type TerminalOptions = {
   readonly rows?: number;
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly cwd?: string;
+  /** The terminal answers OSC 11 with this color, such as `#ffffff`. Without it, no query is answered. */
+  readonly background?: string;
 };
 
 /** Starts `file args` on a terminal of 80x24 unless told otherwise, with a UTF-8 locale and none of the runner's CI or colour variables. */
@@ -65,6 +67,14 @@ export function openTerminal(file: string, args: readonly string[], options: Ter
     env,
   });
   readToEnd(child);
+  const { background } = options;
+  if (background !== undefined) {
+    emulator.onData((reply) => child.write(reply));
+    emulator.parser.registerOscHandler(11, () => {
+      child.write(`\x1b]11;rgb:${background.slice(1).match(/../g)?.join('/')}\x1b\\`);
+      return true;
+    });
+  }
   let output = '';
   let before = '';
   let cursorHidden = false;

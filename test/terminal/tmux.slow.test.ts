@@ -1,13 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { programCommand } from '../cli/program.ts';
 import { eventually } from '../lab/wait.ts';
 import { showsEnd, showsFrame } from './screen-words.ts';
 import { fixture } from './top.ts';
 
-test('in tmux: drawn, keys act, a resize is followed, and the shell stands where it stood', async () => {
+/** Starts a tmux server with its default settings, and a shell in it. */
+async function startTmux() {
   // Not under TMPDIR: the path of a socket must be short.
   const directory = mkdtempSync('/tmp/etcdoc-tmux-');
   const socket = join(directory, 'socket');
@@ -40,13 +41,14 @@ test('in tmux: drawn, keys act, a resize is followed, and the shell stands where
   );
   await shows(/\$/);
   const recording = fixture('slow-disk');
-  tmux(
-    'send-keys',
-    '-t',
-    'top',
-    `${(await programCommand()).join(' ')} top --replay '${recording}' --speed 100000`,
-    'Enter',
-  );
+  const command = `cd ${directory}; ${(await programCommand()).join(' ')} top --replay '${recording}' --speed 100000`;
+  const startTop = () => tmux('send-keys', '-t', 'top', command, 'Enter');
+  return { tmux, shows, isLeft, startTop };
+}
+
+test('in tmux: drawn, keys act, a resize is followed, and the shell stands where it stood', async () => {
+  const { tmux, shows, isLeft, startTop } = await startTmux();
+  startTop();
   await shows((text) => showsEnd(text) && showsFrame(text) && /▁/.test(text));
   await isLeft('1 0 0');
 
@@ -62,5 +64,21 @@ test('in tmux: drawn, keys act, a resize is followed, and the shell stands where
   await shows((text) => showsEnd(text) && showsFrame(text));
   tmux('send-keys', '-t', 'top', 'q');
   await shows(/\$ fg\n/);
+  await isLeft('0 1 1');
+});
+
+test('in tmux: a light pane gets the light theme, y fills the paste buffer, and F10 quits', async () => {
+  const { tmux, shows, isLeft, startTop } = await startTmux();
+  // tmux 3.3 reports only a background that it has set itself.
+  tmux('set-option', '-g', 'window-style', 'bg=#ffffff');
+  startTop();
+  await shows((text) => showsEnd(text) && showsFrame(text));
+  await eventually(() => tmux('capture-pane', '-e', '-p', '-t', 'top').includes('38;5;130m'), {
+    what: 'the light theme',
+  });
+  tmux('send-keys', '-t', 'top', 'y');
+  await shows(/copied to the tmux buffer/);
+  expect(tmux('show-buffer')).toMatch(/^ DEGRADED {2}cp-2 has a slow disk[\s\S]*MEMBER/);
+  tmux('send-keys', '-t', 'top', 'F10');
   await isLeft('0 1 1');
 });

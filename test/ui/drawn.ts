@@ -1,14 +1,19 @@
+import { stripVTControlCharacters } from 'node:util';
+import { renderToString } from 'ink';
+import { createElement, type ReactElement } from 'react';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { Dashboard, plainText } from '../../src/ui/dashboard.tsx';
 import { type Frame, frameOf } from '../../src/ui/frame.ts';
-import { frameLines, plainText } from '../../src/ui/frame-lines.ts';
 import type { Host } from '../../src/ui/host.ts';
-import type { Line, Look } from '../../src/ui/pane.ts';
+import type { Look, Tone } from '../../src/ui/pane.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { tableLines } from '../../src/ui/widgets/table.ts';
+import { paintLine } from '../../src/ui/theme.ts';
+import { span } from '../../src/ui/widgets/row.ts';
 import { hostOf } from './host.ts';
 import { monitorOf } from './shown-monitor.ts';
 
 export const plainLook: Look = { glyphs: 'ascii', colors: 'none' };
+export const colorLook: Look = { glyphs: 'block', colors: '256' };
 
 type Given = {
   readonly columns?: number;
@@ -27,11 +32,24 @@ export function frameAt(view: ClusterView | undefined, given: Given = {}): Frame
   return frameOf(hostOf(monitor, host).host, { ...initialState, ...state }, look, columns, rows);
 }
 
-/** All lines of a frame, from the top. */
-export function linesOf(frame: Frame): readonly Line[] {
-  const { above, table, below } = frameLines(frame);
-  return [...above, ...(table ? tableLines(table, frame.columns) : []), ...below];
-}
-
 /** What a person reads: the lines without the blanks at their ends. */
 export const seen = (view: ClusterView | undefined, given: Given = {}): string => plainText(frameAt(view, given));
+
+/** Returns the screen with its escape sequences. */
+export const painted = (frame: Frame): string =>
+  renderToString(createElement(Dashboard, { frame }), { columns: frame.columns });
+
+/** Returns the lines that Ink draws for one pane. */
+export const linesOfPane = (pane: ReactElement, columns: number): string[] =>
+  stripVTControlCharacters(renderToString(pane, { columns }))
+    .split('\n')
+    .map((line) => line.trimEnd());
+
+/** Whether text that was painted with `colorLook` has the color of this tone. */
+export function hasTone(text: string, tone: Tone): boolean {
+  const color = paintLine([span('x', tone)], colorLook)
+    .match(/[34]8;5;\d+m/g)
+    ?.at(-1);
+  if (color === undefined) throw new Error(`${tone} has no color`);
+  return text.includes(color);
+}

@@ -19,7 +19,7 @@ function screenWithout(metric: MetricId | undefined, state: Partial<UiState>): r
 }
 
 test.each([
-  ['chart', 'rangesPerSecond', {}],
+  ['chart', 'writesPerSecond', {}],
   ['members', 'walFsyncP99', {}],
   ['chart', 'rangesPerSecond', { zoomed: true, focus: 'chart' }],
 ] as const)('%s says that it failed and why, in its own room, and the others go on', (name, metric, state) => {

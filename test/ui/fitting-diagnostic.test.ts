@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { diagnosticForHappening, diagnosticForView } from '../../src/model/summary/fitting-diagnostic.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { plainText } from '../../src/ui/frame-lines.ts';
+import { plainText } from '../../src/ui/dashboard.tsx';
+import { diagnosticLetters } from '../../src/ui/keys/diagnostic-keys.ts';
 import { playTo } from './replay/replay.ts';
 import { screenOf } from './screen-of.ts';
 
@@ -47,27 +48,27 @@ test.each([
 describe('D', () => {
   test('opens on the diagnostic that fits the trouble, runs nothing, and closes again', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
-    expect(seenAfter('D')).toMatch(/^> disk /m);
+    expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
     expect(seenAfter('D')).not.toMatch(/^Diagnostics$/m);
     expect(started).toEqual([]);
   });
 
   test('opens on the first one while all is well', async () => {
-    expect((await live('healthy-3', 19)).seenAfter('D')).toMatch(/^> health /m);
+    expect((await live('healthy-3', 19)).seenAfter('D')).toMatch(/^> h {2}health /m);
   });
 });
 
-describe('ENTER on a breach', () => {
+describe('Enter on a breach', () => {
   test('runs the diagnostic that the footer names, which says whose host it looks at', async () => {
     const { seenAfter, started } = await live('slow-disk', 34);
-    expect(seenAfter('7')).toContain('ENTER test: disk');
+    expect(seenAfter('7')).toContain('Enter diagnose disk');
     expect(seenAfter('enter')).toContain('If cp-2 runs elsewhere, run it there: etcdoc diagnose disk');
     expect(started).toEqual(['disk']);
   });
 
-  test('shows what a costly one costs, and runs it at the next ENTER', async () => {
+  test('shows what a costly one costs, and runs it at the next Enter', async () => {
     const { seenAfter, started } = await live('nospace', 14);
-    expect(seenAfter('7', 'enter')).toMatch(/^> keyspace .*\n +Counts keys/m);
+    expect(seenAfter('7', 'enter')).toMatch(/^> s {2}keyspace .*\n +Counts keys/m);
     expect(started).toEqual([]);
     seenAfter('enter');
     expect(started).toEqual(['keyspace']);
@@ -76,7 +77,7 @@ describe('ENTER on a breach', () => {
   test('leaves its events to l', async () => {
     const { seenAfter } = await live('slow-disk', 34);
     expect(seenAfter('7', 'l', 'enter')).toMatch(/^ +[\d:]+ {2}cp-2 WAL fsync/m);
-    expect(seenAfter('D')).toMatch(/^> disk /m);
+    expect(seenAfter('D')).toMatch(/^> d {2}disk /m);
   });
 
   test.each([
@@ -86,5 +87,27 @@ describe('ENTER on a breach', () => {
     const { seenAfter, started } = await live(recording, seconds, offered);
     expect(seenAfter('7', 'enter')).toContain('Event log');
     expect(started).toEqual([]);
+  });
+});
+
+describe('D and a letter', () => {
+  test('runs that diagnostic below the members', async () => {
+    const { seenAfter, started } = await live('slow-disk', 34);
+    expect(seenAfter('D', 'n')).toMatch(/MEMBER.*\n(. cp-\d.*\n){3}\nDiagnostic: /);
+    expect(started).toEqual(['network']);
+  });
+
+  test('shows the cost of a costly one first', async () => {
+    const { seenAfter, started } = await live('slow-disk', 34);
+    expect(seenAfter('D', 'v')).toMatch(/^> v {2}hashkv[\s\S]*press the letter again/m);
+    expect(started).toEqual([]);
+    seenAfter('v');
+    expect(started).toEqual(['hashkv']);
+  });
+
+  test('exists for every diagnostic, and takes no key that moves or quits', () => {
+    const letters = diagnostics.map(({ id }) => diagnosticLetters.get(id));
+    expect(letters.join('')).toMatch(new RegExp(`^[^jkgqy]{${diagnostics.length}}$`));
+    expect(new Set(letters).size).toBe(diagnostics.length);
   });
 });

@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { askedLines } from '../../src/ui/header/asked.ts';
 import type { FrameFacts } from '../../src/ui/header/freshness.ts';
-import { headerLines } from '../../src/ui/header/header.ts';
+import { headerLines, selectHeader } from '../../src/ui/header/header.tsx';
 import type { Line } from '../../src/ui/pane.ts';
 import { at, clusterView, memberView } from '../model/views.ts';
-import { frameAt, linesOf, plainLook as look } from './drawn.ts';
+import { frameAt, seen } from './drawn.ts';
 import { scenarios } from './scenarios.ts';
 
 const scenario = (name: string): ClusterView => {
@@ -16,10 +15,9 @@ const scenario = (name: string): ClusterView => {
 const healthy = scenario('healthy-3');
 const textOf = (line: Line | undefined) => (line ?? []).map(({ text }) => text).join('');
 
-/** The two lines of the header. */
 function header(view: ClusterView, columns = 80, facts: Partial<FrameFacts> = {}): readonly Line[] {
   const frame = frameAt(view, { columns });
-  return headerLines({ ...frame, facts: { ...frame.facts, ...facts } }, view, 2);
+  return headerLines(selectHeader({ ...frame.context, rows: 3 }, { ...frame.facts, ...facts }));
 }
 
 describe('the right end of line 1', () => {
@@ -38,88 +36,99 @@ describe('the right end of line 1', () => {
   ] as const)('%s', (expected, view, facts) => {
     expect(textOf(header(view, 120, facts)[0]).endsWith(` ${expected}`)).toBe(true);
   });
+
+  test.each([60, 80, 120])('names the cluster at %i columns', (columns) => {
+    expect(textOf(header(healthy, columns)[0])).toContain(healthy.clusterId?.slice(0, 8));
+  });
+
+  test('names every version of a cluster that is being upgraded', () => {
+    const mixed = clusterView([memberView('a', { version: '3.5.9' }), memberView('b', { role: 'leader' })]);
+    expect(textOf(header(mixed, 120)[0])).toContain('etcd 3.5.9, 3.6.4');
+  });
+
+  test('gives way to the headline, but always says that the screen is not live', () => {
+    const sick = scenario('slow-disk');
+    expect(textOf(header(sick, 60)[0])).toMatch(/cp-3 has a slow disk\. .* 14:02:11$/);
+    expect(textOf(header(sick, 32)[0])).toBe(' DEGRADED  cp-3 has a slow disk.');
+    expect(textOf(header(sick, 48, { now: at + 60_000 })[0])).toMatch(/no response for 1m00s$/);
+    expect(textOf(header(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
+  });
 });
 
 describe('the past', () => {
   test.each([40, 60, 80, 200])('fills line 1 from edge to edge, at %d columns', (columns) => {
     const [line = []] = header(healthy, columns, { paused: true, newestAt: at + 92_000 });
     expect(line.map(({ tone }) => tone)).toEqual(['past']);
-    expect(textOf(line)).toMatch(/^ 1m32s AGO {2}HEALTHY .*14:02:11 $/);
+    expect(textOf(line)).toMatch(/^ 1m32s AGO {2}HEALTHY {2}3\/3 members up/);
   });
 
-  test('is named also where the newest moment is held', () => {
-    expect(textOf(header(healthy, 80, { paused: true })[0])).toMatch(/^ STOPPED {2}HEALTHY /);
+  test('is PAUSED at the newest sample', () => {
+    expect(textOf(header(healthy, 80, { paused: true })[0])).toMatch(/^ PAUSED {2}HEALTHY /);
   });
 });
 
 describe.each([40, 60, 80, 120, 200])('at %d columns', (columns) => {
   test.each([
-    ['healthy-3', ' HEALTHY ', /3\/3 members up/],
-    ['slow-disk', ' DEGRADED ', /cp-3 has a slow disk/],
-    ['down', ' AT RISK ', /cp-3|Member down/],
-    ['quorum-lost', ' NO WRITES ', /\w/],
-    ['nospace', ' NO WRITES ', /NOSPACE/],
-  ] as const)('%s has the state first and the sentence behind it', (name, badge, sentence) => {
+    ['healthy-3', ' HEALTHY ', 'badge-ok', /3\/3 members up/],
+    ['slow-disk', ' DEGRADED ', 'badge-caution', /cp-3 has a slow disk/],
+    ['down', ' AT RISK ', 'badge-warning', /cp-3|Member down/],
+    ['quorum-lost', ' NO WRITES ', 'badge-critical', /\w/],
+    ['nospace', ' NO WRITES ', 'badge-critical', /NOSPACE/],
+  ] as const)('%s has its badge and a whole sentence', (name, text, tone, sentence) => {
     const [first = []] = header(scenario(name), columns);
-    expect(first[0]?.text).toBe(badge);
-    expect(first[0]?.tone).toMatch(/^badge-/);
+    expect(first[0]).toEqual({ text, tone });
     expect(textOf(first)).toMatch(sentence);
+    expect(textOf(first)).not.toContain('~');
   });
-});
-
-test('the clock gives way to a sentence that needs its room, and that this is no live cluster does not', () => {
-  const sick = scenario('slow-disk');
-  expect(textOf(header(sick, 60)[0])).toMatch(/ 14:02:11$/);
-  expect(textOf(header(sick, 40)[0]).trimEnd()).toBe(' DEGRADED  cp-3 has a slow disk.');
-  expect(textOf(header(sick, 48, { now: at + 60_000 })[0])).toMatch(/no response for 1m00s$/);
-  expect(textOf(header(sick, 48, { mode: 'replay' })[0])).toMatch(/replay$/);
 });
 
 describe('line 2', () => {
-  test('says what still works where something is wrong', () => {
-    expect(textOf(header(scenario('slow-disk'))[1])).toContain('Reads and writes work.');
-  });
-
-  test('tells of a healthy cluster who may go down, its version and how often the leader changed', () => {
-    expect(textOf(header(healthy, 100)[1]).trim()).toBe(
-      'Safe to take down one member. Move the leader off cp-2 first.   etcd 3.6.4   0 leader changes',
+  test('names the members that are safe to take down, and counts leader changes', () => {
+    expect(textOf(header(healthy, 100)[1])).toMatch(
+      /^Safe to take down: cp-1 or cp-3\. For cp-2, move the leader first\. +leader changes \(1h\): 0$/,
     );
+    expect(textOf(header(healthy, 80)[1])).toMatch(/^Safe to take down: cp-1 or cp-3\. +leader changes/);
   });
 
-  test('names every version of a cluster that is being upgraded', () => {
-    const mixed = clusterView([memberView('a', { version: '3.5.9' }), memberView('b', { role: 'leader' })]);
-    expect(textOf(header(mixed, 120)[1])).toContain('3.5.9, 3.6.4');
+  test.each([
+    [{ changesSeconds: 20 }, '(<1m): 0'],
+    [{ changesSeconds: 750, changes: 2 }, '(12m): 2'],
+    [{ spans: [] }, '(1h): -'],
+  ])('claims no more than etcdoc has seen: %j', (leader, expected) => {
+    expect(textOf(header({ ...healthy, leader: { ...healthy.leader, ...leader } })[1])).toContain(expected);
+  });
+
+  test('continues on the blank line rather than lose the impact', () => {
+    const [, second, third] = header(scenario('slow-disk')).map(textOf);
+    expect(second).toMatch(/^Reads and writes work\. +leader changes/);
+    expect(third?.trim()).toBe('If another member fails, writes become slow.');
   });
 });
 
 describe('before any member is known', () => {
-  const start = { endpoints: ['https://10.0.0.11:2379'], mode: 'live' } as const;
-
-  test('says whom it asks', () => {
-    const lines = askedLines(start, undefined, look, 60, 8).map(textOf);
-    expect(lines).toHaveLength(8);
-    expect(lines[0]).toContain('connecting...');
-    expect(lines[2]).toContain('https://10.0.0.11:2379');
+  test('the screen lists the endpoints, and any failure of the loop', () => {
+    const text = seen(undefined, { host: { problem: 'the recording ends in the middle' } });
+    expect(text).toMatch(/^etcdoc top {2}connecting\.\.\.\n\n {2}https:\/\/10\.0\.0\.11:2379\nthe recording ends/);
   });
 
-  test('says what failed and what to try', () => {
+  test('the table lists what failed and what to try', () => {
     const failed = clusterView([], {
       endpoints: [{ endpoint: 'https://10.0.0.11:2379', error: { kind: 'tls', text: 'unknown authority' } }],
     });
-    const text = askedLines(start, failed, look, 100, 10).map(textOf).join('\n');
-    expect(text).toContain('! https://10.0.0.11:2379  unknown authority');
-    expect(text).toContain('--cacert');
-  });
-
-  test('says what broke the loop itself', () => {
-    const text = askedLines({ ...start, problem: 'the recording ends in the middle' }, undefined, look, 60, 10);
-    expect(text.map(textOf).join('\n')).toContain('the recording ends in the middle');
+    expect(seen(failed)).toMatch(/MEMBER.*\nX https:\/\/10\.0\.0\.11:2379 {2}unknown authority\n[\s\S]*--cacert/);
   });
 });
 
-test('a cluster that was well is not called well when no samples come any more', () => {
-  const late = frameAt(scenario('healthy-3'), { host: { now: () => at + 300_000 } });
-  expect(textOf(linesOf(late)[0])).toMatch(/^ UNKNOWN {2}The current state is unknown.* no response for 5m00s/);
-  const sick = frameAt(scenario('slow-disk'), { host: { now: () => at + 300_000 } });
-  expect(textOf(linesOf(sick)[0])).toMatch(/^ DEGRADED /);
+test('a replay shows one progress line on its way to --at', () => {
+  const replay = { speed: 1, ended: false, seekingTo: at + 60_000 };
+  const text = seen(healthy, { host: { mode: 'replay', replay } });
+  expect(text).toMatch(/^etcdoc top {2}seeking to 14:03:11, now at 14:02:11\n/);
+  expect(text).not.toContain('MEMBER');
+});
+
+test('a healthy cluster becomes UNKNOWN when samples stop', () => {
+  const late = (name: string) => seen(scenario(name), { host: { now: () => at + 300_000 } });
+  expect(late('healthy-3')).toMatch(/^ UNKNOWN {2}The current state is unknown.* no response for 5m00s/);
+  expect(late('healthy-3')).toContain('Alerts: unknown');
+  expect(late('slow-disk')).toMatch(/^ DEGRADED /);
 });

@@ -37,12 +37,12 @@ describe('input becomes key names', () => {
     ['', { tab: true, shift: true }, ['shift-tab']],
     ['c', { ctrl: true }, ['ctrl-c']],
     ['G', { shift: true }, ['G']],
-    ['x', { meta: true }, []],
+    ['x', { meta: true }, ['unknown']],
     ['', { escape: true }, ['esc']],
     ['ab\r', {}, ['a', 'b', 'enter']],
     ['a\u0007\u202eb', {}, ['a', 'b']],
     ['q', { eventType: 'release' }, []],
-    ['', {}, []],
+    ['', {}, ['unknown']],
   ])('%j %j', (input, key, names) => {
     expect(keyNames(input, { ...noKey, ...key })).toEqual(names);
   });
@@ -84,6 +84,6 @@ describe('the keymap', () => {
   });
 
   test('writes keys for people', () => {
-    expect(['ctrl-l', 'space', 'shift-tab', 'q'].map(shownKey)).toEqual(['Ctrl-L', 'SPC', 'Shift-TAB', 'q']);
+    expect(['ctrl-l', 'space', 'shift-tab', 'q'].map(shownKey)).toEqual(['Ctrl-L', 'Space', 'Shift-Tab', 'q']);
   });
 });

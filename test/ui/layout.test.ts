@@ -1,133 +1,126 @@
 import { describe, expect, test } from 'vitest';
+import type { AnyChart } from '../../src/model/view/cause.ts';
 import { type Layout, layoutOf, visiblePanes } from '../../src/ui/layout/layout.ts';
-import { gutter } from '../../src/ui/layout/stacks.ts';
+import { gutter, type Needs } from '../../src/ui/layout/stacks.ts';
 import { panes } from '../../src/ui/panes/panes.ts';
-import { initialState, type PaneId, type UiState } from '../../src/ui/state.ts';
+import { initialState, type UiState } from '../../src/ui/state.ts';
 
-const footer = 1;
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
+const chartPanes = ['chart', 'chart-2', 'chart-3', 'chart-4'] as const;
+const place = (...charts: readonly AnyChart[]) =>
+  chartPanes.map((pane, index) => ({ pane, chart: charts[index] ?? 'cpu' }));
 
-/** Lines that a layout gives away, with the blank ones between neighbours. */
-function heightOf(layout: Extract<Layout, { mode: 'screen' }>): number {
-  const { header, gap, advice, table, whole, under } = layout;
-  const parts = [advice, table, under].filter((rows) => rows > 0);
-  return header + (whole?.rows ?? 0) + sum(parts) + gap * Math.max(1, parts.length) + footer;
-}
+const healthy: Needs = {
+  members: 3,
+  goOn: false,
+  alerts: { min: 1, compact: 1, full: 1 },
+  charts: place('load', 'fsync', 'database', 'commit'),
+  maintenance: 0,
+  writers: 'normal',
+};
+const slowDisk: Needs = {
+  ...healthy,
+  alerts: { min: 2, compact: 5, full: 7 },
+  charts: place('fsync', 'load', 'database', 'commit'),
+};
 
-function problemsOf(layout: Layout, columns: number, rows: number): string[] {
-  if (layout.mode === 'line') return columns < 40 || rows < 6 ? [] : ['one line where there is room for more'];
-  const { stacks, under } = layout;
-  const wide = sum(stacks.map((stack) => stack.columns)) + gutter * (stacks.length - 1);
+function listProblems(layout: Layout, columns: number, rows: number): string[] {
+  const { header, table, gap, alerts, alertsGap, overlay, stacks } = layout;
+  const above = [header, table, gap, alerts, alertsGap, overlay];
+  const heights = stacks.map(({ slots }) => sum(slots.map((slot) => slot.rows + Number(slot.hasAxis) + 1)) - 1);
+  const height = sum(above) + Math.max(0, ...heights) + 1;
+  const width = sum(stacks.map((stack) => stack.columns)) + gutter * (stacks.length - 1);
   return [
-    // On a tall screen the last line stands apart.
-    ...(heightOf(layout) > rows ? [`${heightOf(layout)} lines`] : []),
-    ...(stacks.length > 0 && wide !== columns ? [`${wide} columns`] : []),
-    ...stacks.flatMap(({ slots }) => {
-      const high = sum(slots.map((slot) => slot.rows)) + slots.length - 1;
-      return high > under || slots.some((slot) => slot.rows < 1) ? [`a stack of ${high} rows in ${under}`] : [];
-    }),
+    ...(height > rows ? [`${height} rows`] : []),
+    ...(stacks.length > 0 && width !== columns ? [`${width} columns`] : []),
+    ...(above.some((part) => part < 0) || stacks.some(({ slots }) => slots.some((slot) => slot.rows < 1))
+      ? ['negative']
+      : []),
   ];
 }
 
-/** No log is read, as from a laptop. */
-const writers = { rows: 0, first: false };
-
 const all = panes.map(({ id }) => id);
-const states: Readonly<Record<string, UiState>> = {
-  'as it starts': initialState,
-  compact: { ...initialState, density: 'compact' },
-  wide: { ...initialState, density: 'wide' },
-  'without header': { ...initialState, header: false },
-  'without charts': { ...initialState, hidden: ['chart', 'chart-2', 'chart-3', 'chart-4'] },
-  'without events': { ...initialState, hidden: ['events'] },
-  'all hidden': { ...initialState, hidden: all },
-  'all but one hidden': { ...initialState, hidden: all.filter((id) => id !== 'leaders') },
-  zoomed: { ...initialState, zoomed: true, focus: 'chart' },
-  'zoomed table': { ...initialState, zoomed: true },
-  help: { ...initialState, overlay: { kind: 'help' } },
+const states: Readonly<Record<string, Partial<UiState>>> = {
+  default: {},
+  compact: { density: 'compact' },
+  wide: { density: 'wide' },
+  'one-line header': { header: false },
+  'no charts': { hidden: chartPanes },
+  'no events': { hidden: ['events'] },
+  'all hidden': { hidden: all },
+  'zoomed chart': { zoomed: true, focus: 'chart' },
+  'zoomed table': { zoomed: true },
+  help: { overlay: { kind: 'help' } },
+  diagnostic: { overlay: { kind: 'diagnostic', id: 'disk', events: [], running: true } },
 };
 
-test.each(Object.entries(states))('%s: the parts fit into every size', (_, state) => {
+test.each(Object.entries(states))('%s: the panes fit every size', (_, state) => {
   const wrong: string[] = [];
-  for (let columns = 10; columns <= 250; columns += columns < 60 || columns > 162 ? 7 : 1)
-    for (let rows = 3; rows <= 70; rows++)
-      for (const members of [0, 1, 3, 5, 7, 40])
-        for (const advice of [0, 5, 12]) {
-          // Those who write take lines in every other size.
-          const who = { rows: rows % 2 === 0 ? 7 : 0, first: advice > 0 };
-          const needs = { members, advice, firstAdvice: 4, may: advice ? 0 : 4, writers: who };
-          for (const problem of problemsOf(layoutOf(columns, rows, needs, state), columns, rows))
-            wrong.push(`${columns}x${rows} with ${members} members and ${advice} lines of advice: ${problem}`);
+  for (const columns of [56, 60, 80, 99, 100, 121, 160, 250])
+    for (let rows = 9; rows <= 70; rows++)
+      for (const members of [0, 1, 3, 5, 7])
+        for (const base of [healthy, slowDisk, { ...slowDisk, goOn: true, writers: 'urgent' as const }]) {
+          const layout = layoutOf(
+            columns,
+            rows,
+            { ...base, members, maintenance: rows % 4 },
+            { ...initialState, ...state },
+          );
+          for (const problem of layout ? listProblems(layout, columns, rows) : ['no layout'])
+            wrong.push(`${columns}x${rows}, ${members} members: ${problem}`);
         }
   expect(wrong).toEqual([]);
 });
 
-/** Panes with their heights; stacks beside each other are separated by `|`. */
-function sketch(columns: number, rows: number, members: number, advice: number): string {
-  const layout = layoutOf(
-    columns,
-    rows,
-    { members, advice, firstAdvice: 4, may: advice > 0 ? 0 : 3, writers },
-    initialState,
-  );
-  if (layout.mode === 'line') return 'line';
-  const stacks = layout.stacks.map(({ slots }) => slots.map(({ pane, rows: high }) => `${pane} ${high}`).join(' '));
-  return [`advice ${layout.advice}`, `members ${layout.table}`, stacks.join(' | ')].join(' / ');
+/** Lists the panes below the alerts. `|` separates the stacks. */
+function sketch(columns: number, rows: number, needs: Needs, state: Partial<UiState> = {}): string | undefined {
+  const name = (pane: string) => needs.charts.find((one) => one.pane === pane)?.chart ?? pane;
+  return layoutOf(columns, rows, needs, { ...initialState, ...state })
+    ?.stacks.map(({ slots }) => slots.map(({ pane }) => name(pane)).join(' '))
+    .join(' | ');
 }
 
-describe('what gets room', () => {
+describe('room', () => {
   test.each([
-    [39, 24, 3, 0, 'line'],
-    [80, 5, 3, 0, 'line'],
-  ])('%dx%d with %d members and %d lines of advice: %s', (columns, rows, members, advice, expected) => {
-    expect(sketch(columns, rows, members, advice)).toBe(expected);
+    [120, 40, healthy, 'fsync commit load | events writers'],
+    [200, 50, healthy, 'fsync commit load database | events writers'],
+    [120, 40, { ...healthy, members: 5 }, 'fsync load | events writers'],
+    [
+      120,
+      40,
+      { ...slowDisk, charts: place('behind', 'load', 'fsync', 'database') },
+      'behind fsync load | events writers',
+    ],
+    [80, 24, healthy, 'load events'],
+    [80, 24, slowDisk, 'fsync events'],
+    [80, 24, { ...slowDisk, writers: 'urgent' }, 'events writers'],
+    [100, 15, healthy, 'events'],
+    [80, 12, slowDisk, ''],
+    [55, 40, healthy, undefined],
+    [200, 8, healthy, undefined],
+  ] as const)('at %ix%i goes to the most important panes (%#)', (columns, rows, needs, expected) => {
+    expect(sketch(columns, rows, needs)).toBe(expected);
   });
 
-  test.each([
-    [60, 12],
-    [80, 24],
-    [120, 40],
-    [200, 50],
-  ])('at %dx%d', (columns, rows) => {
-    const cases = [1, 3, 5, 7].flatMap((members) => [0, 6].map((advice) => [members, advice] as const));
-    expect(
-      cases.map((given) => `${given.join(' members, advice ')}: ${sketch(columns, rows, ...given)}`),
-    ).toMatchSnapshot();
+  test('goes to the main chart alone in the wide layout, and to no chart in the compact one', () => {
+    expect(sketch(120, 40, slowDisk, { density: 'wide' })).toBe('fsync | events writers');
+    expect(sketch(120, 40, slowDisk, { density: 'compact' })).toBe('events writers');
   });
 
-  test('what happened has two lines at 80x24, whatever there is to advise', () => {
-    for (const members of [1, 3, 5, 7])
-      for (const advice of [0, 4, 8, 20]) {
-        const found = /events (\d+)/.exec(sketch(80, 24, members, advice));
-        expect(Number(found?.[1])).toBeGreaterThanOrEqual(2);
-      }
+  test('is kept for the first step, even if members must scroll', () => {
+    expect(layoutOf(80, 12, { ...slowDisk, members: 7 }, initialState)).toMatchObject({ table: 6, alerts: 2 });
+  });
+
+  test('is kept for the members while a diagnostic runs', () => {
+    expect(layoutOf(80, 12, healthy, { ...initialState, ...states.diagnostic })).toMatchObject({
+      table: 4,
+      overlay: 4,
+    });
   });
 });
 
-test('who writes has its lines at every size while that is the trouble, and beside the charts while it is none', () => {
-  const rowsOf = (columns: number, rows: number, advice: number) => {
-    const needs = {
-      members: 3,
-      advice,
-      firstAdvice: 4,
-      may: advice > 0 ? 0 : 3,
-      writers: { rows: 7, first: advice > 0 },
-    };
-    const layout = layoutOf(columns, rows, needs, initialState);
-    const slots = layout.mode === 'line' ? [] : layout.stacks.flatMap((stack) => stack.slots);
-    return slots.find(({ pane }) => pane === 'writers')?.rows ?? 0;
-  };
-  expect([rowsOf(80, 24, 0), rowsOf(120, 40, 0), rowsOf(200, 50, 0)]).toEqual([0, 7, 7]);
-  expect(rowsOf(80, 24, 6)).toBeGreaterThanOrEqual(3);
-  expect([rowsOf(120, 40, 6), rowsOf(200, 50, 6)]).toEqual([7, 7]);
-});
-
-test('Tab goes through what is on screen, from the top', () => {
-  const order = (columns: number, rows: number, advice: number): readonly PaneId[] =>
-    visiblePanes(
-      layoutOf(columns, rows, { members: 3, advice, firstAdvice: 4, may: advice > 0 ? 0 : 3, writers }, initialState),
-    );
-  expect(order(80, 24, 6)).toEqual(['advice', 'members', 'chart', 'events']);
-  expect(order(80, 24, 0)).toEqual(['members', 'chart', 'may', 'events']);
-  expect(order(30, 24, 6)).toEqual(['members']);
+test('Tab goes through the panes on the screen, from the top', () => {
+  const order = (columns: number) => visiblePanes(layoutOf(columns, 24, slowDisk, initialState), initialState);
+  expect(order(80)).toEqual(['members', 'advice', 'chart', 'events']);
+  expect(order(30)).toEqual(['members']);
 });

@@ -1,21 +1,26 @@
+import { createElement } from 'react';
 import { describe, expect, test } from 'vitest';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { optionalColumns, sortableColumns, tableShape } from '../../src/ui/members/columns.ts';
+import { Members } from '../../src/ui/members/members.tsx';
 import { orderedMembers } from '../../src/ui/members/order.ts';
-import { memberLines } from '../../src/ui/members/rows.ts';
+import { selectMembers } from '../../src/ui/members/rows.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { clusterView, downMember, memberView, readingsOf } from '../model/views.ts';
-import { plainLook as look } from './drawn.ts';
-import { stage, textOf } from './panes/stage.ts';
+import { linesOfPane, plainLook as look } from './drawn.ts';
+import { stage } from './panes/stage.ts';
 
 const table = (view: ClusterView, columns = 80, rows = 3, state: Partial<UiState> = {}) =>
-  textOf(memberLines(stage({ view, columns, rows, state: { ...initialState, ...state } })));
+  linesOfPane(
+    createElement(Members, selectMembers(stage({ view, columns, rows, state: { ...initialState, ...state } }))),
+    columns,
+  );
 const rowOf = (member: MemberView, columns = 80) => table(clusterView([memberView('other'), member]), columns)[2] ?? '';
 const shown = (columns: number, wanted: UiState['columns'] = {}, view = clusterView([memberView('cp-1')])) =>
   tableShape(view, columns, wanted, look).columns.map(({ header }) => header);
 
 describe('the columns', () => {
-  test.each([40, 60, 80, 120, 160, 200])('stand by weight, in the order of the table, at %d', (columns) => {
+  test.each([56, 60, 80, 120, 160, 200])('stand by weight, in the order of the table, at %d', (columns) => {
     const headers = shown(columns);
     const order = optionalColumns.map(({ key }) => key);
     const keys = tableShape(clusterView([memberView('cp-1')]), columns, {}, look).columns.map(({ key }) => key);
@@ -29,30 +34,19 @@ describe('the columns', () => {
     if (last === undefined) throw new Error('no columns');
     expect(shown(80)).not.toContain(last.header);
     expect(shown(80, { [last.key]: true })).toContain(last.header);
-    expect(shown(80, { walFsyncP99: false })).toHaveLength(shown(80).length);
+    expect(shown(80, { walFsyncP99: false })).not.toContain('fsync');
   });
 
-  // From 120 columns on there is a second history between the numbers.
-  test('have their heads over the ends of their numbers at every width', () => {
+  test('include both sparklines at every width, and have their heads over the ends of their figures', () => {
     const view = clusterView([memberView('cp-1'), memberView('cp-2', { role: 'leader' })]);
-    const ends = (text: string) => [...text.trimEnd().matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
-    for (let columns = 40; columns < 120; columns++) {
-      const [head = '', line = ''] = table(view, columns, 3, { columns: { quotaUsedRatio: false } });
-      const count = tableShape(view, columns, { quotaUsedRatio: false }, look).columns.length;
-      expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
+    const ends = (text: string) => [...text.matchAll(/\S(?= {2}|$)/g)].map(({ index }) => index);
+    for (let columns = 56; columns <= 200; columns += 3) {
+      const wanted = { quotaUsedRatio: false };
+      const [head = '', line = ''] = table(view, columns, 3, { columns: wanted });
+      expect(head).toMatch(/ FSYNC p99, \dm +COMMIT p99, \dm/);
+      const count = tableShape(view, columns, wanted, look).columns.length - 2;
+      if (count > 0) expect([columns, ...ends(head).slice(-count)]).toEqual([columns, ...ends(line).slice(-count)]);
     }
-  });
-
-  test('have the history of commits beside that of fsync from 120 columns on, both of the same time', () => {
-    const view = clusterView([memberView('cp-1')]);
-    expect(table(view, 119)[0]).not.toContain('commit p99');
-    for (let columns = 120; columns <= 200; columns++) {
-      const [head = ''] = table(view, columns);
-      expect(head).toMatch(/ fsync p99(, \S.*m)? +ms +commit p99\S* .* ms .*\S ?$/);
-      const { fsync, commit } = tableShape(view, columns, {}, look);
-      expect(commit).toBe(fsync);
-    }
-    expect(table(view, 120, 3, { columns: { backendCommitP99: false } })[0]).not.toContain('commit');
   });
 
   test('show the version at 80 columns while there are several', () => {
@@ -68,18 +62,18 @@ describe('a line', () => {
       health: 'SLOW',
       readings: readingsOf({ walFsyncP99: 0.0382, backendCommitP99: 0.3 }),
     });
-    expect(rowOf(slow)).toMatch(/^! cp-3 .* 38\.2! +300!! /);
+    expect(rowOf(slow)).toMatch(/^! cp-3 .* 38 ms! +300 ms! /);
   });
 
   test('says why a member has no numbers and since when, and keeps that at every width', () => {
-    for (const columns of [40, 60, 80, 120, 200]) {
+    for (const columns of [60, 80, 120, 200]) {
       const row = rowOf(downMember('cp-3'), columns);
       expect(row).toMatch(/^X cp-3 /);
-      expect(row).toMatch(/ 14s *$/);
+      expect(row).toMatch(/ for 14s$/);
     }
     const down = downMember('cp-3');
     const odd = { ...down, sample: { ...down.sample, statusError: { kind: 'other', text: 'x'.repeat(200) } } } as const;
-    expect(rowOf(odd)).toMatch(/x~ 14s *$/);
+    expect(rowOf(odd)).toMatch(/x~$/);
   });
 
   test('says `...` for what needs more history and `-` for what nobody knows', () => {
@@ -99,8 +93,8 @@ describe('a line', () => {
 
   test('that is selected is told from the others without colour', () => {
     const view = clusterView([memberView('a'), memberView('b', { id: 'b' })]);
-    const marked = memberLines(stage({ view, rows: 3, state: { ...initialState, selected: 'b' } }));
-    expect(marked.map((line) => line.some(({ tone }) => tone === 'selected'))).toEqual([false, false, true]);
+    const { rows } = selectMembers(stage({ view, rows: 3, state: { ...initialState, selected: 'b' } }));
+    expect(rows.map(({ cells }) => cells.name?.some(({ tone }) => tone === 'selected'))).toEqual([false, true]);
   });
 
   test('stays in sight in a list longer than its room, and the rest is counted', () => {
@@ -108,7 +102,7 @@ describe('a line', () => {
     const lines = table(clusterView(members), 80, 6, { selected: '17' });
     expect(lines).toHaveLength(6);
     expect(lines.join('\n')).toMatch(/ m17 /);
-    expect(lines[0]).toContain('MEMBER +15');
+    expect(lines[0]).toContain('MEMBER +15 more');
   });
 });
 
@@ -116,9 +110,15 @@ test('a sick member has a line where not all have one, and the others keep their
   const members = Array.from({ length: 5 }, (_, index) =>
     memberView(`cp-${index + 1}`, { id: `${index}`, ...(index === 4 && { level: 'critical' }) }),
   );
-  const [head, ...lines] = table(clusterView(members), 40, 4);
+  const [head, ...lines] = table(clusterView(members), 60, 4);
   expect(lines.map((line) => line.slice(2, 6))).toEqual(['cp-1', 'cp-2', 'cp-5']);
   expect(head).toMatch(/^ {2}(MEMBER )?\+2/);
+});
+
+test('a hidden table says how to get it back', () => {
+  expect(table(clusterView([memberView('a')]), 80, 1, { hidden: ['members'] })).toEqual([
+    'members hidden: 2 shows them',
+  ]);
 });
 
 describe('order', () => {

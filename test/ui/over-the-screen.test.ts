@@ -109,7 +109,7 @@ describe('diagnostics', () => {
     expect(cancelled).toBe(true);
   });
 
-  test('that ask run when ENTER agrees; Esc says no', async () => {
+  test('that ask run when Enter agrees; Esc says no', async () => {
     const answers: boolean[] = [];
     const { press } = screenOf({
       diagnostics: [entry],
@@ -133,7 +133,7 @@ describe('diagnostics', () => {
     await settled();
     expect(answers).toEqual([false, true]);
     expect(press().overlay).not.toHaveProperty('question');
-    // Who presses ENTER once more does not end it.
+    // Who presses Enter once more does not end it.
     expect(press('enter').overlay).toMatchObject({ running: true, events: [{ text: 'writing' }] });
   });
 

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
-import { askedLines } from '../../src/ui/header/asked.ts';
+import { createMonitor } from '../../src/model/monitor.ts';
 import { viewAfter } from '../model/causes/views.ts';
-import { pageAfter } from '../model/samples.ts';
-import { clusterView } from '../model/views.ts';
-import { plainLook, seen } from './drawn.ts';
-import { textOf } from './panes/stage.ts';
+import { pageAfter, sampleOf } from '../model/samples.ts';
+import { seen } from './drawn.ts';
 
 const lies = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;
 const denied = { status: false, page: false, error: 'auth' } as const;
@@ -27,9 +25,9 @@ test.each([60, 80, 120])(
 test('before any member is known the missing user is named, and the flag', () => {
   const error = { kind: 'auth', code: 'user-required', text: 'etcdserver: user name is empty' } as const;
   const endpoint = 'http://10.0.0.1:2379';
-  const view = clusterView([], { clusterId: undefined, endpoints: [{ endpoint, error }] });
-  const lines = askedLines({ endpoints: [endpoint], mode: 'live' }, view, plainLook, 100, 12);
-  const text = textOf(lines).join('\n');
+  const sample = { ...sampleOf({ seconds: 0, members: {} }), clusterId: undefined, endpoints: [{ endpoint, error }] };
+  const view = createMonitor({ windowSeconds: 60 }).push(sample);
+  const text = seen(view, { columns: 100, host: { endpoints: [endpoint], now: () => view.at } });
   expect(text).toContain('authentication is required, but no user was given');
   expect(text).toContain('--user root');
   expect(text).not.toMatch(lies);

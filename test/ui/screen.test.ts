@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { freshness } from '../../src/ui/header/freshness.ts';
+import { selectFreshness } from '../../src/ui/header/freshness.ts';
 import { keyNames } from '../../src/ui/keys/key-names.ts';
 import { timeOf } from '../../src/ui/reduce/time.ts';
 import { at, clusterView, memberView } from '../model/views.ts';
+import { scenarios } from './scenarios.ts';
 import { healthy, past, screenOf } from './screen-of.ts';
 
 describe('time', () => {
@@ -68,7 +69,7 @@ describe('time', () => {
       setSpeed: (speed) => asked.push(`speed ${speed}`),
       hold: (still) => asked.push(still ? 'hold' : 'go on'),
     });
-    const word = () => freshness(past[0] ?? healthy, screen.frame().facts, false)[0]?.text;
+    const word = () => selectFreshness(past[0] ?? healthy, screen.frame().facts).state[0]?.text;
     expect(word()).toBe('replay x5');
     press('+', '-', 'space', '[', 'space');
     expect(asked).toEqual(['speed 10', 'speed 2', 'hold', 'go on']);
@@ -106,8 +107,8 @@ describe('moving', () => {
   test('Tab goes round, digits focus and hide, e zooms, Esc leaves and never quits', () => {
     const { press, tools } = screenOf();
     expect(press().focus).toBe('members');
-    expect(press('tab').focus).toBe('chart');
-    expect(press('shift-tab', 'shift-tab').focus).toBe('advice');
+    expect(press('tab', 'tab').focus).toBe('chart');
+    expect(press('shift-tab').focus).toBe('advice');
     expect(press('7').focus).toBe('events');
     expect(press('7')).toMatchObject({ hidden: ['events'], focus: 'members' });
     expect(press('7')).toMatchObject({ hidden: [], focus: 'events' });
@@ -122,7 +123,7 @@ describe('moving', () => {
   test('a pane without room is shown alone', () => {
     const { press } = screenOf({ columns: 80, rows: 24 });
     expect(press('4')).toMatchObject({ focus: 'chart-2', zoomed: true });
-    expect(press().message?.text).toContain('second chart, zoomed');
+    expect(press().message?.text).toContain('second chart zoomed');
   });
 });
 
@@ -163,4 +164,18 @@ describe('the watchdog', () => {
       expect(press('esc', 'esc').overlay).toBeDefined();
     }
   });
+});
+
+test('an unknown key says where the keys are listed, F1 is help and F10 quits', () => {
+  const { press, tools } = screenOf();
+  for (const key of ['ctrl-d', ':', 'unknown']) expect(press(key).message?.text).toBe('unknown key; ? shows the keys');
+  expect(press('f1').overlay.kind).toBe('help');
+  press('esc', 'm', 'f10');
+  expect(tools).toEqual(['quit']);
+});
+
+test('Esc from a pane that only fits zoomed returns the focus to the table', () => {
+  const { press } = screenOf({ views: [scenarios['healthy-3'] ?? healthy], rows: 36 });
+  expect(press('8')).toMatchObject({ focus: 'may', zoomed: true });
+  expect(press('esc')).toMatchObject({ focus: 'members', zoomed: false });
 });

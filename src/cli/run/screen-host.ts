@@ -8,10 +8,11 @@ import type { Monitor } from '../../model/monitor.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
-import { clipboardSequence } from '../process/clipboard.ts';
+import { copyToClipboard } from '../process/clipboard.ts';
 import { outputPath, shortPath, writeNew } from '../process/output-file.ts';
 import { createMetricPages } from './metric-pages.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
+import { createSeek, type Seek } from './seek.ts';
 
 type ScreenHostOptions = Pick<
   Host,
@@ -20,6 +21,7 @@ type ScreenHostOptions = Pick<
   readonly session: Session;
   /** The speed of a replay. */
   readonly speed: number;
+  readonly seek?: Seek;
   /** Loads the recorder when it is first needed. */
   readonly recording: { readonly get: () => Promise<RecordingSwitch>; readonly current: Host['recording'] };
   /** Undefined in a replay: there is no cluster to ask. */
@@ -34,7 +36,7 @@ type ScreenHost = Host & { readonly tidiedUp: () => Promise<readonly string[]> }
 
 /** The functions of the program that the screen calls. */
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
-  const { session, monitor, mode, recording, connect, whyNoActions } = options;
+  const { session, monitor, mode, recording, connect, whyNoActions, seek = createSeek(undefined) } = options;
   let { intervalSeconds, speed } = options;
   let held = false;
   const writing = new Set<Promise<void>>();
@@ -63,7 +65,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     monitor,
     mode,
     endpoints: options.endpoints,
-    subscribe: session.subscribe,
+    subscribe: (listener) => seek.subscribe(session, listener),
     get intervalSeconds() {
       return intervalSeconds;
     },
@@ -88,12 +90,13 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       pace();
     },
     get replay() {
-      return mode === 'replay' ? { speed, ended: session.ended() } : undefined;
+      const ended = session.ended();
+      return mode === 'replay' ? { speed, ended, seekingTo: ended ? undefined : seek.target() } : undefined;
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
     writeSample: async (number, screen) => writeSample(monitor, number, screen),
     writeReport: async () => (await import('./report-held.ts')).writeHeldReport(monitor),
-    copy: async (text) => copy(text),
+    copy,
     toggleRecording: async () => (await recording.get()).toggle(),
     diagnostics: connect === undefined ? [] : diagnostics,
     runDiagnostic: (id, signal, ask) => {
@@ -135,11 +138,9 @@ async function writeSample(monitor: Monitor, number: number, screen: string): Pr
   return `wrote ${shortPath(text)} and a matching .ndjson`;
 }
 
-/** A terminal does not report whether it has copied the text, so it is written to a file as well, where one can be. */
-function copy(text: string): string {
-  const sequence = clipboardSequence(text, process.env);
-  if (sequence !== undefined) process.stdout.write(sequence);
-  const copied = sequence === undefined ? 'too long for the clipboard' : 'copied if the terminal allows it';
+/** A terminal does not report whether it has copied the text, so the text is also written to a file. */
+async function copy(text: string): Promise<string> {
+  const copied = await copyToClipboard(text, process.env, (sequence) => process.stdout.write(sequence));
   try {
     return `${copied}, saved to ${shortPath(writeNew(outputPath(Date.now(), '-copy.txt'), cleanLines(`${text}\n`)))}`;
   } catch (error) {

@@ -21,6 +21,7 @@ import { quickLook } from './quick-look.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
+import { createSeek } from './seek.ts';
 import { createDisksJudged, soon } from './single-line.ts';
 
 export type TopFlags = ConnectionFlags & {
@@ -95,9 +96,10 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
     format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
   const live = () =>
     quick ? quickLook(plan) : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1 });
+  const seek = createSeek(replay === undefined ? undefined : flags.at);
   const session = createSession({
     monitor: report?.following(monitor, onMessage) ?? monitor,
-    open: replay === undefined ? live() : replayFeed(replay, { at: flags.at, speed }),
+    open: replay === undefined ? live() : replayFeed(replay, { at: flags.at, speed, onReached: seek.finish }),
     writer: () => recording,
   });
   try {
@@ -122,6 +124,7 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
       endpoints: replay === undefined ? plan.endpoints : [replay],
       intervalSeconds: interval,
       speed,
+      seek,
       recording: {
         get: loadRecording,
         get current() {
@@ -198,6 +201,7 @@ async function showScreen(
   await runScreen(host, {
     look: use.look,
     keys: use.keys,
+    queriesBackground: use.queriesBackground,
     alternateScreen: flags.altScreen,
     signal: closing.signal,
     state: stateOfView(view),

@@ -2,56 +2,63 @@ import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/ow
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { type AnyChart, type ChartId, chartIds } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { Line, PaneProps } from '../pane.ts';
-import type { UiState } from '../state.ts';
-import { databaseChart, loadChart } from './area-charts.ts';
-import { metricChart } from './lines-chart.ts';
-import { roundTripChart } from './round-trips.ts';
+import { width } from '../../text/width.ts';
+import type { PaneContext } from '../pane.ts';
+import type { PaneId, UiState } from '../state.ts';
+import { foreign } from '../widgets/row.ts';
+import { fitTimeScale, maxSpans, type TimeScale } from './time-scale.ts';
 
 type Chart = {
   readonly title: string;
-  readonly draw: (props: PaneProps) => Line[];
-  /** Whether it has something to show where no member gives metrics. */
+  /** The metric of a chart that has one strip per member. */
+  readonly metric?: AnyMetricId;
+  /** Whether it has data when no member exposes metrics. */
   readonly withoutMetrics?: true;
 };
 
-const linesOf =
-  (metric: AnyMetricId) =>
-  (props: PaneProps): Line[] =>
-    metricChart(props, metric);
-
 /** ★ The charts, in the order in which `c` goes through them. */
-export const charts: Readonly<Record<ChartId, Chart>> = {
-  load: { title: 'reads and writes', draw: loadChart, withoutMetrics: true },
-  fsync: { title: 'WAL fsync', draw: linesOf('walFsyncP99') },
-  commit: { title: 'backend commit', draw: linesOf('backendCommitP99') },
-  database: { title: 'database size', draw: databaseChart, withoutMetrics: true },
-  'round-trip': { title: 'peer RTT', draw: roundTripChart },
-  behind: { title: 'raft lag', draw: linesOf('raftIndexLag'), withoutMetrics: true },
-  backlog: { title: 'apply backlog', draw: linesOf('applyBacklog'), withoutMetrics: true },
-  'slow-requests': { title: 'slow requests', draw: linesOf('slowApplyPerSecond') },
-  'answer-time': { title: 'Status latency', draw: linesOf('statusRttSeconds'), withoutMetrics: true },
-  cpu: { title: 'CPU', draw: linesOf('cpuCores') },
+const charts: Readonly<Record<ChartId, Chart>> = {
+  load: { title: 'reads and writes', withoutMetrics: true },
+  fsync: { title: 'WAL fsync p99', metric: 'walFsyncP99' },
+  commit: { title: 'backend commit p99', metric: 'backendCommitP99' },
+  database: { title: 'database size', withoutMetrics: true },
+  'round-trip': { title: 'peer RTT', metric: 'peerRttP99' },
+  behind: { title: 'raft lag', metric: 'raftIndexLag', withoutMetrics: true },
+  backlog: { title: 'apply backlog', metric: 'applyBacklog', withoutMetrics: true },
+  'slow-requests': { title: 'slow requests', metric: 'slowApplyPerSecond' },
+  'answer-time': { title: 'Status latency', metric: 'statusRttSeconds', withoutMetrics: true },
+  cpu: { title: 'CPU', metric: 'cpuCores' },
 };
 
 const isInTable = (chart: AnyChart): chart is ChartId => Object.hasOwn(charts, chart);
 
-/** A chart of the table, or the lines of a metric. */
+/** Returns a chart of the table, or the strips of any other metric. */
 export const chartOf = (view: ClusterView, chart: AnyChart): Chart =>
-  isInTable(chart) ? charts[chart] : { title: metricOf(view, chart).title, draw: linesOf(chart) };
+  isInTable(chart) ? charts[chart] : { title: metricOf(view, chart).title, metric: chart };
 
-/** What stands beside the first chart, the most telling first. */
-const usual: readonly ChartId[] = ['load', 'fsync', 'database', 'commit', 'round-trip', 'answer-time', 'behind'];
+export type PlacedChart = { readonly pane: PaneId; readonly chart: AnyChart };
 
-/** The charts for the places on the screen: what the person chose or what shows the trouble best, then the usual ones. */
-export function chartsFor(view: ClusterView, { chart }: Diagnosis, state: UiState): readonly AnyChart[] {
-  const silent = !view.members.some(({ access }) => access === 'full' || access === 'metrics-only');
-  const first = state.chart ?? chart;
-  return [first, ...usual.filter((id) => id !== first && (!silent || charts[id].withoutMetrics))];
+const chartPanes: readonly PaneId[] = ['chart', 'chart-2', 'chart-3', 'chart-4'];
+
+/** The order decides which digit each chart gets, so it must stay the same between releases. */
+const defaults: readonly ChartId[] = ['load', 'fsync', 'database', 'commit', 'round-trip', 'answer-time', 'behind'];
+
+/** Assigns charts to the four chart panes. The main chart is the user's choice, or else the one that shows the current problem. */
+export function placeCharts(view: ClusterView, diagnosis: Diagnosis, state: UiState): readonly PlacedChart[] {
+  const hasMetrics = view.members.some(({ access }) => access === 'full' || access === 'metrics-only');
+  const main = state.chart ?? diagnosis.chart;
+  const others = defaults.filter((id) => id !== main && (hasMetrics || charts[id].withoutMetrics));
+  return chartPanes.map((pane, index) => ({ pane, chart: others[index - 1] ?? main }));
 }
 
-/** The chart after this one; after the last one the screen chooses again. */
+/** Returns the next chart. After the last one, the main chart follows the current problem again. */
 export function nextChart(view: ClusterView, chart: AnyChart | undefined): AnyChart | undefined {
   const all: readonly AnyChart[] = [...chartIds, ...ownMetricIds(view)];
   return all[chart === undefined ? 0 : all.indexOf(chart) + 1];
+}
+
+/** Returns the time scale that all charts of a screen share. The columns left of it hold member names or the value scale. */
+export function selectTimeScale({ view, state, columns, look }: PaneContext): TimeScale {
+  const margin = 1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, width(foreign(label, look)))));
+  return fitTimeScale(view, columns - margin, state.zoomed ? maxSpans.zoomed : maxSpans.chart);
 }

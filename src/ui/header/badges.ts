@@ -10,13 +10,18 @@ const leastForPadding = 72;
 const padded = (word: string, columns: number): string =>
   ` ${word.padEnd(columns < leastForPadding ? 0 : badgeColumns)} `;
 
-/** The first badge: the state of the cluster. Blue is for what is no trouble of etcd, and worth knowing. */
-export function stateBadge({ badge: { word, level }, goOn }: Diagnosis, columns: number): Span {
-  return span(
-    padded(word, goOn ? columns : 0),
-    word === 'MAINTENANCE' || word === 'NOTICE' ? 'badge-planned' : `badge-${level}`,
-  );
+/** Returns the badge of the cluster's state. */
+export function stateBadge({ badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>, columns: number): Span {
+  return span(padded(word, goOn ? columns : 0), stateTones[word] ?? `badge-${level}`);
 }
+
+/** These states need more distinction than their level gives. */
+const stateTones: Readonly<Partial<Record<Diagnosis['badge']['word'], Tone>>> = {
+  MAINTENANCE: 'badge-planned',
+  NOTICE: 'badge-planned',
+  DEGRADED: 'badge-caution',
+  UNHEALTHY: 'badge-critical',
+};
 
 const tones: Readonly<Record<GoOn['word'], Tone>> = { GO: 'badge-ok', WAIT: 'badge-warning', STOP: 'badge-critical' };
 

@@ -1,4 +1,3 @@
-import { clockTime } from '../../model/basics/clock.ts';
 import { formatBytes, formatDuration } from '../../model/basics/format.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { Host } from '../host.ts';
@@ -19,19 +18,30 @@ export type FrameFacts = {
 };
 
 /** " 1m32s AGO " while an earlier moment is on the screen; undefined for the present. */
-export function pastWord(view: ClusterView, { paused, newestAt }: FrameFacts): string | undefined {
+function pastWord(view: ClusterView, { paused, newestAt }: FrameFacts): string | undefined {
   if (!paused) return undefined;
   const behind = Math.round((newestAt - view.at) / 1000);
-  return behind > 0 ? `${formatDuration(behind)} AGO` : 'STOPPED';
+  return behind > 0 ? `${formatDuration(behind)} AGO` : 'PAUSED';
 }
 
-/** The right end of line 1: whether this is the present, and its time. */
-export function freshness(view: ClusterView, facts: FrameFacts, long: boolean): readonly Span[] {
-  const time = clockTime(view.at);
-  const dated = long ? `${new Date(view.at).toISOString().slice(0, 10)} ${time}` : time;
+/** Whether the screen shows the present, and the time of its sample. */
+export type Freshness = {
+  readonly past: string | undefined;
+  readonly isLive: boolean;
+  /** `live`, `replay` or `no response for 14s`, after the size of a recording in progress. */
+  readonly state: readonly Span[];
+  readonly at: number;
+};
+
+export function selectFreshness(view: ClusterView, facts: FrameFacts): Freshness {
   const recording =
     facts.recordingBytes === undefined ? [] : [span(`recording ${formatBytes(facts.recordingBytes)}  `, 'accent')];
-  return [...recording, stateOf(view, facts), span(`  ${dated}`, 'dim')];
+  return {
+    past: pastWord(view, facts),
+    isLive: facts.mode === 'live' && !isStale(view, facts),
+    state: [...recording, stateOf(view, facts)],
+    at: view.at,
+  };
 }
 
 function stateOf(view: ClusterView, facts: FrameFacts): Span {

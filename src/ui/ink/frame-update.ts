@@ -1,8 +1,8 @@
 import { type Cells, cellsOf, sameCell } from './cells.ts';
 import { createTerminalWriter, eraseRow, type TerminalWriter } from './terminal-writer.ts';
 
-const deleteCell = '\u001b[P';
-const insertCell = '\u001b[@';
+const deleteCells = (count: number): string => `\u001b[${count === 1 ? '' : count}P`;
+const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : count}@`;
 
 /** What turns one frame on a terminal into the next, both as high as the terminal: only cells that changed are written. The cursor ends in the last row. */
 export function frameUpdate(before: readonly string[], after: readonly string[]): string {
@@ -30,37 +30,47 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
       writer.control(eraseRow);
       return;
     }
-    const length = shiftedCells(shown, next, at);
-    if (length === 0) writer.writeCell(row, at, next);
+    const shift = findShift(shown, next, at);
+    if (shift === undefined) writer.writeCell(row, at, next);
     else {
       writer.moveTo(row, at);
-      writer.control(deleteCell);
-      writer.moveTo(row, at + length);
-      writer.control(insertCell);
-      shown = shifted(shown, at, length);
+      writer.control(deleteCells(shift.by));
+      // Text to the right of the chart has moved too, and is pushed back.
+      if (at + shift.by + shift.length < shown.text.length) {
+        writer.moveTo(row, at + shift.length);
+        writer.control(insertCells(shift.by));
+      }
+      shown = applyShift(shown, at, shift);
     }
   }
 }
 
-/** How much has to move for a shift to take fewer bytes than its cells. */
-const fewestShifted = 6;
+/** `length` cells move `by` columns to the left. */
+type Shift = { readonly by: number; readonly length: number };
 
-/** A chart moves by one column as time goes on: how many cells from here on are those that stood one further to the right; 0 when it is not worth a shift. */
-function shiftedCells(shown: Cells, next: Cells, from: number): number {
-  let end = from;
-  let changed = 0;
-  while (end + 1 < shown.text.length && end < next.text.length && sameCell(shown, end + 1, next, end)) {
-    if (!sameCell(shown, end, next, end)) changed += 1;
-    end += 1;
+/** A shift takes fewer bytes than this many changed cells. */
+const minShiftedCells = 5;
+/** The widest bucket of a young chart on a very wide terminal. */
+const maxShift = 12;
+
+/** Charts scroll left by one bucket at a time. Returns the shift from this cell on that saves the most cells, if one is worth it. */
+function findShift(shown: Cells, next: Cells, from: number): Shift | undefined {
+  let best: Shift | undefined;
+  let mostSaved = minShiftedCells - 1;
+  for (let by = 1; by <= maxShift; by++) {
+    let end = from;
+    let saved = 0;
+    for (; end + by < shown.text.length && end < next.text.length && sameCell(shown, end + by, next, end); end++)
+      if (!sameCell(shown, end, next, end)) saved += 1;
+    if (saved > mostSaved) [best, mostSaved] = [{ by, length: end - from }, saved];
   }
-  return changed < fewestShifted ? 0 : end - from;
+  return best;
 }
 
-/** A line after one cell was deleted and a blank one inserted so many cells later. */
-function shifted({ text, styles }: Cells, at: number, length: number): Cells {
-  const end = at + length + 1;
+function applyShift({ text, styles }: Cells, at: number, { by, length }: Shift): Cells {
+  const end = at + by + length;
   return {
-    text: `${text.slice(0, at)}${text.slice(at + 1, end)} ${text.slice(end)}`,
-    styles: [...styles.slice(0, at), ...styles.slice(at + 1, end), '', ...styles.slice(end)],
+    text: text.slice(0, at) + text.slice(at + by, end) + ' '.repeat(by) + text.slice(end),
+    styles: [...styles.slice(0, at), ...styles.slice(at + by, end), ...new Array(by).fill(''), ...styles.slice(end)],
   };
 }

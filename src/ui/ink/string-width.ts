@@ -1,10 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { oneColumnEach, width } from '../../text/width.ts';
 
-/**
- * Stands for the package `string-width` in the bundle: columns a text takes on a terminal, escape sequences not counted. A quarter
- * of a frame's CPU goes into this question, and nearly all of it is about characters that take one column each.
- */
+/** Replaces the package `string-width` in the bundle. The package loads Unicode segmentation and emoji tables, which slow down the start and take memory. */
 export default function stringWidth(text: string): number {
   const visible = text.includes('\u001b') || text.includes('\u009b') ? stripVTControlCharacters(text) : text;
   return width(oneColumnEach(visible) ? visible : visible.replace(zeroWidth, ''));

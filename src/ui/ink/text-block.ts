@@ -4,8 +4,6 @@ import stringWidth from './string-width.ts';
 /** The lines of a text as they are drawn. */
 export type TextBlock = {
   readonly lines: readonly { readonly text: string; readonly width: number }[];
-  /** The columns of the widest line. */
-  readonly width: number;
   /** Nothing but characters that take a place of their own, and styles that end in the line where they begin. */
   readonly simple: boolean;
 };
@@ -15,10 +13,7 @@ const mostRecent = 200;
 let recent = new Map<string, TextBlock>();
 let earlier = new Map<string, TextBlock>();
 
-/**
- * Measures a text. Ink asks for it several times a frame, and most of a frame says the same as the one before: what was asked for
- * lately is remembered, and no more than that, as each sample brings texts that never return.
- */
+/** Measures a text. Most texts repeat from frame to frame, so recent ones are cached. */
 export function textBlock(text: string): TextBlock {
   let block = recent.get(text);
   if (block !== undefined) return block;
@@ -43,7 +38,7 @@ function measure(text: string): TextBlock {
   const widths = rows.map(usual ? (line) => line.length : stringWidth);
   const lines = text.split('\n').map((line, index) => ({ text: line, width: widths[index] ?? 0 }));
   const simple = (usual || !notSimple.test(visible)) && (lines.length === 1 || lines.every(isClosed));
-  return { lines, width: Math.max(...widths), simple };
+  return { lines, simple };
 }
 
 function isClosed({ text }: { readonly text: string }): boolean {

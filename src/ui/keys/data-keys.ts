@@ -15,7 +15,7 @@ export const tableKeys: readonly KeyRow[] = [
   { keys: ['f'], help: 'choose columns', action: { kind: 'overlay', overlay: { kind: 'columns', cursor: 0 } } },
   {
     keys: ['W'],
-    help: "zoom the writers pane; s sorts, / filters, ENTER lists a writer's keys",
+    help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
     action: { kind: 'alone', pane: 'writers' },
   },
 ];
@@ -30,7 +30,7 @@ export const chartKeys: readonly KeyRow[] = [
   },
   {
     keys: ['M'],
-    help: "browse etcd's metrics; / filters, ENTER shows series, y copies a config line",
+    help: "browse etcd's metrics; / filters, Enter shows series, y copies a config line",
     action: { kind: 'overlay', overlay: { kind: 'metrics' } },
     whenDisabled: noSample,
   },
@@ -43,7 +43,7 @@ const noFilter: WhenDisabled = ({ filter }) => (filter === '' ? 'no filter is se
 export const eventKeys: readonly KeyRow[] = [
   {
     keys: ['m'],
-    help: 'add a mark to the events and the recording; type a name or just press ENTER',
+    help: 'add a mark to the events and the recording; type a name or just press Enter',
     action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'mark', text: '' } },
     whenDisabled: (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined),
   },
@@ -70,7 +70,7 @@ export const eventKeys: readonly KeyRow[] = [
   },
   {
     keys: ['l'],
-    help: 'open the event log; ENTER shows details, b jumps to that time',
+    help: 'open the event log; Enter shows details, b jumps to that time',
     action: { kind: 'log' },
   },
 ];

@@ -5,8 +5,10 @@ export function keyNames(input: string, key: Key): string[] {
   if (key.eventType === 'release') return [];
   const named = special.find(([flag]) => key[flag]);
   if (named) return [key.shift && named[1] === 'tab' ? 'shift-tab' : named[1]];
-  if (key.ctrl) return input === '' ? [] : [`ctrl-${input}`];
-  if (key.meta) return [];
+  // Ink passes no text for function keys.
+  if (input === '') return ['unknown'];
+  if (key.ctrl) return [`ctrl-${input}`];
+  if (key.meta) return ['unknown'];
   return [...input].flatMap(characterName);
 }
 

@@ -28,20 +28,24 @@ export function keyRows(): readonly { keys: string; help: string; group: string 
 }
 
 const shown: Readonly<Record<string, string>> = {
-  space: 'SPC',
-  enter: 'ENTER',
+  space: 'Space',
+  enter: 'Enter',
   esc: 'Esc',
-  tab: 'TAB',
-  'shift-tab': 'Shift-TAB',
+  tab: 'Tab',
+  'shift-tab': 'Shift-Tab',
   up: 'Up',
   down: 'Down',
   pageup: 'PgUp',
   pagedown: 'PgDn',
   home: 'Home',
   end: 'End',
+  left: 'Left',
+  right: 'Right',
+  f1: 'F1',
+  f10: 'F10',
 };
 
-/** A key as it is written for people: `SPC`, `Ctrl-L`, `q`. */
+/** A key as it is written for people: `Space`, `Ctrl-L`, `q`. */
 export function shownKey(key: string): string {
   return shown[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
 }

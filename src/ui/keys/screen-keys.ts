@@ -3,8 +3,8 @@ import { type KeyRow, noSample, type WhenDisabled } from './key-row.ts';
 
 /** Leaving, help, and the terminal itself. */
 export const programKeys: readonly KeyRow[] = [
-  { keys: ['?', 'h'], help: 'this help', action: { kind: 'overlay', overlay: { kind: 'help' } } },
-  { keys: ['q', 'ctrl-c'], help: 'quit', action: { kind: 'quit' } },
+  { keys: ['?', 'h', 'f1'], help: 'this help', action: { kind: 'overlay', overlay: { kind: 'help' } } },
+  { keys: ['q', 'ctrl-c', 'f10'], help: 'quit', action: { kind: 'quit' } },
   {
     keys: ['esc'],
     help: 'go back: close, cancel, unzoom, clear the filter, return to live',
@@ -12,7 +12,7 @@ export const programKeys: readonly KeyRow[] = [
   },
   {
     keys: ['D'],
-    help: 'run a diagnostic; the one for the current problem is preselected',
+    help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
     action: { kind: 'diagnostics' },
     whenDisabled: (_, { mode, diagnostics }) =>
       diagnostics.length > 0 ? undefined : mode === 'replay' ? 'not available in replay' : 'no diagnostic is available',

@@ -1,60 +1,69 @@
 import type { PaneId, UiState } from '../state.ts';
-import { leastChart, type Needs, type Stack, stacksOf } from './stacks.ts';
+import { type Needs, type Stack, stackAlone, stacksOf } from './stacks.ts';
 
-/** Which part of the screen gets which room: from the top the header, the advice, the members, and the stacks beside each other. */
-export type Layout =
-  | { readonly mode: 'line' }
-  | {
-      readonly mode: 'screen';
-      readonly header: number;
-      /** Blank lines between neighbours. */
-      readonly gap: 0 | 1;
-      readonly advice: number;
-      /** Rows of the member table, its heading included; 0 while an overlay or a zoomed pane has the room. */
-      readonly table: number;
-      /** Set when one thing fills the body: a zoomed pane or an overlay. */
-      readonly whole?: { readonly rows: number; readonly pane?: PaneId | undefined } | undefined;
-      /** Rows of what stands under the table. */
-      readonly under: number;
-      readonly stacks: readonly Stack[];
-    };
+/** The rows of each part of the screen, from the top. The footer takes the last row. */
+export type Layout = {
+  /** The header includes the blank line below it. */
+  readonly header: number;
+  /** The member table with its head. */
+  readonly table: number;
+  /** The blank line below the table. */
+  readonly gap: number;
+  readonly alerts: number;
+  /** The blank line below the alerts. */
+  readonly alertsGap: number;
+  readonly overlay: number;
+  readonly stacks: readonly Stack[];
+};
 
-const footer = 1;
-const mostMembers = 7;
+/** Below this size, the table, the counter and the alerts do not all fit. */
+const minSize = { columns: 56, rows: 9 };
 
-/** What fits where: the verdict first, then the footer, the members, what to do, what happened, a chart, the rest. */
-export function layoutOf(columns: number, rows: number, needs: Needs, state: UiState): Layout {
-  if (columns < 40 || rows < 6) return { mode: 'line' };
-  const header = (state.header && rows >= (needs.goOn ? 12 : 8) ? 2 : 1) + (needs.goOn ? 1 : 0);
-  const gap = rows >= 12 ? 1 : 0;
-  const screen = { mode: 'screen', header, gap, advice: 0, table: 0, under: 0, stacks: [] } as const;
-  const body = rows - header - footer - gap;
-  if (fillsBody(state)) return { ...screen, whole: { rows: body } };
-  if (state.zoomed && state.focus === 'members') return { ...screen, table: body };
-  if (state.zoomed) return { ...screen, whole: { rows: body, pane: state.focus } };
-  const listed = Math.max(1, Math.min(needs.members, mostMembers, body - 1));
-  const table = state.hidden.includes('members') ? 0 : 1 + listed;
-  // On a tall screen the footer stands apart.
-  const rest = body - (table > 0 ? table + gap : 0) - (rows >= 30 ? 1 : 0);
-  // Two lines of what happened stay whatever there is to advise, and a chart where the first steps leave room for it.
-  const room = rest - gap - 2;
-  const most = Math.max(Math.min(needs.firstAdvice, room), room - gap - leastChart);
-  const advice = rows < 16 || state.hidden.includes('advice') ? 0 : Math.max(0, Math.min(needs.advice, most));
-  const under = Math.max(0, rest - (advice > 0 ? advice + gap : 0));
-  return { ...screen, advice, table, under, stacks: stacksOf(columns, under, needs, state) };
+/** From this size on, a terminal has a footer and can show overlays, even if it has no room for the table. */
+export const hasFooter = (columns: number, rows: number): boolean => columns >= 40 && rows >= 6;
+
+const minDiagnosticRows = 4;
+
+/**
+ * Gives room to the header, the table and the first step, then to the other advice, the events and the charts. The table starts on the same line in every
+ * state. Returns undefined if there is only room for a status line.
+ */
+export function layoutOf(columns: number, rows: number, needs: Needs, state: UiState): Layout | undefined {
+  const { overlay } = state;
+  const hasOverlay = overlay.kind !== 'none' && overlay.kind !== 'prompt';
+  const isSmall = columns < minSize.columns || rows < minSize.rows;
+  if (isSmall && !(hasFooter(columns, rows) && (hasOverlay || state.zoomed))) return undefined;
+  const header = isSmall ? 1 : (state.header ? 2 : 1) + Number(needs.goOn) + Number(rows >= 12);
+  const body = rows - header - 1;
+  const empty: Layout = { header, table: 0, gap: 0, alerts: 0, alertsGap: 0, overlay: 0, stacks: [] };
+  const fitTable = (reserved: number) => 1 + Math.max(1, Math.min(needs.members, body - 1 - reserved));
+  if (overlay.kind === 'diagnostic' && overlay.question === undefined && !isSmall) {
+    const table = fitTable(minDiagnosticRows);
+    const gap = Number(body - table > 2 * minDiagnosticRows);
+    return { ...empty, table, gap, overlay: body - table - gap };
+  }
+  if (hasOverlay) return { ...empty, overlay: body };
+  if (state.zoomed && state.focus === 'members') return { ...empty, table: body };
+  if (state.zoomed && state.focus === 'advice') return { ...empty, alerts: body };
+  if (state.zoomed) return { ...empty, stacks: [stackAlone(columns, body, needs, state.focus)] };
+  const isHidden = (pane: PaneId) => state.hidden.includes(pane);
+  const wanted = isHidden('advice') ? { min: 0, compact: 0, full: 0 } : needs.alerts;
+  const table = isHidden('members') ? 1 : fitTable(wanted.min);
+  const gap = Number(body - table > Math.max(1, Math.min(wanted.compact, 4)));
+  const room = body - table - gap;
+  const alerts = Math.min(room, rows >= 30 ? wanted.full : wanted.compact);
+  const alertsGap = Number(alerts > 0 && room - alerts > (alerts > 1 ? 1 : 4));
+  // A tall screen has a blank line above the footer.
+  const rest = room - alerts - alertsGap - Number(rows >= 30);
+  return { ...empty, table, gap, alerts, alertsGap, stacks: stacksOf(columns, rest, needs, state) };
 }
 
-/** The panes of a layout in the order of Tab. */
-export function visiblePanes(layout: Layout): readonly PaneId[] {
-  if (layout.mode === 'line') return ['members'];
-  if (layout.whole?.pane) return [layout.whole.pane];
+/** Returns the panes on the screen, in the order of Tab. */
+export function visiblePanes(layout: Layout | undefined, { hidden, zoomed }: UiState): readonly PaneId[] {
+  if (layout === undefined) return ['members'];
   return [
-    ...(layout.advice > 0 ? (['advice'] as const) : []),
-    ...(layout.table > 0 ? (['members'] as const) : []),
+    ...(layout.table > 0 && (zoomed || !hidden.includes('members')) ? (['members'] as const) : []),
+    ...(layout.alerts > 0 ? (['advice'] as const) : []),
     ...layout.stacks.flatMap(({ slots }) => slots.map(({ pane }) => pane)),
   ];
-}
-
-function fillsBody({ overlay }: UiState): boolean {
-  return overlay.kind !== 'none' && overlay.kind !== 'prompt';
 }

@@ -1,136 +1,130 @@
+import type { AnyChart } from '../../model/view/cause.ts';
+import { rowsForReads } from '../charts/chart.tsx';
+import type { PlacedChart } from '../charts/charts.ts';
 import type { PaneId, UiState } from '../state.ts';
 
-/** How many lines the parts would take that are as long as there is to say. */
+/** What the panes have to show, in rows. */
 export type Needs = {
   readonly members: number;
-  /** Whether the header has the line that says whether to go on with a maintenance. */
-  readonly goOn?: boolean | undefined;
-  readonly advice: number;
-  /** Those of the advice that go before a chart. */
-  readonly firstAdvice: number;
-  readonly may: number;
-  /** Who writes; `first` while that is the trouble. */
-  readonly writers: { readonly rows: number; readonly first: boolean };
+  /** Whether the header has the GO, WAIT or STOP line of a maintenance. */
+  readonly goOn: boolean;
+  /** `min` holds the first step, `compact` all advice, and `full` also one line per breach. */
+  readonly alerts: { readonly min: number; readonly compact: number; readonly full: number };
+  /** The main chart comes first. */
+  readonly charts: readonly PlacedChart[];
+  readonly maintenance: number;
+  /** Writers are `urgent` when they explain the current problem. */
+  readonly writers: 'none' | 'normal' | 'urgent';
 };
 
-/** Panes below each other, a blank line between them, in a part of the screen's width. */
+/** Panes below each other, with a blank line between them. */
 export type Stack = { readonly columns: number; readonly slots: readonly Slot[] };
-export type Slot = { readonly pane: PaneId; readonly rows: number };
 
-/** Blank cells between stacks. */
+/** The time axis takes one more row below the last chart. */
+type Slot = { readonly pane: PaneId; readonly rows: number; readonly hasAxis: boolean };
+
+/** Blank columns between stacks. */
 export const gutter = 3;
 
-/** A title and the least that still is a chart. */
-export const leastChart = 5;
-const leaders = 3;
-/** A title and the three heaviest. */
-const leastWriters = 4;
-const side = 40;
+const minColumnsForTwo = 100;
+const minLineRows = 5;
+const minEventRows = 3;
+const minWriterRows = 4;
 
-/** The columns of the stack that tells what happened and what one may do. */
-export function sideColumns(columns: number): number {
-  if (columns < 100) return columns;
-  return columns < 160 ? side : Math.floor((columns - 2 * gutter) / 3);
+/** Returns the width of the stack that holds the events. */
+export const sideColumns = (columns: number): number =>
+  columns < minColumnsForTwo ? columns : Math.max(40, Math.floor(columns / 3));
+
+export function stackAlone(columns: number, rows: number, { charts }: Needs, pane: PaneId): Stack {
+  const hasAxis = charts.some((placed) => placed.pane === pane);
+  return { columns, slots: [{ pane, rows: rows - Number(hasAxis), hasAxis }] };
 }
 
-/** What stands under the member table: one stack on a narrow screen, charts beside the rest on a wide one. */
+/** Lays out what is below the alerts: one stack on a narrow screen, and the charts next to the rest on a wide one. */
 export function stacksOf(columns: number, rows: number, needs: Needs, state: UiState): readonly Stack[] {
-  if (rows <= 0) return [];
-  const shown = (pane: PaneId) => !state.hidden.includes(pane);
-  if (columns < 100) return [{ columns, slots: narrow(rows, needs, state) }];
-  const right = sideSlots(rows, needs, shown);
-  const charts = state.density === 'compact' || rows < leastChart ? [] : chartColumns(columns, rows, state, shown);
-  if (charts.length === 0) return right.length === 0 ? [] : [{ columns, slots: right }];
-  const taken = right.length === 0 ? 0 : sideColumns(columns) + gutter;
-  const room = columns - taken - gutter * (charts.length - 1);
-  const stacks = charts.map((slots, index) => ({
-    columns: Math.floor(room / charts.length) + (index < room % charts.length ? 1 : 0),
-    slots,
-  }));
-  return right.length === 0 ? stacks : [...stacks, { columns: sideColumns(columns), slots: right }];
+  const shown = needs.charts.filter(({ pane }) => !state.hidden.includes(pane));
+  const charts = shown.slice(0, { normal: shown.length, wide: 1, compact: 0 }[state.density]);
+  const allocate = (requests: readonly Request[]) => allocateRows(rows, requests, charts, state.hidden);
+  const { main, others, growth } = requestCharts(charts, needs.members, rows, state);
+  const writers = (min: number, max: number): Request[] => (needs.writers === 'none' ? [] : [['writers', min, max]]);
+  const first: Request[] = [
+    ['events', 1, minEventRows],
+    ...(needs.writers === 'urgent' ? writers(3, minWriterRows) : []),
+  ];
+  const maintenance: Request = ['may', needs.maintenance];
+  const last: Request = ['events', 1, rows];
+  if (columns < minColumnsForTwo) {
+    const moreEvents: Request = ['events', 1, 4];
+    const wide = state.density === 'wide' ? growth : [];
+    const requests = [...first, ...main, maintenance, moreEvents, ...wide, ...others, ...writers(minWriterRows, 6)];
+    return [{ columns, slots: allocate([...requests, ['events', 1, 6], ...growth, last]) }];
+  }
+  // The writers have a fixed place, so that nothing moves when a client starts to write.
+  const side = allocate([...first, maintenance, ...writers(minWriterRows, Math.floor(rows / 2)), last]);
+  const left = allocate([...main, ...others, ...growth]);
+  if (left.length === 0 || side.length === 0) return [{ columns, slots: [...left, ...side] }];
+  return [
+    { columns: columns - sideColumns(columns) - gutter, slots: left },
+    { columns: sideColumns(columns), slots: side },
+  ];
 }
 
-/** The big chart above, the next ones below and beside it. */
-function chartColumns(
-  columns: number,
+/** Asks for a pane to be at least `min` and at most `max` rows high. Later requests can make it higher. */
+type Request = readonly [pane: PaneId, min: number, max?: number];
+
+function requestCharts(charts: readonly PlacedChart[], members: number, rows: number, { density }: UiState) {
+  const isLine = ({ chart }: PlacedChart) => chart === 'load' || chart === 'database';
+  const strips = ({ pane }: PlacedChart, height: number): Request => [pane, 1 + height * members];
+  const open = (one: PlacedChart): Request[] =>
+    isLine(one) ? [[one.pane, minLineRows]] : [strips(one, 1), strips(one, 2)];
+  const named = (chart: AnyChart) => charts.filter((one) => one.chart === chart);
+  const commit = named('commit').map((one) => strips(one, 2));
+  const reads = named('load').map(({ pane }): Request => [pane, rowsForReads]);
+  const rest = charts.filter(({ chart }) => !fixedOrder.includes(chart));
+  const grow = (one: PlacedChart): Request[] => {
+    if (!isLine(one)) return density === 'wide' ? [4, 6, 8].map((height) => strips(one, height)) : [strips(one, 4)];
+    return [[one.pane, minLineRows, density === 'wide' ? rows : one.chart === 'load' ? 17 : 9]];
+  };
+  return {
+    main: charts.slice(0, 1).flatMap(open),
+    others: [
+      ...[...named('fsync'), ...named('load')].flatMap(open),
+      ...(members > 3 ? [...reads, ...commit] : [...commit, ...reads]),
+      ...rest.map((one) => (isLine(one) ? ([one.pane, minLineRows] as const) : strips(one, 2))),
+    ],
+    growth: charts.flatMap(grow),
+  };
+}
+
+/** These charts keep their order, whichever is the main one. Any other main chart goes above them. */
+const fixedOrder: readonly AnyChart[] = ['fsync', 'commit', 'load'];
+
+/** Serves the requests in order, and skips those that do not fit. */
+function allocateRows(
   rows: number,
-  { density }: UiState,
-  shown: (pane: PaneId) => boolean,
-): readonly (readonly Slot[])[] {
-  const places: readonly (readonly PaneId[])[] =
-    columns < 160
-      ? [['chart', 'chart-2']]
-      : [
-          ['chart', 'chart-3'],
-          ['chart-2', 'chart-4'],
-        ];
-  return places.flatMap((panes) => {
-    const [first, second] = panes.filter(shown);
-    if (first === undefined) return [];
-    const upper = Math.ceil((rows - 1) * 0.58);
-    const lower = rows - 1 - upper;
-    if (second === undefined || density === 'wide' || lower < leastChart) return [[{ pane: first, rows }]];
-    return [
-      [
-        { pane: first, rows: upper },
-        { pane: second, rows: lower },
-      ],
-    ];
-  });
+  requests: readonly Request[],
+  charts: readonly PlacedChart[],
+  hidden: readonly PaneId[],
+): Slot[] {
+  const heights = new Map<PaneId, number>();
+  const isChart = (pane: PaneId) => charts.some((one) => one.pane === pane);
+  let left = rows;
+  for (const [pane, min, max = min] of requests) {
+    const current = heights.get(pane) ?? 0;
+    const needsAxis = isChart(pane) && ![...heights.keys()].some(isChart);
+    const overhead = current > 0 ? 0 : Number(heights.size > 0) + Number(needsAxis);
+    const height = Math.min(max, current + left - overhead);
+    if (hidden.includes(pane) || height < min || height <= current) continue;
+    left -= height - current + overhead;
+    heights.set(pane, height);
+  }
+  const rank = (one: PlacedChart) => {
+    const index = fixedOrder.indexOf(one.chart);
+    return index < 0 && one !== charts[0] ? fixedOrder.length : index;
+  };
+  const order = [...charts.toSorted((a, b) => rank(a) - rank(b)).map(({ pane }) => pane), ...lists];
+  const panes = order.filter((pane) => heights.has(pane));
+  return panes.map((pane) => ({ pane, rows: heights.get(pane) ?? 0, hasAxis: pane === panes.findLast(isChart) }));
 }
 
-function sideSlots(rows: number, { may, writers }: Needs, shown: (pane: PaneId) => boolean): Slot[] {
-  let left = rows;
-  const take = (pane: PaneId, wanted: number, leave: number, least = wanted): Slot[] => {
-    const height = Math.min(wanted, left - leave - 1);
-    if (wanted === 0 || !shown(pane) || height < least) return [];
-    left -= height + 1;
-    return [{ pane, rows: height }];
-  };
-  const events = shown('events') ? 4 : 0;
-  const least = Math.min(leastWriters, writers.rows);
-  const first = writers.first ? take('writers', writers.rows, events, least) : [];
-  // Who leads is in the table already: its history goes first where there is little room.
-  const allowed = take('may', may, events);
-  const who = writers.first ? [] : take('writers', writers.rows, events, least);
-  const last = take('leaders', leaders, events);
-  const below = [...who, ...allowed, ...last];
-  if (events > 0) return [...first, { pane: 'events', rows: left }, ...below];
-  const slots = [...first, ...below];
-  return slots.map((slot, index) => (index === slots.length - 1 ? { ...slot, rows: slot.rows + left + 1 } : slot));
-}
-
-/** Below each other: a chart, what one may do, what happened. What happened has its two lines before all else. */
-function narrow(rows: number, { may, writers }: Needs, state: UiState): Slot[] {
-  const given = new Map<PaneId, number>();
-  let left = rows;
-  const take = (pane: PaneId, least: number, most = least) => {
-    if (state.hidden.includes(pane)) return;
-    const has = given.get(pane);
-    // Nobody begins with what is left over.
-    if (has === undefined && least === 0) return;
-    const gap = has === undefined && given.size > 0 ? 1 : 0;
-    const height = Math.min(most, (has ?? 0) + left - gap);
-    if (height < least || height <= (has ?? 0)) return;
-    left -= height - (has ?? 0) + gap;
-    given.set(pane, height);
-  };
-  const charts = state.density !== 'compact';
-  take('events', 1, 2);
-  if (writers.first) take('writers', Math.min(3, writers.rows));
-  if (charts) take('chart', leastChart);
-  if (writers.first) take('writers', 0, writers.rows);
-  if (may > 0) take('may', may);
-  if (charts) take('chart', 0, state.density === 'wide' ? rows : 9);
-  take('events', 0, 5);
-  if (charts && state.density === 'normal') take('chart-2', leastChart + 1, 9);
-  if (writers.rows > 0) take('writers', writers.rows);
-  take('leaders', leaders);
-  if (charts) take('chart', 0, 14);
-  take(given.has('events') ? 'events' : 'chart', 0, rows);
-  const order: readonly PaneId[] = ['writers', 'chart', 'chart-2', 'leaders', 'may', 'events'];
-  return order.flatMap((pane) => {
-    const height = given.get(pane);
-    return height === undefined ? [] : [{ pane, rows: height }];
-  });
-}
+const lists: readonly PaneId[] = ['events', 'may', 'writers'];

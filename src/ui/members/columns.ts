@@ -1,3 +1,4 @@
+import { runningMaintenance } from '../../model/maintenance/progress.ts';
 import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
 import { type MetricEntry, type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -19,15 +20,15 @@ export type MemberColumn = {
   readonly weight: number;
 };
 
-/** How the cells of a line are shared out. */
+/** How the columns of a row are shared out. */
 export type TableShape = {
   readonly name: number;
+  /** 0 if there is no room for it. */
   readonly role: number;
-  /** Sparklines of WAL fsync and of backend commit; 0 where there is no room. */
-  readonly fsync: number;
-  readonly commit: number;
-  /** Blanks before each column of numbers. */
-  readonly gap: number;
+  /** The width of each sparkline. */
+  readonly spark: number;
+  readonly hasStep: boolean;
+  readonly hasSafe: boolean;
   readonly columns: readonly MemberColumn[];
 };
 
@@ -55,13 +56,18 @@ export const columnsOf = (view: ClusterView | undefined): readonly MemberColumn[
   ...ownMetricIds(view).flatMap((key) => metricColumn(key, metricOf(view, key))),
 ];
 
-/** From here on the share of the quota is a bar with both sizes beside it. */
-const barFrom = 110;
-export const barColumns = 22;
+export const stepColumns = 'rebooting >1m38s'.length;
+export const safeColumns = 'SAFE TO DRAIN'.length;
+/** The width of the quota column when it also shows both sizes. */
+export const quotaColumns = '999M / 8.0G 100%!!'.length;
+const sparkFigureColumns = ' 127 ms!'.length;
+const gap = 2;
+const safeWeight = 89;
 
-const [shortSpark, longSpark] = [14, 24];
+/** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
+const minSparkFor = (weight: number): number => (weight >= safeWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24);
 
-/** What a line of `columns` cells holds. What a person switched on comes before every weight. */
+/** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function tableShape(
   view: ClusterView,
   columns: number,
@@ -70,35 +76,31 @@ export function tableShape(
 ): TableShape {
   const longest = Math.max(6, ...view.members.map(({ label }) => width(foreign(label, look))));
   const name = Math.min(longest, Math.max(10, columns >> 3));
-  const role = columns < 50 ? 0 : 9;
-  const commit = columns < 120 ? 0 : columns < 160 ? shortSpark : longSpark;
-  const fsync = commit > 0 ? commit : columns < 56 ? 0 : columns < 76 ? shortSpark : longSpark;
-  const gap = columns >= 76 && columns < 100 ? 3 : 2;
-  let left =
-    columns - 2 - name - (role > 0 ? role + 1 : 0) - (fsync > 0 ? fsync + 1 : 0) - (commit > 0 ? commit + 2 : 0);
-  const weighOf = ({ key, weight }: MemberColumn) => {
-    if (wanted[key] === true) return always + weight;
-    return key === 'version' && view.versions.length > 1 ? weight + 40 : weight;
-  };
-  const sized = columnsOf(view).map((column) =>
-    column.key === 'quotaUsedRatio' && columns >= barFrom
-      ? { ...column, header: 'database', width: barColumns }
-      : column,
-  );
-  const kept = new Set<MemberColumn>();
-  for (const column of sized.toSorted((a, b) => weighOf(b) - weighOf(a))) {
-    if (wanted[column.key] === false || column.width + gap > left) continue;
-    kept.add(column);
-    left -= column.width + gap;
+  const hasStep = runningMaintenance(view) !== undefined;
+  const sized = columnsOf(view).flatMap((column) => (wanted[column.key] === false ? [] : resize(column, columns)));
+  const kept = new Set<object>(sized.filter(hasSparkline));
+  const sparks = kept.size;
+  let left = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkFigureColumns);
+  const role = left - 10 >= sparks * 4 ? 9 : 0;
+  if (role > 0) left -= role + 1;
+  const safe = { key: 'safe', width: safeColumns, weight: safeWeight };
+  const weigh = ({ key, weight }: typeof safe) =>
+    weight + (wanted[key] ? always : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
+  const optional = [...sized.filter((column) => !kept.has(column)), ...(hasStep ? [safe] : [])];
+  for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
+    if (left - gap - column.width >= sparks * minSparkFor(weigh(column))) {
+      kept.add(column);
+      left -= gap + column.width;
+    } else if (weigh(column) < 85) break;
   }
-  // What no column can use goes to the history: to both alike, so that they show the same time.
-  const shown = sized.filter((column) => kept.has(column));
-  const spare = fsync > 0 ? Math.max(0, left) : 0;
-  if (commit === 0) return { name, role, fsync: fsync + spare, commit, gap, columns: shown };
-  if (!shown.some(({ key }) => key === sparkMetrics.commit))
-    return { name, role, fsync: fsync + spare + commit + 2, commit: 0, gap, columns: shown };
-  const half = spare >> 1;
-  return { name, role: role + (spare % 2), fsync: fsync + half, commit: commit + half, gap, columns: shown };
+  const spark = Math.max(1, Math.floor(left / Math.max(1, sparks)));
+  return { name, role, spark, hasStep, hasSafe: kept.has(safe), columns: sized.filter((column) => kept.has(column)) };
+}
+
+function resize(column: MemberColumn, columns: number): MemberColumn {
+  if (column.key === 'quotaUsedRatio' && columns >= 110)
+    return { ...column, header: 'DB / quota', width: quotaColumns };
+  return hasSparkline(column) ? { ...column, width: sparkFigureColumns } : column;
 }
 
 /** What the table can be sorted by, from left to right. */
@@ -106,8 +108,5 @@ export function sortableColumns(...table: Parameters<typeof tableShape>): readon
   return ['given', 'health', 'role', ...tableShape(...table).columns.map(({ key }) => key)];
 }
 
-/** The metric whose sparkline stands left of its number. */
-export const sparkMetrics = { fsync: 'walFsyncP99', commit: 'backendCommitP99' } as const satisfies Record<
-  string,
-  MetricId
->;
+export const hasSparkline = (column: MemberColumn): column is MemberColumn & { readonly key: MetricId } =>
+  column.key === 'walFsyncP99' || column.key === 'backendCommitP99';

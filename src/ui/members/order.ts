@@ -15,8 +15,28 @@ export function orderedMembers(view: ClusterView, { sort, filter }: UiState): re
   return sortedBy(listed, keyOf(sort.column), sort.inverted);
 }
 
-/** Where not all have a line, those that need attention must have one. */
-export const sickFirst = (members: readonly MemberView[]): readonly MemberView[] =>
+/** Returns the members that get one of `rows` rows: those around the selected one, or else the unhealthy ones. */
+export function listMembers(view: ClusterView, state: UiState, rows: number): readonly MemberView[] {
+  const members = orderedMembers(view, state);
+  if (members.length <= rows) return members;
+  if (members.some(({ id }) => id === state.selected)) {
+    const middle = selectedIndex(members, state.selected) - Math.floor(rows / 2);
+    const first = Math.max(0, Math.min(middle, members.length - rows));
+    return members.slice(first, first + rows);
+  }
+  const listed = new Set(sickFirst(members).slice(0, rows));
+  return members.filter((member) => listed.has(member));
+}
+
+/** Returns the row that keys act on: the selected member, or else the first. */
+export function selectedIndex(members: readonly MemberView[], selected: string | undefined): number {
+  return Math.max(
+    0,
+    members.findIndex(({ id }) => id === selected),
+  );
+}
+
+const sickFirst = (members: readonly MemberView[]): readonly MemberView[] =>
   members.toSorted((a, b) => levelRank[b.level] - levelRank[a.level]);
 
 /** What a column sorts by: numbers go down, texts up; undefined is unknown. */

@@ -1,6 +1,6 @@
 import { type Cause, isExplained } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
-import type { Line, PaneProps, Tone } from '../pane.ts';
+import type { Line, PaneContext, Tone } from '../pane.ts';
 import { foreign, row, signOfSeverity, signSpan, span, textLines } from '../widgets/row.ts';
 import { type OverlayProps, page } from './overlay.ts';
 import { stepLines } from './step-lines.ts';
@@ -22,14 +22,14 @@ export function wholeAdvice(props: OverlayProps): Line[] {
 }
 
 /** How to get the exports for the short commands, which only the screen under this page has. */
-function exportsLines({ view, columns, look }: PaneProps): Line[] {
+function exportsLines({ view, columns, look }: PaneContext): Line[] {
   const exports = view.causes.find((cause) => cause.exports !== undefined)?.exports;
   if (exports === undefined) return [];
   const where = 'run once per shell, before the short commands on the main screen';
   return [...stepLines('', { where, command: exports }, look, columns), row(columns, [])];
 }
 
-function causeLines(cause: Cause, props: PaneProps): Line[] {
+function causeLines(cause: Cause, props: PaneContext): Line[] {
   const { columns, look } = props;
   const doubt = cause.confidence === 'high' ? '' : ` (${cause.confidence} confidence)`;
   return [
@@ -43,7 +43,7 @@ function causeLines(cause: Cause, props: PaneProps): Line[] {
   ];
 }
 
-function findingLines(finding: Finding, props: PaneProps): Line[] {
+function findingLines(finding: Finding, props: PaneContext): Line[] {
   const name = finding.subject === 'cluster' ? '' : `${finding.subjectName}: `;
   return [
     headLine(finding, `${name}${finding.text}`, props),
@@ -53,10 +53,10 @@ function findingLines(finding: Finding, props: PaneProps): Line[] {
   ];
 }
 
-function headLine({ severity }: Pick<Finding, 'severity'>, text: string, { columns, look }: PaneProps): Line {
+function headLine({ severity }: Pick<Finding, 'severity'>, text: string, { columns, look }: PaneContext): Line {
   const tone = severity === 'info' ? 'plain' : severity;
   return row(columns, [signSpan(signOfSeverity(severity), tone, look), span(foreign(text, look), 'bold')]);
 }
 
-const said = (word: string, text: string, { columns, look }: PaneProps, tone: Tone = 'plain'): Line[] =>
+const said = (word: string, text: string, { columns, look }: PaneContext, tone: Tone = 'plain'): Line[] =>
   textLines(foreign(text, look), columns, tone, [span(`  ${word}`.padEnd(8), 'dim')]);

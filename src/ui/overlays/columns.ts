@@ -1,11 +1,11 @@
 import { fit } from '../../text/width.ts';
 import { columnsOf } from '../members/columns.ts';
-import type { Line, PaneProps } from '../pane.ts';
+import type { Line, PaneContext } from '../pane.ts';
 import { foreign } from '../widgets/row.ts';
 import { choice, pageAround } from './overlay.ts';
 
 /** The list of columns: `[x]` switched on, `[ ]` switched off, `[~]` shown where there is room. */
-export function columnsLines(props: PaneProps): Line[] {
+export function columnsLines(props: PaneContext): Line[] {
   const { state, columns } = props;
   const cursor = state.overlay.kind === 'columns' ? state.overlay.cursor : 0;
   const lines = columnsOf(props.view).map(({ key, header, title, entry }, index) => {

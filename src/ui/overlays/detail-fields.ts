@@ -9,19 +9,24 @@ import { alarmName, noMember } from '../../model/sample/alarms.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
 import { controlPlaneLines } from '../../model/view/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import type { Look, PaneProps } from '../pane.ts';
+import type { Look, PaneContext } from '../pane.ts';
 import { duration, unknownWords } from '../widgets/figure.ts';
 import { foreign } from '../widgets/row.ts';
 import type { Field } from './fields.ts';
 
-/** Who the member is and how it is. */
-export function identityFields(member: MemberView, view: ClusterView, look: Look): Field[] {
-  const { sample } = member;
+export function stateFields(member: MemberView, view: ClusterView, look: Look): Field[] {
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMember].includes(memberId)).map(alarmName);
   return [
     ['state', `${member.health}${member.trouble ? `: ${foreign(member.trouble, look)}` : ''}`],
     ['role', member.role],
     ...nodeFields(member, view, look),
+    ['alarms', alarms.join(', ') || (member.sample.status ? 'none' : 'unknown')],
+  ];
+}
+
+export function identityFields(member: MemberView, view: ClusterView, look: Look): Field[] {
+  const { sample } = member;
+  return [
     ['id', `${foreign(member.id, look)}${view.clusterId ? ` in cluster ${foreign(view.clusterId, look)}` : ''}`],
     [
       'version',
@@ -29,7 +34,6 @@ export function identityFields(member: MemberView, view: ClusterView, look: Look
     ],
     ['client URLs', list(sample.clientUrls, look)],
     ['peer URLs', list(sample.peerUrls, look)],
-    ['alarms', alarms.join(', ') || (sample.status ? 'none' : 'unknown')],
     ['Status errors', sample.status ? list(sample.status.errors, look) || 'none' : ''],
   ];
 }
@@ -47,7 +51,7 @@ function nodeFields({ sample: { node, nodeProblem } }: MemberView, { at }: Clust
 }
 
 /** How it was reached, where its metrics came from, and what was tried in vain. */
-export function accessFields(member: MemberView, { look, now }: PaneProps): Field[] {
+export function accessFields(member: MemberView, { look, now }: PaneContext): Field[] {
   const { sample } = member;
   const { metrics, statusError, metricsError, linearizable, servingCertNotAfter } = sample;
   const status = sample.status
@@ -96,7 +100,7 @@ export function raftFields(member: MemberView, look: Look): Field[] {
   ];
 }
 
-export function processFields(member: MemberView, { now }: PaneProps): Field[] {
+export function processFields(member: MemberView, { now }: PaneContext): Field[] {
   const uptime =
     member.startedAt === undefined ? member.readings.uptimeSeconds?.value : (now - member.startedAt) / 1000;
   const since = member.startedAt === undefined ? '' : ` since ${dayTime(member.startedAt)}`;

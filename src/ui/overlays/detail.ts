@@ -1,14 +1,14 @@
 import { formatCount, formatSeconds } from '../../model/basics/format.ts';
+import { isBeyondBound } from '../../model/basics/severity.ts';
 import { withSeveritySign } from '../../model/basics/severity-words.ts';
 import { type HistogramWindow, histogramWindow } from '../../model/metrics/histogram-window.ts';
 import { quantileOf } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry.ts';
 import { roundTripSpread } from '../../model/metrics/round-trip-spread.ts';
-import { boundsOf } from '../../model/metrics/thresholds.ts';
+import { boundsOf, exceededBound } from '../../model/metrics/thresholds.ts';
 import { labelAmong } from '../../model/sample/labels.ts';
 import type { MemberView } from '../../model/view/view.ts';
-import { toneOf } from '../charts/ramp.ts';
-import type { Line } from '../pane.ts';
+import type { Line, Tone } from '../pane.ts';
 import { eventEntries } from '../widgets/event-entries.ts';
 import { entryLines } from '../widgets/event-lines.ts';
 import { duration, figure } from '../widgets/figure.ts';
@@ -20,13 +20,15 @@ import {
   identityFields,
   processFields,
   raftFields,
+  stateFields,
 } from './detail-fields.ts';
 import { type Field, fieldLines } from './fields.ts';
 import { type OverlayProps, page } from './overlay.ts';
 
-const eventsShown = 20;
+const recentEvents = 5;
+const maxEvents = 20;
 
-/** Everything known about the selected member: who it is, how it was asked, its latencies with their buckets, its peers, its last events. */
+/** Shows everything about the selected member, starting with its state and recent events. */
 export function detailLines(props: OverlayProps): Line[] {
   const { view, state, columns, look } = props;
   const member = view.members.find(({ id }) => id === state.selected) ?? view.members[0];
@@ -36,7 +38,7 @@ export function detailLines(props: OverlayProps): Line[] {
       own.length === 0 ? [] : [row(wide, [span(heading, 'bold')]), ...fieldLines(own, wide)],
     );
   const left = {
-    Member: identityFields(member, view, look),
+    Identity: identityFields(member, view, look),
     'Raft and database': raftFields(member, look),
     'Kubernetes control plane': controlPlaneFields(view, look),
   };
@@ -46,11 +48,17 @@ export function detailLines(props: OverlayProps): Line[] {
     'Mean peer RTT': peerFields(member, props),
     Host: hostFields(member, look),
   };
+  const entries = eventEntries(props, member.id);
+  const eventLines = (from: number, to: number) =>
+    entries.slice(from, to).flatMap((entry) => entryLines(entry(), columns, look));
+  const [recent, earlier] = [eventLines(0, recentEvents), eventLines(recentEvents, maxEvents)];
   const lines: Line[] = [
-    ...latencyLines(member, props),
+    ...fieldLines(stateFields(member, view, look), columns),
+    row(columns, [span('Recent events', 'bold')]),
+    ...(recent.length > 0 ? recent : [row(columns, [span('  none', 'dim')])]),
     ...twoBlocks(columns, 110, (wide) => [sections(left, wide), sections(right, wide)]),
-    row(columns, [span(`Last ${eventsShown} events`, 'bold')]),
-    ...memberEvents(member, props),
+    ...latencyLines(member, props),
+    ...(earlier.length > 0 ? [row(columns, [span('Earlier events', 'bold')]), ...earlier] : []),
   ];
   return page(
     `Member ${foreign(
@@ -83,14 +91,6 @@ function peerFields(member: MemberView, { view, look, host: { monitor }, state }
     });
 }
 
-function memberEvents(member: MemberView, props: OverlayProps): Line[] {
-  const entries = eventEntries(props, member.id).slice(0, eventsShown);
-  const { columns, look } = props;
-  return entries.length > 0
-    ? entries.flatMap((entry) => entryLines(entry(), columns, look))
-    : [row(props.columns, [span('none', 'dim')])];
-}
-
 const quantiles = [0.5, 0.9, 0.99, 0.999];
 const families = [
   ['walFsyncP99', 'WAL fsync', 'etcd_disk_wal_fsync_duration_seconds'],
@@ -104,7 +104,9 @@ function latencyLines(member: MemberView, props: OverlayProps): Line[] {
   const number = state.paused ?? monitor.newest;
   const linesOf = ([metric, title, family]: (typeof families)[number], wide: number) => {
     const window = histogramWindow(monitor, member.id, family, view.windowSeconds, number);
-    return histogramLines(boundsOf(view, metric), title, window, wide);
+    // Values have an alert's color only while the member's reading has it too.
+    const levels = isBeyondBound(member.readings[metric].level) ? boundsOf(view, metric) : undefined;
+    return histogramLines(levels, title, window, wide);
   };
   return twoBlocks(columns, 110, (wide) => [linesOf(families[0], wide), linesOf(families[1], wide)]);
 }
@@ -127,7 +129,7 @@ function histogramLines(
     const value = values[index];
     return [
       span(`  p${q * 100} `, 'dim'),
-      span(value === undefined ? '-' : formatSeconds(value), toneOf(value, levels)),
+      value === undefined ? span('-') : span(formatSeconds(value), toneOf(value, levels)),
     ];
   });
   const first = counts.findIndex((count) => count > 0);
@@ -140,7 +142,7 @@ function histogramLines(
     const room = Math.max(0, columns - 30);
     const bar = '#'.repeat(count > 0 ? Math.max(1, Math.round((count / most) * room)) : 0);
     return row(columns, [
-      cell(`(${bound(low)}, ${bound(high)}] ms`, 18, 'dim', 'right'),
+      cell(`${bound(low)} to ${bound(high)} ms`, 18, 'dim', 'right'),
       cell(formatCount(count), 8, 'plain', 'right'),
       span('  '),
       span(bar, toneOf(low, levels)),
@@ -148,6 +150,8 @@ function histogramLines(
   });
   return [head, row(columns, figures), ...buckets];
 }
+
+const toneOf = (value: number, levels: Levels = {}): Tone => exceededBound(value, levels)?.severity ?? 'plain';
 
 /** Bounds of buckets are exact: a bucket is named as etcd names it, in ms. */
 function bound(seconds: number): string {

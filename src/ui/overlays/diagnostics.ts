@@ -1,6 +1,7 @@
 import type { DiagnosticEvent, DiagnosticResult } from '../../model/basics/diagnostic.ts';
 import { inShortNames } from '../../model/view/short-view.ts';
 import { fit, width } from '../../text/width.ts';
+import { diagnosticLetters } from '../keys/diagnostic-keys.ts';
 import type { Line } from '../pane.ts';
 import { foreign, row, span, textLines } from '../widgets/row.ts';
 import { choice, type OverlayProps, page } from './overlay.ts';
@@ -14,9 +15,9 @@ export function diagnosticsLines(props: OverlayProps): Line[] {
   host.diagnostics.forEach((entry, index) => {
     const selected = index === cursor;
     if (selected) selectedAt = lines.length;
-    const text = `${fit(foreign(entry.id, look), 14)} ${entry.effect.padEnd(5)}  ${foreign(entry.title, look)}`;
+    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fit(foreign(entry.id, look), 14)} ${entry.effect.padEnd(5)}  ${foreign(entry.title, look)}`;
     lines.push(choice(text, selected, columns));
-    if (selected) lines.push(...textLines(foreign(entry.help, look), columns, 'dim', [span('    ')]));
+    if (selected) lines.push(...textLines(foreign(entry.help, look), columns, 'dim', [span('     ')]));
   });
   if (lines.length === 0) lines.push(row(columns, [span('no diagnostic is available here', 'dim')]));
   const first = Math.max(0, selectedAt + 4 - (props.rows - 1));
@@ -52,7 +53,7 @@ function hostLines(id: string, subject: string | undefined, { host, view, column
 const questionLines = (question: string, { columns, look }: OverlayProps): Line[] => [
   ...textLines(foreign(question, look), columns),
   row(columns, []),
-  row(columns, [span('ENTER', 'key'), span(' runs it   '), span('Esc', 'key'), span(' cancels')]),
+  row(columns, [span('Enter', 'key'), span(' runs it   '), span('Esc', 'key'), span(' cancels')]),
 ];
 
 function progressLines(events: readonly DiagnosticEvent[], running: boolean, { columns, look }: OverlayProps): Line[] {

@@ -1,8 +1,9 @@
 import { width, wrapText } from '../../text/width.ts';
-import { failedGlyph } from '../charts/ramp.ts';
+import { failedGlyph } from '../charts/bars.ts';
 import { keyRows } from '../keys/keymap.ts';
+import { formatHeader } from '../members/cells.ts';
 import { tableShape } from '../members/columns.ts';
-import type { Line, PaneProps } from '../pane.ts';
+import type { Line, PaneContext } from '../pane.ts';
 import { cell, foreign, row, type Sign, signSpan, span, textLines, twoBlocks } from '../widgets/row.ts';
 import { type OverlayProps, page } from './overlay.ts';
 
@@ -10,12 +11,12 @@ type Row = { readonly name: string; readonly help: string };
 
 /** ★ The keys that are enough to begin with, in the order in which one needs them. */
 const first: readonly Row[] = [
-  { name: 'ENTER', help: 'show all steps and evidence; on a member, show its details' },
+  { name: 'Enter', help: 'show all steps and evidence; on a member, show its details' },
   { name: 'Up Down', help: 'select a member' },
   { name: 'Esc', help: 'go back, or return to live' },
-  { name: 'SPC', help: 'pause or resume the display; polling continues' },
+  { name: 'Space', help: 'pause or resume the display; polling continues' },
   { name: '[ ]', help: 'step one sample back or forward; { } step ten' },
-  { name: 'D', help: 'run a diagnostic' },
+  { name: 'D', help: 'list the diagnostics; a letter runs one' },
   { name: 'm', help: 'add a mark to the timeline' },
   { name: 'l', help: 'open the event log; / filters it' },
   { name: 'q', help: 'quit' },
@@ -52,16 +53,16 @@ function rowLines({ name, help }: Row, columns: number): Line[] {
 }
 
 /** A word on every column that is on the screen now. */
-function columnRows({ view, columns, state, look }: PaneProps): Row[] {
-  return tableShape(view, columns, state.columns, look).columns.map(({ header, title, entry }) => ({
-    name: header,
-    help: foreign(entry?.help ?? title, look),
+function columnRows({ view, columns, state, look }: PaneContext): Row[] {
+  return tableShape(view, columns, state.columns, look).columns.map((column) => ({
+    name: formatHeader(column),
+    help: foreign(column.entry?.help ?? column.title, look),
   }));
 }
 
-function signLines({ look }: PaneProps, columns: number): Line[] {
+function signLines({ look }: PaneContext, columns: number): Line[] {
   const signs: readonly (readonly [Sign, string])[] = [
-    ['well', 'well'],
+    ['well', 'healthy'],
     ['attention', 'needs attention; ! and !! follow a value beyond its warning or critical threshold'],
     ['down', 'down or stopped'],
     ['planned', 'planned reboot: its node is cordoned'],
@@ -72,6 +73,13 @@ function signLines({ look }: PaneProps, columns: number): Line[] {
       textLines(help, columns, 'plain', [span('  '), signSpan(sign, 'plain', look), span(' '.repeat(nameColumns - 2))]),
     ),
     ...rowLines({ name: failedGlyph, help: 'no response at that time; a blank means no data' }, columns),
+    ...rowLines(
+      {
+        name: 'bars',
+        help: 'green is within the threshold, gray is a spike without an alert, orange or red is an alert',
+      },
+      columns,
+    ),
     ...rowLines({ name: '-  ...', help: 'unknown; needs more history' }, columns),
   ];
 }

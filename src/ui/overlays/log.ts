@@ -1,7 +1,7 @@
 import { clockTime } from '../../model/basics/clock.ts';
 import { plural } from '../../model/basics/format.ts';
 import type { Line } from '../pane.ts';
-import { happeningLine } from '../widgets/happening-line.ts';
+import { describeHappening, happeningLine } from '../widgets/happening-line.ts';
 import { type LogRow, logRows } from '../widgets/happening-list.ts';
 import { block, cell, foreign, row, span, textLines, textOf } from '../widgets/row.ts';
 import type { OverlayProps } from './overlay.ts';
@@ -45,7 +45,7 @@ function linesOf({ happening, event }: LogRow, props: OverlayProps): Line[] {
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');
     return textLines(foreign(text, look), columns, 'plain', [span(`${indent}${clockTime(event.at)}  `, 'dim')]);
   }
-  const line = happeningLine(happening, props, columns >= wide);
+  const line = happeningLine(describeHappening(happening, props), props, columns >= wide);
   if (state.overlay.kind !== 'log' || !state.overlay.opened?.includes(happening.id)) return [line];
   const whole = foreign(happening.text, look);
   const isWhole = line.some(({ text }) => text.includes(whole));

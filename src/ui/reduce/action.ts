@@ -16,6 +16,7 @@ export type Action =
   | { readonly kind: 'focusNext' | 'focusPrevious' | 'zoom' }
   | { readonly kind: 'open' | 'back' | 'diagnostics' | 'log' }
   | { readonly kind: 'end' }
+  | { readonly kind: 'pickDiagnostic'; readonly index: number }
   /** A pane alone on the screen, and back. */
   | { readonly kind: 'alone'; readonly pane: PaneId }
   | { readonly kind: 'focusDigit'; readonly digit: string }

@@ -2,6 +2,7 @@ import {
   diagnosticForHappening,
   diagnosticForView,
   type FittingDiagnostic,
+  isCostlyDiagnostic,
 } from '../../model/summary/fitting-diagnostic.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { UiState } from '../state.ts';
@@ -14,6 +15,13 @@ export const diagnosticsReducers: Reducers = {
     if (state.overlay.kind === 'diagnostics') return { ...state, overlay: { kind: 'none' } };
     const fitting = breachDiagnostic(state, view, diagnostics) ?? (view && diagnosticForView(view));
     return listedAt(state, fitting, diagnostics);
+  },
+  // The letter of a costly diagnostic first selects it, so that the list shows the cost.
+  pickDiagnostic(state, { index }, context) {
+    const isSelected = state.overlay.kind === 'diagnostics' && state.overlay.cursor === index;
+    if (isSelected || !isCostlyDiagnostic(context.diagnostics[index])) return runListed(state, index, context);
+    const message = { text: 'this puts load on etcd; press the letter again to run it', tone: 'warning' } as const;
+    return { ...state, overlay: { kind: 'diagnostics', cursor: index }, message };
   },
 };
 

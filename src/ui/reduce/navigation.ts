@@ -1,6 +1,5 @@
 import { columnsOf } from '../members/columns.ts';
-import { orderedMembers } from '../members/order.ts';
-import { selectedIndex } from '../members/rows.ts';
+import { orderedMembers, selectedIndex } from '../members/order.ts';
 import { panes } from '../panes/panes.ts';
 import type { PaneId, UiState } from '../state.ts';
 import type { Context, Motion, Reducers } from './action.ts';
@@ -77,12 +76,11 @@ function focusDigit(state: UiState, digit: string, { visible }: Context): UiStat
   if (!pane) return state;
   const { id, title } = pane;
   if (state.hidden.includes(id)) return { ...state, hidden: state.hidden.filter((one) => one !== id), focus: id };
-  if (state.focus === id && !state.zoomed)
-    return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members' };
+  if (state.focus === id && !state.zoomed) {
+    const message = { text: `${title} hidden; ${digit} undoes this`, tone: 'ok' } as const;
+    return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members', message };
+  }
   if (state.zoomed || visible.includes(id)) return { ...state, focus: id };
-  const message = {
-    text: `${title}, zoomed because it does not fit next to the other panes; e or Esc goes back`,
-    tone: 'ok',
-  } as const;
+  const message = { text: `${title} zoomed; Esc goes back`, tone: 'ok' } as const;
   return { ...state, focus: id, zoomed: true, message };
 }

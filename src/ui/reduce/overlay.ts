@@ -1,5 +1,4 @@
-import { orderedMembers } from '../members/order.ts';
-import { selectedIndex } from '../members/rows.ts';
+import { orderedMembers, selectedIndex } from '../members/order.ts';
 import { promptOf, type UiState, withPrompt } from '../state.ts';
 import { markedWriter, orderedWriters } from '../writers/order.ts';
 import type { Context, Reducers } from './action.ts';
@@ -38,7 +37,7 @@ function inDiagnostic(
   return { ...state, overlay: { ...overlay, ...change(overlay) } };
 }
 
-/** ENTER opens what the cursor is on: the trouble while no member is chosen. */
+/** Enter opens what the cursor is on: the trouble while no member is chosen. */
 function open(state: UiState, context: Context): UiState {
   const { view, diagnostics, trouble, actions } = context;
   const { overlay } = state;
@@ -51,7 +50,7 @@ function open(state: UiState, context: Context): UiState {
     const { question: _, ...agreed } = overlay;
     return { ...state, overlay: agreed };
   }
-  // It ends by Esc: ENTER has just started it, perhaps twice.
+  // It ends by Esc: Enter has just started it, perhaps twice.
   if (overlay.kind === 'diagnostic' && overlay.running) return state;
   if (overlay.kind !== 'none') return { ...state, overlay: none };
   if (state.focus === 'writers') {

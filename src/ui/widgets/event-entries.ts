@@ -5,7 +5,7 @@ import { lastedText } from '../../model/history/lasted.ts';
 import type { Alert, EventEntry } from '../../model/view/finding.ts';
 import { inShortNames } from '../../model/view/short-view.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { PaneProps, Tone } from '../pane.ts';
+import type { PaneContext, Tone } from '../pane.ts';
 import { duration, withUnit } from './figure.ts';
 import { foreign, type Sign, signOfSeverity } from './row.ts';
 
@@ -26,7 +26,7 @@ export type Entry = {
 };
 
 /** The single events of one member: alerts in force, worst first, then the log, newest first. */
-export function eventEntries(props: PaneProps, subject: string): readonly (() => Entry)[] {
+export function eventEntries(props: PaneContext, subject: string): readonly (() => Entry)[] {
   const { view, state, look } = props;
   const matches = matcher(state.filter, view);
   // What is no trouble is told by the log: it happened.
@@ -98,7 +98,7 @@ function standsForActive(event: EventEntry, active: ReadonlyMap<string, Alert>):
   return alert !== undefined && event.kind !== 'OK' && event.at >= alert.raisedAt;
 }
 
-function alertEntry(alert: Alert, { view, state, look, now }: PaneProps): Entry {
+function alertEntry(alert: Alert, { view, state, look, now }: PaneContext): Entry {
   const { severity, text, shorter = [] } = alert.finding;
   const holds = hasFinding(alert, view);
   const lasted = lastedText(duration(Math.round((now - alert.raisedAt) / 1000)), alert.wasFound);

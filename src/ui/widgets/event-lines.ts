@@ -13,7 +13,7 @@ const wide = 60;
 /** An entry in one line, or in two where the list is narrow: what happened, then how long and how bad. */
 export function entryLines(entry: Entry, columns: number, look: Look): Line[] {
   const { at, sign, tone, lasts, worst } = entry;
-  const lead: Span[] = [span(`${clockTime(at)} `, 'faint'), signSpan(sign, tone, look)];
+  const lead: Span[] = [span(`${clockTime(at)} `, 'dim'), signSpan(sign, tone, look)];
   const room = columns - head;
   const texts = textsOf(entry);
   const textTone = tone === 'dim' || sign === 'none' ? 'dim' : 'plain';

@@ -1,5 +1,6 @@
-import { formatBytes, formatCount, formatDuration, type Unit } from '../../model/basics/format.ts';
+import { formatBytes, formatCount, formatDuration, formatValue, type Unit } from '../../model/basics/format.ts';
 import { hasNoQuota, type Reading, type Unknown, unknownReasons } from '../../model/basics/reading.ts';
+import type { PaneContext } from '../pane.ts';
 
 /** A number for a narrow cell, without its unit, aligned with others of its kind: seconds as ms with a tenth below 100, shares as %. */
 export function figure(value: number | undefined, unit: Unit): string {
@@ -46,24 +47,23 @@ export function duration(seconds: number | undefined): string {
   return formatDuration(Math.max(0, seconds)).replace(/(?<=[mhd])00[smh]$/, '');
 }
 
-/** How far back a chart reaches: `4m`, `54s`, `1h14m`. */
-export function reach(seconds: number): string {
-  return duration(seconds < 120 ? seconds : seconds - (seconds % 60));
+/** Formats a value as alerts do, but CPU as a percentage like the table. */
+export const roundFigure = (value: number, unit: Unit): string => formatValue(value, unit === 'cores' ? 'ratio' : unit);
+
+/** A cluster that has a problem is never called idle, because the problem may be why nothing is written. */
+export const isIdle = ({ view, diagnosis }: Pick<PaneContext, 'view' | 'diagnosis'>): boolean =>
+  view.totals.writesPerSecond === 0 && diagnosis.badge.level === 'ok';
+
+/** Says why a chart or sparkline is empty. */
+export function describeGap(
+  context: Pick<PaneContext, 'view' | 'diagnosis'>,
+  { unknown }: Reading,
+): string | undefined {
+  if (unknown?.reason === 'collecting') return 'collecting';
+  return unknown?.reason === 'no-observations' && isIdle(context) ? 'idle' : unknownWords(unknown);
 }
 
 function tenths(value: number): string {
   if (Math.abs(value) >= 100_000) return formatCount(value);
   return Math.abs(value) < 99.95 ? value.toFixed(1) : value.toFixed(0);
 }
-
-/** The unit that `figure` leaves out, as it stands in titles. */
-export const figureUnits: Readonly<Record<Unit, string>> = {
-  seconds: 'ms',
-  ratio: '%',
-  cores: '%',
-  bytes: 'B',
-  bytesPerSecond: 'B/s',
-  perSecond: '/s',
-  count: '',
-  entries: '',
-};

@@ -21,18 +21,18 @@ test('a slow disk is told of its member alone, marked in its columns and its cha
   const { name } = follower;
   await top.shows(
     new RegExp(`^ DEGRADED .*${name}`),
-    row(name, 'attention', '.* \\d+! +\\d+! '),
+    row(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
     ...othersOf(cluster, follower).map((other) => row(other.name, 'well', '[^!\\n]*$')),
     // The chart is drawn by the bound of the configuration too.
-    new RegExp(`^fsync p99 +${name} (.*\\n){1,3} +128 ┈`, 'm'),
+    new RegExp(`^\\[3\\] WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
   );
   await top.logs(event(name, 'attention'));
   await pressAll(top, [
-    ['7', /ENTER test: disk/],
+    ['7', /Enter diagnose disk/],
     ['enter', new RegExp(`^Diagnostic: Disk activity.*\\n.*If ${name} runs elsewhere`, 'm')],
-    ['esc', /^> disk/m],
+    ['esc', /^> d {2}disk/m],
     ['esc', showsFrame],
-    ['esc', /ENTER all steps/],
+    ['esc', /Enter all steps/],
   ]);
   await top.keysAnswer();
   await heal();
@@ -61,8 +61,7 @@ test('a learner has its own word until it is promoted', async () => {
   await top.shows(row('late', 'well', 'learner '), ...healthy(cluster));
   await top.keysAnswer();
   await promote(cluster, learner);
-  // A voter has no word behind its name.
-  await top.shows(row('late', 'well', '(?! |learner)'), ...healthy(cluster));
+  await top.shows(row('late', 'well', 'follower '), ...healthy(cluster));
   await top.logs(/^ *[\d:]+ .*\blate\b/m);
   await top.quits();
 });

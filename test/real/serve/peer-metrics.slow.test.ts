@@ -114,7 +114,7 @@ test('top on one host shows the disks of all three by their daemons, and says so
   const terminal = openTerminal(command(), args('top', '-d', '1'), { columns: 105, rows: 60, env });
   open.push({ stop: () => terminal.close() });
   await terminal.until(
-    (screen) => /^. cp-3 .*[▁-█] +[\d.]+!* /m.test(screen),
+    (screen) => /^. cp-3 .*[▁-█] +[\d.]+ m?s!* /m.test(screen),
     'how long the disk of cp-3 takes',
     30_000,
   );

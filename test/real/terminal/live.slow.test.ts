@@ -83,13 +83,13 @@ test('a diagnostic runs from the list, shows its verdict, and Esc goes back step
   const terminal = await openLive();
   await pressAll(terminal, [
     ['D', /^Diagnostics$/m],
-    ['g', /^> health/m],
+    ['g', /^> . {2}health/m],
     ['enter', /^Diagnostic: .*\n(OK|WARNING) /m],
-    ['esc', /^Diagnostics\n[\s\S]*^> health/m],
-    ['down', /^> writers/m],
+    ['esc', /^Diagnostics\n[\s\S]*^> . {2}health/m],
+    ['down', /^> . {2}writers/m],
     // The log of the etcd that is asked is on this host.
     ['enter', /^Diagnostic: Top writers +running[\s\S]*reading the WAL/m],
-    ['esc', /^Diagnostics\n[\s\S]*^> writers/m],
+    ['esc', /^Diagnostics\n[\s\S]*^> . {2}writers/m],
     ['esc', showsFrame],
   ]);
 });

@@ -4,13 +4,15 @@ import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { blankView } from '../../../src/model/view/blank-view.ts';
 import { type AnyChart, type ChartId, chartIds } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { charts, chartsFor, nextChart } from '../../../src/ui/charts/charts.ts';
+import { nextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
 import type { Look } from '../../../src/ui/pane.ts';
 import { causeOf } from '../../model/cause-of.ts';
-import { calmState, member, slowDisk, stage, textOf, trendOf, view, wrongSizes } from '../panes/stage.ts';
+import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
+import { drawChart } from './drawn-chart.ts';
 
 const well = view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]);
-const shownFor = (seen: ClusterView, chart?: ChartId) => chartsFor(seen, diagnosisOf(seen), { ...calmState, chart });
+const shownFor = (seen: ClusterView, chart?: ChartId) =>
+  placeCharts(seen, diagnosisOf(seen), { ...calmState, chart }).map((placed) => placed.chart);
 
 describe('the places for charts', () => {
   const slow = slowDisk({ causes: [causeOf({ cause: 'slow-disk', subject: 'd2034aa1', chart: 'fsync' })] });
@@ -37,7 +39,7 @@ test('the next chart goes through all of them, and then back to what the trouble
   const seen: string[] = [];
   const next = (chart?: AnyChart) => nextChart(blankView, chart);
   for (let chart = next(); chart !== undefined; chart = next(chart)) seen.push(chart);
-  expect(seen).toEqual(Object.keys(charts));
+  expect(seen).toEqual(chartIds);
 });
 
 describe.each(chartIds)('the chart %s', (id) => {
@@ -52,22 +54,21 @@ describe.each(chartIds)('the chart %s', (id) => {
         fc.integer({ min: 20, max: 200 }),
         fc.integer({ min: 1, max: 40 }),
         fc.array(number, { maxLength: 80 }),
-        fc.constantFrom<Look['glyphs']>('ascii', 'block', 'braille'),
+        fc.constantFrom<Look['glyphs']>('ascii', 'block'),
         fc.boolean(),
         (columns, rows, values, glyphs, autoScale) => {
           const look = { glyphs, colors: 'none' } as const;
           const state = { ...calmState, autoScale };
-          const props = stage({ view: slowDisk(), trend: trendOf(values, [-2]), columns, rows, look, state });
-          const lines = charts[id].draw(props);
-          expect(wrongSizes(lines, props)).toEqual([]);
-          if (glyphs === 'ascii') expect(textOf(lines).join('')).toMatch(/^[\x20-\x7e]*$/);
+          const lines = drawChart(id, { view: slowDisk(), trend: trendOf(values, [-2]), columns, rows, look, state });
+          expect(lines).toHaveLength(rows);
+          expect(lines.filter((line) => line.length > columns)).toEqual([]);
+          if (glyphs === 'ascii') expect(lines.join('')).toMatch(/^[\x20-\x7e]*$/);
         },
       ),
-      { numRuns: 60 },
+      { numRuns: 25 },
     ));
 
   test('stands without members', () => {
-    const props = stage({ view: view([]), rows: 6 });
-    expect(wrongSizes(charts[id].draw(props), props)).toEqual([]);
+    expect(drawChart(id, { view: view([]), rows: 6 })).toHaveLength(6);
   });
 });

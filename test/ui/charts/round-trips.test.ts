@@ -1,11 +1,9 @@
 import { expect, test } from 'vitest';
-import { charts } from '../../../src/ui/charts/charts.ts';
-import { member, reading, screen, stage, trendOf, view } from '../panes/stage.ts';
+import { member, reading, trendOf, view } from '../panes/stage.ts';
 import { playTo } from '../replay/replay.ts';
+import { drawChart } from './drawn-chart.ts';
 
-const look = { glyphs: 'braille', colors: '256' } as const;
-
-test('each follower has a line of its own, as the leader of a real cluster measured it', async () => {
+test('each follower has a strip, as the leader of a real cluster measured it', async () => {
   const monitor = await playTo('../incidents/slow-network', 120);
   const shown = monitor.latest ?? view([]);
   const { id = '', name } = shown.leader;
@@ -14,9 +12,9 @@ test('each follower has a line of its own, as the leader of a real cluster measu
   const newest = followers.map((one) => monitor.trend({ ...asked, peerId: one.id }).values.at(-1) ?? 0);
   expect(newest).toEqual(followers.map((one) => expect.closeTo(shown.rtt[id]?.[one.id]?.value ?? -1, 3)));
   expect(Math.max(...newest)).toBeGreaterThan(10 * Math.min(...newest));
-  const lines = screen(charts['round-trip'].draw(stage({ view: shown, trend: monitor.trend, rows: 12, look })));
-  expect(lines).toMatch(new RegExp(`^RTT from ${name} +cp-\\d now \\d+ ms +others \\d`));
-  expect(lines).toMatch(new RegExp(`-6m +${followers.map(({ label }) => `── ${label}`).join(' +')} +now$`));
+  const [title, ...lines] = drawChart('round-trip', { view: shown, trend: monitor.trend });
+  expect(title).toMatch(new RegExp(`RTT from ${name} +cp-\\d`));
+  expect(lines.flatMap((line) => /^cp-\d/.exec(line) ?? [])).toEqual(followers.map(({ label }) => label));
 });
 
 test('a slow link between two followers is not hidden by the good links of the leader', () => {
@@ -27,6 +25,5 @@ test('a slow link between two followers is not hidden by the good links of the l
   const shown = view([slow('a'), member('b', 'b'), slow('c')], {
     rtt: { b: { a: reading(0.001), c: reading(0.001) } },
   });
-  const lines = charts['round-trip'].draw(stage({ view: shown, trend: trendOf([0.08]), rows: 12, look }));
-  expect(screen(lines)).toMatch(/^highest RTT +a now 80\.0 ms/);
+  expect(drawChart('round-trip', { view: shown, trend: trendOf([0.08]) })[0]).toMatch(/Peer RTT +a: 80 ms > /);
 });

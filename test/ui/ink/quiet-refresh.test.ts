@@ -25,7 +25,7 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   ) as unknown as NodeJS.WriteStream;
   const monitor = createMonitor({ windowSeconds: 60, memberSamples: 360 });
   const { host, tick } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0 });
-  const look = { glyphs: 'braille', colors: '256' } as const;
+  const look = { glyphs: 'block', colors: '256' } as const;
   const tools = { quit: nothing, repaint: nothing, suspend: nothing, text: () => '' };
   const screen = createScreen(host, { look, state: initialState, columns, rows, tools });
   const app = render(createElement(App, { screen, keys: false, onStart: nothing, onResize: nothing }), {

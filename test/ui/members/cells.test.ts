@@ -1,48 +1,39 @@
 import { expect, test } from 'vitest';
 import type { Reading } from '../../../src/model/basics/reading.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
-import { memberCell } from '../../../src/ui/members/cells.ts';
-import { barColumns, optionalColumns } from '../../../src/ui/members/columns.ts';
-import { member, tonesOf } from '../panes/stage.ts';
+import { figureSpan } from '../../../src/ui/members/cells.ts';
+import { tableShape } from '../../../src/ui/members/columns.ts';
+import { plainLook } from '../drawn.ts';
+import { member, stage, tonesOf, view } from '../panes/stage.ts';
 
-/** `tone:text` of the number of a metric in the table. */
-function cellOf(metric: MetricId, reading: Reading): string | undefined {
-  const column = optionalColumns.find(({ key }) => key === metric);
-  if (column === undefined) throw new Error(`${metric} has no column`);
+/** Returns `tone:text` of a metric's figure in the table. */
+function cellOf(metric: MetricId, reading: Reading, columns = 100, more = {}): string | undefined {
   const base = member('a', 'cp-1');
-  const shown = { ...base, readings: { ...base.readings, [metric]: reading } };
-  return tonesOf(memberCell(shown, column, { glyphs: 'ascii', colors: 'none' }))[0];
+  const shown = { ...base, readings: { ...base.readings, [metric]: reading, ...more } };
+  const context = stage({ view: view([shown]) });
+  const column = tableShape(context.view, columns, { [metric]: true }, plainLook).columns.find(
+    ({ key }) => key === metric,
+  );
+  if (column === undefined) throw new Error(`${metric} has no column`);
+  return tonesOf([figureSpan(context, shown, column)])[0];
 }
 
-test('the bar of a database without a quota has its size alone', () => {
-  const base = member('a', 'cp-1');
+test('a wide table shows the database next to its quota', () => {
   const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
-  const shown = { ...base, readings: { ...base.readings, quotaBytes: none, quotaUsedRatio: none } };
-  const column = {
-    key: 'quotaUsedRatio',
-    header: 'database',
-    title: 'quota used',
-    width: barColumns,
-    weight: 1,
-  } as const;
-  expect(tonesOf(memberCell(shown, column, { glyphs: 'ascii', colors: 'none' })).at(-1)).toBe('plain:2.1G no quota');
+  expect(cellOf('quotaUsedRatio', { value: 0.26, level: 'ok' }, 120)).toBe('plain:2.1G / 8.0G   26%');
+  expect(cellOf('quotaUsedRatio', none, 120, { quotaBytes: none })).toBe('dim:2.1G / no quota');
 });
 
 test.each([
-  ['as it is', 'walFsyncP99', { value: 0.0041, level: 'ok', observations: 100 }, 'plain:4.1'],
-  [
-    'dim where it stands on few observations',
-    'walFsyncP99',
-    { value: 0.0041, level: 'ok', observations: 99 },
-    'dim:4.1',
-  ],
-  ['with a sign beyond its warning', 'walFsyncP99', { value: 0.0382, level: 'warning' }, 'warning:38.2!'],
-  ['with two beyond its critical bound', 'walFsyncP99', { value: 0.9, level: 'critical' }, 'critical:900!!'],
+  ['in whole milliseconds', 'walFsyncP99', { value: 0.0041, level: 'ok' }, 'plain:4 ms'],
+  ['never as zero', 'walFsyncP99', { value: 0.0004, level: 'ok' }, 'plain:1 ms'],
+  ['with a sign beyond its warning', 'walFsyncP99', { value: 0.0382, level: 'warning' }, 'warning:38 ms!'],
+  ['with two beyond its critical bound', 'walFsyncP99', { value: 1.2, level: 'critical' }, 'critical:1.2 s!!'],
   [
     'without one for a single slow write, which proves nothing',
     'walFsyncP99',
     { value: 0.0229, level: 'unknown' },
-    'plain:22.9',
+    'plain:23 ms',
   ],
   ['per hour for what grows', 'dbGrowthBytesPerSecond', { value: 1024, level: 'ok' }, 'plain:3.5M'],
   ['as a time for how long it runs', 'uptimeSeconds', { value: 71, level: 'ok' }, 'plain:1m11s'],

@@ -4,7 +4,7 @@ import type { Unknown } from '../../../src/model/basics/reading.ts';
 import { shellWord } from '../../../src/model/commands/command-line.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.ts';
+import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { causeOf } from '../../model/cause-of.ts';
 import { member, screen, slowDisk, view } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';

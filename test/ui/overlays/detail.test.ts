@@ -3,7 +3,7 @@ import { shapeOf } from '../../../src/model/sample/metric-set.ts';
 import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import type { OverlayProps } from '../../../src/ui/overlays/overlay.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.ts';
+import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { type SamplePlan, sampleOf } from '../../model/samples.ts';
 import { calmState, member, reading, screen, slowDisk, view } from '../panes/stage.ts';
 import { hostOf, overlayStage } from './stage.ts';
@@ -29,8 +29,8 @@ test('quantiles and buckets are those of the window', () => {
   const text = detail({ host: hostOf(slowDisk(), samples) });
   expect(text).toMatch(/WAL fsync {2}800 observations in 4s/);
   expect(text).toMatch(/p50 1\.5 ms {2}p90 39 ms {2}p99 62 ms/);
-  expect(text).toMatch(/\(1, 2\] ms +400 {2}#+/);
-  expect(text).not.toContain('(64, inf]');
+  expect(text).toMatch(/1 to 2 ms +400 {2}#+/);
+  expect(text).not.toContain('64 to inf');
   expect(text).toContain('backend commit  no observations in the window');
 });
 
@@ -86,7 +86,7 @@ test('its own events are there, and those of no other', () => {
 
 test('a wide screen has two columns, and all that a narrow one has', () => {
   const words = (columns: number) => new Set(detail({ columns }).split(/ {2,}|\n/));
-  expect(detail({ columns: 160 })).toMatch(/^Member +Connection$/m);
+  expect(detail({ columns: 160 })).toMatch(/^Identity +Connection$/m);
   expect([...words(80)].filter((word) => !words(160).has(word))).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/basics/diagnostic.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.ts';
+import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { calmState, screen, textOf, tonesOf } from '../panes/stage.ts';
 import { overlayStage } from './stage.ts';
 
@@ -63,7 +63,7 @@ describe('a diagnostic that runs', () => {
 test('a question stands alone, with the keys that answer it', () => {
   const overlay = { kind: 'diagnostic', id: 'hashkv', events: [], running: true, question: 'It writes 10M.' } as const;
   const text = screen(overlays.diagnostic(overlayStage({ state: { ...calmState, overlay } })));
-  expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nENTER runs it {3}Esc cancels/m);
+  expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nEnter runs it {3}Esc cancels/m);
   expect(text).not.toContain('running');
 });
 

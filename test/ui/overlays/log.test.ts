@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Monitor } from '../../../src/model/monitor.ts';
-import { plainText } from '../../../src/ui/frame-lines.ts';
+import { plainText } from '../../../src/ui/dashboard.tsx';
 import { played } from '../../model/happenings/told.ts';
 import { screenOf } from '../screen-of.ts';
 
@@ -25,7 +25,7 @@ test.each([40, 60, 80, 120, 200])('at %i columns each thing has one line, and no
   expect(lines?.join()).not.toContain('~');
 });
 
-test('ENTER opens the single events, and closes them from any of them', () => {
+test('Enter opens the single events, and closes them from any of them', () => {
   const press = page();
   const closed = press('down', 'down', 'down');
   expect(press('enter')).toMatch(/cp-2 rebooted as planned.*\n +19:05:55 {2}cp-2 cordoned\n/);

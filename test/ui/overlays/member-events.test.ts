@@ -1,16 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import type { PaneProps } from '../../../src/ui/pane.ts';
+import type { PaneContext } from '../../../src/ui/pane.ts';
 import { eventEntries } from '../../../src/ui/widgets/event-entries.ts';
 import { entryLines } from '../../../src/ui/widgets/event-lines.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { at } from '../../model/views.ts';
 import { calmState, event, member, slowDisk, stage, textOf, tonesOf, view } from '../panes/stage.ts';
 
-function linesOf(given: Partial<PaneProps> = {}) {
+function linesOf(given: Partial<PaneContext> = {}) {
   const props = stage({ view: slowDisk(), rows: 8, columns: 100, ...given });
   return eventEntries(props, 'd2034aa1').flatMap((entry) => entryLines(entry(), props.columns, props.look));
 }
-const seen = (given: Partial<PaneProps> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
+const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
 
 describe('an alert in the detail of a member', () => {
   test('says how long and how bad', () => {
@@ -44,7 +44,7 @@ describe('an alert in the detail of a member', () => {
 
   test('is dim once it is acknowledged', () => {
     const [first, second] = linesOf({ state: { ...calmState, acknowledged: ['wal-fsync-p99 d2034aa1'] } });
-    expect(tonesOf(first).map((one) => one.split(':')[0])).toEqual(['faint', 'dim']);
+    expect(tonesOf(first).map((one) => one.split(':')[0])).toEqual(['dim']);
     expect(tonesOf(second)).toContain('warning:!');
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { keyRows } from '../../../src/ui/keys/keymap.ts';
 import { optionalColumns, tableShape } from '../../../src/ui/members/columns.ts';
 import { type OverlayProps, page, pageAround } from '../../../src/ui/overlays/overlay.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.ts';
+import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import type { Overlay } from '../../../src/ui/state.ts';
 import { row, span } from '../../../src/ui/widgets/row.ts';
 import { calmState, event, member, screen, slowDisk, textOf, tonesOf, view, wrongSizes } from '../panes/stage.ts';
@@ -62,7 +62,7 @@ describe('help', () => {
 
   test('opens with the nine keys that one needs, at 80x24 too', () => {
     const names = textOf(draw({ kind: 'help' })).map((line) => line.slice(2, 16).trim());
-    expect(names.slice(1, 10)).toEqual(['ENTER', 'Up Down', 'Esc', 'SPC', '[ ]', 'D', 'm', 'l', 'q']);
+    expect(names.slice(1, 10)).toEqual(['Enter', 'Up Down', 'Esc', 'Space', '[ ]', 'D', 'm', 'l', 'q']);
   });
 
   test('has a word on every column that is on the screen', () => {
@@ -71,7 +71,9 @@ describe('help', () => {
       const { columns: table } = tableShape(slowDisk(), columns, {}, { glyphs: 'ascii', colors: 'none' });
       expect(table.length).toBeGreaterThan(1);
       for (const { header } of table)
-        expect(lines.filter((line) => line.startsWith(`  ${header} `) && /\S$/.test(line.trimEnd()))).toHaveLength(1);
+        expect(
+          lines.filter((line) => line.startsWith(`  ${header.toUpperCase()} `) && /\S$/.test(line.trimEnd())),
+        ).toHaveLength(1);
     }
   });
 
@@ -94,10 +96,10 @@ test('the list of columns says which are on, off, and left to the room', () => {
 
 test('the list of diagnostics says what each does to etcd, and what the one at the cursor costs', () => {
   const [, health, hashkv, help, defrag] = textOf(draw({ kind: 'diagnostics', cursor: 1 }));
-  expect(health).toMatch(/^ {2}health +read /);
-  expect(hashkv).toMatch(/^> hashkv +read +compare content/);
+  expect(health).toMatch(/^ {2}h {2}health +read /);
+  expect(hashkv).toMatch(/^> v +hashkv +read +compare content/);
   expect(help).toContain('Asks each member to hash its content');
-  expect(defrag).toMatch(/^ {2}defrag +write /);
+  expect(defrag).toMatch(/^ {5}defrag +write /);
 });
 
 describe('the log', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { plainText } from '../../../src/ui/frame-lines.ts';
+import { plainText } from '../../../src/ui/dashboard.tsx';
 import type { Host } from '../../../src/ui/host.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';

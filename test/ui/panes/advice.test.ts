@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { onHost, type Step } from '../../../src/model/basics/step.ts';
+import { onHost } from '../../../src/model/basics/step.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
-import { adviceLines, adviceRows, briefStep } from '../../../src/ui/header/advice.ts';
+import type { PaneContext } from '../../../src/ui/pane.ts';
+import { adviceLines, countAdviceRows, selectAdvice } from '../../../src/ui/panes/advice.ts';
 import { causeOf } from '../../model/cause-of.ts';
 import { member, slowDisk, stage, textOf, tonesOf, view } from './stage.ts';
 
@@ -16,8 +17,8 @@ function adviceOn(cause: Partial<Cause>, columns = 80, rows = 20) {
   const shown = slowDisk({ causes: [causeOf({ ...slow, explains: findings, ...cause })] });
   return stage({ view: shown, columns, rows });
 }
-const seen = (...given: Parameters<typeof adviceOn>) =>
-  textOf(adviceLines(adviceOn(...given))).map((line) => line.trimEnd());
+const draw = (context: PaneContext) => adviceLines(selectAdvice(context), context);
+const seen = (...given: Parameters<typeof adviceOn>) => textOf(draw(adviceOn(...given))).map((line) => line.trimEnd());
 
 test('says why, what to do and what not to do', () => {
   const why = ['WAL fsync p99 38 ms, usually 4 ms', 'the others 4 ms'];
@@ -45,9 +46,9 @@ test('has remarks under each other, but not behind a long command', () => {
 });
 
 test('what not to do stands out, and so do commands', () => {
-  const [first, second] = adviceLines(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
+  const [first, second] = draw(adviceOn({ do: [onHost(cp3, 'iostat -x 1')], dont: 'drain cp-1' }));
   expect(tonesOf(first)).toContain('bold:iostat -x 1');
-  expect(tonesOf(second)[0]).toBe("critical:don't");
+  expect(tonesOf(second)[0]).toBe("warning:don't");
 });
 
 describe('a command', () => {
@@ -62,7 +63,7 @@ describe('a command', () => {
       expect(text).toContain('iostat -x 1');
       expect(text).not.toContain('~');
       const fits = text.includes(longCommand);
-      expect(text.includes('ENTER shows the command')).toBe(!fits);
+      expect(text.includes('Enter shows the command')).toBe(!fits);
       expect(text.includes('ETCDCTL_')).toBe(fits);
       whole.add(fits);
     }
@@ -78,14 +79,15 @@ describe('a command', () => {
       '      etcdctl alarm disarm',
     ]);
     expect(seen(steps, 80, 2)[1]).toContain('alarm disarm');
-    expect(seen({ ...steps, exports: longCommand })[1]).toBe('      ENTER shows the command');
+    expect(seen({ ...steps, exports: longCommand })[1]).toBe('      Enter shows the command');
   });
 });
 
 test('with little room the first reason, the first step and the warning stay', () => {
   const cause = { why: ['one', 'two'], do: ['Do this.', 'Do that.'], dont: 'do nothing' };
   expect(seen(cause, 80, 3)).toEqual(['why   one', 'do    Do this.', "don't do nothing"]);
-  expect(seen(cause, 80, 1)).toEqual(['why   one']);
+  expect(seen(cause, 80, 1)).toEqual(['do    Do this.']);
+  expect(seen(cause, 80, 2)).toEqual(['why   one', 'do    Do this.']);
   expect(seen(cause, 80, 0)).toEqual([]);
 });
 
@@ -97,29 +99,24 @@ test('what else is wrong is named', () => {
     headline: 'cp-1 is behind.',
   });
   const props = adviceOn({ do: ['Do this.'] });
-  const lines = adviceLines(stage({ view: { ...props.view, causes: [...props.view.causes, other] }, rows: 9 }));
+  const lines = draw(stage({ view: { ...props.view, causes: [...props.view.causes, other] }, rows: 9 }));
   expect(textOf(lines).join('\n')).toMatch(/^also {2}cp-1 is behind *$/m);
 });
 
-test('asks for as many rows as it has to say, and for none while all is well', () => {
-  const { diagnosis, look } = adviceOn({ why: ['one'], do: ['Do this.'], dont: 'do nothing' });
-  expect(adviceRows(diagnosis, look, 80).advice).toBe(3);
-  expect(adviceRows(diagnosis, look, 12).advice).toBeGreaterThan(3);
-  const calm = stage({ view: view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]) });
-  expect(adviceRows(calm.diagnosis, look, 80).advice).toBe(0);
+test('a sentence is shown whole or not at all, and no step without the one before it', () => {
+  const long = 'Stop every client that writes, unless it is the API server.';
+  expect(seen({ why: [long], do: ['Do this.'], dont: 'restart' }, 40, 2)).toEqual(['do    Do this.', "don't restart"]);
+  expect(seen({ do: ['Do this.', long, 'Do that.'] }, 40, 2)).toEqual(['do    Do this.']);
 });
 
-test('a screen without room for more has the first step, when its command fits', () => {
-  const brief = (step: Step, columns: number) => {
-    const { diagnosis, look } = adviceOn({ do: [step] });
-    const line = briefStep(diagnosis, look, columns);
-    return line && textOf([line])[0]?.trimEnd();
-  };
-  const step = onHost(cp3, 'iostat -x 1', 'await');
-  expect([40, 28, 24, 23].map((columns) => brief(step, columns))).toEqual([
-    'do  on cp-3  iostat -x 1  await',
-    'do  on cp-3  iostat -x 1',
-    'do  on cp-3  iostat -x 1',
-    undefined,
-  ]);
+test('a long procedure shows its first steps and counts the rest', () => {
+  const lines = seen({ do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) });
+  expect(lines.slice(3)).toEqual(['      Step 4.', '      Enter shows 3 more steps']);
+});
+
+test('it asks for as many rows as it has lines, and for none on a healthy cluster', () => {
+  const count = (context: PaneContext) => countAdviceRows(selectAdvice(context), context);
+  expect(count(adviceOn({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({ first: 1, all: 3 });
+  const calm = stage({ view: view([member('a', 'cp-1'), member('b', 'cp-2', { role: 'leader' })]) });
+  expect(count(calm)).toEqual({ first: 0, all: 0 });
 });

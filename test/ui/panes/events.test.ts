@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import type { Happening } from '../../../src/model/view/happening.ts';
-import type { PaneProps } from '../../../src/ui/pane.ts';
-import { eventsLines } from '../../../src/ui/panes/events.ts';
+import type { PaneContext } from '../../../src/ui/pane.ts';
+import { eventsLines, selectEvents } from '../../../src/ui/panes/events.tsx';
 import type { UiState } from '../../../src/ui/state.ts';
 import { at } from '../../model/views.ts';
 import { calmState, member, slowDisk, stage, textOf, tonesOf, view, wrongSizes } from './stage.ts';
 
-const linesOf = (given: Partial<PaneProps> = {}) =>
-  eventsLines(stage({ view: slowDisk(), rows: 8, columns: 100, ...given }));
-const seen = (given: Partial<PaneProps> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
-const seenWith = (state: Partial<UiState>, given: Partial<PaneProps> = {}) =>
+const linesOf = (given: Partial<PaneContext> = {}) =>
+  eventsLines(selectEvents(stage({ view: slowDisk(), rows: 8, columns: 100, ...given })));
+const seen = (given: Partial<PaneContext> = {}) => textOf(linesOf(given)).map((line) => line.trimEnd());
+const seenWith = (state: Partial<UiState>, given: Partial<PaneContext> = {}) =>
   seen({ ...given, state: { ...calmState, ...state } });
 
 const having = (...some: readonly Partial<Happening>[]) =>
@@ -34,7 +34,7 @@ describe('what goes on', () => {
       { text: 'down', severity: 'critical' },
     );
     expect(seen({ view }).map((line) => line.replace(/ +/g, ' '))).toEqual([
-      'events',
+      '[7] Events',
       '14:01:21 X down 50s, ongoing',
       '14:01:21 ! slow 50s, ongoing',
       '14:01:21 o over 49s',
@@ -51,7 +51,7 @@ describe('what goes on', () => {
 
   test('stands alone where the person asked for that', () => {
     const [title, ...lines] = seenWith({ ongoingOnly: true });
-    expect(title).toContain('x shows resolved ones');
+    expect(title).toContain('x shows all');
     expect(lines.filter(Boolean)).toHaveLength(2);
     expect(seenWith({ ongoingOnly: true }, { view: view([member('a', 'cp-1')]) })[1]).toBe('no ongoing events');
   });
@@ -109,7 +109,7 @@ describe('a filter', () => {
 describe('scrolled', () => {
   test('it goes no further than the last line, and tells the screen where that is', () => {
     const reached: unknown[] = [];
-    const scrolledTo: PaneProps['scrolledTo'] = (pane, first) => reached.push(`${pane} ${first}`);
+    const scrolledTo: PaneContext['scrolledTo'] = (pane, first) => reached.push(`${pane} ${first}`);
     const first = (events: number) => seenWith({ scroll: { events } }, { rows: 4, scrolledTo })[1];
     expect(first(1)).toContain('WAL fsync');
     expect(first(99)).toContain('unreachable');
@@ -118,8 +118,15 @@ describe('scrolled', () => {
   });
 });
 
-test('a room of three lines has no title', () => {
-  const props = { rows: 3 };
+test('a pane of two lines has no title', () => {
+  const props = { rows: 2 };
   expect(seen(props)[0]).toContain('backend commit');
-  expect(wrongSizes(linesOf(props), stage({ view: slowDisk(), rows: 3, columns: 100 }))).toEqual([]);
+  expect(wrongSizes(linesOf(props), stage({ view: slowDisk(), rows: 2, columns: 100 }))).toEqual([]);
+});
+
+test('an event that does not fit wraps while there are spare rows', () => {
+  const text = '3 members: quota almost exhausted';
+  const view = having({ text, short: text, kind: 'note' });
+  expect(seen({ view, columns: 40 }).slice(1)).toEqual(['14:01   3 members: quota almost', '        exhausted']);
+  expect(seen({ view, columns: 40, rows: 1 })).toEqual(['14:01   3 members: quota almost exhaust~']);
 });

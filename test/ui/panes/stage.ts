@@ -6,8 +6,7 @@ import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import type { Alert, EventEntry, Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { width } from '../../../src/text/width.ts';
-import { chartsFor } from '../../../src/ui/charts/charts.ts';
-import type { Line, PaneProps } from '../../../src/ui/pane.ts';
+import type { Line, PaneContext } from '../../../src/ui/pane.ts';
 import { initialState } from '../../../src/ui/state.ts';
 import { memberOf } from '../../model/samples.ts';
 import { at, clusterView, memberView } from '../../model/views.ts';
@@ -82,13 +81,12 @@ export function trendOf(values: readonly (number | undefined)[], failed: readonl
   };
 }
 
-export function stage(changes: Partial<PaneProps> & { readonly view: ClusterView }): PaneProps {
+export function stage(changes: Partial<PaneContext> & { readonly view: ClusterView }): PaneContext {
   const diagnosis = diagnosisOf(changes.view);
   const state = changes.state ?? calmState;
   return {
     trend: trendOf([]),
     diagnosis,
-    charts: chartsFor(changes.view, diagnosis, state),
     state,
     columns: 80,
     rows: 4,
@@ -181,7 +179,7 @@ export const screen = (lines: readonly Line[]) =>
     .join('\n');
 
 /** What is wrong with the size of a block; empty when each line has exactly its width. */
-export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneProps): string[] {
+export function wrongSizes(lines: readonly Line[], { rows, columns }: PaneContext): string[] {
   const wrong = lines.flatMap((line, index) => {
     const taken = line.reduce((sum, { text }) => sum + width(text), 0);
     return taken === columns ? [] : [`line ${index} has ${taken} of ${columns}`];

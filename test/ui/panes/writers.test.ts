@@ -34,10 +34,17 @@ const order = (lines: readonly string[]) => {
   return lines.slice(from, from + 4).map((line) => line.trim().split(/ {2,}/).slice(0, 2).join(': '));
 };
 
-test('stands beside the charts where there is room', () => {
-  const lines = shown(busy);
-  const at = lines.findIndex((line) => line.includes('writers   57/s total'));
-  expect(lines[at + 1]?.slice(80)).toMatch(/^label-sync +configmaps +50\/s$/);
+test('next to the charts, each writer has one row with its whole name', () => {
+  const manager = row('leases', 'kube-controller-manager', 1);
+  const lines = shown(writesOf([...busy.writers, manager, row('masterleases', undefined, 1)]));
+  const at = lines.findIndex((line) => line.includes('[0] Top writers'));
+  expect(lines.slice(at + 1, at + 6).map((line) => line.slice(80).replace(/ +/g, ' '))).toEqual([
+    'label-sync configmaps in ci 50/s',
+    'kubelet mostly nodes 2.5/s',
+    'unknown pods 4/s',
+    'kube-apiserver 0.5/s',
+    'kube-controller-manager 0.5/s',
+  ]);
 });
 
 test('when all who wrote often have stopped, its head is about the past', () => {
@@ -51,16 +58,16 @@ test('when all who wrote often have stopped, its head is about the past', () => 
     return screenOf(monitor, 120, 40, { focus: 'members' });
   };
   expect(after(busy)).toMatch(/writers {3}\d+\/s total/);
-  expect(after(writesOf([]))).toMatch(/recent writers {3}\d+\/s total/);
+  expect(after(writesOf([]))).toMatch(/Recent writers {3}\d+\/s total/);
 });
 
 describe('alone on the screen', () => {
   test('it says who writes what, where, how often and how much', () => {
-    expect(shown(busy, alone, 100)[3]).toBe('writers   57/s total, 7.6M/min');
+    expect(shown(busy, alone, 100)[3]).toBe('[0] Top writers   57/s total, 7.6M/min');
     expect(order(shown(busy, alone, 100))).toEqual([
       'label-sync: configmaps in ci',
       'kubelet: nodes',
-      '-: pods, deleted, in web and ci',
+      'unknown: pods, deleted, in web and ci',
       'kubelet: leases in kube-node-lease',
     ]);
   });
@@ -69,7 +76,7 @@ describe('alone on the screen', () => {
     const first = (state: Partial<UiState>) => order(shown(busy, { ...alone, ...state }, 100))[0];
     expect(first({ writers: { sort: 'writes', inverted: false } })).toBe('label-sync: configmaps in ci');
     expect(first({ writers: { sort: 'writes', inverted: true } })).toBe('kubelet: nodes');
-    expect(first({ writers: { sort: 'deletes', inverted: false } })).toBe('-: pods, deleted, in web and ci');
+    expect(first({ writers: { sort: 'deletes', inverted: false } })).toBe('unknown: pods, deleted, in web and ci');
     expect(first({ filter: 'LEASES' })).toBe('kubelet: leases in kube-node-lease');
   });
 
@@ -86,7 +93,7 @@ describe('alone on the screen', () => {
   ])('without anybody it says why', (writes, expected) => expect(shown(writes, alone).join(' ')).toMatch(expected));
 });
 
-test('ENTER opens the marked writer, also where those who hardly write are left out', () => {
+test('Enter opens the marked writer, also where those who hardly write are left out', () => {
   const monitor = createMonitor({ windowSeconds: 300 });
   const rare = row('leases', 'rare', 1, { bytes: 1 });
   for (let seconds = 0; seconds <= 60; seconds += 2) {

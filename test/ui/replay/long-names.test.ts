@@ -31,7 +31,6 @@ const clusters: readonly (readonly [whole: readonly string[], short: readonly st
 ];
 
 const sizes = [
-  [40, 8],
   [60, 12],
   [80, 24],
   [120, 40],
@@ -70,7 +69,7 @@ describe.each(clusters)('%j', (whole, short) => {
     // The table: a line for each, called by what no other has.
     for (const name of short) expect(lines.filter((line) => line.slice(2).startsWith(`${name} `))).toHaveLength(1);
     expect(screen).toMatch(new RegExp(`^ AT RISK {2}(${short.join('|')})( is unreachable|: member down)`));
-    expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) down`));
+    if (rows > 12) expect(screen).toMatch(new RegExp(`■ (${short.join('|')}) down`));
     for (const name of whole) expect(screen).not.toContain(name.slice(0, 7));
   });
 

@@ -16,7 +16,7 @@ const moments: readonly Moment[] = [
     recording: 'healthy-3',
     at: 19,
     moment: 'well',
-    says: [/^ HEALTHY {2}3\/3 members up/, /Safe to take down one member/],
+    says: [/^ HEALTHY {2}3\/3 members up/, /Safe to take (down one member|one down) in/],
   },
   {
     recording: 'slow-disk',
@@ -24,7 +24,7 @@ const moments: readonly Moment[] = [
     moment: 'slow',
     says: [
       /^ DEGRADED {2}cp-2 has a slow disk/,
-      /^▲ cp-2 .*\d+!/m,
+      /^▲ cp-2 .*\d+ ms!/m,
       /^do +on cp-2 +etcdoc diagnose disk/m,
       /▲ cp-2: slow disk/,
     ],
@@ -76,5 +76,5 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
 });
 
 test('a full database on a screen without room: what is left is the command that makes writes work again', async () => {
-  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo {2}etcdoc rescue nospace/);
+  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +etcdoc rescue nospace/);
 });

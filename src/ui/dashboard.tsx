@@ -1,0 +1,131 @@
+import { stripVTControlCharacters } from 'node:util';
+import { Box, renderToString } from 'ink';
+import { Fragment, type ReactElement } from 'react';
+import { blankView } from '../model/view/blank-view.ts';
+import { Chart } from './charts/chart.tsx';
+import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
+import { createContext, type Frame } from './frame.ts';
+import { Header, selectHeader } from './header/header.tsx';
+import { Status } from './header/status.tsx';
+import { hasFooter, type Layout } from './layout/layout.ts';
+import { gutter, type Stack } from './layout/stacks.ts';
+import { Members } from './members/members.tsx';
+import { selectMembers } from './members/rows.ts';
+import { Overlay } from './overlays/overlays.tsx';
+import type { PaneContext } from './pane.ts';
+import { Pane } from './pane-boundary.tsx';
+import { Alerts, selectAlerts } from './panes/alerts.tsx';
+import { Connecting } from './panes/connecting.tsx';
+import { Endpoints, selectEndpoints } from './panes/endpoints.tsx';
+import { Events, selectEvents } from './panes/events.tsx';
+import { Footer, selectFooter } from './panes/footer.tsx';
+import { Leaders, selectLeaders } from './panes/leaders.tsx';
+import { Maintenance, selectMaintenance } from './panes/maintenance.tsx';
+import { selectWriters, Writers } from './panes/writers.tsx';
+import type { PaneId } from './state.ts';
+
+type FrameProps = { readonly frame: Frame };
+
+/**
+ * The whole screen. Each pane is a memoized component whose props are plain data, so it renders only when that data changes. No Box has a width: after a
+ * resize, Ink would keep drawing with the old one.
+ */
+export function Dashboard({ frame }: FrameProps): ReactElement {
+  const { layout, columns, rows } = frame;
+  if (!hasFooter(columns, rows)) return <Status frame={frame} rows={rows} />;
+  return (
+    <Box flexDirection="column" height={rows} overflow="hidden">
+      <Box flexDirection="column" flexGrow={1}>
+        {layout === undefined ? <Status frame={frame} rows={rows - 1} /> : <Body frame={frame} layout={layout} />}
+      </Box>
+      <Footer {...selectFooter(frame)} />
+    </Box>
+  );
+}
+
+/** Returns the screen as text, for files and the clipboard. */
+export function plainText(frame: Frame): string {
+  const drawn = renderToString(<Dashboard frame={frame} />, { columns: frame.columns });
+  return stripVTControlCharacters(drawn).replace(/ +$/gm, '');
+}
+
+function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): ReactElement {
+  const { host, columns, view = blankView } = frame;
+  if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} rows={frame.rows - 1} />;
+  const area = (rows: number) => createContext(frame, columns, rows);
+  const showsLoad = layout.stacks.some(({ slots }) => slots.some(({ hasAxis }) => hasAxis));
+  return (
+    <>
+      <Pane name="header" context={area(layout.header)}>
+        {(context) =>
+          frame.view ? (
+            <Header {...selectHeader(context, frame.facts)} />
+          ) : (
+            <Connecting frame={frame} rows={layout.header} />
+          )
+        }
+      </Pane>
+      <Pane name="members" context={area(layout.table)}>
+        {(context) =>
+          view.members.length > 0 ? (
+            <Members {...selectMembers(context)} />
+          ) : (
+            <Endpoints {...selectEndpoints(context, host)} />
+          )
+        }
+      </Pane>
+      <Box flexDirection="column" marginTop={layout.gap} marginBottom={layout.alertsGap}>
+        <Pane name="alerts" context={area(layout.alerts)}>
+          {(context) => <Alerts {...selectAlerts(context, !showsLoad)} />}
+        </Pane>
+        <Pane name={frame.state.overlay.kind} context={area(layout.overlay)}>
+          {(context) => <Overlay {...context} host={host} />}
+        </Pane>
+      </Box>
+      <Box columnGap={gutter}>
+        {layout.stacks.map((stack) => (
+          <PaneStack
+            key={stack.slots.some(({ hasAxis }) => hasAxis) ? 'charts' : 'lists'}
+            frame={frame}
+            stack={stack}
+          />
+        ))}
+      </Box>
+    </>
+  );
+}
+
+function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly stack: Stack }): ReactElement {
+  return (
+    <Box flexDirection="column" flexShrink={0}>
+      {slots.map(({ pane, rows, hasAxis }, index) => (
+        <Fragment key={pane}>
+          {index > 0 && <Box height={1} />}
+          <Pane name={pane} context={createContext(frame, columns, rows)}>
+            {(context) => renderPane(pane, context, frame)}
+          </Pane>
+          <Pane name="time axis" context={createContext(frame, columns, Number(hasAxis))}>
+            {(context) => <TimeAxis {...selectTimeAxis(context)} />}
+          </Pane>
+        </Fragment>
+      ))}
+    </Box>
+  );
+}
+
+function renderPane(pane: PaneId, context: PaneContext, { needs }: Frame): ReactElement | undefined {
+  switch (pane) {
+    case 'events':
+      return <Events {...selectEvents(context)} />;
+    case 'writers':
+      return <Writers {...selectWriters(context)} />;
+    case 'may':
+      return <Maintenance {...selectMaintenance(context)} />;
+    case 'leaders':
+      return <Leaders {...selectLeaders(context)} />;
+    default: {
+      const placed = needs.charts.find((one) => one.pane === pane);
+      return placed && <Chart context={context} placed={placed} />;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+import { isDeepStrictEqual } from 'node:util';
+import { memo, type ReactElement } from 'react';
+import { refusalOf, refusedErrors } from '../../model/sample/refusal.ts';
+import { width } from '../../text/width.ts';
+import type { Host } from '../host.ts';
+import { tableShape } from '../members/columns.ts';
+import { Members, type TableColumn } from '../members/members.tsx';
+import { listColumns } from '../members/rows.ts';
+import { type Area, type Line, type PaneContext, pickArea } from '../pane.ts';
+import { Lines } from '../widgets/lines.tsx';
+import { foreign, row, signSpan, span, textLines } from '../widgets/row.ts';
+
+type EndpointsProps = {
+  readonly area: Area;
+  readonly tableColumns: readonly TableColumn[];
+  readonly endpoints: readonly Endpoint[];
+  readonly hint: string | undefined;
+};
+
+type Endpoint = { readonly url: string; readonly error: string | undefined };
+
+/** Stands in for the member table while no member is known: the same head, and each endpoint with its error. */
+export const Endpoints = memo(function Endpoints(props: EndpointsProps): ReactElement {
+  const { area, tableColumns } = props;
+  return (
+    <>
+      <Members area={{ ...area, rows: 1 }} columns={tableColumns} rows={[]} />
+      {area.rows > 1 && <Lines area={{ ...area, rows: area.rows - 1 }} lines={endpointsLines(props)} />}
+    </>
+  );
+}, isDeepStrictEqual);
+
+export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoints' | 'mode'>): EndpointsProps {
+  const { view, state, columns, look } = context;
+  const errors = new Map(view.endpoints.map(({ endpoint, error }) => [endpoint, error.text]));
+  const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
+  const [refused] = refusedErrors(view);
+  // If another cause is known, the address and the certificates are right.
+  const isExplained = view.causes.length > 0 && view.causes.every(({ cause }) => cause !== 'no-answer');
+  return {
+    area: pickArea(context),
+    tableColumns: listColumns(context, tableShape(view, columns, state.columns, look)),
+    endpoints: [...urls].map((url) => ({ url, error: errors.get(url) })),
+    hint: isExplained ? undefined : `Retrying at every interval. ${refused ? refusalOf(refused).remedy : defaultHint}`,
+  };
+}
+
+const defaultHint =
+  'Set the address with --endpoints, and TLS with --cacert, --cert and --key. `etcdoc discover` shows what runs on this host.';
+
+export const countEndpointRows = (context: PaneContext, host: Pick<Host, 'endpoints' | 'mode'>): number =>
+  endpointsLines(selectEndpoints({ ...context, rows: Number.POSITIVE_INFINITY }, host)).length;
+
+/** Errors are shown in full while there is room, because they help more than the hint. */
+function endpointsLines({ area, endpoints, hint }: EndpointsProps): Line[] {
+  let spare = area.rows - 1 - endpoints.length;
+  const lines = endpoints.flatMap((endpoint) => {
+    const full = wrapEndpoint(endpoint, area);
+    if (full.length - 1 > spare) return [endpointLine(endpoint, area)];
+    spare -= full.length - 1;
+    return full;
+  });
+  const hints = textLines(foreign(hint, area.look), area.columns, 'dim', [span('  ')]);
+  return hints.length <= spare ? [...lines, ...hints] : lines;
+}
+
+function wrapEndpoint(endpoint: Endpoint, area: Area): Line[] {
+  const [url, error] = [foreign(endpoint.url, area.look), foreign(endpoint.error, area.look)];
+  if (width(`  ${url}  ${error}`) <= area.columns) return [endpointLine(endpoint, area)];
+  return [endpointLine({ url, error: '' }, area), ...textLines(error, area.columns, 'warning', [span('    ')])];
+}
+
+function endpointLine({ url, error }: Endpoint, { columns, look }: Area): Line {
+  const sign = error === undefined ? signSpan('unknown', 'dim', look) : signSpan('down', 'critical', look);
+  return row(columns, [sign, span(foreign(url, look)), span(error ? `  ${foreign(error, look)}` : '', 'warning')]);
+}

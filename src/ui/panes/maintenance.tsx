@@ -1,0 +1,83 @@
+import { isDeepStrictEqual } from 'node:util';
+import { memo, type ReactElement } from 'react';
+import { formatBytes, formatRatio, joinNames } from '../../model/basics/format.ts';
+import { hasNoQuota } from '../../model/basics/reading.ts';
+import { planDefrag } from '../../model/maintenance/defrag-plan.ts';
+import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
+import { Lines } from '../widgets/lines.tsx';
+import { cell, foreign, row, textLines } from '../widgets/row.ts';
+import { titleSpans } from '../widgets/title.ts';
+
+type MaintenanceProps = { readonly area: Area; readonly title: readonly Span[]; readonly items: readonly Item[] };
+
+type Item = { readonly label: string; readonly text: string; readonly isDue?: boolean };
+
+const labelColumns = 8;
+
+/** Hints on draining, the quota and defragmentation. Next to other panes it shows only those that are due. */
+export const Maintenance = memo(function Maintenance(props: MaintenanceProps): ReactElement {
+  return <Lines area={props.area} lines={maintenanceLines(props)} />;
+}, isDeepStrictEqual);
+
+export function selectMaintenance(context: PaneContext): MaintenanceProps {
+  const { view, diagnosis, state } = context;
+  // Line 2 of the screen has the same answer, unless a note has taken its place.
+  const isDue = diagnosis.notes.length > 0 && !diagnosis.goOn;
+  const drain = isDue || state.zoomed ? { label: 'drain', text: whoMayGo(view).text, isDue } : undefined;
+  const items = [drain, spaceItem(view), defragItem(view)].flatMap((item) =>
+    item && (item.isDue || state.zoomed) ? [item] : [],
+  );
+  return { area: pickArea(context), title: titleSpans(context, 'may', 'Maintenance'), items };
+}
+
+/** The pane is hidden while there is a problem, because the advice then says what not to do. */
+export function countMaintenanceRows(context: PaneContext): number {
+  if (context.diagnosis.badge.level !== 'ok' || context.view.members.length === 0) return 0;
+  const props = selectMaintenance(context);
+  return props.items.length === 0 ? 0 : maintenanceLines(props).length;
+}
+
+export function maintenanceLines({ area: { columns, look }, title, items }: MaintenanceProps): Line[] {
+  const lines = items.flatMap(({ label, text }) =>
+    textLines(foreign(text, look), columns, 'plain', [cell(label, labelColumns, 'dim')]),
+  );
+  return [row(columns, title), ...lines];
+}
+
+function spaceItem({ members }: ClusterView): Item | undefined {
+  const fullest = fullestOf(members);
+  const used = fullest?.readings.quotaUsedRatio.value;
+  if (fullest === undefined) return undefined;
+  const { quotaBytes, dbSizeBytes, dbGrowthBytesPerSecond } = fullest.readings;
+  const growth = (dbGrowthBytesPerSecond.value ?? 0) * 3600;
+  const grows = growth >= 1024 ? `, growing ${formatBytes(growth)}/h` : '';
+  if (hasNoQuota(quotaBytes) && dbSizeBytes.value !== undefined)
+    return { label: 'quota', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${grows}` };
+  if (used === undefined) return undefined;
+  const quota = quotaBytes.value;
+  const of = quota === undefined ? 'the quota' : formatBytes(quota);
+  return { label: 'quota', text: `${formatRatio(used)} of ${of} used${grows}`, isDue: used >= 0.5 };
+}
+
+function defragItem(view: ClusterView): Item | undefined {
+  const { steps } = planDefrag(view);
+  const names = steps.map(({ label: name }) => name);
+  const returned = steps.reduce((sum, { returnsBytes }) => sum + returnsBytes, 0);
+  if (steps.length > 0)
+    return {
+      label: 'defrag',
+      text: `${joinNames(names)}: would free ${formatBytes(returned)}`,
+      isDue: true,
+    };
+  const shares = view.members.flatMap(({ readings }) => readings.dbInUseRatio.value ?? []);
+  const share = shares.length === 0 ? undefined : Math.min(...shares);
+  if (share === undefined) return undefined;
+  return { label: 'defrag', text: `not needed: ${formatRatio(share)} of the file is in use` };
+}
+
+function fullestOf(members: readonly MemberView[]): MemberView | undefined {
+  const used = ({ readings }: MemberView) => readings.quotaUsedRatio.value ?? -1;
+  return members.toSorted((a, b) => used(b) - used(a))[0];
+}

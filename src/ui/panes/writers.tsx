@@ -1,0 +1,151 @@
+import { isDeepStrictEqual } from 'node:util';
+import { memo, type ReactElement } from 'react';
+import { formatBytes, formatPerSecond, formatRatio } from '../../model/basics/format.ts';
+import { usualWindow } from '../../model/basics/screen-options.ts';
+import type { AnyChart } from '../../model/view/cause.ts';
+import { type WriterView, whatIsWritten } from '../../model/view/writes-view.ts';
+import { width } from '../../text/width.ts';
+import type { Needs } from '../layout/stacks.ts';
+import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import type { WriterSort } from '../state.ts';
+import { duration } from '../widgets/figure.ts';
+import { Lines } from '../widgets/lines.tsx';
+import { cell, foreign, row, span, textLines } from '../widgets/row.ts';
+import { appendDetails, titleSpans } from '../widgets/title.ts';
+import { isHeavy, type ListedWriter, markedWriter, orderedWriters } from '../writers/order.ts';
+
+type WritersProps = {
+  readonly area: Area;
+  readonly title: readonly Span[];
+  /** Only the zoomed pane has column heads, which show the sort order. */
+  readonly sort: WriterSort | undefined;
+  readonly writers: readonly WriterRow[];
+  /** A line below the writers, or instead of them. */
+  readonly note: { readonly text: string; readonly tone: Tone } | undefined;
+};
+
+type WriterRow = {
+  readonly name: string;
+  /** The forms of what it writes, longest first. */
+  readonly resources: readonly string[];
+  readonly share: string;
+  readonly rate: string;
+  readonly bytes: string;
+  readonly tone: Tone;
+};
+
+/** The heaviest writers. Next to other panes each writer has one row, and zoomed it has one per resource. */
+export const Writers = memo(function Writers(props: WritersProps): ReactElement {
+  return <Lines area={props.area} lines={writersLines(props)} />;
+}, isDeepStrictEqual);
+
+/** The charts of problems that writes can cause. */
+const writeCharts: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
+
+export function rankWriters({ view: { writes, members }, diagnosis: { badge, chart } }: PaneContext): Needs['writers'] {
+  if (!writes?.writers.length) return 'none';
+  const isAllUp = members.every(({ access }) => access !== 'down');
+  return badge.level !== 'ok' && writeCharts.has(chart) && isAllUp ? 'urgent' : 'normal';
+}
+
+export function selectWriters(context: PaneContext): WritersProps {
+  const { view, state, columns, rows, look } = context;
+  const all = orderedWriters(view, state);
+  const note = selectNote(context, all.length);
+  const noteRows = note?.tone === 'warning' ? textLines(foreign(note.text, look), columns).length : 0;
+  const room = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
+  const marked = markedWriter(all, state);
+  context.scrolledTo?.('writers', marked);
+  const first = Math.max(0, Math.min(marked - room + 1, all.length - room));
+  const writers = all.slice(first, first + room).map((writer, index): WriterRow => {
+    const isMarked = state.focus === 'writers' && first + index === marked;
+    return {
+      name: writer.writer ?? 'unknown',
+      resources: listResources(writer, state.zoomed),
+      share: formatRatio(writer.share),
+      rate: formatPerSecond(writer.writesPerSecond),
+      bytes: formatBytes(writer.bytesPerSecond * 60),
+      tone: isMarked ? 'selected' : hasStopped(writer) ? 'dim' : 'plain',
+    };
+  });
+  const sort = state.zoomed && writers.length > 0 ? state.writers.sort : undefined;
+  return { area: pickArea(context), title: selectTitle(context, all.length), sort, writers, note };
+}
+
+/** Next to other panes, the resource is named only if it explains a load or stands in for a missing name. */
+function listResources(writer: ListedWriter, isZoomed: boolean): readonly string[] {
+  if (!isZoomed && writer.writer !== undefined && !isHeavy(writer)) return [];
+  return writer.isMerged ? [`mostly ${writer.resource}`] : [whatIsWritten(writer), writer.resource];
+}
+
+function selectTitle(context: PaneContext, count: number): Span[] {
+  const { view, state, columns, look } = context;
+  const { writes } = view;
+  const title = titleSpans(
+    context,
+    'writers',
+    writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers',
+  );
+  const withDetail = (...forms: readonly string[]) => appendDetails(title, [{ forms, tone: 'dim' }], columns);
+  if (state.filter !== '') return withDetail(`${count} with ${foreign(state.filter, look)}`);
+  if (writes === undefined || writes.seconds === 0) return title;
+  const window = state.windowSeconds > usualWindow ? ` over ${duration(state.windowSeconds)}` : '';
+  const total = `${formatPerSecond(writes.total.writesPerSecond)} total`;
+  const bytes = state.zoomed || isHeavy(writes.total) ? `, ${formatBytes(writes.total.bytesPerSecond * 60)}/min` : '';
+  return withDetail(total + bytes + window, total + window);
+}
+
+function selectNote({ view: { writes }, state }: PaneContext, count: number): WritersProps['note'] {
+  const dim = (text: string) => ({ text, tone: 'dim' as const });
+  if (writes === undefined)
+    return dim(
+      "Writers are read from etcd's WAL, which is not available here. Run etcdoc as root on a control-plane node, or pass --data-dir.",
+    );
+  if (writes.problem !== undefined) return { text: writes.problem, tone: count > 0 ? 'warning' : 'dim' };
+  if (writes.seconds === 0) return dim('waiting for the next sample');
+  if (state.filter !== '') return count > 0 ? undefined : dim('no writer matches the filter');
+  if (count === 0) return dim('no writes');
+  const others = writes.others.writesPerSecond;
+  return others < 0.05 ? undefined : dim(`and others, ${formatPerSecond(others)}`);
+}
+
+/** A writer with less than one write per second is silent in most samples, so it never counts as stopped. */
+const hasStopped = ({ nowPerSecond, writesPerSecond }: WriterView): boolean =>
+  nowPerSecond === 0 && writesPerSecond >= 1;
+
+const haveAllStopped = (writers: readonly WriterView[]): boolean =>
+  writers.some(hasStopped) && writers.every((one) => hasStopped(one) || one.writesPerSecond < 1);
+
+/** Names get their room first. What a writer writes is left out rather than cut. */
+function writersLines({ area: { columns, look }, title, sort, writers, note }: WritersProps): Line[] {
+  const isWide = columns >= 76;
+  const textColumns = columns - (isWide ? 24 : sort ? 9 : 7);
+  const longest = Math.max(6, ...writers.map(({ name }) => width(foreign(name, look))));
+  const nameColumns = Math.min(longest + 2, textColumns);
+  const figures = (share: Span, rate: Span, bytes: Span): Span[] => [
+    ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
+    cell(rate.text, isWide ? 9 : columns - textColumns, rate.tone, 'right'),
+    ...(isWide ? [cell(bytes.text, 8, bytes.tone, 'right')] : []),
+  ];
+  const head = (text: string, ...sorts: readonly WriterSort[]) =>
+    span(text, sort && sorts.includes(sort) ? 'accent' : 'dim');
+  const heads = [
+    head('WRITER'.padEnd(nameColumns), 'writer'),
+    head('RESOURCE'.padEnd(textColumns - nameColumns).slice(0, textColumns - nameColumns), 'resource'),
+    ...figures(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
+  ];
+  const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
+    const cleaned = foreign(name, look);
+    // Without column heads, a short name leaves more room for its resource.
+    const used = sort ? nameColumns : Math.min(width(cleaned) + 2, textColumns);
+    const texts = resources.map((text) => foreign(text, look));
+    const resource = texts.find((text) => used + width(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');
+    return row(columns, [
+      cell(cleaned, used, tone),
+      cell(resource, textColumns - used, sort ? 'plain' : 'dim'),
+      ...figures(span(share), span(rate), span(bytes)),
+    ]);
+  });
+  const notes = note ? textLines(foreign(note.text, look), columns, note.tone) : [];
+  return [row(columns, title), ...(sort ? [row(columns, heads)] : []), ...lines, ...notes];
+}

@@ -1,0 +1,22 @@
+import { Transform } from 'ink';
+import type { ReactElement } from 'react';
+import type { Area, Line } from '../pane.ts';
+import { paintLine } from '../theme.ts';
+import { block } from './row.ts';
+
+type LinesProps = { readonly area: Area; readonly lines: readonly Line[] };
+
+/**
+ * Fills an area with lines. Ink lays out a blank block of that size, and the lines replace it on output. That way Ink need not parse and measure text
+ * whose size is known and whose spans are already sanitized.
+ */
+export function Lines({ area: { rows, columns, look }, lines }: LinesProps): ReactElement | undefined {
+  if (rows <= 0) return undefined;
+  const painted = block(lines, rows, columns).map((line) => paintLine(line, look));
+  const blank = `\n${' '.repeat(columns)}`.repeat(rows).slice(1);
+  return (
+    <Transform transform={(_, row) => painted[row] ?? ''} accessibilityLabel={painted.join('\n')}>
+      {blank}
+    </Transform>
+  );
+}

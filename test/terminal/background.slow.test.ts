@@ -1,0 +1,37 @@
+import { expect, test } from 'vitest';
+import { cellAt, showsFrame } from './screen-words.ts';
+import { fixture, openReplay, openShell, quickly } from './top.ts';
+
+/** The color of the warning sign in each theme. */
+const orange = { dark: 215, light: 130 };
+
+test.each([
+  ['#ffffff', orange.light],
+  ['#002b36', orange.dark],
+])('a terminal that reports the background %s gets its theme, and the reply is no key', async (background, color) => {
+  const top = await openReplay(undefined, [], {
+    background,
+    env: { COLORFGBG: color === orange.dark ? '0;15' : undefined },
+  });
+  await top.until((screen) => cellAt(top, '▲ cp-2')?.foreground === color && showsFrame(screen), 'the theme');
+  expect(top.screen()).toMatch(/MEMBER[\s\S]*\[1\] Alerts/);
+});
+
+test('a terminal that does not answer gets the dark theme, and a late reply still switches it', async () => {
+  const top = await openReplay(undefined, [], { env: { COLORFGBG: undefined } });
+  expect(cellAt(top, '▲ cp-2')?.foreground).toBe(orange.dark);
+  top.send('\x1b]11;rgb:ffff/ffff/ffff\x07');
+  await top.until(
+    (screen) => cellAt(top, '▲ cp-2')?.foreground === orange.light && showsFrame(screen),
+    'the light theme',
+  );
+});
+
+test('a run that ends at once leaves no reply for the shell', async () => {
+  const command = `$ETCDOC_TOP ${quickly(fixture('slow-disk')).join(' ')} -n 1; echo ready; read -r line; echo "read <$line>"`;
+  const shell = await openShell('bash', ['-c', command], { background: '#ffffff' });
+  await shell.until((screen) => screen.includes('ready'), 'the shell');
+  expect(shell.takeOutput()).toContain('\x1b]11;?');
+  shell.send('typed\r');
+  expect(await shell.until((screen) => screen.includes('read <'), 'the line')).toContain('read <typed>');
+});

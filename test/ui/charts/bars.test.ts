@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import type { Alert } from '../../../src/model/view/finding.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { drawBars, selectBars } from '../../../src/ui/charts/bars.ts';
+import { at, downMember } from '../../model/views.ts';
+import { colorLook } from '../drawn.ts';
+import { member, slowDisk, stage, textOf, tonesOf, trendOf, view } from '../panes/stage.ts';
+
+type Values = readonly (number | undefined)[];
+
+const [fsync] = slowDisk().alerts;
+if (fsync === undefined) throw new Error('the slow disk has an alert');
+const calm = (changes: Partial<ClusterView> = {}) => view([member('d2034aa1', 'cp-3')], changes);
+
+/** Draws the fsync history of the last member in buckets of ten seconds. */
+function draw(shown: ClusterView, values: Values, { failed = [] as number[], rows = 1, stretch = 1 } = {}) {
+  const subject = shown.members.at(-1) ?? member('a', 'a');
+  const time = { columns: values.length * stretch, bucketSeconds: 10, stretch };
+  const context = stage({ view: shown, trend: trendOf(values, failed) });
+  const bars = selectBars(context, subject, { metric: 'walFsyncP99', memberId: subject.id }, time);
+  return drawBars(bars, time, { threshold: 0.01, max: 0.5 }, rows, colorLook);
+}
+
+describe('the height', () => {
+  test('of a strip reaches the upper row only above the threshold', () => {
+    const lines = draw(calm(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
+    expect(textOf(lines)).toEqual(['   ▁██', '▁▄████']);
+  });
+
+  test('of a sparkline stays low up to the threshold', () => {
+    expect(textOf(draw(calm(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▂▃█']);
+  });
+
+  test('is blank for a gap and x for a failed poll', () => {
+    expect(textOf(draw(calm(), [0.001, undefined, undefined, 0.001], { failed: [-2], stretch: 2 }))).toEqual([
+      '▁▁  xx▁▁',
+    ]);
+  });
+});
+
+describe('the color', () => {
+  const high = new Array(8).fill(0.02);
+  const since = (seconds: number, changes: Partial<Alert> = {}) => ({
+    ...fsync,
+    raisedAt: at - seconds * 1000,
+    ...changes,
+  });
+  const runs = (shown: ClusterView, values: Values = high, failed: number[] = []) =>
+    (draw(shown, values, { failed })[0] ?? []).map(({ text, tone }) => `${tone} ${text.length}`);
+
+  test.each([
+    ['is gray without an alert', [], ['spike 8']],
+    ['is orange from just before the alert', [since(10)], ['spike 5', 'warning 3']],
+    ['is gray again after the alert', [since(45, { clearedAt: at - 25_000 })], ['spike 2', 'warning 4', 'spike 2']],
+    [
+      'is gray while the alert waits to clear',
+      [since(45, { goneAt: at - 25_000 })],
+      ['spike 2', 'warning 4', 'spike 2'],
+    ],
+    ['is not red below the critical threshold', [since(10, { severity: 'critical' })], ['spike 5', 'warning 3']],
+    ["ignores another member's alert", [since(25, { subject: 'b71f2c10' })], ['spike 8']],
+    ["ignores another check's alert", [since(25, { check: 'backend-commit-p99' })], ['spike 8']],
+    ['ignores an info alert', [since(25, { severity: 'info' })], ['spike 8']],
+  ] as const)('%s', (_, alerts, expected) => {
+    expect(runs(calm({ alerts }))).toEqual(expected);
+  });
+
+  test('is green within the threshold even during an alert, so orange is never lower than green', () => {
+    const shown = calm({ alerts: [since(60, { severity: 'critical' })] });
+    expect(runs(shown, [0.02, 0.009, 0.9])).toEqual(['warning 1', 'calm 1', 'critical 1']);
+  });
+
+  test('follows the threshold alone while the config delays the alert', () => {
+    expect(runs(calm({ waits: { 'wal-fsync-p99': 600 } }), [0.001, 0.02])).toEqual(['calm 1', 'warning 1']);
+  });
+
+  test('of a failed poll is red only during the current outage', () => {
+    const failures = (shown: ClusterView) => tonesOf(draw(shown, [0, 0, 0, 0, 0], { failed: [-5, -1] })[0]);
+    expect(failures(calm())).toEqual(['dim:x', 'calm:▁▁▁', 'dim:x']);
+    expect(failures(view([downMember('cp-3')]))).toEqual(['dim:x', 'calm:▁▁▁', 'critical:x']);
+  });
+});

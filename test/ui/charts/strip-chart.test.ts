@@ -1,0 +1,55 @@
+import { expect, test } from 'vitest';
+import type { Reading } from '../../../src/model/basics/reading.ts';
+import type { TrendRequest } from '../../../src/model/metrics/trends.ts';
+import { clusterView, memberView } from '../../model/views.ts';
+import { calmState, member, slowDisk, trendOf, view } from '../panes/stage.ts';
+import { drawChart } from './drawn-chart.ts';
+
+const withFsync = (walFsyncP99: Reading, changes = {}) => {
+  const base = memberView('cp-1', { role: 'leader' });
+  return clusterView([{ ...base, readings: { ...base.readings, walFsyncP99 } }], changes);
+};
+
+test('each member has a strip, and only a slow one reaches its upper row', () => {
+  const trend = (request: TrendRequest) => trendOf([0.004, request.memberId === 'd2034aa1' ? 0.038 : 0.004])(request);
+  expect(drawChart('fsync', { view: slowDisk(), trend }).map((line) => line.replace(/ +/g, ' '))).toEqual([
+    '[3] WAL fsync p99 cp-3: 38 ms > 10 ms',
+    ...['', 'cp-1 ▄▄', '', 'cp-2 ▄▄', ' ▃', 'cp-3 ▄█'],
+  ]);
+});
+
+const spike = { value: 0.024, level: 'unknown', observations: 150 } as const;
+
+test.each<[Reading, string]>([
+  [{ value: 0.004, level: 'ok' }, 'OK: now under 10 ms'],
+  [{ ...spike, slow: { count: 2, needed: 5, isExact: true } }, 'OK: 2 of 150 over 10 ms on cp-1 (warns at 5)'],
+  [
+    { ...spike, slow: { count: 2, needed: 5, isExact: false } },
+    'OK: 2 of 150 confirmed over 10 ms on cp-1 (warns at 5)',
+  ],
+  [spike, 'cp-1 is over 10 ms, not confirmed'],
+  [{ level: 'unknown', unknown: { reason: 'no-metrics' } }, 'no metrics'],
+  [{ level: 'unknown', unknown: { reason: 'no-observations' } }, 'no activity'],
+])('the title explains %j', (reading, expected) => {
+  expect(drawChart('fsync', { view: withFsync(reading) })[0]).toBe(`[3] WAL fsync p99   ${expected}`);
+});
+
+test('a cluster without writes is idle', () => {
+  const idle = withFsync(
+    { level: 'unknown', unknown: { reason: 'no-observations' } },
+    { totals: { writesPerSecond: 0 } },
+  );
+  expect(drawChart('fsync', { view: idle, rows: 2 })).toEqual(['[3] WAL fsync p99   idle', 'cp-1   idle']);
+});
+
+test('the title is not OK while a member is unknown', () => {
+  const [unknown] = withFsync({ level: 'unknown', unknown: { reason: 'down' } }).members;
+  const shown = view([member('b', 'cp-2'), ...(unknown ? [unknown] : [])]);
+  expect(drawChart('fsync', { view: shown })[0]).toBe('[3] WAL fsync p99   now under 10 ms, 1 not measured');
+});
+
+test('an earlier peak names its own window, and a scale without a threshold names its top', () => {
+  const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: trendOf([0.122, 0.004]) };
+  expect(drawChart('fsync', given)[0]).toMatch(/ worst 5s: 122 ms$/);
+  expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ scale 0-200 ms$/);
+});

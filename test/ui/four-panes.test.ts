@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { galleryFaults } from '../../scripts/faults/catalogue.ts';
+import { readSamples } from '../../src/collector/recording/read-samples.ts';
+import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
+import { diagnosisOf } from '../../src/model/summary/diagnosis.ts';
+import { plainText } from '../../src/ui/dashboard.tsx';
+import { frameOf } from '../../src/ui/frame.ts';
+import { initialState } from '../../src/ui/state.ts';
+import { listMissingPanes } from '../terminal/screen-words.ts';
+import { colorLook } from './drawn.ts';
+import { hostOf } from './host.ts';
+
+const sizes = [
+  [80, 24],
+  [100, 15],
+  [120, 40],
+  [60, 30],
+  [190, 12],
+  [80, 12],
+] as const;
+
+const fixture = (path: string) => join(import.meta.dirname, '../fixtures', `${path}.ndjson.gz`);
+
+const recordings = [
+  ...galleryFaults.map(
+    ({ name }) => [`incidents/${name}`, `gallery/${name}`].find((path) => existsSync(fixture(path))) ?? name,
+  ),
+  'kubernetes/node-maintenance',
+  'kubernetes/long-reboot',
+  'recordings/five-members',
+];
+
+/** Checks the screen of the newest sample at every size. */
+function checkScreens(monitor: Monitor): void {
+  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, endpoints: [] });
+  for (const [columns, rows] of sizes) {
+    const frame = frameOf(host, initialState, colorLook, columns, rows);
+    const screen = plainText(frame);
+    const lines = screen.split('\n');
+    expect(listMissingPanes(screen), screen).toEqual([]);
+    expect(lines, screen).toHaveLength(rows);
+    expect(screen).not.toContain('cannot be shown');
+    // The headline and the impact are never cut.
+    expect(lines.slice(0, 3).join('\n'), screen).not.toContain('~');
+    if (frame.diagnosis.do.length > 0) expect(screen).toMatch(/^do {4}\S/m);
+  }
+}
+
+describe.each(recordings)('%s', (recording) => {
+  test('has the four panes, the table on its line and the first step in each state', async () => {
+    const monitor = createMonitor({ windowSeconds: 60 });
+    const states = new Set<string>();
+    for await (const sample of readSamples(fixture(recording))) {
+      const view = monitor.push(sample);
+      const { badge, goOn } = diagnosisOf(view);
+      const state = [badge.word, goOn?.word, view.causes[0]?.cause, view.members.length].join();
+      if (states.has(state)) continue;
+      states.add(state);
+      checkScreens(monitor);
+    }
+    checkScreens(monitor);
+    expect(states.size).toBeGreaterThan(0);
+  });
+});

@@ -1,0 +1,28 @@
+import { describe, expect, test } from 'vitest';
+import { plainText } from '../../src/ui/dashboard.tsx';
+import { frameOf } from '../../src/ui/frame.ts';
+import { initialState } from '../../src/ui/state.ts';
+import { hostOf } from './host.ts';
+import { scenarios } from './scenarios.ts';
+import { monitorOf } from './shown-monitor.ts';
+
+const sizes = [
+  [40, 5],
+  [60, 12],
+  [80, 24],
+  [120, 40],
+  [200, 50],
+] as const;
+
+const cases = Object.entries(scenarios).flatMap(([name, view]) =>
+  sizes.map(([columns, rows]) => ({ name, view, columns, rows })),
+);
+
+describe('frames look as they did when a person last agreed (npm run goldens writes them anew)', () => {
+  test.each(cases)('$name $columns x $rows', async ({ name, view, columns, rows }) => {
+    const { host } = hostOf(monitorOf([view]));
+    const frame = frameOf(host, initialState, { glyphs: 'ascii', colors: 'none' }, columns, rows);
+    const drawn = `${plainText(frame)}\n`;
+    await expect(drawn).toMatchFileSnapshot(`goldens/${name}-${columns}x${rows}.txt`);
+  });
+});

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import type { PaneContext } from '../../../src/ui/pane.ts';
+import { alertsLines, countAlertRows, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
+import { clusterView, memberView } from '../../model/views.ts';
+import { calmState, screen, slowDisk, stage, tonesOf } from './stage.ts';
+
+const draw = (given: Partial<PaneContext>, namesRates = false) =>
+  alertsLines(selectAlerts(stage({ view: slowDisk(), columns: 100, ...given }), namesRates));
+const { compact, full } = countAlertRows(stage({ view: slowDisk(), columns: 100 }));
+
+test('a healthy cluster takes one line, which has the rates if no chart does', () => {
+  const healthy = clusterView([memberView('cp-1', { role: 'leader' })], {
+    totals: { writesPerSecond: 2.7 },
+  });
+  expect(screen(draw({ view: healthy }))).toBe('[1] Alerts: none active');
+  expect(screen(draw({ view: healthy }, true))).toBe('[1] Alerts: none active   Writes 2.7/s   Reads -');
+});
+
+test('each breach has a line if there is room', () => {
+  expect(
+    screen(draw({ rows: full }))
+      .split('\n')
+      .slice(0, 3),
+  ).toEqual([
+    '[1] Alerts: 2 active',
+    '! cp-3: WAL fsync p99 38.2 ms > 10 ms   since 14:01:48',
+    '! cp-3: backend commit p99 61.0 ms > 25 ms   since 14:01:50',
+  ]);
+});
+
+test('breaches share the title line before the advice loses a line', () => {
+  const lines = screen(draw({ rows: compact })).split('\n');
+  expect(lines[0]).toBe(
+    '[1] Alerts: 2 active  ! cp-3: WAL fsync p99 38.2 ms > 10 ms  ! cp-3: commit p99 61.0 ms > 25 ms',
+  );
+  expect(lines).toHaveLength(compact);
+});
+
+test('a breach whose alert has not fired is pending, and an acknowledged one is dim', () => {
+  expect(screen(draw({ view: slowDisk({ alerts: [] }), rows: full }))).toContain('> 10 ms   pending');
+  const state = { ...calmState, acknowledged: ['wal-fsync-p99 d2034aa1'] };
+  expect(
+    draw({ state, rows: full })
+      .slice(1, 3)
+      .map((line) => line[0]?.tone),
+  ).toEqual(['dim', 'warning']);
+});
+
+test('the focused pane has an inverse title', () => {
+  expect(tonesOf(draw({ state: { ...calmState, focus: 'advice' } })[0])[0]).toBe('selected:[1] Alerts');
+});

@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { frameOf } from '../../../src/ui/frame.ts';
+import { footerLine, selectFooter } from '../../../src/ui/panes/footer.tsx';
+import { initialState, type Overlay, type UiState } from '../../../src/ui/state.ts';
+import { clusterView, memberView } from '../../model/views.ts';
+import { hostOf } from '../host.ts';
+import { monitorOf } from '../shown-monitor.ts';
+
+const overlays: readonly Overlay[] = [
+  { kind: 'help' },
+  { kind: 'detail' },
+  { kind: 'advice' },
+  { kind: 'log' },
+  { kind: 'columns', cursor: 0 },
+  { kind: 'diagnostics', cursor: 0 },
+];
+
+const footerOf = (state: Partial<UiState>, columns = 200) => {
+  const { host } = hostOf(monitorOf([clusterView([memberView('cp-1')])]));
+  return footerLine(
+    selectFooter(frameOf(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
+  );
+};
+
+test.each(overlays)('over $kind the last line tells of each key one thing', (overlay) => {
+  const keys = footerOf({ overlay })
+    .filter(({ tone }) => tone === 'key')
+    .map(({ text }) => text.trim());
+  expect(keys).toContain('Esc');
+  expect(new Set(keys).size).toBe(keys.length);
+});
+
+test.each<[string, Partial<UiState>, string]>([
+  ['a pane alone on the screen', { zoomed: true, filter: 'cp', paused: 0 }, 'Esc back'],
+  ['a filter', { filter: 'cp', paused: 0 }, 'Esc clear filter'],
+  ['a filter while it is live', { filter: 'cp' }, 'Esc clear filter'],
+  ['the past', { paused: 0 }, 'Esc back to live'],
+])('the last line tells what Esc does next: it undoes %s', (_, state, expected) => {
+  const text = footerOf(state).map(({ text }) => text);
+  expect(text.join('')).toMatch(new RegExp(`^\\? help   q quit   ${expected}(   |$)`));
+});
+
+test.each([60, 80, 100])('help, quit and the diagnostics are named at %i columns', (columns) => {
+  const text = footerOf({}, columns).map(({ text }) => text);
+  expect(text.join('')).toMatch(/^\? help {3}q quit {3}D diagnose {3}Enter details/);
+});

@@ -1,0 +1,95 @@
+import { describe, expect, test } from 'vitest';
+import type { MemberView } from '../../../src/model/view/view.ts';
+import { countMaintenanceRows, maintenanceLines, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
+import { initialState } from '../../../src/ui/state.ts';
+import { clusterView, memberView, readingsOf } from '../../model/views.ts';
+import { slowDisk, stage, textOf } from './stage.ts';
+
+const askedFor = { ...initialState, focus: 'may', zoomed: true } as const;
+const draw = (given: Parameters<typeof stage>[0]) => textOf(maintenanceLines(selectMaintenance(stage(given))));
+const long = { uptimeSeconds: 86_400 };
+const well = ['cp-1', 'cp-2', 'cp-3'].map((name, index) =>
+  memberView(name, { role: index === 1 ? 'leader' : 'follower', readings: readingsOf(long) }),
+);
+const down = (name: string) => memberView(name, { access: 'down', health: 'DOWN', level: 'critical' });
+/** What stands behind `what`. */
+const seen = (what: string, members: readonly MemberView[], columns = 120) =>
+  draw({ view: clusterView(members), columns, state: askedFor })
+    .find((line) => line.startsWith(what))
+    ?.slice(8)
+    .trimEnd();
+const withReadings = (given: Parameters<typeof readingsOf>[0]) =>
+  well.map((member) => ({ ...member, readings: readingsOf({ ...long, ...given }) }));
+
+describe('a member may be taken down', () => {
+  test.each([
+    [
+      'any follower, and the leader after a move',
+      well,
+      'Safe to take down: cp-1 or cp-3. For cp-2, move the leader first.',
+    ],
+    ['not the only one', well.slice(1, 2), 'Not safe to take a member down: etcd has only one voter.'],
+    [
+      'none beside one that is down',
+      [...well.slice(0, 2), down('cp-3')],
+      'Not safe to take a member down: cp-3 is unreachable.',
+    ],
+    [
+      'one more of five',
+      [...well, memberView('cp-4', { readings: readingsOf(long) }), down('cp-5')],
+      'Safe to take down: cp-1, cp-3 or cp-4. For cp-2, move the leader first.',
+    ],
+    [
+      'none that have just started',
+      withReadings({ uptimeSeconds: 20 }),
+      'Safe to take down one member in 40s: 3 voters just started. For cp-2, move the leader first.',
+    ],
+  ])('%s', (_, members, expected) => {
+    expect(seen('drain', members)).toBe(expected);
+  });
+});
+
+describe('the database may grow', () => {
+  test.each([
+    ['with what it grows by', {}, '26% of 8.0G used, growing 1.1M/h'],
+    ['which is ignored where it is next to nothing', { dbGrowthBytesPerSecond: 0.1 }, '26% of 8.0G used'],
+    ['where the quota is not known', { quotaBytes: undefined, dbGrowthBytesPerSecond: 0 }, '26% of the quota used'],
+    ['and is not named where nobody knows its share', { quotaUsedRatio: undefined }, undefined],
+  ])('%s', (_, given, expected) => {
+    expect(seen('quota', withReadings(given))).toBe(expected);
+  });
+
+  test('without a quota, and how large it is', () => {
+    const none = { level: 'ok', unknown: { reason: 'no-quota' } } as const;
+    const free = well.map((one) => ({ ...one, readings: { ...one.readings, quotaBytes: none, quotaUsedRatio: none } }));
+    expect(seen('quota', free)).toBe('2.1G used, no quota is set, growing 1.1M/h');
+  });
+
+  test('counts the fullest one', () => {
+    const [first, ...others] = well;
+    const fuller = memberView('cp-1', { ...first, readings: readingsOf({ ...long, quotaUsedRatio: 0.5 }) });
+    expect(seen('quota', [...others, fuller])).toMatch(/^50% /);
+  });
+});
+
+describe('a defragmentation', () => {
+  const gibi = 2 ** 30;
+  test.each([
+    ['is not due while most of the file is in use', {}, 'not needed: 61% of the file is in use'],
+    [
+      'says what it gives back, the leader last',
+      { dbSizeBytes: 4 * gibi, dbInUseBytes: gibi, dbInUseRatio: 0.25 },
+      'cp-1, cp-3 and cp-2: would free 9.0G',
+    ],
+    ['is not named where sizes are not known', { dbInUseBytes: undefined, dbInUseRatio: undefined }, undefined],
+  ])('%s', (_, given, expected) => {
+    expect(seen('defrag', withReadings(given))).toBe(expected);
+  });
+});
+
+test('next to other panes it appears only if something is due and nothing is wrong', () => {
+  const rows = (view: ReturnType<typeof slowDisk>) => countMaintenanceRows(stage({ view }));
+  const filling = clusterView(withReadings({ quotaUsedRatio: 0.6 }));
+  expect([slowDisk(), clusterView([]), clusterView(well), filling].map(rows)).toEqual([0, 0, 0, 2]);
+  expect(draw({ view: filling })[1]).toContain('60% of 8.0G used');
+});

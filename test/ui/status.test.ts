@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { plainText } from '../../src/ui/dashboard.tsx';
+import { frameOf } from '../../src/ui/frame.ts';
+import type { Host } from '../../src/ui/host.ts';
+import { initialState, type UiState } from '../../src/ui/state.ts';
+import { plainLook } from './drawn.ts';
+import { hostOf } from './host.ts';
+import { playTo } from './replay/replay.ts';
+
+const monitor = await playTo('slow-disk', 60);
+
+function status(columns: number, rows: number, state: Partial<UiState> = {}, given: Partial<Host> = {}): string {
+  const { host } = hostOf(monitor, { now: () => monitor.latest?.at ?? 0, ...given });
+  return plainText(frameOf(host, { ...initialState, ...state }, plainLook, columns, rows)).trimEnd();
+}
+
+test.each([
+  [80, /^ DEGRADED {2}cp-2 has a slow disk\. +\w{8} {2}live {2}[\d:]{8}$/],
+  [40, /^ DEGRADED {2}cp-2 has a slow disk\.$/],
+  [28, /^ DEGRADED {2}cp-2: slow disk$/],
+  [20, /^ DEGRADED {2}3\/3 up$/],
+  [12, /^ DEGRADED$/],
+])('one line of %i columns is a complete status', (columns, expected) => expect(status(columns, 1)).toMatch(expected));
+
+test('spare rows add only whole sentences', () => {
+  const below = (rows: number) => status(50, rows).split('\n').slice(1).join(' ');
+  expect(below(2)).toBe('Reads and writes work.');
+  expect(below(5)).toBe('Reads and writes work. If another member fails, every write waits for this disk.');
+});
+
+test('the past and a replay are never taken for the present', () => {
+  expect(status(39, 5, { paused: 30 })).toMatch(/^ \d+s AGO {2}[A-Z]+ /);
+  expect(status(20, 1, {}, { mode: 'replay' })).toMatch(/\breplay$/);
+});
+
+test('from 40x6 on, overlays still open', () => {
+  expect(status(40, 6)).toMatch(/\n\? help {3}q quit/);
+  expect(status(40, 6, { overlay: { kind: 'log' } })).toMatch(/^ DEGRADED .*\nEvent log/);
+});
