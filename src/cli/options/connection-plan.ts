@@ -42,6 +42,7 @@ export function planConnection(
   return {
     endpoints,
     endpointsGiven: discovered === undefined && srv === undefined,
+    peers: settings.endpoints === undefined && srv === undefined ? discovered?.found?.peers : undefined,
     origin: discovered?.origin,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
     hostRoot: settings.hostRoot?.value,

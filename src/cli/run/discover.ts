@@ -42,9 +42,10 @@ function asText({ candidates, chosen }: Discovery): PrintableText {
 
 /** Everything that was found, a line each. */
 function rowsOf({ found }: NonNullable<Discovery['chosen']>): string[] {
-  const { endpoints, metricsUrls, tls, dataDir, walDir, certificateFiles, unreadFiles = [], owner } = found;
+  const { endpoints, peers, metricsUrls, tls, dataDir, walDir, certificateFiles, unreadFiles = [], owner } = found;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['endpoints', endpoints.join(',')],
+    ['peers', peers?.endpoints.join(',')],
     ['metrics', metricsUrls.join(',') || undefined],
     ['cacert', tls.ca],
     ['cert', tls.cert],

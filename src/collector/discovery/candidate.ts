@@ -1,4 +1,5 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ConfiguredPeers } from '../wire/connection.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, Unread } from './host-files.ts';
 
@@ -6,6 +7,7 @@ import type { HostFiles, Unread } from './host-files.ts';
 export type Found = {
   /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
+  readonly peers?: ConfiguredPeers | undefined;
   /** URLs of metrics pages, best first. */
   readonly metricsUrls: readonly string[];
   readonly tls: {

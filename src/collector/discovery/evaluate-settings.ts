@@ -1,3 +1,4 @@
+import { portOf } from '../../text/host.ts';
 import { type CertificateFile, type Found, type Outcome, unread } from './candidate.ts';
 import { type ClientPair, choosePair, pairsBeside } from './client-pairs.ts';
 import { type EtcdServer, serverOf } from './etcd-server.ts';
@@ -57,6 +58,7 @@ function reachedBy(
     state: 'parsed',
     found: {
       endpoints,
+      ...configuredPeers(settings),
       metricsUrls: metrics.flatMap((urls) => reachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
       tls: secure ? { ca: fromHere(ca), cert: fromHere(pair?.cert), key: fromHere(pair?.key) } : {},
       ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
@@ -112,6 +114,19 @@ function clientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
   const listen = reachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
   if (listen.length > 0) return listen;
   return [...new Set(splitUrls(settings['advertise-client-urls']).map(connectableUrl))];
+}
+
+function configuredPeers(settings: EtcdSettings): Pick<Found, 'peers'> {
+  const [clientUrl] = splitUrls(settings['advertise-client-urls']);
+  const entries = (settings['initial-cluster'] ?? '').split(',').flatMap((entry) => {
+    const [name = '', url] = entry.split('=');
+    return splitUrls(url).map((peerUrl) => ({ isLocal: name.trim() === settings.name, peerUrl }));
+  });
+  const local = entries.find(({ isLocal }) => isLocal);
+  const hosts = new Set(entries.filter(({ isLocal }) => !isLocal).map(({ peerUrl }) => peerUrl.hostname));
+  if (clientUrl === undefined || local === undefined || hosts.size === 0) return {};
+  const endpoints = [...hosts].map((host) => `${clientUrl.protocol}//${host}:${portOf(clientUrl)}`);
+  return { peers: { endpoints, localPeerUrl: local.peerUrl.origin } };
 }
 
 function nonEmpty(text: string | undefined): string | undefined {

@@ -72,6 +72,7 @@ export function createKnownCluster(given: readonly string[], expand: boolean) {
       const owners = new Map(own.map(([key, { memberId }]) => [key, memberId]));
       return memberAddressesOf(member, { given, owners, ids: ids() });
     },
+    hasAnswer: () => answers.size > 0,
     isListed: (id: string) => lists.has(id),
     learnList: (from: string, list: readonly ListedMember[]) => {
       lists.set(from, list);

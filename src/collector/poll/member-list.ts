@@ -1,5 +1,7 @@
 import { endsWithin, hasTime, timeLeft } from '../../system/deadline.ts';
 import { againWhenClosed } from '../wire/another-try.ts';
+import type { ConfiguredPeers } from '../wire/connection.ts';
+import { endpointKey } from '../wire/endpoint.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -16,17 +18,45 @@ const graceMs = 250;
 /** The same while an endpoint is silent that no member list names: it may lead to the cluster that is meant. */
 const longGraceMs = 1_000;
 
-/** Asks all given endpoints for their member list, and decides which cluster is meant. */
-export async function findCluster(endpoints: readonly string[], asking: Asking): Promise<void> {
+/**
+ * Asks all given endpoints for their member list, and decides which cluster is meant. If none responds, as on a node
+ * whose etcd has not started yet, the list comes from `peers`.
+ */
+export async function findCluster(
+  endpoints: readonly string[],
+  asking: Asking,
+  peers?: ConfiguredPeers,
+): Promise<void> {
   const { cluster } = asking;
   const asked = endpoints.map((endpoint) => identify(endpoint, asking));
   const all = Promise.all(asked);
-  await firstAnswer(asked);
+  const first = firstAnswer(asked);
+  // A frozen member uses up the deadline, so the peers are queried before it has timed out.
+  if (peers !== undefined) await endsWithin(first, graceMs);
+  const fromPeers = peers === undefined || cluster.hasAnswer() ? undefined : queryPeers(peers, asking);
+  await first;
+  const fallback = cluster.hasAnswer() ? undefined : await fromPeers;
+  if (fallback !== undefined) {
+    cluster.learnList(fallback.local.clusterId, fallback.members);
+    for (const endpoint of endpoints) cluster.learnAnswer(endpoint, fallback.local);
+  }
   await endsWithin(all, graceMs);
   if (cluster.isAnyUnknown()) await endsWithin(all, longGraceMs);
   if (cluster.areSeveral())
     await endsWithin(Promise.all(endpoints.map((endpoint) => learnRevision(endpoint, asking))), graceMs);
   cluster.decide();
+}
+
+/** Returns the first member list that contains the local member. An old address may belong to another cluster by now. */
+function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: Asking) {
+  const isLocal = (url: string) => endpointKey(url) === endpointKey(localPeerUrl);
+  const lists = endpoints.map(async (endpoint) => {
+    const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
+    const local = members.find(({ peerUrls }) => peerUrls.some(isLocal));
+    if (local === undefined) throw new Error('the member list does not contain the local member');
+    return { members, local: { ...from, memberId: local.id } };
+  });
+  return Promise.any(lists).catch(() => undefined);
 }
 
 /** Asks these endpoints which member they belong to. */

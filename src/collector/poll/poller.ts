@@ -153,7 +153,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
       timeLeft((mono + deadlineAt) / 2),
     );
     if (cluster.clusterId() === undefined) {
-      await Promise.all([identified, findCluster(endpoints, asking)]);
+      await Promise.all([identified, findCluster(endpoints, asking, connection.expand ? connection.peers : undefined)]);
       // However long finding the cluster took: a healthy member is not to be called hung for it.
       await polls.poll({ ...limits, deadlineAt: performance.now() + usualMs }, samples);
       if (cluster.clusterId() === undefined)

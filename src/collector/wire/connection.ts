@@ -5,6 +5,8 @@ export type Connection = {
   readonly endpoints: readonly string[];
   /** Whether a person gave them: then those that belong to no member are worth a word. */
   readonly endpointsGiven?: boolean | undefined;
+  /** Where to get the member list while none of `endpoints` responds. */
+  readonly peers?: ConfiguredPeers | undefined;
   readonly tls: TlsFiles;
   /** `doubt`: what may be wrong with how they were written, to be said when etcd refuses them. */
   readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
@@ -34,6 +36,14 @@ export type Connection = {
   readonly expand: boolean;
   /** Reads nothing of the nodes of Kubernetes, neither from etcd nor from its log. */
   readonly withoutNodes?: boolean | undefined;
+};
+
+/** The other members in the `--initial-cluster` setting of the local member. The setting may be out of date. */
+export type ConfiguredPeers = {
+  /** Guessed client URLs: the host of each peer URL, with the scheme and port that the local member advertises. */
+  readonly endpoints: readonly string[];
+  /** Identifies the local member in a member list. */
+  readonly localPeerUrl: string;
 };
 
 /** `etcdoc serve` on the hosts of the members: a CA means TLS, a token file means a bearer token. */

@@ -13,6 +13,8 @@ export type ConfigFileCluster = {
   /** The `/` of the host that the first member runs on. */
   readonly hostRoot: string;
   readonly names: readonly string[];
+  /** The process of the first member. */
+  readonly local: ReturnType<typeof startChild> | undefined;
   readonly stop: () => Promise<void>;
 };
 
@@ -88,5 +90,5 @@ export async function startFromConfigFiles(data: string): Promise<ConfigFileClus
     await stop();
     throw error;
   }
-  return { hostRoot: nodes[0]?.root ?? '', names: nodes.map(({ name }) => name), stop };
+  return { hostRoot: nodes[0]?.root ?? '', names: nodes.map(({ name }) => name), local: children[0], stop };
 }

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { dump } from 'js-yaml';
@@ -6,6 +6,7 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { runProgram } from '../../cli/program.ts';
 import { write } from '../../collector/discovery/lay-out.ts';
 import { createAuthority, expiresSoon, serverCertificate } from '../../lab/certificates.ts';
+import { endChild } from '../../lab/children.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { roomForTheMachine } from '../scenarios/room.ts';
@@ -75,6 +76,30 @@ describe.each([
     });
     const top = await runProgram(['top', '--host-root', hostRoot, '-d', '1']);
     for (const member of names) expect(top.stdout).toContain(member);
+  });
+});
+
+describe('while the local member does not respond', () => {
+  const data = '/var/lib/rancher/rke2';
+  const report = async (hostRoot: string, ...flags: string[]) =>
+    JSON.parse((await runProgram(['check', '--quick', '-o', 'json', '--host-root', hostRoot, ...flags])).stdout);
+
+  test.each(['SIGKILL', 'SIGSTOP'] as const)('the member list comes from its configured peers (%s)', async (signal) => {
+    const { hostRoot, names, local } = keep(await startFromConfigFiles(data));
+    local?.kill(signal);
+    const { members, endpoints = [], findings } = await report(hostRoot);
+    expect(members.map(({ name }: Checked) => name).toSorted()).toEqual(names);
+    expect(endpoints).toEqual([]);
+    expect(findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: names[0] }));
+  });
+
+  test('the peers are not used with --no-expand, or if they do not list the local member', async () => {
+    const { hostRoot, local } = keep(await startFromConfigFiles(data));
+    if (local !== undefined) await endChild(local);
+    expect((await report(hostRoot, '--no-expand')).members).toEqual([]);
+    const config = join(hostRoot, data, 'server/db/etcd/config');
+    writeFileSync(config, readFileSync(config, 'utf8').replace('cp-1=https://127.78.0.11', 'cp-1=https://127.78.0.99'));
+    expect((await report(hostRoot)).members).toEqual([]);
   });
 });
 
