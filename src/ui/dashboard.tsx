@@ -51,7 +51,7 @@ export function plainText(frame: Frame): string {
 
 function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): ReactElement {
   const { host, columns, view = blankView } = frame;
-  if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} rows={frame.rows - 1} />;
+  if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} maxRows={frame.rows - 1} />;
   const area = (rows: number) => createContext(frame, columns, rows);
   const showsLoad = layout.stacks.some(({ slots }) => slots.some(({ hasAxis }) => hasAxis));
   return (
@@ -61,7 +61,7 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
           frame.view ? (
             <Header {...selectHeader(context, frame.facts)} />
           ) : (
-            <Connecting frame={frame} rows={layout.header} />
+            <Connecting frame={frame} maxRows={layout.header} />
           )
         }
       </Pane>

@@ -57,6 +57,6 @@ test('a quiet sample renders the charts only when a bucket closes, and never the
   const next = mount();
   const frames = samples.slice(-4).map((sample) => next({}, sample));
   const count = (name: string) => frames.filter((rendered) => rendered.includes(name)).length;
-  expect(['Header', 'Strips', 'Alerts', 'Events', 'Footer', 'TimeAxis'].map(count)).toEqual([4, 2, 0, 0, 0, 0]);
+  expect(['Header', 'Strips', 'Alerts', 'Events', 'Footer', 'TimeAxis'].map(count)).toEqual([4, 1, 0, 0, 0, 0]);
   expect(count('Plot')).toBeLessThanOrEqual(2);
 });

@@ -6,24 +6,25 @@ export type TimeScale = { readonly columns: number; readonly bucketSeconds: numb
 /** The longest time that each kind of chart covers, in seconds. */
 export const maxSpans = { sparkline: 240, chart: 360, zoomed: 3600 } as const;
 
-/** The scale grows in a few steps, so that charts rarely change their shape. */
-const spans = [60, 120, 240, 360, 900, 1800, 3600];
-const bucketSizes = [1, 2, 4, 5, 6, 8, 10, 12, 15, 20, 30, 40, 60, 75, 90, 120, 180, 300, 600, 900, 1800, 3600];
-/** Fewer, wider buckets would look coarse and cost more bytes to scroll. */
-const minBuckets = 20;
+const minSpan = 60;
+const bucketSizes = [2, 4, 6, 8, 10, 15, 20, 30, 40, 60, 90, 120, 180, 300, 600, 900, 1800, 3600];
+/** The scale changes in few steps, so that charts rarely change their shape. */
+const stretches = [12, 8, 6, 4, 3, 2];
+const minBuckets = 15;
+/** With fewer, a late poll would look like a gap, and charts would scroll with nearly every sample. */
+const minPollsPerBucket = 3;
 
-/** Returns the scale that fits the history, from one minute up to `maxSeconds`. */
+/** Returns the finest scale that covers the history, from one minute up to `maxSeconds`. */
 export function fitTimeScale(
   { intervalSeconds, leader }: Pick<ClusterView, 'intervalSeconds' | 'leader'>,
   columns: number,
   maxSeconds: number,
 ): TimeScale {
-  const span = Math.min(maxSeconds, spans.find((seconds) => seconds >= leader.changesSeconds) ?? maxSeconds);
-  // With fewer than two polls per bucket, a late poll would look like a gap.
-  const minSeconds = Math.max(span / Math.max(1, columns), 2 * intervalSeconds);
+  const span = Math.min(maxSeconds, Math.max(minSpan, leader.changesSeconds));
+  const minSeconds = Math.max(span / Math.max(1, columns), minPollsPerBucket * intervalSeconds);
   const bucketSeconds = bucketSizes.find((size) => size >= minSeconds) ?? Math.ceil(minSeconds / 3600) * 3600;
-  const stretch = Math.max(1, Math.floor(columns / Math.max(minBuckets, span / bucketSeconds)));
-  return { columns, bucketSeconds, stretch };
+  const buckets = Math.max(minBuckets, span / bucketSeconds);
+  return { columns, bucketSeconds, stretch: stretches.find((stretch) => stretch * buckets <= columns) ?? 1 };
 }
 
 export const countBuckets = ({ columns, stretch }: TimeScale): number => Math.ceil(columns / stretch);

@@ -29,6 +29,7 @@ type Breach = {
 
 /** The most lines that breaches take next to other panes. */
 const maxBreachRows = 4;
+const heightStep = 4;
 
 /** The threshold breaches, and what to do about them. */
 export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
@@ -59,7 +60,9 @@ export function selectAlerts(context: PaneContext, namesRates: boolean): AlertsP
 
 export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
   const { first, all } = countAdviceRows(selectAdvice(context), context);
-  return { min: 1 + first, compact: 1 + all, full: 1 + all + Math.min(maxBreachRows, listFindings(context).length) };
+  const lines = all + Math.min(maxBreachRows, listFindings(context).length);
+  // The height grows in steps, so that the charts below do not move whenever a breach comes or goes.
+  return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
 }
 
 /** The list shows findings rather than alerts, because the badge does not wait for an alert to fire or clear either. */

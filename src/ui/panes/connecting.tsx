@@ -4,10 +4,10 @@ import type { Frame } from '../frame.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { foreign, row, span, textLines } from '../widgets/row.ts';
 
-type ConnectingProps = { readonly frame: Frame; readonly rows: number };
+type ConnectingProps = { readonly frame: Frame; readonly maxRows: number };
 
 /** The screen before the first sample, and while a replay seeks to `--at`. */
-export function Connecting({ frame, rows }: ConnectingProps): ReactElement {
+export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
   const { host, look, columns } = frame;
   const lines = [
     row(columns, [span('etcdoc top', 'bold'), span(`  ${describeWait(frame)}`)]),
@@ -15,7 +15,7 @@ export function Connecting({ frame, rows }: ConnectingProps): ReactElement {
     ...host.endpoints.map((endpoint) => row(columns, [span(`  ${foreign(endpoint, look)}`)])),
     ...textLines(foreign(host.problem, look), columns, 'critical'),
   ];
-  return <Lines area={{ columns, rows, look }} lines={lines} />;
+  return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), look }} lines={lines} />;
 }
 
 export function describeWait({ host: { mode, replay, monitor } }: Frame): string {

@@ -9,19 +9,19 @@ const scaleFor = (history: number, intervalSeconds = 2, max: number = maxSpans.c
   fitTimeScale({ intervalSeconds, leader: { changes: 0, changesSeconds: history, spans: [] } }, 70, max);
 
 test.each([
-  [0, 93],
-  [60, 93],
-  [61, 140],
-  [200, 280],
+  [0, 105],
+  [105, 105],
+  [106, 140],
+  [200, 210],
   [300, 420],
   [3600, 420],
 ])('with %i s of history, 70 columns cover %i s', (history, seconds) => {
   expect(Math.round(70 * secondsPerColumn(scaleFor(history)))).toBe(seconds);
 });
 
-test('a zoomed chart covers up to an hour, and a bucket holds at least two polls', () => {
+test('a zoomed chart covers up to an hour, and a bucket holds at least three polls', () => {
   expect(70 * secondsPerColumn(scaleFor(3600, 2, maxSpans.zoomed))).toBeGreaterThanOrEqual(3600);
-  expect(scaleFor(0, 30).bucketSeconds).toBe(60);
+  expect(scaleFor(0, 30).bucketSeconds).toBe(90);
 });
 
 test('the newest bucket is whole, and the oldest can be cut', () => {

@@ -50,6 +50,6 @@ test('the title is not OK while a member is unknown', () => {
 
 test('an earlier peak names its own window, and a scale without a threshold names its top', () => {
   const given = { view: withFsync({ value: 0.004, level: 'ok' }), trend: trendOf([0.122, 0.004]) };
-  expect(drawChart('fsync', given)[0]).toMatch(/ worst 5s: 122 ms$/);
+  expect(drawChart('fsync', given)[0]).toMatch(/ worst 6s: 122 ms$/);
   expect(drawChart('fsync', { ...given, state: { ...calmState, autoScale: true } })[0]).toMatch(/ scale 0-200 ms$/);
 });
