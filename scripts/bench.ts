@@ -4,6 +4,7 @@ import { entries } from './bench/entries.ts';
 import { type Figure, figureTable } from './bench/figure.ts';
 import { firstFrame } from './bench/first-frame.ts';
 import { hang } from './bench/hang.ts';
+import { ink } from './bench/ink.ts';
 import { keys } from './bench/keys.ts';
 import { memory } from './bench/memory.ts';
 import { nodes } from './bench/nodes.ts';
@@ -26,6 +27,7 @@ const sections: Readonly<Record<string, Section>> = {
   hang,
   requests,
   refresh,
+  ink,
   ring,
   memory,
   writes,

@@ -20,14 +20,18 @@ export type Probe = {
   readonly close: () => Promise<void>;
 };
 
-export type ProbeOptions = { readonly columns?: number | undefined; readonly rows?: number | undefined };
+export type ProbeOptions = {
+  readonly columns?: number | undefined;
+  readonly rows?: number | undefined;
+  readonly file?: string | undefined;
+};
 
 /** Starts `etcdoc ARGS` (120x40). */
 export function openProbe(args: readonly string[], options: ProbeOptions = {}): Probe {
   const unwanted = /^(CI$|NO_COLOR|FORCE_COLOR|TERM|LANG|LC_|ETCD|SSH_|TMUX|NODE_)/;
   const inherited = Object.entries(process.env).filter(([name]) => !unwanted.test(name));
   const started = performance.now();
-  const child = pty.spawn(executable, [...args], {
+  const child = pty.spawn(options.file ?? executable, [...args], {
     name: 'xterm-256color',
     cols: options.columns ?? 120,
     rows: options.rows ?? 40,

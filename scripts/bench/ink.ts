@@ -1,0 +1,70 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Plugin } from 'esbuild';
+import { sleep } from '../../test/lab/wait.ts';
+import { buildExecutable, hostArchitecture } from '../executable.ts';
+import type { Figure } from './figure.ts';
+import { openProbe } from './probe.ts';
+
+const root = join(import.meta.dirname, '../..');
+const recording = join(root, 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const recordedIntervalMs = 2000;
+const speed = 10;
+const refreshes = 75;
+const starts = 9;
+
+/** The imports that the build redirects to src/ui/ink, and the files that they normally mean. */
+const originals: Readonly<Record<string, string>> = {
+  './output.js': 'ink/build/output.js',
+  './log-update.js': 'ink/build/log-update.js',
+  'string-width': 'string-width/index.js',
+};
+
+/** Replays a recording with each of Ink's original modules restored in turn, and then with all of them. */
+export async function* ink(): AsyncGenerator<Figure> {
+  const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
+  const all = Object.keys(originals);
+  try {
+    for (const restored of [[], ...all.map((path) => [path]), all]) {
+      const file = join(directory, `etcdoc-${restored.length}-${all.indexOf(restored[0] ?? '')}`);
+      await buildExecutable(file, hostArchitecture(), [restore(restored)]);
+      yield* measure(file, restored.length === 0 ? 'as shipped' : `original ${restored.join(', ')}`);
+    }
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+const restore = (paths: readonly string[]): Plugin => ({
+  name: 'restore-ink',
+  setup({ onResolve }) {
+    onResolve({ filter: /./ }, ({ path, importer }) =>
+      paths.includes(path) &&
+      importer.includes('/node_modules/') &&
+      (path === 'string-width' || importer.includes('/ink/'))
+        ? { path: join(root, 'node_modules', originals[path] ?? '') }
+        : undefined,
+    );
+  },
+});
+
+async function* measure(file: string, name: string): AsyncGenerator<Figure> {
+  const open = () => openProbe(['top', '--replay', recording, '--speed', `${speed}`], { file });
+  const times: number[] = [];
+  for (let run = 0; run < starts; run++) {
+    const probe = open();
+    times.push(await probe.saw(/MEMBER/).finally(probe.close));
+  }
+  yield { what: `first data, ${name}`, unit: 'ms', values: times };
+  const probe = open();
+  try {
+    await probe.saw(/MEMBER/);
+    const [cpuMs, bytes] = [probe.cpuMs(), probe.bytes()];
+    await sleep((refreshes * recordedIntervalMs) / speed);
+    yield { what: `CPU per refresh, ${name}`, unit: 'ms', values: [(probe.cpuMs() - cpuMs) / refreshes] };
+    yield { what: `bytes per refresh, ${name}`, unit: 'B', values: [(probe.bytes() - bytes) / refreshes] };
+  } finally {
+    await probe.close();
+  }
+}
