@@ -49,8 +49,8 @@ export function withoutSecrets<Text extends string>(text: Text): Text {
   return text.replace(/(:\/\/)[^\s/"'?#]*@/g, '$1').replace(urls, withoutQuery) as Text;
 }
 
-/** Whole URLs, so that no character is looked at twice. */
-const urls = /\bhttps?:\/\/[^\s"'<>]+/g;
+/** Whole URLs, so that no character is looked at twice. A greedy loop can overflow V8's stack on megabytes of text. */
+const urls = /\bhttps?:\/\/[^\s"'<>]+?(?=[\s"'<>]|$)/g;
 
 /** The URL without its query; punctuation behind it belongs to the sentence. */
 function withoutQuery(url: string): string {
