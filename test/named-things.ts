@@ -101,7 +101,7 @@ const otherFlags = new Set([
 
 /** Names in code spans of the docs that are no ids of a check, cause, diagnostic or command; those of headers and containers begin with etcdoc-. */
 const otherIds = new Set([
-  ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system'],
+  ...['control-plane', 'docker-compose', 'etcd-server', 'instance-type', 'kube-system', 'string-width'],
   ...['api-only', 'metrics-only'],
 ]);
 

@@ -1,5 +1,4 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
-import type { ConfiguredPeers } from '../wire/connection.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, Unread } from './host-files.ts';
 
@@ -23,6 +22,14 @@ export type Found = {
   readonly unreadFiles?: readonly CertificateFile[] | undefined;
   /** Who runs the process that describes etcd; undefined when a file does. */
   readonly owner?: Owner | undefined;
+};
+
+/** The other members in the `--initial-cluster` setting of the local member. The setting may be out of date. */
+export type ConfiguredPeers = {
+  /** Guessed client URLs: the host of each peer URL, with the scheme and port that the local member advertises. */
+  readonly endpoints: readonly string[];
+  /** Identifies the local member in a member list. */
+  readonly localPeerUrl: string;
 };
 
 /** The user who runs a process. `trusted`: root, our own user, or the user to whom root gave the data directory. */

@@ -1,6 +1,6 @@
 import { endsWithin, hasTime, timeLeft } from '../../system/deadline.ts';
+import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { againWhenClosed } from '../wire/another-try.ts';
-import type { ConfiguredPeers } from '../wire/connection.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';

@@ -1,4 +1,5 @@
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import type { ConfiguredPeers } from '../discovery/candidate.ts';
 /** How to reach a cluster, as decided by flags, variables, the config file and discovery. */
 export type Connection = {
   /** URLs with scheme, host and port. */
@@ -36,14 +37,6 @@ export type Connection = {
   readonly expand: boolean;
   /** Reads nothing of the nodes of Kubernetes, neither from etcd nor from its log. */
   readonly withoutNodes?: boolean | undefined;
-};
-
-/** The other members in the `--initial-cluster` setting of the local member. The setting may be out of date. */
-export type ConfiguredPeers = {
-  /** Guessed client URLs: the host of each peer URL, with the scheme and port that the local member advertises. */
-  readonly endpoints: readonly string[];
-  /** Identifies the local member in a member list. */
-  readonly localPeerUrl: string;
 };
 
 /** `etcdoc serve` on the hosts of the members: a CA means TLS, a token file means a bearer token. */
