@@ -132,6 +132,7 @@ function refusedOf(kind: Counted, members: readonly MemberView[], facts: Facts, 
     return undefined;
   const spans = between(spell.from, spell.to);
   const [count, seconds] = [countOf(kind, spans), spell.to.secondsSince(spell.from)];
+  if (facts.lockProblem === 'denied' && isOwnProbing(kind, spans, count)) return undefined;
   const hasLasted = spell.steps > 1 && seconds >= bounds.seconds;
   const wasAlways = spell.isOpen && seconds >= leastWatchedSeconds && spell.to === moment;
   if (count < Math.max(bounds.count, bounds.perSecond * seconds) || !(hasLasted || wasAlways)) return undefined;
@@ -143,6 +144,13 @@ function refusedOf(kind: Counted, members: readonly MemberView[], facts: Facts, 
   const errors = errorsOf(kind, methods, conditionsOf(facts).users);
   return { calls, isUnsure, count, seconds, methods, members: refusing, ...errors };
 }
+
+/** At startup, etcdoc reads the lock and tries each prefix of the Kubernetes nodes. */
+const maxOwnReads = 10;
+
+/** Whether these few rejected reads can all be etcdoc's own, made as a user without permissions. */
+const isOwnProbing = ({ family, where }: Counted, spans: Spans, count: number): boolean =>
+  count <= maxOwnReads && sumOf(spans, family, { ...where, grpc_method: 'Range' }) >= count;
 
 function countOf({ family, where, harmless }: Counted, spans: Spans): number {
   const all = sumOf(spans, family, where);

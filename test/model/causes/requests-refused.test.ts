@@ -99,3 +99,14 @@ test.each<[string, Course]>([
   expect(noticed(course)).toEqual([]);
   expect(checked(course).causes).toEqual([]);
 });
+
+test("etcdoc's own denied reads at startup are not blamed on a client", () => {
+  const causesAfter = (denied: number, lockProblem?: 'denied') => {
+    const page = (at: number) => ({ ...callsPage('Range', 'PermissionDenied', at === 0 ? 0 : denied), ...users(5) });
+    const samples = [0, 5].map((at) => ({ ...threeAt(at, plans(page)(at), { interval: 5 }), lockProblem }));
+    return viewOf(samples).causes.map(({ cause }) => cause);
+  };
+  expect(causesAfter(6, 'denied')).toEqual([]);
+  expect(causesAfter(6)).toEqual(['requests-refused']);
+  expect(causesAfter(35, 'denied')).toEqual(['requests-refused']);
+});
