@@ -47,13 +47,13 @@ const moments: readonly (readonly [utc: string, what: string, Verdict, CauseId |
 
 /** ★ What was done then, and how it is told by what it writes. */
 const doings: readonly (readonly [utc: string, said: RegExp])[] = [
-  ['06:43:20', /^Drain of w-01: writes at \d+\/s /],
-  ['06:43:40', /^Drain of w-01 and w-02: writes at \d+\/s /],
+  ['06:43:20', /^Drain of w-01: no impact\. Writes at \d+\/s /],
+  ['06:43:40', /^Drain of w-01 and w-02: no impact\. Writes at \d+\/s /],
   ['06:49:30', /^label-sync writes configmaps in \w+ and \w+ at 50\/s: \d\d% of all writes, \d+M\/min\.$/],
   ['06:54:50', /^label-sync writes configmaps in \w+ and \w+ at \d+\/s: /],
-  ['06:55:55', /^Drain of 5 nodes: writes /],
-  ['06:56:30', /^Rollout of deployments in \d namespaces: writes /],
-  ['07:27:45', /^Drain of w-01, w-02 and w-03: writes /],
+  ['06:55:55', /^Drain of 5 nodes: no impact\. Writes /],
+  ['06:56:30', /^Rollout of deployments in \d namespaces: no impact\. Writes /],
+  ['07:27:45', /^Drain of w-01, w-02 and w-03: no impact\. Writes /],
 ];
 
 /** From when to when nothing was wrong: nothing above info is said of it in any way. */
@@ -164,9 +164,9 @@ describe('the timeline', () => {
     ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no impact, 98 writes/s, 44x the usual rate']],
     ['06:45', '06:48', ['cp-2 rebooted as planned: down 52s, writes continued']],
     ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
-    ['06:51', '06:52', ['read burst: 7.8MB/s']],
+    ['06:51', '06:52', ['read burst: no impact, 7.8MB/s']],
     ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],
-    ['06:55:40', '06:57', ['5 nodes drained: 134 writes/s', 'deployments rolled out in 4 namespaces']],
+    ['06:55:40', '06:57', ['5 nodes drained: no impact, 134 writes/s', 'deployments rolled out in 4 namespaces']],
     ['06:57', '07:03', []],
     ['07:13', '07:15', ['quorum was lost: cp-2 and cp-3 down']],
     ['07:15', '07:25', ['quorum was lost: cp-2 and cp-3 down, no writes for 5']],

@@ -23,7 +23,10 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
 
   test('has nothing at a past moment that came later', () => {
     const [, reboot, later] = told(viewAt('19:06:44'));
-    expect(reboot).toMatchObject({ text: 'cp-2 rebooting as planned: cordoned, down', endedAt: undefined });
+    expect(reboot).toMatchObject({
+      text: 'cp-2 rebooting as planned: cordoned 19:05:55, down 19:06:04',
+      endedAt: undefined,
+    });
     expect(reboot?.events.flatMap(({ step }) => step ?? [])).toEqual(['cordoned', 'down']);
     expect(reboot?.id).toBe(told(monitor.latest)[1]?.id);
     expect(later).toBeUndefined();
