@@ -27,7 +27,7 @@ export const pickArea = ({ columns, rows, look }: Area): Area => ({ columns, row
 export type Tone =
   | 'plain'
   | 'bold'
-  /** Labels, scales and what is over. */
+  /** Labels, scales and past events. */
   | 'dim'
   | 'ok'
   | 'warning'

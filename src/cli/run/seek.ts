@@ -1,6 +1,6 @@
 import type { Session } from '../../loop/session.ts';
 
-/** The way of a replay to the time of `--at`. */
+/** Tracks a replay while it fast-forwards to `--at`. */
 export type Seek = {
   /** The time to reach. It is undefined once it is reached. */
   readonly target: () => number | undefined;

@@ -34,7 +34,7 @@ export type Reading = {
   /** For quantiles: how many observations the window has, and the bucket (low, high] of the quantile. */
   readonly observations?: number | undefined;
   readonly bucket?: readonly [number, number] | undefined;
-  /** For a quantile over its threshold without a level: how many observations are surely over it, and how many a warning needs. */
+  /** For a quantile over its threshold without a level: how many observations are known to be over it, and how many a warning needs. */
   readonly slow?: { readonly count: number; readonly needed: number; readonly isExact: boolean } | undefined;
   /** Over how many seconds it was computed: less than the window while there is not enough history. */
   readonly windowSeconds?: number | undefined;

@@ -1,4 +1,4 @@
-/** ★ What --color may say: `16` uses the terminal's own palette. */
+/** ★ The values of --color. `16` uses the terminal's own palette. */
 export const colorChoices = ['auto', 'always', 'never', '16', '256'] as const;
 export type ColorChoice = (typeof colorChoices)[number];
 

@@ -41,7 +41,7 @@ function whoMayGoIn(view: ClusterView): Message {
   if (may.length === 0 && refused.answer === 'unknown' && view.historySeconds < Math.max(5, view.intervalSeconds))
     return { text: 'Checking which member is safe to take down...', shorter: ['Checking...'] };
   if (may.length > 0) return explain(`Safe to take down only ${names(may)}`, refused.brief, leads(may));
-  // The reason tells more than the long form of the answer.
+  // The reason is more useful than the long form of the answer.
   if (refused.answer === 'unknown') {
     const { text } = explain('Not verified as safe to take a member down', refused.brief);
     return { text, shorter: [`Do not drain yet: ${refused.brief}.`, 'Not verified as safe to drain.'] };

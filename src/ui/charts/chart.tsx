@@ -7,7 +7,7 @@ import { LineChart } from './line-chart.tsx';
 import { selectDatabase, selectMemberSeries, selectReads, selectWrites } from './series.ts';
 import { StripChart, selectStrips } from './strip-chart.tsx';
 
-/** The rows from which writes and reads each get a chart. */
+/** The minimum height at which writes and reads each get a chart. */
 export const rowsForReads = 11;
 
 /** Draws what a chart pane currently shows. */

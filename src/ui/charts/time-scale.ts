@@ -11,7 +11,7 @@ const bucketSizes = [2, 4, 6, 8, 10, 15, 20, 30, 40, 60, 90, 120, 180, 300, 600,
 /** The scale changes in few steps, so that charts rarely change their shape. */
 const stretches = [12, 8, 6, 4, 3, 2];
 const minBuckets = 15;
-/** With fewer, a late poll would look like a gap, and charts would scroll with nearly every sample. */
+/** With fewer polls per bucket, a late poll would look like a gap, and charts would scroll with nearly every sample. */
 const minPollsPerBucket = 3;
 
 /** Returns the finest scale that covers the history, from one minute up to `maxSeconds`. */

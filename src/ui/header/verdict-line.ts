@@ -35,7 +35,7 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
   };
 }
 
-/** Draws line 1: the badge, one sentence, the cluster and the time. The past is inverse from end to end. */
+/** Draws line 1: the badge, one sentence, the cluster and the time. A past moment is drawn in inverse video. */
 export function verdictLine(verdict: Verdict, { columns, look }: Area): Line {
   const { badge, freshness } = verdict;
   const { past } = freshness;

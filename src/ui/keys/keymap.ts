@@ -45,7 +45,7 @@ const shown: Readonly<Record<string, string>> = {
   f10: 'F10',
 };
 
-/** A key as it is written for people: `Space`, `Ctrl-L`, `q`. */
+/** The display name of a key: `Space`, `Ctrl-L`, `q`. */
 export function shownKey(key: string): string {
   return shown[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
 }

@@ -5,7 +5,7 @@ import { type Needs, type Stack, stackAlone, stacksOf } from './stacks.ts';
 export type Layout = {
   /** The header includes the blank line below it. */
   readonly header: number;
-  /** The member table with its head. */
+  /** The member table, including its header row. */
   readonly table: number;
   /** The blank line below the table. */
   readonly gap: number;

@@ -23,7 +23,7 @@ export const formatHeader = ({ key, header }: MemberColumn): string =>
 
 export const figureHead = (column: MemberColumn): string => fit(formatHeader(column), column.width, 'right');
 
-/** Returns the head of a sparkline and its figure, such as `FSYNC p99, 4m`. */
+/** Returns the column header of a sparkline and its value, such as `FSYNC p99, 4m`. */
 export function sparkHead({ view }: PaneContext, column: MemberColumn, columns: number): string {
   const seconds = columns * secondsPerColumn(fitTimeScale(view, columns, maxSpans.sparkline));
   const title = `${formatHeader(column)} p99`;

@@ -19,7 +19,7 @@ type EndpointsProps = {
 
 type Endpoint = { readonly url: string; readonly error: string | undefined };
 
-/** Stands in for the member table while no member is known: the same head, and each endpoint with its error. */
+/** Stands in for the member table while no member is known: the same header row, and each endpoint with its error. */
 export const Endpoints = memo(function Endpoints(props: EndpointsProps): ReactElement {
   const { area, tableColumns } = props;
   return (

@@ -108,7 +108,7 @@ const typing: readonly Mention[] = [
   ['Esc', 'cancel'],
 ];
 
-/** In a list; the last key does something with the row at the cursor. */
+/** The keys of a list. The last one acts on the selected row. */
 function choosing(...last: Mention): readonly Mention[] {
   return [['Esc', 'back'], ['Up Down', 'choose'], last];
 }
@@ -161,7 +161,7 @@ const asks: Readonly<Record<Prompt['ask'], string>> = {
   interval: 'interval in seconds: ',
 };
 
-/** The end of what is typed stays in sight; `_` is the cursor. */
+/** Keeps the end of the input visible. `_` is the cursor. */
 function promptLine({ ask, text }: Prompt, { look, columns }: Area): Line {
   const question = asks[ask];
   const keys = '  Enter ok  Esc cancel';

@@ -17,7 +17,7 @@ import { isHeavy, type ListedWriter, markedWriter, orderedWriters } from '../wri
 type WritersProps = {
   readonly area: Area;
   readonly title: readonly Span[];
-  /** Only the zoomed pane has column heads, which show the sort order. */
+  /** Only the zoomed pane has column headers, which show the sort order. */
   readonly sort: WriterSort | undefined;
   readonly writers: readonly WriterRow[];
   /** A line below the writers, or instead of them. */
@@ -136,7 +136,7 @@ function writersLines({ area: { columns, look }, title, sort, writers, note }: W
   ];
   const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
     const cleaned = foreign(name, look);
-    // Without column heads, a short name leaves more room for its resource.
+    // Without column headers, a short name leaves more room for its resource.
     const used = sort ? nameColumns : Math.min(width(cleaned) + 2, textColumns);
     const texts = resources.map((text) => foreign(text, look));
     const resource = texts.find((text) => used + width(text) <= textColumns) ?? (sort ? (texts.at(-1) ?? '') : '');

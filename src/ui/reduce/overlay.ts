@@ -37,7 +37,7 @@ function inDiagnostic(
   return { ...state, overlay: { ...overlay, ...change(overlay) } };
 }
 
-/** Enter opens what the cursor is on: the trouble while no member is chosen. */
+/** Enter opens the selected item, or the current problem if no member is selected. */
 function open(state: UiState, context: Context): UiState {
   const { view, diagnostics, trouble, actions } = context;
   const { overlay } = state;
@@ -50,7 +50,7 @@ function open(state: UiState, context: Context): UiState {
     const { question: _, ...agreed } = overlay;
     return { ...state, overlay: agreed };
   }
-  // It ends by Esc: Enter has just started it, perhaps twice.
+  // Only Esc cancels the run, because a double press of Enter would otherwise stop it.
   if (overlay.kind === 'diagnostic' && overlay.running) return state;
   if (overlay.kind !== 'none') return { ...state, overlay: none };
   if (state.focus === 'writers') {
