@@ -3,6 +3,7 @@ import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
+import { autoDiagnostics } from './recorded-diagnostics.ts';
 import { recordedError as error } from './recorded-error.ts';
 import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
 import { peerPort } from './recorded-peer-port.ts';
@@ -148,6 +149,7 @@ export const recordedSample = z.object({
   certificates: z.array(certificate).optional(),
   writes: writes.optional(),
   controlPlane: controlPlane.optional(),
+  diagnostics: autoDiagnostics.optional(),
   marks: z.array(mark).optional(),
 } satisfies FieldsOf<samples.ClusterSample>);
 

@@ -1,3 +1,4 @@
+import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { ControlPlaneSample } from './control-plane-sample.ts';
 import type { HostSample } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
@@ -212,6 +213,7 @@ export type ClusterSample = {
   readonly writes?: WritesSample | undefined;
   /** Undefined where etcd holds no Kubernetes, or it is not read. */
   readonly controlPlane?: ControlPlaneSample | undefined;
+  readonly diagnostics?: AutoDiagnostics | undefined;
   /** Marks that the user has set since the sample before. */
   readonly marks?: readonly Mark[] | undefined;
 };
