@@ -6,7 +6,7 @@ import { createMonitor, type Monitor, type MonitorOptions } from '../model/monit
 import type { ClusterSample } from '../model/sample/sample.ts';
 import { bootWaitText, createBootWait } from './boot-wait.ts';
 import { createCounters } from './counters.ts';
-import { staleLoop, warningOfLocalMetrics } from './daemon-alerts.ts';
+import { staleLoop } from './daemon-alerts.ts';
 import type { LineQueue } from './log/line-queue.ts';
 import type { PeerLiveness } from './peers/peer-liveness.ts';
 import { reportedHere } from './peers/reporting-daemon.ts';
@@ -44,7 +44,7 @@ export function createDaemon(options: DaemonOptions) {
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   const bootWait = createBootWait(options.hostUptimeSeconds);
   let waitsForEtcd = false;
-  let monitor = monitorOf(settings);
+  let monitor = monitorOf(settings, () => state.localId);
   let lastMono = clock().mono;
 
   const silentSeconds = () => (clock().mono - lastMono) / 1000;
@@ -81,19 +81,19 @@ export function createDaemon(options: DaemonOptions) {
     state: state as DaemonState,
     counters,
     take(taken: ClusterSample) {
-      const view = monitor.push(taken);
       state.sample = taken;
       lastMono = clock().mono;
       // A local member that is down answers nowhere, but stays the local one while the member list has it.
       if (!taken.members.some(({ id }) => id === state.localId))
         state.localId = options.localIdOf(taken) ?? state.localId;
       const { localId } = state;
+      const view = monitor.push(taken);
       counters.sample(taken, localId);
       if (settings.scope === 'local' && localId !== undefined) peers?.ask(view, localId);
       const daemonAnswers = peers?.answers ?? (() => undefined);
       const isOurs = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
       waitsForEtcd = bootWait(taken, settings);
-      const judged = waitsForEtcd ? { ...view, alerts: [] } : warningOfLocalMetrics(view, localId);
+      const judged = waitsForEtcd ? { ...view, alerts: [] } : view;
       const news = notices.update(judged, taken.mono, isOurs);
       const now = { status: statusOf(state), firing: state.firing.length };
       const beat = heartbeat.due(view, taken.mono, waitsForEtcd ? { ...now, summary: bootWaitText(settings) } : now);
@@ -112,7 +112,11 @@ export function createDaemon(options: DaemonOptions) {
       settings = changed;
       notices.setRepeat(changed.repeatSeconds);
       heartbeat.setEvery(changed.heartbeatSeconds);
-      if (newMonitor) monitor = replayed(monitor, monitorOf(changed));
+      if (newMonitor)
+        monitor = replayed(
+          monitor,
+          monitorOf(changed, () => state.localId),
+        );
     },
     /** Looks for the local member anew, because the connection may lead to another cluster now. */
     forgetLocal() {
@@ -121,9 +125,9 @@ export function createDaemon(options: DaemonOptions) {
   };
 }
 
-function monitorOf(settings: DaemonSettings): Monitor {
+function monitorOf(settings: DaemonSettings, getLocalId: () => string | undefined): Monitor {
   const kept = memberSamples(settings.intervalSeconds);
-  return createMonitor({ ...monitorSettings(settings), memberSamples: kept, alertDelay: 'outlast-window' });
+  return createMonitor({ ...monitorSettings(settings), memberSamples: kept, alertDelay: 'outlast-window', getLocalId });
 }
 
 const monitorSettings = ({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) => ({

@@ -1,10 +1,8 @@
 import { type AlertDelay, waitOf } from './alerts/alert-delay.ts';
 import { createAlerts } from './alerts/alerts.ts';
 import { eventsOf } from './alerts/event-log.ts';
-import { heldFindings } from './alerts/held-findings.ts';
 import type { RulesOption } from './basics/rules-option.ts';
-import { worstFirst } from './basics/severity.ts';
-import { evaluateCauses, limitToFindingSeverity } from './causes/evaluate-causes.ts';
+import { judgeFindings } from './causes/judge-findings.ts';
 import type { ChecksContext } from './checks/check.ts';
 import { evaluateChecks } from './checks/evaluate-checks.ts';
 import { commandsFor } from './commands/commands.ts';
@@ -19,12 +17,17 @@ import { createTrends, type Trend, type TrendRequest } from './metrics/trends.ts
 import { createRuleEvaluator, type RuleJudgement } from './rules/rule-findings.ts';
 import { ruleSetOf } from './rules/rule-sets.ts';
 import type { ClusterSample } from './sample/sample.ts';
-import { deriveFacts, type Facts } from './view/derive-view.ts';
+import { deriveFacts } from './view/derive-view.ts';
 import type { Alert, EventEntry } from './view/finding.ts';
 import type { Happening } from './view/happening.ts';
 import type { ClusterView } from './view/view.ts';
 
-export type MonitorOptions = DetectorOptions & {
+export type MonitorOptions = {
+  readonly thresholds?: Thresholds | undefined;
+  /** A rule set that replaces the built-in checks. */
+  readonly rules?: RulesOption | undefined;
+  /** Seconds between two evaluations of a rule set; 30 unless given, and never longer than a one-off check waits. */
+  readonly rulesStepSeconds?: number | undefined;
   /** When a finding becomes an alert: at once, or after the time that its check gives, unless given. */
   readonly alertDelay?: AlertDelay | undefined;
   readonly windowSeconds: number;
@@ -34,6 +37,7 @@ export type MonitorOptions = DetectorOptions & {
   readonly distribution?: DistributionId | undefined;
   /** How the cluster is reached, for the same commands. */
   readonly reach?: ConnectionSettings | undefined;
+  readonly getLocalId?: (() => ChecksContext['localId']) | undefined;
 };
 
 /** Samples in, views out. It holds the samples, the alerts and the events; samples are numbered from 0 as they come. */
@@ -60,7 +64,9 @@ const keptEvents = 1000;
 export function createMonitor(options: MonitorOptions): Monitor {
   const { thresholds } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
-  const detector = createDetector(options);
+  // Checks can run on any moment. Rules must see every sample in order, so their results are kept.
+  const evaluateRules = rules && createRuleEvaluator(ruleSetOf(rules), options.rulesStepSeconds);
+  const ruleResults = createValueChanges<RuleJudgement>((a, b) => a === b, Number.POSITIVE_INFINITY);
   const history = createHistory(options.memberSamples);
   const trendOf = createTrends(thresholds?.ownMetrics);
   // The alerts of a rule set have waited already.
@@ -84,14 +90,10 @@ export function createMonitor(options: MonitorOptions): Monitor {
     const alertsThen = alertLists.at(number)?.value ?? [];
     // Those of the sample before: the alerts of this one follow from its findings.
     const alertsBefore = alertLists.at(number - 1)?.value ?? [];
-    const { findings, unmeasured } = detector.at(facts, {
-      moment,
-      levelsOf,
-      alerts: alertsBefore,
-      etcdctl: commands.etcdctl,
-    });
-    const found = evaluateCauses({ moment, view: facts, findings, alerts: alertsBefore, commands });
-    const causes = rules === undefined ? found : limitToFindingSeverity(found);
+    const localId = options.getLocalId?.();
+    const checksContext = { moment, levelsOf, alerts: alertsBefore, etcdctl: commands.etcdctl, localId };
+    const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
+    const context = { moment, view: facts, findings, alerts: alertsBefore, commands };
     const past = { events: eventsUpTo(number), happenings: happeningLists.at(number)?.value };
     return {
       ...facts,
@@ -99,8 +101,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
       bounds,
       waits: rules === undefined ? thresholds?.waits : undefined,
       flags: options.reach?.envFlags,
-      findings,
-      causes,
+      ...judgeFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
       alerts: alertsThen,
       ...past,
@@ -121,7 +122,8 @@ export function createMonitor(options: MonitorOptions): Monitor {
       const before = history.at(history.newest)?.sample;
       const moment = history.push(sample);
       const number = moment.sampleNumber;
-      detector.record(moment, history.oldest);
+      if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
+      ruleResults.forgetBefore(history.oldest);
       const derived = viewOf(moment);
       const changes = alerts.update(derived, derived.findings, moment.mono, (one, usual) =>
         waitOf(one, derived, usual),
@@ -169,43 +171,5 @@ export function createMonitor(options: MonitorOptions): Monitor {
       latest = newest && viewOf(newest);
     },
     sampleAt: (number) => history.at(number)?.sample,
-  };
-}
-
-type DetectorOptions = {
-  readonly thresholds?: Thresholds | undefined;
-  /** What finds the problems: etcdoc's own checks unless given. */
-  readonly rules?: RulesOption | undefined;
-  /** Seconds between two evaluations of a rule set; 30 unless given, and never longer than a one-off check waits. */
-  readonly rulesStepSeconds?: number | undefined;
-};
-
-/** Finds what is wrong with a cluster: by the checks, or by a rule set in their place. */
-type Detector = {
-  record(moment: Moment, oldest: number): void;
-  /** What is said of a moment that was recorded. */
-  at(facts: Facts, context: ChecksContext): RuleJudgement;
-};
-
-/** Checks are computed from the facts at any time; rules must see every sample in order, so their findings are kept. */
-function createDetector({ thresholds, rules = 'etcdoc', rulesStepSeconds }: DetectorOptions): Detector {
-  if (rules === 'etcdoc') {
-    return {
-      record: () => undefined,
-      at: (facts, context) => {
-        const { findings, unmeasured } = evaluateChecks(facts, context, thresholds);
-        const held = heldFindings(facts, findings, context.alerts ?? []);
-        return { findings: held.length === 0 ? findings : worstFirst([...findings, ...held]), unmeasured };
-      },
-    };
-  }
-  const evaluateRules = createRuleEvaluator(ruleSetOf(rules), rulesStepSeconds);
-  const findings = createValueChanges<RuleJudgement>((a, b) => a === b, Number.POSITIVE_INFINITY);
-  return {
-    record(moment, oldest) {
-      findings.record(moment, evaluateRules(moment.sample));
-      findings.forgetBefore(oldest);
-    },
-    at: (_, { moment }) => findings.at(moment.sampleNumber)?.value ?? { findings: [], unmeasured: [] },
   };
 }

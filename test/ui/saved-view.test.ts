@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/options/config-text.ts';
 import { colorChoices, glyphChoices } from '../../src/model/basics/screen-options.ts';
-import { chartIds } from '../../src/model/view/cause.ts';
+import { chartIds } from '../../src/model/basics/traits.ts';
 import { columnIds, paneIds, usualView } from '../../src/model/view/view-options.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { optionalColumns } from '../../src/ui/members/columns.ts';

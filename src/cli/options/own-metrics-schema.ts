@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { units } from '../../model/basics/format.ts';
+import { chartIds } from '../../model/basics/traits.ts';
 import { isInRegistry } from '../../model/metrics/own-metrics.ts';
-import { chartIds } from '../../model/view/cause.ts';
 import { columnIds } from '../../model/view/view-options.ts';
 
 const family = z.string().refine((name) => /^[A-Za-z_:][\w:]*$/.test(name), {

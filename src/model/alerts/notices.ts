@@ -94,7 +94,7 @@ export function createNotices(repeatSeconds: number): Notices {
           alert.clearedAt === undefined &&
           alert.finding.severity !== 'info' &&
           !quietChecks.includes(alert.check) &&
-          (firing.has(alert.key) || !isPlanned(view, alert)),
+          (firing.has(alert.key) || !causeOf(alert, view.causes)?.isInGracePeriod),
       );
       const keys = new Set(present.map(({ key }) => key));
       const gone = [...firing].filter(([key]) => !keys.has(key));
@@ -129,12 +129,6 @@ export function createNotices(repeatSeconds: number): Notices {
 }
 
 const nothing: NewNotices = { changes: [], reported: [] };
-
-/** Whether the cause of an alert is no incident so far, such as a restart: its notice then waits. Too few healthy voters always are an incident. */
-function isPlanned(view: ClusterView, alert: Alert): boolean {
-  const { healthy, needed } = view.quorum;
-  return healthy >= needed && causeOf(alert, view.causes)?.severity === 'info';
-}
 
 function firingNotice(view: ClusterView, alert: Alert, occasion: AlertNotice['occasion']): AlertNotice {
   return {

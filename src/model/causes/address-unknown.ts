@@ -10,6 +10,9 @@ import { findingsOf, peerConnectionsOf } from './evidence.ts';
 export const addressUnknown: CauseRow = {
   id: 'address-unknown',
   title: 'no reachable address',
+  diagnostic: 'health',
+  states: ['notice'],
+  isTitleRedundant: true,
   reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   namedBy: ['address-unknown'],
   find: (context) => {

@@ -25,6 +25,7 @@ import { diskChecks, memberConsequences } from './slow-disk.ts';
 export const busyHost: CauseRow = {
   id: 'busy-host',
   title: 'resource starvation',
+  states: ['too-few-voters'],
   reads:
     'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
   chart: 'slow-requests',

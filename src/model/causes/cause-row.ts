@@ -1,21 +1,27 @@
 import type { CheckId } from '../basics/check-id.ts';
 import type { Severity } from '../basics/severity.ts';
 import { isGiven, type Optional, type Step } from '../basics/step.ts';
+import type { ChartId, ProblemTraits } from '../basics/traits.ts';
+import { listChecksTagged } from '../checks/checks.ts';
 import type { Commands } from '../commands/commands.ts';
 import type { Moment } from '../history/moment.ts';
-import type { CauseId, ChartId, Confidence } from '../view/cause.ts';
+import type { CauseId, Confidence } from '../view/cause.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 
 /** One cause: a row of the table in causes.ts. */
-export type CauseRow = {
+export type CauseRow = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
   /** What it reads, for the documentation. */
   readonly reads: string;
-  /** The chart that shows it over time; the load unless given. */
-  readonly chart?: ChartId | undefined;
+  /** At severity info, the screen shows the cause as a note. */
+  readonly isNote?: true;
+  /** Another field of the status line already shows the cause. */
+  readonly isInStatusLine?: true;
+  /** The timeline omits the title, because the finding repeats it. */
+  readonly isTitleRedundant?: true;
   /** Checks whose finding already names this cause, so that it is not repeated behind the finding. */
   readonly namedBy?: readonly CheckId[] | undefined;
   /** Where it may apply now; `[]` when nowhere. */
@@ -65,8 +71,7 @@ export type CauseContext = {
   readonly commands: Commands;
 };
 
-/** What the loss of a member brings. */
-export const missingMember = ['quorum-margin', 'peer-disconnected', 'leader-changes', 'no-leader'] as const;
+export const missingMember = listChecksTagged('absence');
 
 /** What clients of a member notice when it cannot do what they ask. */
 export const slowRequests = [

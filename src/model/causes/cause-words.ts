@@ -1,5 +1,6 @@
 import type { Cause } from '../view/cause.ts';
 import type { Alert, Finding } from '../view/finding.ts';
+import type { CauseRow } from './cause-row.ts';
 import { causes } from './causes.ts';
 
 /** The cause that explains an alert or a finding. */
@@ -13,15 +14,16 @@ export function causeOf({ check, subject }: Pick<Alert, 'check' | 'subject'>, of
  */
 export function causeNote({ check, subject, severity }: Finding, of: readonly Cause[]): string {
   const cause = causeOf({ check, subject }, of);
-  if (!cause || severity === 'info' || rowOf(cause)?.namedBy?.includes(check)) return '';
+  if (!cause || severity === 'info' || findCauseRow(cause)?.namedBy?.includes(check)) return '';
   const whose = cause.subject === subject || cause.subject === 'cluster' ? '' : `${cause.subjectName}: `;
   return `${whose}${causeTitle(cause)}`;
 }
 
 /** "slow disk", with a question mark when the confidence is low. */
 export function causeTitle(cause: Cause): string {
-  const title = rowOf(cause)?.title ?? cause.cause;
+  const title = findCauseRow(cause)?.title ?? cause.cause;
   return cause.confidence === 'low' ? `${title}?` : title;
 }
 
-const rowOf = ({ cause }: Cause) => causes.find(({ id }) => id === cause);
+export const findCauseRow = ({ cause }: Pick<Cause, 'cause'>): CauseRow | undefined =>
+  causes.find(({ id }) => id === cause);

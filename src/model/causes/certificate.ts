@@ -22,6 +22,7 @@ const ownCertificateSteps = ({ commands }: CauseContext): readonly Step[] => [
 export const certificate: CauseRow = {
   id: 'certificate',
   title: 'certificate',
+  states: ['unreachable', 'no-quorum', 'too-few-voters', 'no-tolerance'],
   reads: 'serving certificates, certificate files, TLS errors of members and endpoints',
   namedBy: ['cert-expiry'],
   find: (context) => {

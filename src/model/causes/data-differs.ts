@@ -9,6 +9,8 @@ import { rejoinSteps } from './lost-data.ts';
 export const dataDiffers: CauseRow = {
   id: 'data-differs',
   title: 'data inconsistency',
+  diagnostic: 'hashkv',
+  states: ['corrupt', 'too-few-voters', 'no-tolerance', 'unhealthy'],
   reads: 'alarms in Status.errors; revision and applied index of each member',
   namedBy: ['alarm-corrupt'],
   find: (context) => {

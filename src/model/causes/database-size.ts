@@ -20,6 +20,9 @@ const makeRoom = 'Find what fills the database, stop the writer and delete unnee
 export const quotaExhausted: CauseRow = {
   id: 'quota-exhausted',
   title: 'quota exhausted',
+  diagnostic: 'keyspace',
+  states: ['nospace'],
+  isInStatusLine: true,
   reads: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
   chart: 'database',
   namedBy: ['alarm-nospace'],
@@ -64,6 +67,7 @@ export const quotaExhausted: CauseRow = {
 export const quotaSoon: CauseRow = {
   id: 'quota-soon',
   title: 'quota almost exhausted',
+  diagnostic: 'keyspace',
   reads: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
   find: (context) => {
@@ -128,6 +132,7 @@ export const quotaSoon: CauseRow = {
 export const noCompaction: CauseRow = {
   id: 'no-compaction',
   title: 'no compaction',
+  diagnostic: 'logs',
   reads: 'secondsSinceCompaction, compacted revision, revision',
   chart: 'database',
   namedBy: ['compaction-stalled'],
@@ -163,6 +168,7 @@ export const noCompaction: CauseRow = {
 export const fragmentation: CauseRow = {
   id: 'fragmentation',
   title: 'fragmentation',
+  diagnostic: 'defrag-plan',
   reads: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   chart: 'database',
   namedBy: ['fragmentation'],

@@ -12,6 +12,8 @@ import { addSteps } from './join-steps.ts';
 export const endpointsUnlisted: CauseRow = {
   id: 'endpoints-unlisted',
   title: 'endpoints not in the member list',
+  diagnostic: 'health',
+  isTitleRedundant: true,
   reads: 'the given endpoints, their errors, and the member list',
   namedBy: ['unlisted-endpoint'],
   find: (context) => {

@@ -18,6 +18,8 @@ const memberConsequences = [
 export const entriesNotStored: CauseRow = {
   id: 'entries-not-stored',
   title: 'replication stalled',
+  diagnostic: 'disk',
+  states: ['no-commits', 'no-tolerance'],
   reads: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
   namedBy: ['no-new-entry', 'nothing-committed'],

@@ -41,16 +41,6 @@ export function evaluateCauses(context: CauseContext): Cause[] {
 /** Of causes with equal severity, those with low confidence come last. */
 const isGuess = ({ confidence }: Cause): boolean => confidence === 'low';
 
-/** The same causes, none more severe than the findings it explains: with --rules the rule set decides on severity. */
-export function limitToFindingSeverity(found: readonly Cause[]): Cause[] {
-  return found
-    .map((cause) => ({
-      ...cause,
-      severity: cause.explains.map(({ severity }) => severity).reduce(worseSeverity, 'info'),
-    }))
-    .sort((a, b) => compareSeverity(a.severity, b.severity));
-}
-
 function causeOf(
   context: CauseContext,
   { id, chart }: CauseRow,

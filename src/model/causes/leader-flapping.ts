@@ -18,6 +18,7 @@ const electionChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99
 export const leaderFlapping: CauseRow = {
   id: 'leader-flapping',
   title: 'leader flapping',
+  diagnostic: 'network',
   reads: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
   chart: 'round-trip',
   namedBy: ['leader-changes'],

@@ -14,6 +14,7 @@ const distributionSeconds = 60;
 export const learnerNotPromoted: CauseRow = {
   id: 'learner-not-promoted',
   title: 'learner not promoted',
+  states: ['notice'],
   reads: 'raft index of the learner over time, and its start time',
   namedBy: ['learner'],
   find: (context) => {

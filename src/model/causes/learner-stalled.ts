@@ -14,6 +14,7 @@ const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incom
 export const learnerStalled: CauseRow = {
   id: 'learner-stalled',
   title: 'learner stalled',
+  diagnostic: 'health',
   reads: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
   chart: 'behind',
   namedBy: ['learner-stuck'],

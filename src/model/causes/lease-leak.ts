@@ -14,6 +14,9 @@ import { findingsOf, leaderOrVoter } from './evidence.ts';
 export const leaseLeak: CauseRow = {
   id: 'lease-leak',
   title: 'lease leak',
+  diagnostic: 'clients',
+  states: ['notice'],
+  isTitleRedundant: true,
   reads: 'the lease-leak finding, and LeaseGrant calls per member',
   namedBy: ['lease-leak'],
   find: (context) => {

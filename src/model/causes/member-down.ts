@@ -19,6 +19,9 @@ import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.
 export const memberDown: CauseRow = {
   id: 'member-down',
   title: 'member down',
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
+  isAbsence: true,
   reads:
     'Status and /metrics of each member, etcd_network_active_peers and etcd_network_disconnected_peers_total of its peers, and the last readings of its host',
   namedBy: ['member-down'],
@@ -104,6 +107,10 @@ const isLostAgainAndAgain = ({ moment }: CauseContext, { id, ageSeconds }: Membe
 export const memberHung: CauseRow = {
   id: 'member-hung',
   title: 'member hung',
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
+  isNote: true,
+  isAbsence: true,
   reads: 'Status timeouts of each member, etcd_network_active_peers of its peers',
   namedBy: ['member-down'],
   find: (context) =>

@@ -23,6 +23,8 @@ import { findingsOf, peerConnectionsOf } from './evidence.ts';
 export const memberStarting: CauseRow = {
   id: 'member-starting',
   title: 'waiting for peers',
+  diagnostic: 'logs',
+  states: ['unreachable', 'no-quorum', 'no-tolerance'],
   reads: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
   namedBy: ['member-down', 'endpoint-down'],
   find: (context) => {

@@ -12,6 +12,9 @@ import { lacksOf } from './last-seen.ts';
 export const noAnswer: CauseRow = {
   id: 'no-answer',
   title: 'cluster unreachable',
+  diagnostic: 'health',
+  states: ['unreachable'],
+  isAbsence: true,
   reads: 'Status and /metrics of each member, and endpoint errors',
   namedBy: ['endpoint-down', 'member-down', 'stale'],
   find: (context) => {

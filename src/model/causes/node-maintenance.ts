@@ -2,7 +2,7 @@ import { clockTime } from '../basics/clock.ts';
 import { formatDuration } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { secondCordon } from '../checks/nodes-cordoned.ts';
-import { followsFromReboot, whyNotAlone } from '../checks/planned-reboot.ts';
+import { whyNotAlone } from '../checks/planned-reboot.ts';
 import { downForText, rebootOf, stepsOf } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
@@ -12,11 +12,11 @@ import { findingsOf } from './evidence.ts';
 export const plannedReboot: CauseRow = {
   id: 'planned-reboot',
   title: 'planned reboot',
+  states: ['no-tolerance'],
   reads: 'Status of each member and its node',
   namedBy: ['planned-reboot'],
   find: (context) =>
     context.view.members.flatMap((member): PossibleCause | [] => {
-      const { findings, view } = context;
       const [finding] = findingsOf(context, ['planned-reboot'], member.id);
       if (finding === undefined) return [];
       return {
@@ -25,9 +25,9 @@ export const plannedReboot: CauseRow = {
         headline: `${member.label} ${finding.text}.`,
         dont: 'cordon or reboot the node of another voter',
         support: [finding],
-        consequences: findings.filter(
+        consequences: context.findings.filter(
           (one) =>
-            followsFromReboot(one, findings, view) || (one.check === 'peer-disconnected' && one.severity === 'info'),
+            one.inhibitedBy === 'planned-reboot' || (one.check === 'peer-disconnected' && one.severity === 'info'),
         ),
         evidence: [cordonText(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
         steps: ['Wait until it is back', uncordon(context, member)],
@@ -39,6 +39,7 @@ export const plannedReboot: CauseRow = {
 export const nodesCordoned: CauseRow = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
+  states: ['no-tolerance', 'cordons'],
   reads: 'the nodes of the voters',
   namedBy: ['nodes-cordoned'],
   find: (context) => {

@@ -1,19 +1,13 @@
-import type { CheckId } from '../basics/check-id.ts';
 import { formatBytes, formatSeconds } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
+import { listChecksTagged } from '../checks/checks.ts';
 import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, isOutOfBounds, readingTexts } from './evidence.ts';
 import { limitRate } from './limit-client.ts';
 import { stopWriter } from './who-writes.ts';
 
-export const loadChecks: readonly CheckId[] = [
-  'grpc-slow',
-  'slow-apply',
-  'apply-backlog',
-  'proposals-pending',
-  'slow-read-index',
-];
+export const loadChecks = listChecksTagged('load');
 
 /**
  * A member has more to do than it can although disk and network are fine: slow requests, large reads, or no CPU left.
@@ -21,6 +15,7 @@ export const loadChecks: readonly CheckId[] = [
 export const overload: CauseRow = {
   id: 'overload',
   title: 'overload',
+  diagnostic: 'clients',
   reads:
     'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
   chart: 'slow-requests',

@@ -21,6 +21,8 @@ const certainSeconds = 8;
 export const partition: CauseRow = {
   id: 'partition',
   title: 'partition',
+  diagnostic: 'network',
+  states: ['no-quorum', 'no-leader', 'too-few-voters', 'no-tolerance'],
   reads:
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',

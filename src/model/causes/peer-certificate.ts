@@ -13,6 +13,8 @@ import { whatWaitingBrings } from './member-starting.ts';
 export const peerCertificate: CauseRow = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  diagnostic: 'logs',
+  states: ['unreachable', 'no-quorum', 'no-tolerance'],
   reads: 'the certificate on the peer port of each member, and the peer URLs in the member list',
   namedBy: ['peer-certificate'],
   find: (context) => {

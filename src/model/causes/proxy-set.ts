@@ -6,6 +6,7 @@ import type { CauseRow } from './cause-row.ts';
 export const proxySet: CauseRow = {
   id: 'proxy-set',
   title: 'proxy in the environment',
+  states: ['notice'],
   reads: 'HTTPS_PROXY and NO_PROXY of the shell that started etcdoc, and the endpoints of reachable members',
   find: ({ commands: { proxied, exports }, view: { versions } }) => {
     if (proxied === undefined || exports === undefined) return [];

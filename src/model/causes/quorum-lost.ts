@@ -12,6 +12,10 @@ import { lastWayOut } from './last-way-out.ts';
 export const quorumLost: CauseRow = {
   id: 'quorum-lost',
   title: 'quorum lost',
+  diagnostic: 'health',
+  states: ['no-quorum'],
+  isAbsence: true,
+  isInStatusLine: true,
   reads: 'Status of the voters',
   // The members that are down are the reason for the lost quorum, so their findings need no note about it.
   namedBy: ['quorum-lost', 'member-down'],

@@ -10,6 +10,8 @@ import { findingsOf } from './evidence.ts';
 export const requestsRefused: CauseRow = {
   id: 'requests-refused',
   title: 'requests rejected',
+  diagnostic: 'clients',
+  states: ['notice'],
   reads: 'the requests-refused finding, and whether authentication is enabled',
   namedBy: ['requests-refused'],
   find: (context) => {

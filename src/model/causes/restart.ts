@@ -14,6 +14,8 @@ import { rejoinSteps } from './lost-data.ts';
 export const restart: CauseRow = {
   id: 'restart',
   title: 'restart',
+  diagnostic: 'logs',
+  states: ['no-tolerance'],
   reads: 'process_start_time_seconds and counters of each member',
   find: (context) =>
     context.view.members.flatMap((member) => {

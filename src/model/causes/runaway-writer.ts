@@ -18,6 +18,7 @@ import { stopWriter } from './who-writes.ts';
 export const runawayWriter: CauseRow = {
   id: 'runaway-writer',
   title: 'runaway writer',
+  diagnostic: 'writers',
   reads: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
   find: (context) => {
     const load = findingsOf(context, ['write-load']);

@@ -6,6 +6,7 @@ import { findingsOf } from './evidence.ts';
 export const sameName: CauseRow = {
   id: 'same-name',
   title: 'duplicate member name',
+  states: ['notice'],
   reads: 'member list',
   namedBy: ['same-name'],
   find: (context) => {

@@ -24,6 +24,7 @@ export const memberConsequences = [
 export const slowDisk: CauseRow = {
   id: 'slow-disk',
   title: 'slow disk',
+  diagnostic: 'disk',
   reads: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
   chart: 'fsync',
   find: (context) => {

@@ -16,6 +16,7 @@ type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: 
 export const slowNetwork: CauseRow = {
   id: 'slow-network',
   title: 'slow network',
+  diagnostic: 'network',
   reads: 'peer RTT of every pair of members, walFsyncP99',
   chart: 'round-trip',
   find: (context) => {

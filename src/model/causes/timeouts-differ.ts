@@ -14,6 +14,7 @@ const ofLoss = ['no-leader', 'proposals-failed', 'slow-read-index', 'member-rest
 export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
+  diagnostic: 'network',
   reads:
     'leader changes counted by each member, compared with the term and the other members; the flags of each member',
   chart: 'round-trip',

@@ -26,6 +26,8 @@ const silentWrites = 0.2;
 export const writeBurst: CauseRow = {
   id: 'write-burst',
   title: 'write burst',
+  diagnostic: 'writers',
+  isNote: true,
   reads: 'revisions per second now and before, walFsyncP99',
   find: (context) => (runawayRate(context.moment, context.alerts) ? [] : burst(context, formatPerSecond, 'writes')),
 };
@@ -34,6 +36,8 @@ export const writeBurst: CauseRow = {
 export const readBurst: CauseRow = {
   id: 'read-burst',
   title: 'read burst',
+  diagnostic: 'clients',
+  isNote: true,
   reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
   find: (context) => burst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
 };
@@ -47,6 +51,7 @@ export const isUnusedCluster = ({ cause, confidence }: Cause): boolean =>
 export const clientsGone: CauseRow = {
   id: 'clients-gone',
   title: 'clients gone',
+  isNote: true,
   reads: 'revisions per second now and before, watchers',
   find: (context) => {
     const rate = rateOverTime(context.moment, revisionOf);

@@ -11,6 +11,7 @@ import { findingsOf } from './evidence.ts';
 export const upgradeInProgress: CauseRow = {
   id: 'upgrade-in-progress',
   title: 'upgrade in progress',
+  isNote: true,
   reads: 'version of each member, restarts',
   find: (context) => {
     const direction = versionDirectionOf(context.moment, context.view);
@@ -32,6 +33,7 @@ export const upgradeInProgress: CauseRow = {
 export const downgradeInProgress: CauseRow = {
   id: 'downgrade-in-progress',
   title: 'downgrade in progress',
+  isNote: true,
   reads: 'version of each member, restarts, downgradeInfo in the Status of each member',
   namedBy: ['downgrade-enabled'],
   find: (context) => {

@@ -10,6 +10,8 @@ import { findingsOf, leaderOrVoter } from './evidence.ts';
 export const wentBack: CauseRow = {
   id: 'went-back',
   title: 'data rolled back',
+  states: ['no-tolerance', 'unhealthy', 'notice'],
+  isTitleRedundant: true,
   reads: 'revision, key count and voters, now and in earlier samples',
   namedBy: ['went-back'],
   find: (context) => {

@@ -7,6 +7,7 @@ import type { Check, CheckFinding } from './check.ts';
 export const accessDeniedCheck: Check = {
   id: 'access-denied',
   title: 'access denied',
+  states: ['denied'],
   reads: 'authentication errors from etcd',
   // Each change of users and roles makes etcd forget who we are, until we log in again.
   forSeconds: 10,

@@ -7,6 +7,7 @@ import type { Check } from './check.ts';
 export const addressUnknownCheck: Check = {
   id: 'address-unknown',
   title: 'no reachable address',
+  diagnostic: 'health',
   reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   evaluate: ({ members }) => {
     const trouble = addressTroubleOf(members);

@@ -1,4 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
+import type { ProblemTraits } from '../basics/traits.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { compareVersions } from '../sample/versions.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -10,27 +11,34 @@ import { affects, type Fault } from './fault.ts';
 const alarmCheck = (
   id: CheckId,
   type: Alarm['type'],
-  told: Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string },
+  {
+    effect,
+    remedy,
+    source,
+    ...traits
+  }: ProblemTraits &
+    Readonly<Record<'title' | 'remedy' | 'source', string>> & { readonly effect: (facts: Facts) => string },
 ): Check => ({
   id,
-  title: told.title,
+  ...traits,
   reads: 'Status.errors',
   evaluate: (facts) => {
-    const { remedy, source } = told;
     const raised = facts.alarms.filter((alarm) => alarm.type === type);
     if (raised.length === 0) return [];
     const by = raised.flatMap(({ memberName }) => (memberName === '' ? [] : [memberName]));
     const names = [...new Set(raised.map(alarmName))].join(', ');
-    const text = `alarm ${names} ${by.length === 0 ? 'is active' : `raised by ${by.join(', ')}`}: ${told.effect(facts)}`;
+    const text = `alarm ${names} ${by.length === 0 ? 'is active' : `raised by ${by.join(', ')}`}: ${effect(facts)}`;
     return { severity: 'critical', text, remedy, source };
   },
   // Metrics tell only of some alarms: one that they do not show may still be on.
   unknown: ({ members }) => members.every(({ sample }) => sample.status === undefined),
-  cleared: () => `${told.title} is disarmed`,
+  cleared: () => `${traits.title} is disarmed`,
 });
 
 export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',
+  diagnostic: 'keyspace',
+  states: ['nospace'],
   effect: (facts) => `no writes; ${worksWhileFull(facts)}`,
   remedy: 'Free space and disarm the alarm (etcdoc rescue nospace), then find what filled the database.',
   source: 'etcd maintenance guide: space quota',
@@ -38,6 +46,8 @@ export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
 
 export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
+  diagnostic: 'hashkv',
+  states: ['corrupt'],
   effect: () => 'no writes; members disagree on data',
   remedy: `${remedies['alarm-corrupt']} Disarm the alarm only when all members agree: etcdoc disarm corrupt.`,
   source: 'etcd data corruption guide',
@@ -45,6 +55,8 @@ export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
 
 export const alarmUnknownCheck = alarmCheck('alarm-unknown', 'UNKNOWN', {
   title: 'unknown alarm',
+  diagnostic: 'health',
+  states: ['unknown-alarm'],
   effect: () => 'etcdoc does not know this alarm, and etcd possibly rejects writes',
   remedy: 'Look up this alarm and how to disarm it in the etcd release notes.',
   source: 'etcd rejects writes while an alarm is active',

@@ -5,7 +5,7 @@ import { isBeyondBound } from '../basics/severity.ts';
 import type { Commands } from '../commands/commands.ts';
 import type { Moment } from '../history/moment.ts';
 import { type AnyMetricId, isInRegistry, readingOf } from '../metrics/own-metrics.ts';
-import { type AlertTimes, type Levels, registry } from '../metrics/registry.ts';
+import { type CheckTraits, type Levels, registry } from '../metrics/registry.ts';
 import type { CheckBounds, LevelsOf } from '../metrics/thresholds.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import type { Facts } from '../view/derive-view.ts';
@@ -16,7 +16,7 @@ import type { MemberView } from '../view/view.ts';
  * One check: a row of the table in checks.ts. It compares several members or numbers, or reports the level of one
  * metric.
  */
-export type Check = AlertTimes & {
+export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
   /** What it reads, for the documentation. */
@@ -68,6 +68,8 @@ export type CheckContext = {
   readonly alerts?: readonly Alert[] | undefined;
   /** See `Commands`. */
   readonly etcdctl: Commands['etcdctl'];
+  /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
+  readonly localId?: string | undefined;
   /** The bounds of this check, with the changes of the configuration. */
   readonly bounds: Levels & CheckBounds;
 };

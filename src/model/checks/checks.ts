@@ -1,4 +1,5 @@
 import type { CheckId } from '../basics/check-id.ts';
+import type { CheckTag } from '../basics/traits.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
 import { accessDeniedCheck } from './access-denied.ts';
 import { addressUnknownCheck } from './address-unknown.ts';
@@ -107,3 +108,6 @@ export const checksOfSmallNumbers: readonly CheckId[] = checks
 
 /** The checks that wake nobody. */
 export const quietChecks: readonly CheckId[] = checks.filter(({ quiet }) => quiet).map(({ id }) => id);
+
+export const listChecksTagged = (...wanted: readonly CheckTag[]): readonly CheckId[] =>
+  checks.filter(({ tags }) => tags?.some((tag) => wanted.includes(tag))).map(({ id }) => id);

@@ -21,6 +21,8 @@ export const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
 export const fragmentationCheck: Check = {
   id: 'fragmentation',
   title: 'fragmentation',
+  diagnostic: 'defrag-plan',
+  chart: 'database',
   reads: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   levels: { warning: fragmentationBounds.inUseRatio, below: true },
   forSeconds: 60,
@@ -52,6 +54,8 @@ const criticalFrom = 0.5;
 export const growthCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
+  diagnostic: 'writers',
+  chart: 'database',
   reads: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
   thresholdUnit: 'seconds until full',
   levels: { warning: 24 * hour, critical: hour, below: true },
@@ -100,6 +104,8 @@ const leastRevisions = 1000;
 export const compactionCheck: Check = {
   id: 'compaction-stalled',
   title: 'compaction stalled',
+  diagnostic: 'logs',
+  chart: 'database',
   reads: 'secondsSinceCompaction, revision and compacted revision, uptimeSeconds',
   thresholdUnit: 'seconds',
   levels: { warning: lateSeconds },

@@ -12,6 +12,7 @@ export const littleRoom = { warning: 512 * mebibyte, critical: 128 * mebibyte, b
 export const diskSpaceCheck: Check = {
   id: 'disk-space',
   title: 'low disk space',
+  diagnostic: 'disk',
   reads: "free space under the data directory and the WAL, read on each member's host",
   levels: littleRoom,
   clearSeconds: 10,

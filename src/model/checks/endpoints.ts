@@ -15,6 +15,8 @@ import { namedEndpoints } from './unlisted-endpoints.ts';
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
   title: 'cluster unreachable',
+  diagnostic: 'health',
+  states: ['unreachable'],
   reads: 'the given or discovered endpoints, and all members',
   evaluate: ({ members, endpoints }) => {
     if (members.length > 0) return noMemberAnswers(members);
@@ -35,6 +37,7 @@ export const endpointDownCheck: Check = {
 export const staleCheck: Check = {
   id: 'stale',
   title: 'stale data',
+  states: ['unreachable'],
   reads: 'responses of all members',
   evaluate: ({ freshness, members }, { moment }) => {
     const answered = moment.changes('anyAnswered').at(-1);

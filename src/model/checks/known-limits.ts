@@ -34,6 +34,7 @@ const nearRatio = 0.8;
 export const manyWatchersCheck: Check = {
   id: 'many-watchers',
   title: 'near 50,000 watchers',
+  diagnostic: 'clients',
   reads: 'watchers',
   metric: 'watchers',
   clearSeconds: 60,

@@ -10,6 +10,8 @@ import { takesSnapshot } from './in-flight.ts';
 export const followerLagCheck: Check = {
   id: 'follower-lag',
   title: 'follower lag',
+  diagnostic: 'network',
+  chart: 'behind',
   reads: 'raftIndexLag',
   metric: 'raftIndexLag',
   forSeconds: 5,
@@ -32,6 +34,8 @@ export const followerLagCheck: Check = {
 export const revisionLagCheck: Check = {
   id: 'revision-lag',
   title: 'revision lag',
+  diagnostic: 'health',
+  chart: 'behind',
   reads: 'revisionLag, appliedIndex in the Status of each member',
   forSeconds: 5,
   clearSeconds: 10,
@@ -74,6 +78,8 @@ function measureRevisionGap({ id, sample: { status } }: MemberView, { members }:
 export const noNewEntryCheck: Check = {
   id: 'no-new-entry',
   title: 'replication stalled',
+  diagnostic: 'health',
+  chart: 'behind',
   reads: 'standstillSeconds',
   metric: 'standstillSeconds',
   forSeconds: 5,
@@ -100,6 +106,8 @@ export const noNewEntryCheck: Check = {
 export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
   title: 'commits stalled',
+  diagnostic: 'health',
+  states: ['no-commits'],
   reads: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
   evaluate: ({ commitsNothingSince, at, leader }, { moment }) => {
     if (commitsNothingSince === undefined) return [];

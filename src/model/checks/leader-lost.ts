@@ -16,6 +16,7 @@ const overSeconds = 150;
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
+  diagnostic: 'network',
   reads: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   ofMember: (member, { moment }, { members }) => {
     const leader = members.find(({ role }) => role === 'leader');

@@ -6,6 +6,10 @@ import { breachOf, type Check, type CheckContext, type CheckFinding, unmeasuredR
 export const linearizableReadCheck: Check = {
   id: 'linearizable-read',
   title: 'linearizable read',
+  tags: ['heartbeat', 'election', 'slow-leader'],
+  diagnostic: 'health',
+  effect: 'Linearizable reads through it fail or are slow.',
+  chart: 'answer-time',
   reads: 'linearizableReadSeconds',
   metric: 'linearizableReadSeconds',
   clearSeconds: 10,

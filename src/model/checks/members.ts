@@ -13,6 +13,9 @@ import { type Check, remedies, unmeasuredMembers, unmeasuredReadings } from './c
 export const memberDownCheck: Check = {
   id: 'member-down',
   title: 'member down',
+  isAbsence: true,
+  diagnostic: 'health',
+  states: ['no-leader', 'no-tolerance'],
   reads: 'Status and /metrics of each member',
   ofMember: (member, { moment }, facts) => {
     const { sample } = member;
@@ -78,6 +81,7 @@ function describeAbsence(
 export const memberRestartedCheck: Check = {
   id: 'member-restarted',
   title: 'member restarted',
+  diagnostic: 'logs',
   reads: 'process_start_time_seconds and counters; version',
   silent: true,
   ofMember: (member, { moment }) => {
@@ -102,12 +106,12 @@ export const metricsUnavailableCheck: Check = {
   title: 'metrics unavailable',
   reads: '/metrics of each member',
   forSeconds: 10,
-  ofMember: (member, { moment }) => {
+  ofMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || metricsNotAsked(member.sample)) return undefined;
     // Metrics that the member had before are a fault; a member that restarted without them is configured so.
     const had = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     return {
-      severity: had ? 'warning' : 'info',
+      severity: had || member.id === localId ? 'warning' : 'info',
       text: `${had ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
       remedy:
         'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls, or run etcdoc serve on its host.',

@@ -17,12 +17,10 @@ export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
 export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
   const title = isInRegistry(metric) ? registry[metric].title : metric;
   return {
-    id: rule.id,
+    ...rule,
     title,
     reads: metric,
     metric,
-    forSeconds: rule.forSeconds,
-    outlastsWindow: rule.outlastsWindow,
     clearSeconds: rule.clearSeconds ?? 10,
     ofMember: (member, { levelsOf }, facts) => {
       const breach = breachOf(readingOf(member, metric), levelsOf(metric));

@@ -10,6 +10,7 @@ import { ofNodes } from './planned-reboot.ts';
 export const nodesCordonedCheck: Check = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
+  states: ['no-tolerance', 'cordons'],
   reads: 'the nodes of the voters',
   ...ofNodes,
   evaluate: (facts) => {

@@ -12,6 +12,8 @@ import type { Check } from './check.ts';
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',
   title: 'peer certificate',
+  diagnostic: 'logs',
+  states: ['unreachable', 'no-quorum', 'no-tolerance'],
   reads:
     "the certificate on each member's peer port, read only while a member is unresponsive or lacks a leader or a peer",
   evaluate: (facts, { moment }) => {

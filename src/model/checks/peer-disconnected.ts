@@ -25,6 +25,9 @@ const afterAbsenceSeconds = 90;
 export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
   title: 'peer disconnected',
+  tags: ['link', 'absence'],
+  diagnostic: 'network',
+  chart: 'round-trip',
   reads:
     'etcd_network_active_peers, etcd_network_peer_sent_failures_total and the link heartbeats in etcd_network_peer_received_bytes_total, for listed members',
   // Failed sends per second (etcd mixin etcdMembersDown).
@@ -151,6 +154,8 @@ const steadySeconds = 3;
 export const splitViewCheck: Check = {
   id: 'split-view',
   title: 'members disagree',
+  tags: ['election'],
+  diagnostic: 'health',
   reads: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',
   forSeconds: 5,
   clearSeconds: 10,

@@ -1,21 +1,9 @@
-import type { CheckId } from '../basics/check-id.ts';
 import { median } from '../basics/median.ts';
-import { timings } from '../basics/timings.ts';
 import { isSetUpWrongly } from '../history/node-steps.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
-import type { Finding } from '../view/finding.ts';
 import { hasIssue, isUnavailable } from '../view/member-state.ts';
-import {
-  cordonedVoters,
-  downForText,
-  downSeconds,
-  isRebooting,
-  pastReboots,
-  readDuringElection,
-  rebootOf,
-  waitedForElection,
-} from '../view/reboots.ts';
+import { cordonedVoters, downForText, downSeconds, pastReboots, rebootOf } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
 
@@ -32,6 +20,7 @@ export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
 export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
+  states: ['no-tolerance'],
   reads: 'Status of each member and its node',
   thresholdUnit: 'seconds of downtime, learned unless set',
   levels: {},
@@ -76,23 +65,4 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
     if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
   }
   return undefined;
-}
-
-const ofElection: readonly CheckId[] = ['no-leader', 'quorum-margin', 'split-view', 'linearizable-read'];
-
-/** Whether a finding is only what a planned reboot brings with it. `findings` are all of that moment. */
-export function followsFromReboot(
-  { check, subject, severity }: Finding,
-  findings: readonly Finding[],
-  facts: Facts,
-): boolean {
-  if (check === 'planned-reboot' || check.startsWith('alarm-')) return false;
-  if (waitedForElection(facts, check)) return true;
-  return facts.members.some((member) => {
-    if (check === 'linearizable-read' && subject === member.id && readDuringElection(facts, member)) return true;
-    const steps = isRebooting({ findings }, member) ? rebootOf(facts, member) : undefined;
-    if (steps === undefined) return false;
-    if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
-    return steps.led && ofElection.includes(check) && downSeconds(facts, steps) <= timings.failoverSeconds;
-  });
 }

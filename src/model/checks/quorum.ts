@@ -17,6 +17,8 @@ import { type Check, type CheckContext, remedies, unmeasuredCluster, unmeasuredW
 export const quorumLostCheck: Check = {
   id: 'quorum-lost',
   title: 'quorum lost',
+  diagnostic: 'health',
+  states: ['no-quorum'],
   reads: 'Status of the voters',
   evaluate: (facts) => {
     const { state, voters, needed } = facts.quorum;
@@ -45,6 +47,8 @@ export const quorumLostCheck: Check = {
 export const quorumMarginCheck: Check = {
   id: 'quorum-margin',
   title: 'no fault tolerance',
+  tags: ['absence', 'election'],
+  diagnostic: 'health',
   reads: 'Status of the voters',
   evaluate: ({ quorum, clusterId }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
@@ -74,6 +78,8 @@ export const quorumMarginCheck: Check = {
 export const noLeaderCheck: Check = {
   id: 'no-leader',
   title: 'no leader',
+  tags: ['absence', 'election', 'slow-leader'],
+  diagnostic: 'health',
   reads: 'Status of the members',
   evaluate: (facts, { moment }) => {
     const seen = moment.changes('leader').at(-1);
@@ -135,6 +141,8 @@ const countedSeconds = leaderChangeLimit.seconds;
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
+  tags: ['absence', 'slow-leader'],
+  diagnostic: 'network',
   reads: 'Status of the members; leaderChanges',
   levels: { warning: leaderChangeLimit.count },
   clearSeconds: 10,

@@ -7,6 +7,7 @@ import { leastWatchedSeconds, type Refused, refusedNow } from './refusals.ts';
 export const requestsRefusedCheck: Check = {
   id: 'requests-refused',
   title: 'requests rejected',
+  diagnostic: 'clients',
   reads:
     'grpc_server_handled_total by method and code; keepalives that renewed no lease; watches that ended without an event',
   quiet: true,

@@ -24,6 +24,7 @@ const runawayFactor = 5;
 export const unusualWritesCheck: Check = {
   id: 'unusual-writes',
   title: 'unusual writes',
+  diagnostic: 'writers',
   reads: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
   outlastsWindow: true,
   clearSeconds: 10,
@@ -106,6 +107,7 @@ const bounds = { info: 1000, warning: 8000 };
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
+  diagnostic: 'writers',
   reads: 'proposalsCommittedPerSecond of the whole cluster',
   levels: { warning: bounds.warning },
   forSeconds: 10,

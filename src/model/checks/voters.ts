@@ -96,6 +96,8 @@ export const learnerCheck: Check = {
 export const learnerStuckCheck: Check = {
   id: 'learner-stuck',
   title: 'learner stuck',
+  diagnostic: 'health',
+  chart: 'behind',
   reads: 'raft index in the Status of the learner, over five minutes',
   thresholdUnit: 'seconds',
   levels: { warning: stuckSeconds },

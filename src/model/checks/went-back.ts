@@ -8,6 +8,7 @@ import { type Check, unmeasuredWithoutApi } from './check.ts';
 export const wentBackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',
+  states: ['no-tolerance', 'unhealthy'],
   reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
   evaluate: (_, { moment }) => {
     const back = wentBackAt(moment);

@@ -1,6 +1,7 @@
 import { plural } from '../basics/format.ts';
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { trimPeriod } from '../basics/message.ts';
+import { findCauseRow } from '../causes/cause-words.ts';
 import { lastRestart } from '../history/member-history.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -9,14 +10,6 @@ import { fewNames, pauseSince, wholeSeconds, wordsOf, writesText } from './words
 
 /** The topic of members that are down, hang or restart, and of the quorum that goes with them. */
 export const absent = 'absent';
-
-/** One turns into the other while members go and come back. */
-export const absenceCauses: ReadonlySet<CauseId> = new Set([
-  'member-down',
-  'member-hung',
-  'quorum-lost',
-  'no-answer',
-] as const);
 
 /** What was seen in one thread. Members stand by their names. */
 type Absence = {
@@ -80,7 +73,7 @@ const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'me
 function record(absence: Absence, { events }: Thread, down: readonly string[], now: Now): void {
   absence.lostQuorum ||= now.view.quorum.healthy + (now.view.quorum.unknown ?? 0) < now.view.quorum.needed;
   for (const name of down) absence.names.add(name);
-  for (const { cause } of now.view.causes) if (absenceCauses.has(cause)) absence.causes.add(cause);
+  for (const { cause } of now.view.causes) if (findCauseRow({ cause })?.isAbsence) absence.causes.add(cause);
   for (const { about, subject = '', subjectName = '' } of now.events.filter((event) => events.includes(event))) {
     if (about !== 'restart') continue;
     absence.names.add(subjectName);
@@ -119,7 +112,7 @@ function add(whole: Absence, part: Absence): void {
 }
 
 function goingOnWords(down: readonly string[], findings: readonly Finding[], { view }: Now): Words {
-  const causes = view.causes.filter(({ cause }) => absenceCauses.has(cause));
+  const causes = view.causes.filter(({ cause }) => findCauseRow({ cause })?.isAbsence);
   const has = (id: CauseId) => causes.some(({ cause }) => cause === id);
   const who = fewNames(down, 'members');
   if (has('no-answer')) return wordsOf('cluster unreachable', []);

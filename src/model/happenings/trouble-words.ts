@@ -1,7 +1,7 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { listForms, trimPeriod } from '../basics/message.ts';
 import { compareSeverity } from '../basics/severity.ts';
-import { causeTitle } from '../causes/cause-words.ts';
+import { causeTitle, findCauseRow } from '../causes/cause-words.ts';
 import { checkById } from '../checks/own-limits.ts';
 import type { Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -47,14 +47,6 @@ const plainWords: Readonly<Partial<Record<CauseId, Words>>> = {
   },
 };
 
-/** Their findings say what the title says. */
-const toldByFinding: ReadonlySet<CauseId> = new Set([
-  'went-back',
-  'address-unknown',
-  'lease-leak',
-  'endpoints-unlisted',
-] as const);
-
 /** "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense: it stays when the trouble is over. */
 export function troubleWords({ cause, names, findings }: Trouble): Words {
   const sorted = [...new Set(names)].sort();
@@ -74,7 +66,7 @@ export function troubleWords({ cause, names, findings }: Trouble): Words {
   const short = `${who}${causeTitle(cause)}`;
   const words = { short, cause: cause.cause, ...plainWords[cause.cause] };
   if (first === undefined) return { text: trimPeriod(cause.headline), ...words };
-  const lead = toldByFinding.has(cause.cause) ? who : `${short}${cause.confidence === 'low' ? '' : ','} `;
+  const lead = findCauseRow(cause)?.isTitleRedundant ? who : `${short}${cause.confidence === 'low' ? '' : ','} `;
   const both = second && [`${first.text}; ${second.text}`, `${abbreviate(first)}; ${abbreviate(second)}`];
   const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((form) => lead + form);
   return { text, shorter, ...words };

@@ -3,10 +3,10 @@ import { hasFinding } from '../alerts/alerts.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import { timings } from '../basics/timings.ts';
 import { missingMember } from '../causes/cause-row.ts';
-import { causeOf } from '../causes/cause-words.ts';
+import { causeOf, findCauseRow } from '../causes/cause-words.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry } from '../view/finding.ts';
-import { absenceCauses, absent, createAbsences } from './absences.ts';
+import { absent, createAbsences } from './absences.ts';
 import type { Maintenances } from './maintenances.ts';
 import { addEvents, type Now, type Thread, type Threads, worsen } from './thread.ts';
 import { type Trouble, troubleOf, troubleWords } from './trouble-words.ts';
@@ -168,4 +168,4 @@ function isHeldBack({ explains }: Cause, view: Now['view']): boolean {
 /** Its reboot and the outage of the cluster are then one thing. */
 const isOnlyMember = ({ view }: Now): boolean => view.members.length === 1;
 
-const topicOf = ({ cause }: Cause): string => (absenceCauses.has(cause) ? absent : cause);
+const topicOf = ({ cause }: Cause): string => (findCauseRow({ cause })?.isAbsence ? absent : cause);

@@ -9,7 +9,7 @@ import { processMetrics } from './registry/process.ts';
 import { raftMetrics } from './registry/raft.ts';
 import { requestMetrics } from './registry/requests.ts';
 
-export type { AlertTimes, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
+export type { CheckTraits, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
 
 const entries = {
   ...diskMetrics,

@@ -1,6 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import type { Level } from '../basics/severity.ts';
-import type { CauseId } from '../view/cause.ts';
+import type { ClusterStateId } from '../basics/traits.ts';
 import type { ClusterView } from '../view/view.ts';
 
 /** ★ The states of a cluster for its clients, worst first. */
@@ -25,11 +25,11 @@ export type Badge = {
 
 export type BadgeRow = Badge & {
   readonly holds: (view: ClusterView) => boolean;
-  /** The causes and checks that explain this state: the first of them that is there makes the headline. */
-  readonly explainedBy: readonly (CauseId | CheckId)[];
+  /** Checks and causes that explain this state name it by this id. */
+  readonly id?: ClusterStateId;
   /** Whether its own headline says more than whatever else is found. */
   readonly tellsItself?: true;
-  /** The headline where none of them is there. */
+  /** The headline if no problem is found. */
   readonly headline: (view: ClusterView) => string;
   /** What still works. */
   readonly works: string | ((view: ClusterView) => string);

@@ -1,17 +1,19 @@
-import { joinNames, plural } from '../basics/format.ts';
+import { clockTime } from '../basics/clock.ts';
+import { formatDuration, joinNames, plural } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
+import { findCauseRow } from '../causes/cause-words.ts';
 import { isUnusedCluster } from '../causes/unusual-load.ts';
 import { listDrains } from '../maintenance/can-drain.ts';
 import { type GoOn, stageOf } from '../maintenance/go-on.ts';
 import { endedText } from '../maintenance/progress.ts';
 import { labelById } from '../sample/access.ts';
-import type { AnyChart, CauseId } from '../view/cause.ts';
+import type { AnyChart } from '../view/cause.ts';
+import type { Alert } from '../view/finding.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { healthy, rowFor } from './badge.ts';
 import type { Badge, BadgeRow } from './badge-row.ts';
-import { effectOf } from './effect.ts';
-import { type Problem, problemsOf, withoutTrifles } from './problems.ts';
+import { type Problem, rankProblems } from './problems.ts';
 
 /** What a screen and a report say first: the state, what is wrong, what still works, why, and what to do. */
 export type Diagnosis = {
@@ -45,16 +47,16 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   const row = rowFor(view);
   const stage = stageOf(view);
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
-    severity === 'info' && told.has(cause) ? [headline] : [],
+    severity === 'info' && findCauseRow({ cause })?.isNote ? [headline] : [],
   );
-  const calm = { why: [], do: [], chart: 'load', subject: 'cluster', others: [], notes } as const;
+  const calm = { ...noProblem, notes };
   if (row === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
     const special = unused ?? endedText(view);
     const words = special === undefined ? calmHeadline(view) : { headline: special };
     return { ...calm, badge: healthy, ...words, effect: '', notes: notes.filter((note) => note !== unused) };
   }
-  if (row.level !== 'ok') return { ...troubleOf(view, row, notes), goOn: stage?.goOn };
+  if (row.level !== 'ok') return { ...diagnoseProblems(view, row, notes), goOn: stage?.goOn };
   const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
   const badge = { word: row.word, level: row.level };
   return {
@@ -67,61 +69,27 @@ export function diagnosisOf(view: ClusterView): Diagnosis {
   };
 }
 
-function troubleOf(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
-  const { word, level, why } = row;
-  const badge: Badge = { word, level, why };
-  const problems = withoutTrifles(problemsOf(view, row.explainedBy));
-  const first = problems.find(({ id }) => row.explainedBy.includes(id)) ?? problems[0];
-  // Several members that do not answer are told in one sentence.
-  const isSilence = ({ id, subject }: Problem) =>
-    silences.has(id) && view.members.some((member) => member.id === subject && member.access === 'down');
-  const silent = first && isSilence(first) ? problems.filter(isSilence) : [];
+function diagnoseProblems(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
+  const badge: Badge = { word: row.word, level: row.level, why: row.why };
+  const problems = rankProblems(view, row.id);
+  const [first] = problems;
+  // The state says more than the problem does when requests fail or a voter is lost.
+  const effect = (row.fails || row.word === 'AT RISK' ? undefined : first?.effect) ?? effectOf(row, view);
+  if (first === undefined) return { ...noProblem, badge, headline: row.headline(view), effect, notes };
+  // Several unreachable members share one headline.
+  const isSilence = ({ isAbsence, subject }: Problem) =>
+    isAbsence && view.members.some((member) => member.id === subject && member.access === 'down');
+  const silent = isSilence(first) ? problems.filter(isSilence) : [];
   const others = problems.filter((one) => one !== first && !silent.includes(one) && one.severity !== 'info');
-  const effect = row.fails === undefined && first?.effect !== undefined ? first.effect : effectOf(row, view);
-  if (first === undefined) {
-    const nothing = { why: [], do: [], chart: 'load', subject: 'cluster' } as const;
-    return { badge, headline: row.headline(view), effect, ...nothing, others, notes };
-  }
-  // Of a lost member the state of the cluster says more than the member's own effect.
-  const said = word === 'AT RISK' ? effectOf(row, view) : effect;
-  const { why: reasons, do: steps, exports, dont, chart, subject } = first;
-  const isExplained = row.explainedBy.includes(first.id);
-  const together =
-    silent.length > 1
-      ? `${joinNames(silent.map(({ subject: id }) => labelById(view.members, id)))} are unreachable.`
-      : undefined;
-  const own = row.tellsItself && !isExplained ? row.headline(view) : together;
-  const { headline, brief, short }: Pick<Diagnosis, 'headline' | 'brief' | 'short'> =
-    own === undefined ? first : { headline: own };
-  return {
-    badge,
-    headline,
-    brief,
-    short,
-    effect: said,
-    why: reasons,
-    do: steps,
-    exports,
-    dont,
-    chart,
-    subject,
-    others,
-    notes,
-  };
+  const { why, do: steps, exports, dont, chart, subject, headline, brief, short } = first;
+  const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, others, notes };
+  if (row.tellsItself && !first.explainsState) return { ...diagnosis, headline: row.headline(view) };
+  if (silent.length < 2) return { ...diagnosis, headline, brief, short };
+  const names = joinNames(silent.map((one) => labelById(view.members, one.subject)));
+  return { ...diagnosis, headline: `${names} are unreachable.` };
 }
 
-/** Causes that say no more than that a member does not answer. */
-const silences: ReadonlySet<Problem['id']> = new Set(['member-down', 'member-hung'] as const);
-
-/** ★ Causes that are no trouble and that a person at the screen wants to know of. */
-const told: ReadonlySet<CauseId> = new Set([
-  'write-burst',
-  'read-burst',
-  'clients-gone',
-  'upgrade-in-progress',
-  'downgrade-in-progress',
-  'member-hung',
-] as const);
+const noProblem = { why: [], do: [], chart: 'load', subject: 'cluster', others: [] } as const;
 
 /** "3/3 members up. Tolerates 1 failure." */
 function calmHeadline(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
@@ -148,3 +116,19 @@ function describeTolerance(view: ClusterView): string {
 
 const nameList = (members: readonly MemberView[]): string =>
   members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');
+
+/** "No writes since 14:01:20 (51s). Reads and deletes still work." */
+function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
+  const { fails } = row;
+  const works = typeof row.works === 'string' ? row.works : row.works(view);
+  if (fails === undefined) return works;
+  const alert = view.alerts.find(({ check, clearedAt }) => check === fails.since && clearedAt === undefined);
+  return `${fails.what}${alert === undefined ? '' : sinceText(alert, view.at)}. ${works}`.trimEnd();
+}
+
+/** What was so when etcdoc began to look may have been so for hours. */
+function sinceText({ raisedAt, wasFound }: Alert, at: number): string {
+  const seconds = Math.round((at - raisedAt) / 1000);
+  if (!wasFound) return ` since ${clockTime(raisedAt)} (${formatDuration(seconds)})`;
+  return seconds === 0 ? '' : ` for at least ${formatDuration(seconds)}`;
+}

@@ -1,39 +1,15 @@
 import { capitalised } from '../basics/capitalised.ts';
 import { plural } from '../basics/format.ts';
+import { findCauseRow } from '../causes/cause-words.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
 import { runningMaintenance } from '../maintenance/progress.ts';
 import { isHidden } from '../sample/access.ts';
 import { whyRefused } from '../sample/refusal.ts';
-import type { CauseId } from '../view/cause.ts';
 import { describeUnasked, hasNoLeader, listUnaskedVoters } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import type { BadgeRow } from './badge-row.ts';
 import { judge } from './verdict.ts';
 
-const missingMembers = [
-  'went-back',
-  'data-differs',
-  'nodes-cordoned',
-  'peer-certificate',
-  'member-starting',
-  'member-down',
-  'member-hung',
-  'partition',
-  'entries-not-stored',
-  'certificate',
-  'restart',
-  'planned-reboot',
-] as const;
-/** ★ Causes that are information, as etcd is well, and that a person has to mend all the same. */
-const noticed: readonly CauseId[] = [
-  'went-back',
-  'address-unknown',
-  'requests-refused',
-  'lease-leak',
-  'learner-not-promoted',
-  'same-name',
-  'proxy-set',
-];
 const withoutLeader = {
   works: 'Only stale reads work.',
   fails: { what: 'No writes or linearizable reads', since: 'no-leader' },
@@ -49,7 +25,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     // Who refuses our user has answered.
     holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
-    explainedBy: ['peer-certificate', 'member-starting', 'no-answer', 'certificate', 'endpoint-down', 'stale'],
+    id: 'unreachable',
     headline: () => 'All members are unreachable.',
     works: 'The state of etcd is unknown.',
   },
@@ -58,7 +34,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'no quorum',
     holds: ({ quorum }) => quorum.state === 'lost',
-    explainedBy: ['quorum-lost', 'partition', 'certificate', 'peer-certificate', 'member-starting'],
+    id: 'no-quorum',
     headline: ({ quorum: { healthy: well, needed } }) =>
       `Quorum is lost: ${plural(well, '# voter is', '# voters are')} healthy, ${needed} needed.`,
     ...withoutLeader,
@@ -70,7 +46,7 @@ export const badges: readonly BadgeRow[] = [
     why: 'no leader',
     // A member that is asked alone may be cut off from a leader that the others have.
     holds: (view) => view.clusterId !== undefined && hasNoLeader(view),
-    explainedBy: ['partition', 'member-down', 'member-hung'],
+    id: 'no-leader',
     headline: () => 'The cluster has no leader. An election is running.',
     ...withoutLeader,
   },
@@ -79,7 +55,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'nothing committed',
     holds: ({ commitsNothingSince }) => commitsNothingSince !== undefined,
-    explainedBy: ['entries-not-stored', 'nothing-committed'],
+    id: 'no-commits',
     headline: () => 'The leader is not committing writes.',
     works: 'Reads work.',
     fails: { what: 'No writes', since: 'nothing-committed' },
@@ -89,7 +65,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'members disagree on data',
     holds: alarmed('CORRUPT'),
-    explainedBy: ['data-differs', 'alarm-corrupt'],
+    id: 'corrupt',
     headline: () => 'The members disagree on data.',
     works: 'Reads work, but results can differ between members.',
     fails: { what: 'Writes and deletes fail', since: 'alarm-corrupt' },
@@ -99,7 +75,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'database full',
     holds: alarmed('NOSPACE'),
-    explainedBy: ['quota-exhausted', 'alarm-nospace'],
+    id: 'nospace',
     headline: () => 'The database is full: etcd rejects all writes.',
     works: (view) => `${capitalised(worksWhileFull(view))}.`,
     fails: { what: 'No writes', since: 'alarm-nospace' },
@@ -109,7 +85,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'critical',
     why: 'unknown alarm',
     holds: alarmed('UNKNOWN'),
-    explainedBy: ['alarm-unknown'],
+    id: 'unknown-alarm',
     headline: () => 'An unknown alarm is active.',
     works: 'Whether writes work is unknown.',
   },
@@ -122,7 +98,7 @@ export const badges: readonly BadgeRow[] = [
       members.length > 0 &&
       well + unknown < needed &&
       !members.some(({ sample }) => isHidden(sample)),
-    explainedBy: ['certificate', 'partition', 'busy-host', 'data-differs'],
+    id: 'too-few-voters',
     tellsItself: true,
     headline: ({ quorum: { healthy: well, voters, needed } }) =>
       `Only ${well} of ${voters} voters ${plural(well, 'is', 'are')} healthy, ${needed} needed.`,
@@ -133,7 +109,6 @@ export const badges: readonly BadgeRow[] = [
     level: 'ok',
     // It stands before the states that a planned reboot alone would bring.
     holds: (view) => runningMaintenance(view) !== undefined && isWellButForReboot(view),
-    explainedBy: [],
     headline: () => 'Nodes are in maintenance.',
     works: ({ quorum: { canLose, healthy: well, voters } }) =>
       `Reads and writes work.${canLose === 0 && well < voters ? ' If one more node fails, writes stop.' : ''}`,
@@ -146,7 +121,7 @@ export const badges: readonly BadgeRow[] = [
       const { healthy: well, unknown = 0, voters, needed } = view.quorum;
       return well + unknown <= needed && well + unknown >= needed && needed < voters;
     },
-    explainedBy: missingMembers,
+    id: 'no-tolerance',
     headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are healthy.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',
   },
@@ -155,7 +130,7 @@ export const badges: readonly BadgeRow[] = [
     level: 'warning',
     holds: ({ findings }) =>
       findings.some(({ check, severity }) => check === 'nodes-cordoned' && severity === 'critical'),
-    explainedBy: ['nodes-cordoned'],
+    id: 'cordons',
     headline: () => 'More nodes are cordoned than etcd can lose.',
     works: 'Reads and writes work.',
   },
@@ -164,7 +139,7 @@ export const badges: readonly BadgeRow[] = [
     // Red is for what clients feel.
     level: 'warning',
     holds: (view) => judge(view).verdict === 'unhealthy',
-    explainedBy: ['went-back', 'data-differs'],
+    id: 'unhealthy',
     headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
   },
@@ -172,7 +147,6 @@ export const badges: readonly BadgeRow[] = [
     word: 'DEGRADED',
     level: 'warning',
     holds: (view) => judge(view).verdict === 'degraded',
-    explainedBy: [],
     headline: () => 'A check has failed.',
     works: 'Reads and writes work.',
   },
@@ -180,7 +154,6 @@ export const badges: readonly BadgeRow[] = [
     word: 'UNKNOWN',
     level: 'unknown',
     holds: (view) => listUnaskedVoters(view).length > 0,
-    explainedBy: [],
     tellsItself: true,
     headline: (view) => `${describeUnasked(view)}.`,
     works: 'Fault tolerance is unknown.',
@@ -189,7 +162,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'UNKNOWN',
     level: 'unknown',
     holds: (view) => judge(view).verdict === 'unknown' && view.quorum.state === 'ok',
-    explainedBy: ['access-denied'],
+    id: 'denied',
     headline: () => 'Alarms cannot be read.',
     works: 'The cluster has quorum. An alarm could still block writes.',
   },
@@ -197,15 +170,15 @@ export const badges: readonly BadgeRow[] = [
     word: 'UNKNOWN',
     level: 'unknown',
     holds: (view) => judge(view).verdict === 'unknown',
-    explainedBy: ['access-denied'],
+    id: 'denied',
     headline: () => 'Quorum is unknown: too few voters could be queried.',
     works: '',
   },
   {
     word: 'NOTICE',
     level: 'unknown',
-    holds: ({ causes }) => causes.some(({ cause }) => noticed.includes(cause)),
-    explainedBy: noticed,
+    holds: ({ causes }) => causes.some((cause) => findCauseRow(cause)?.states?.includes('notice')),
+    id: 'notice',
     headline: () => 'The cluster is healthy, but needs attention.',
     works: 'The cluster itself is healthy.',
   },

@@ -1,10 +1,9 @@
 import { formatRatio } from '../basics/format.ts';
 import type { Unknown } from '../basics/reading.ts';
-import { causeTitle } from '../causes/cause-words.ts';
+import { causeTitle, findCauseRow } from '../causes/cause-words.ts';
 import { highestReading } from '../causes/evidence.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { alarmName } from '../sample/alarms.ts';
-import type { CauseId } from '../view/cause.ts';
 import { hasNoLeader, isQuorumHidden } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { badgeOf } from './badge.ts';
@@ -42,16 +41,13 @@ export function statusLine(view: ClusterView): string {
 /** Without any answer the leader is unknown, not absent. */
 const withoutLeader = (view: ClusterView): string => (hasNoLeader(view) ? 'no-leader' : 'L=?');
 
-/** Causes that other parts of the line already show. */
-const shownElsewhere: readonly CauseId[] = ['quorum-lost', 'quota-exhausted'];
-
 /**
  * "slow disk cp-3": the worst cause and its member. Nothing when another part shows it already: a lesser cause in its
  * place would mislead.
  */
 function likeliestCause({ causes }: ClusterView): string | undefined {
   const [cause] = causes;
-  if (!cause || cause.severity === 'info' || shownElsewhere.includes(cause.cause)) return undefined;
+  if (!cause || cause.severity === 'info' || findCauseRow(cause)?.isInStatusLine) return undefined;
   return `${causeTitle(cause)}${cause.subject === 'cluster' ? '' : ` ${cause.subjectName}`}`;
 }
 

@@ -2,6 +2,7 @@ import type { CheckId } from '../basics/check-id.ts';
 import { trimPeriod } from '../basics/message.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
+import type { ChartId } from '../basics/traits.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import type { Finding } from './finding.ts';
 
@@ -60,22 +61,6 @@ export const causeNames: readonly string[] = [...causeIds, ...Object.values(form
 
 export type Confidence = 'high' | 'medium' | 'low';
 
-/** ★ The charts that can show a trouble over time, by name; what each of them draws is the screen's business. */
-export const chartIds = [
-  'load',
-  'fsync',
-  'commit',
-  'database',
-  'round-trip',
-  'behind',
-  'backlog',
-  'slow-requests',
-  'answer-time',
-  'cpu',
-] as const;
-
-export type ChartId = (typeof chartIds)[number];
-
 /** One of these charts, or the lines of any metric. */
 export type AnyChart = ChartId | AnyMetricId;
 
@@ -83,6 +68,10 @@ export type AnyChart = ChartId | AnyMetricId;
 export type Cause = {
   readonly cause: CauseId;
   readonly severity: Severity;
+  /** The severity by which it ranks. It exceeds `severity` while the main finding is worse, as during a possible restart. */
+  readonly effectiveSeverity?: Severity | undefined;
+  /** The daemon waits before it sends the alerts that this cause explains. */
+  readonly isInGracePeriod?: boolean | undefined;
   /** Member id, or 'cluster'. */
   readonly subject: string;
   readonly subjectName: string;

@@ -24,9 +24,8 @@ import { isLeaderUnstable } from './leader-stability.ts';
 import { leadershipOf } from './leadership.ts';
 import { sortMembers } from './member-order.ts';
 import type { MemberState } from './member-state.ts';
-import { endedOutage } from './outage.ts';
+import { describeEndedOutage, waitedForElection } from './outage.ts';
 import { quorumOf } from './quorum.ts';
-import { waitedForElection } from './reboots.ts';
 import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
 import { sumTotals } from './totals.ts';
 import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
@@ -136,8 +135,6 @@ function memberViewOf(evidence: MemberEvidence, state: MemberState, leaderId: st
   const { context, alarms } = evidence;
   const { member, moment } = context;
   const readings = withoutOldWrites(evidence.readings);
-  const nodeSteps = moment.changes('nodeSteps').at(-1)?.value;
-  const elections = { at: moment.at, intervalSeconds: moment.sample.intervalSeconds, nodeSteps };
   const health = healthOf({
     member,
     readings,
@@ -145,7 +142,7 @@ function memberViewOf(evidence: MemberEvidence, state: MemberState, leaderId: st
     secondsSinceRestart: secondsSinceRestart(moment, member.id),
     state,
     apiAnswers: moment.sample.clusterId !== undefined,
-    isPast: (check) => endedOutage(moment, check, member.id) !== undefined || waitedForElection(elections, check),
+    isPast: (tags) => describeEndedOutage(moment, tags, member.id) !== undefined || waitedForElection(moment, tags),
   });
   return {
     id: member.id,

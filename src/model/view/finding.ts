@@ -19,6 +19,8 @@ export type Finding = {
   readonly isOwnLimit?: true | undefined;
   /** Whether it is that of a sample before, as this one cannot measure it. */
   readonly isHeld?: true | undefined;
+  /** The inhibit rule that lowered its severity to info. */
+  readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | undefined;
   readonly unit?: Unit | undefined;
   /** One sentence without the subject's name in front: "WAL fsync p99 38 ms > 10 ms". */
   readonly text: string;

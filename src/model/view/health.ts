@@ -1,7 +1,7 @@
-import type { CheckId } from '../basics/check-id.ts';
 import { unknownReasons } from '../basics/reading.ts';
 import { isBeyondBound, type Level } from '../basics/severity.ts';
 import { timings } from '../basics/timings.ts';
+import type { CheckTag } from '../basics/traits.ts';
 import { type AnyMetricId, isInRegistry, type Readings, readingOf } from '../metrics/own-metrics.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
 import { accessOf, metricsNotAsked, refusesStatus, tellsNothing } from '../sample/access.ts';
@@ -21,7 +21,7 @@ type HealthFacts = {
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
   /** Whether the findings of a check may come from an outage that has ended, which says nothing of the present. */
-  readonly isPast: (check: CheckId) => boolean;
+  readonly isPast: (tags: readonly CheckTag[]) => boolean;
   /** Whether any endpoint answers the API. When none does, that is a finding about the cluster, not about each member. */
   readonly apiAnswers: boolean;
 };
@@ -146,8 +146,8 @@ const levelsOf = (facts: HealthFacts): readonly Level[] =>
 
 function levelOf(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = readingOf(facts, metric);
-  const check = isBeyondBound(level) && isInRegistry(metric) ? registry[metric].check?.id : undefined;
-  return check !== undefined && facts.isPast(check) ? 'ok' : level;
+  const tags = isBeyondBound(level) && isInRegistry(metric) ? registry[metric].check?.tags : undefined;
+  return tags !== undefined && facts.isPast(tags) ? 'ok' : level;
 }
 
 /** What it may mean that a member does not answer in time. The error comes last, because a narrow screen cuts the end. */

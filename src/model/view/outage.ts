@@ -1,30 +1,28 @@
-import type { CheckId } from '../basics/check-id.ts';
+import { formatDuration } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
+import type { CheckTag } from '../basics/traits.ts';
 import { standstillSeconds } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { seesLeader, votersOf } from '../sample/access.ts';
 import { alarmsIn, hasAlarm } from '../sample/alarms.ts';
 
-/** The windows of these checks: for so long they still contain what failed during an outage. */
+/** Rates and percentiles still contain the failures of an outage for this long. */
 const windowSeconds = 60;
-
-/** Requests give up after about so long. */
+/** Requests time out after about this long. */
 const longStandstillSeconds = 5;
 
-/** An outage that has ended: what it was, in words, and how long ago it ended. */
-type EndedOutage = { readonly was: string; readonly seconds: number };
-
-/** ★ Kinds of outages, and the checks that still report their failures for a while afterwards. */
-const outages: readonly {
+type Outage = {
   readonly was: string;
-  readonly checks: ReadonlySet<CheckId>;
+  /** The checks that keep reporting its failures. */
+  readonly tags: readonly CheckTag[];
   readonly holds: (then: Moment, id: string) => boolean;
-}[] = [
+};
+
+/** ★ The kinds of outages. */
+const outages: readonly Outage[] = [
   {
     was: 'there was no leader',
-    checks: new Set([
-      ...(['grpc-failed', 'grpc-slow', 'slow-apply', 'slow-read-index', 'linearizable-read'] as const),
-      ...(['proposals-failed', 'proposals-pending', 'heartbeat-failures', 'peer-disconnected'] as const),
-    ]),
+    tags: ['request', 'heartbeat', 'link'],
     holds: ({ sample }, id) => {
       const { healthy, needed } = votersOf(sample);
       return healthy < needed || sample.members.some((member) => member.id === id && seesLeader(member) === false);
@@ -32,39 +30,40 @@ const outages: readonly {
   },
   {
     was: 'nothing was committed',
-    checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed'] as const),
+    tags: ['request'],
     holds: (then) => then.changes('commitsNothing').at(-1)?.value !== undefined,
   },
   {
     was: 'its replication was stalled',
-    checks: new Set(['grpc-failed', 'grpc-slow', 'proposals-failed', 'slow-apply', 'slow-read-index'] as const),
+    tags: ['request'],
     holds: (then, id) => (standstillSeconds(then, id) ?? 0) >= longStandstillSeconds,
   },
   {
     was: 'the database was full',
-    checks: new Set(['grpc-failed'] as const),
+    tags: ['server-error'],
     holds: ({ sample }) => alarmsIn(sample).some(({ type }) => type === 'NOSPACE'),
   },
-  {
-    was: 'an alarm was active',
-    checks: new Set(['grpc-failed'] as const),
-    holds: ({ sample }) => hasAlarm(sample),
-  },
+  { was: 'an alarm was active', tags: ['server-error'], holds: ({ sample }) => hasAlarm(sample) },
   {
     was: 'it was unreachable',
-    checks: new Set([
-      ...(['grpc-failed', 'grpc-slow', 'slow-apply', 'slow-read-index'] as const),
-      ...(['proposals-failed', 'proposals-pending'] as const),
-    ]),
+    tags: ['request'],
     holds: ({ sample }, id) => sample.members.some((member) => member.id === id && member.status === undefined),
   },
 ];
 
-/** The last outage from which a finding of this check may still come; undefined while the outage lasts. */
-export function endedOutage(moment: Moment, check: CheckId, id: string): EndedOutage | undefined {
-  for (const { was, checks, holds } of outages) {
-    const last = checks.has(check) ? moment.last((then) => holds(then, id), windowSeconds) : undefined;
-    if (last && last !== moment) return { was, seconds: moment.secondsSince(last) };
+/** Describes the outage that has ended but is still in the window of a check with these tags. */
+export function describeEndedOutage(moment: Moment, checkTags: readonly CheckTag[], id: string): string | undefined {
+  for (const { was, tags, holds } of outages) {
+    const last = tags.some((tag) => checkTags.includes(tag)) && moment.last((then) => holds(then, id), windowSeconds);
+    if (last && last !== moment) return `${was} until ${formatDuration(moment.secondsSince(last))} ago`;
   }
   return undefined;
+}
+
+/** Whether the window of a check with these tags contains the election after the planned reboot of a leader. */
+export function waitedForElection(moment: Moment, checkTags: readonly CheckTag[]): boolean {
+  // The requests are counted with the sample after the election.
+  const maxMs = (timings.failoverSeconds + moment.sample.intervalSeconds + windowSeconds) * 1000;
+  const steps = checkTags.includes('request') ? moment.changes('nodeSteps').at(-1)?.value : undefined;
+  return steps?.some(({ led, downAt = 0 }) => led && Math.abs(moment.at - downAt) <= maxMs) ?? false;
 }

@@ -1,4 +1,3 @@
-import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { awaySeconds, goesOn, isDown, type NodeSteps } from '../history/node-steps.ts';
@@ -52,24 +51,7 @@ export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId:
 
 type Elections = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
 
-/** Checks that count the requests which waited meanwhile, and for how long they do. */
-const ofRequests: readonly CheckId[] = [
-  'slow-apply',
-  'slow-read-index',
-  'grpc-slow',
-  'grpc-failed',
-  'proposals-failed',
-];
-const windowSeconds = 60;
-
-/** Whether what a check finds may come from the planned reboot of a leader. */
-export function waitedForElection({ at, intervalSeconds, nodeSteps = [] }: Elections, check: CheckId): boolean {
-  // The requests are counted with the sample after the election.
-  const mostMs = (timings.failoverSeconds + intervalSeconds + windowSeconds) * 1000;
-  return ofRequests.includes(check) && nodeSteps.some(({ led, downAt = 0 }) => led && Math.abs(at - downAt) <= mostMs);
-}
-
-/** Whether the last linearizable read of a member began during such an election. Its result stays until the member reads again. */
+/** Whether the last linearizable read of a member began during the failover of a planned reboot. Its result stays until the member reads again. */
 export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Elections, { sample }: MemberView): boolean {
   const readAt = sample.linearizable?.at;
   if (readAt === undefined) return false;

@@ -1,7 +1,8 @@
 import { colorChoices, glyphChoices, usualInterval, usualWindow } from '../basics/screen-options.ts';
+import { chartIds } from '../basics/traits.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
-import { type AnyChart, chartIds } from './cause.ts';
+import type { AnyChart } from './cause.ts';
 
 /** ★ The panes of the screen by name; what each of them draws is the screen's business. */
 export const paneIds = [

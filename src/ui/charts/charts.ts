@@ -1,6 +1,8 @@
+import type { ChartId } from '../../model/basics/traits.ts';
+import { chartIds } from '../../model/basics/traits.ts';
 import { type AnyMetricId, metricOf, ownMetricIds } from '../../model/metrics/own-metrics.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
-import { type AnyChart, type ChartId, chartIds } from '../../model/view/cause.ts';
+import type { AnyChart } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { width } from '../../text/width.ts';
 import type { PaneContext } from '../pane.ts';

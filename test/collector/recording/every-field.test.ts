@@ -163,6 +163,7 @@ const sample: EveryField<ClusterSample> = {
     unread: { entries: 12, bytes: 44_000 },
     problem: 'etcd’s log',
   },
+  diagnostics: { diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }] },
   marks: [{ at: 1_759_999_999_000, text: 'upgrade begins' }],
 };
 

@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { ChartId } from '../../../src/model/basics/traits.ts';
+import { chartIds } from '../../../src/model/basics/traits.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { blankView } from '../../../src/model/view/blank-view.ts';
-import { type AnyChart, type ChartId, chartIds } from '../../../src/model/view/cause.ts';
+import type { AnyChart } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { nextChart, placeCharts } from '../../../src/ui/charts/charts.ts';
 import type { Look } from '../../../src/ui/pane.ts';

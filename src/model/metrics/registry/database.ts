@@ -15,6 +15,8 @@ export const databaseMetrics = {
     column: { header: 'size', width: 5, weight: 25 },
     check: {
       id: 'db-size',
+      diagnostic: 'keyspace',
+      chart: 'database',
       remedy: 'Find what is growing, then free space (etcdoc defrag --cluster).',
       source: 'the threshold in the config file',
     },
@@ -50,6 +52,8 @@ export const databaseMetrics = {
     levels: { warning: 0.8, critical: 0.95 },
     check: {
       id: 'quota-used',
+      diagnostic: 'keyspace',
+      chart: 'database',
       remedy:
         'Find what is growing, then free space (etcdoc defrag --cluster). Raise the quota only if you need the data.',
       source: 'etcd mixin etcdDatabaseQuotaLowSpace (95 %); 80 % is a common early warning',

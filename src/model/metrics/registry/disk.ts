@@ -12,6 +12,8 @@ export const diskMetrics = {
     levels: { warning: 0.01, critical: 0.5 },
     check: {
       id: 'wal-fsync-p99',
+      diagnostic: 'disk',
+      chart: 'fsync',
       outlastsWindow: true,
       remedy: "Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.",
       source: 'etcd FAQ (10 ms); etcd mixin etcdHighFsyncDurations (0.5 s)',
@@ -27,6 +29,8 @@ export const diskMetrics = {
     levels: { warning: 0.025, critical: 0.25 },
     check: {
       id: 'backend-commit-p99',
+      diagnostic: 'disk',
+      chart: 'commit',
       outlastsWindow: true,
       remedy: "Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.",
       source: 'etcd FAQ (25 ms); etcd mixin etcdHighCommitDurations (0.25 s)',

@@ -1,5 +1,6 @@
 import type { CheckId } from '../../basics/check-id.ts';
 import type { Unit } from '../../basics/format.ts';
+import type { CheckTag, ProblemTraits } from '../../basics/traits.ts';
 import type { Recipe } from '../recipe.ts';
 
 /** A metric, with all that the parser, the screen, the checks, /metrics and the documentation need to know of it. */
@@ -43,7 +44,7 @@ export type Levels = {
 };
 
 /** The finding when a value is beyond a bound. */
-export type LevelCheck = AlertTimes & {
+export type LevelCheck = CheckTraits & {
   readonly id: CheckId;
   /** What to do, one sentence. */
   readonly remedy: string;
@@ -51,8 +52,11 @@ export type LevelCheck = AlertTimes & {
   readonly source: string;
 };
 
-/** When a finding becomes an alert, and when that ends. */
-export type AlertTimes = {
+/** How the findings of a check are ranked, inhibited and turned into alerts. */
+export type CheckTraits = ProblemTraits & {
+  readonly tags?: readonly CheckTag[] | undefined;
+  /** What clients notice. */
+  readonly effect?: string | undefined;
   /** How long the finding must last before it is an alert; 0 unless given. */
   readonly forSeconds?: number | undefined;
   /** Whether the daemon reports a warning only after it has lasted longer than the window, which a few slow observations can keep bad. */

@@ -12,6 +12,8 @@ export const networkMetrics = {
     levels: { warning: 0.05, critical: 0.15 },
     check: {
       id: 'peer-rtt-p99',
+      diagnostic: 'network',
+      chart: 'round-trip',
       remedy:
         'Check the network between the members for loss, saturation and distance. Raise the heartbeat interval and election timeout only if the latency is permanent.',
       source: 'OpenShift guidance (50 ms); etcd mixin etcdMemberCommunicationSlow (0.15 s)',

@@ -31,6 +31,9 @@ export const raftMetrics = {
     levels: { warning: 500, critical: 5000 },
     check: {
       id: 'apply-backlog',
+      tags: ['load'],
+      diagnostic: 'clients',
+      chart: 'backlog',
       remedy:
         'Reduce the load on this member, and look for the cause of slow applies: large ranges, a slow disk or CPU starvation.',
       source: 'etcd rejects writes above 5000 (maxGapBetweenApplyAndCommitIndex)',
@@ -60,6 +63,8 @@ export const raftMetrics = {
     levels: { warning: 100, critical: 1000 },
     check: {
       id: 'proposals-pending',
+      tags: ['request', 'load', 'slow-leader'],
+      diagnostic: 'disk',
       remedy: "Check the leader's disk and the write load: proposals arrive faster than they are committed.",
       source: 'Rancher etcd rules (100, 1000)',
       forSeconds: 10,
@@ -73,6 +78,9 @@ export const raftMetrics = {
     levels: { warning: 0.1, critical: 5, least: 5 },
     check: {
       id: 'proposals-failed',
+      tags: ['request', 'slow-leader'],
+      diagnostic: 'logs',
+      effect: 'Some writes fail.',
       remedy: 'Check leader changes and quorum: proposals fail while no leader can commit them.',
       source: 'etcd mixin etcdHighNumberOfFailedProposals (5/s)',
       forSeconds: 60,
@@ -99,6 +107,9 @@ export const raftMetrics = {
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'slow-apply',
+      tags: ['request', 'load'],
+      diagnostic: 'clients',
+      chart: 'slow-requests',
       remedy:
         'Check this member\'s disk and CPU, and search its log for large ranges and transactions ("took too long").',
       source: 'etcd FAQ: apply normally takes less than 50 ms; Rancher etcd rules',
@@ -113,6 +124,9 @@ export const raftMetrics = {
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'slow-read-index',
+      tags: ['request', 'load', 'slow-leader'],
+      diagnostic: 'network',
+      chart: 'slow-requests',
       remedy: 'Check the leader and the connection to it: it is slow to confirm reads.',
       source: 'etcd_server_slow_read_indexes_total; Rancher etcd rules',
       forSeconds: 30,
@@ -127,6 +141,9 @@ export const raftMetrics = {
     levels: { warning: 0.1, least: 5 },
     check: {
       id: 'heartbeat-failures',
+      tags: ['heartbeat', 'slow-leader'],
+      diagnostic: 'network',
+      chart: 'round-trip',
       remedy: "Check the leader's disk and CPU: its heartbeats are late, so followers could start an election.",
       source: 'etcd_server_heartbeat_send_failures_total: later than twice the heartbeat interval',
       forSeconds: 30,

@@ -31,6 +31,9 @@ export const requestMetrics = {
     levels: { warning: 0.01, critical: 0.05, least: 5 },
     check: {
       id: 'grpc-failed',
+      tags: ['request', 'server-error'],
+      diagnostic: 'logs',
+      effect: 'Some requests fail.',
       remedy: 'Check quorum, quota and disk first, because they cause most failures. Then check which method fails.',
       source: 'etcd mixin etcdHighNumberOfFailedGRPCRequests (1 %, 5 %)',
       forSeconds: 60,
@@ -52,6 +55,9 @@ export const requestMetrics = {
     levels: { warning: 0.15, critical: 3 },
     check: {
       id: 'grpc-slow',
+      tags: ['request', 'load', 'slow-leader'],
+      diagnostic: 'clients',
+      chart: 'slow-requests',
       remedy: "Check this member's disk and CPU, then look for clients with large ranges and transactions.",
       source: 'etcd mixin etcdGRPCRequestsSlow (0.15 s); OpenShift (3 s)',
       forSeconds: 60,
@@ -103,6 +109,7 @@ export const requestMetrics = {
     levels: { warning: 100 },
     check: {
       id: 'slow-watchers',
+      diagnostic: 'clients',
       remedy: "Look for clients that watch old revisions or read slowly, and check this member's CPU and network.",
       source: 'etcd tracks lagging watchers as unsynced',
       forSeconds: 60,

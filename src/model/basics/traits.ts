@@ -1,0 +1,54 @@
+import type { DiagnosticId } from './diagnostic.ts';
+/** The traits that checks and causes have in common. Each record declares its own, so no other list of ids exists. */
+export type ProblemTraits = {
+  /** The chart that shows the problem over time. The default is the load chart. */
+  readonly chart?: ChartId | undefined;
+  /** The diagnostic that investigates the problem. */
+  readonly diagnostic?: DiagnosticId | undefined;
+  /** The cluster states that the problem explains. In these states it takes the headline, whatever its severity. */
+  readonly states?: readonly ClusterStateId[] | undefined;
+  /** The problem reports missing members. These problems turn into each other, so the headline and the timeline group them. */
+  readonly isAbsence?: true | undefined;
+};
+
+export type ClusterStateId =
+  | 'unreachable'
+  | 'no-quorum'
+  | 'no-leader'
+  | 'no-commits'
+  | 'corrupt'
+  | 'nospace'
+  | 'unknown-alarm'
+  | 'too-few-voters'
+  | 'no-tolerance'
+  | 'cordons'
+  | 'unhealthy'
+  | 'denied'
+  | 'notice';
+
+/** Inhibit rules and causes select checks by these tags. */
+export type CheckTag =
+  | 'request' // Client requests are slow or fail.
+  | 'server-error' // etcd returns errors, as it does during an alarm.
+  | 'heartbeat' // The measurement depends on the leader's heartbeats.
+  | 'link' // A peer connection fails.
+  | 'absence' // A missing member causes the finding.
+  | 'election' // An election causes the finding.
+  | 'load' // Too many requests cause the finding.
+  | 'slow-leader'; // A slow leader causes the finding on all members.
+
+/** ★ The charts that can show a problem over time. */
+export const chartIds = [
+  'load',
+  'fsync',
+  'commit',
+  'database',
+  'round-trip',
+  'behind',
+  'backlog',
+  'slow-requests',
+  'answer-time',
+  'cpu',
+] as const;
+
+export type ChartId = (typeof chartIds)[number];
