@@ -25,7 +25,7 @@ if (directory === undefined) {
   process.exit(2);
 }
 const program = values.program ?? 'dist/etcdoc.js';
-const recordings = given.length > 0 ? given : globSync('test/fixtures/{recordings,incidents}/*.ndjson.gz');
+const recordings = given.length > 0 ? given : globSync('test/fixtures/{recordings,incidents,troubles}/*.ndjson.gz');
 const runs = recordings.flatMap((recording) => commands.map((words) => ({ recording, words })));
 await Promise.all([writeOutputs(directory), writeOutputs(directory)]);
 
@@ -43,7 +43,12 @@ async function writeOutputs(to: string): Promise<void> {
 function printed(words: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     execFile(process.execPath, [program, ...words], { maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
-      resolve(`${stdout}${stderr}exit code ${error?.code ?? 0}\n`.replaceAll(/\betcdoc \d+\.\d+\.\d+/g, 'etcdoc'));
+      resolve(
+        `${stdout}${stderr}exit code ${error?.code ?? 0}\n`.replaceAll(
+          /\b(etcdoc(?:": ")?) ?\d+\.\d+\.\d+(?:\+dev\.\w+)?/g,
+          '$1',
+        ),
+      );
     });
   });
 }

@@ -67,6 +67,9 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
     latest = view;
     const more = isMeasured() && options.more?.needed(view) === true ? options.more : undefined;
     options.taken?.(samples, more !== undefined);
+    // An unresponsive member can delay a sample past its interval. The next regular one would come after the time limit.
+    const isOverdue = options.limitMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
+    if (isOverdue && !isFutile && !isMeasured()) feed?.sampleNow();
     if (!isMeasured()) return;
     if (more === undefined) enough.abort();
     else if (more.everySeconds !== undefined) feed?.setInterval(more.everySeconds);

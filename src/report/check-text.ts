@@ -153,6 +153,8 @@ function findingText(finding: Finding, names: string, hasRemedy: boolean, hasSou
   const indent = ' '.repeat(lead.length);
   return [
     paragraph(`${names}: ${finding.text} [${finding.check}]`, lead),
+    finding.unexplained ? paragraph(finding.unexplained.evidence.join('; '), `${indent}why: `) : '',
+    finding.unexplained && !hasRemedy ? stepParagraph(finding.unexplained.step, `${indent}do: `) : '',
     finding.remedy === '' || hasRemedy ? '' : stepParagraph(finding.remedy, `${indent}do: `),
     finding.source === '' || hasSource ? '' : paragraph(finding.source, `${indent}source: `),
   ].join('');

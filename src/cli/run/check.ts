@@ -47,7 +47,7 @@ const elections: Watch = {
     isTooSoon(view) || view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   ms: 6000,
   everySeconds: 1,
-  watched: 'an unconfirmed voter for a few seconds',
+  watched: 'an unconfirmed problem for a few seconds',
 };
 
 /** Samples, a report, an exit code. */

@@ -1,3 +1,4 @@
+import { slowReadSeconds } from '../../model/metrics/evaluate-recipe.ts';
 import type { LinearizableSample } from '../../model/sample/sample.ts';
 import { EtcdError, sampleError } from '../wire/etcd-error.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
@@ -38,8 +39,10 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
       last.set(id, denied ? { at, seconds } : { at, error: sampleError(error) });
     } finally {
       const { seconds = Number.POSITIVE_INFINITY } = last.get(id) ?? {};
-      toRepeat.delete(id);
-      if (seconds > slowSeconds) toRepeat.add(id);
+      const wasSlow = toRepeat.delete(id);
+      if (seconds > slowReadSeconds) toRepeat.add(id);
+      // The first slow read is confirmed or refuted with the next sample.
+      if (seconds > slowReadSeconds && Number.isFinite(seconds) && !wasSlow) readAt = Number.NEGATIVE_INFINITY;
       busy = false;
     }
   };
@@ -62,5 +65,3 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
 }
 
 const repeatSeconds = 5;
-/** After a slower read the member reads again soon. This is half of the warning level in the registry. */
-const slowSeconds = 0.25;

@@ -48,6 +48,10 @@ export function startFlagsIn(page: string): StartFlags | undefined {
     heartbeatMs: ms('heartbeat-interval'),
     electionMs: ms('election-timeout'),
     forcesNewCluster: /^(1|t|true)$/i.test(flags['force-new-cluster'] ?? '') || undefined,
+    tuning: Object.entries(flags)
+      .filter(isTuningFlag)
+      .slice(0, maxTuningFlags)
+      .map(([name, value]) => `${name}=${value}`),
   };
 }
 
@@ -59,3 +63,12 @@ function commandLineIn(page: string): readonly string[] {
     return [];
   }
 }
+
+const maxTuningFlags = 50;
+
+/** Leaves out flags that can hold a secret, that differ between members by design, or that have their own check. */
+const isTuningFlag = ([name, value]: [string, string]): boolean =>
+  /^(true|false|(\d{1,15}(ms|s|m|h)){1,3}|-?\d{1,15})$/.test(value) &&
+  !/^initial-|(name|token|password|user|key|dir|file|id|cn)$|^force-new-cluster$|^quota-backend-bytes$|.{80}/.test(
+    name,
+  );

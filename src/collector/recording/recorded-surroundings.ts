@@ -29,6 +29,7 @@ export const startFlags = z.object({
   heartbeatMs: bytes.optional(),
   electionMs: bytes.optional(),
   forcesNewCluster: z.boolean().optional(),
+  tuning: z.array(text).optional(),
 } satisfies FieldsOf<StartFlags>);
 
 const hostNumber = value.min(0).optional();

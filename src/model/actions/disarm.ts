@@ -2,10 +2,11 @@ import { capitalised } from '../basics/capitalised.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import { alarmsNamed, alarmText, disarmCorruptWords, isOn, keepsAlarmsApart } from '../view/alarms.ts';
+import { fullRatio } from '../view/quota-room.ts';
 import type { ClusterView } from '../view/view.ts';
 import { whyNotDisarm, whyNotNow, withoutAlarms } from './members.ts';
 import { type ActionPlan, confirmCluster, type NoPlan, nothingToDo, refused } from './plan.ts';
-import { fullRatio, stillFull } from './room.ts';
+import { stillFull } from './room.ts';
 
 /** Ends the alarms that are named, and no other one: NOSPACE once there is room, CORRUPT once all voters hold the same data. */
 export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['NOSPACE']): ActionPlan | NoPlan {

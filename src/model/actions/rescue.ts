@@ -6,11 +6,12 @@ import { whyUnfit } from '../maintenance/voter-problems.ts';
 import { isOn } from '../view/alarms.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { awayVoters, mayStillFail } from '../view/quorum.ts';
+import { findQuotaMismatch, fullRatio, isBeyondRescue } from '../view/quota-room.ts';
 import type { ClusterView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
 import { named, withoutMembers } from './members.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, nothingToDo, refused } from './plan.ts';
-import { type DiskHere, fullRatio } from './room.ts';
+import type { DiskHere } from './room.ts';
 
 /** Below this share of the quota nobody needs help. */
 const worthRatio = 0.8;
@@ -33,6 +34,12 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
     return refused(`there is no quorum without ${namesOf(without)}`, 'bring voters back (see etcdoc check)');
   const hasAlarm = isOn(view, 'NOSPACE');
   const used = Math.max(0, ...view.members.flatMap(({ readings }) => readings.quotaUsedRatio.value ?? []));
+  const mismatch = findQuotaMismatch(view);
+  if (mismatch?.isCure && mismatch.members.some((member) => isBeyondRescue(member, view)))
+    return refused(
+      `${mismatch.text}, and a compaction cannot free enough`,
+      `${mismatch.remedy}${hasAlarm ? ', then run etcdoc disarm' : ''}`,
+    );
   const disarm = hasAlarm ? { below: fullRatio } : undefined;
   const plan = planDefragmentation(
     view,

@@ -1,12 +1,10 @@
 import { formatBytes, formatRatio } from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import { isOn } from '../view/alarms.ts';
+import { fullRatio } from '../view/quota-room.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { ruleVariables } from './defrag-rule.ts';
 import type { DefragDue, DisarmStep } from './plan.ts';
-
-/** From this share of its quota on a member would soon be full again. */
-export const fullRatio = 0.98;
 
 /** What etcd takes when nobody sets a quota. */
 const usualQuotaBytes = 2 * 2 ** 30;

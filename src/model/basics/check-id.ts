@@ -68,6 +68,11 @@ export const checkIds = [
   'disk-space',
   'went-back',
   'same-name',
+  'failures-rising',
+  'steady-growth',
+  'member-differs',
+  'unusual-cpu',
+  'past-trouble',
   'election-timeout',
   'force-new-cluster',
 ] as const;

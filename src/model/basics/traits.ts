@@ -31,6 +31,8 @@ export type CheckTag =
   | 'request' // Client requests are slow or fail.
   | 'server-error' // etcd returns errors, as it does during an alarm.
   | 'heartbeat' // The measurement depends on the leader's heartbeats.
+  | 'latency' // The disk or the network is slow.
+  | 'lag' // A member falls behind.
   | 'link' // A peer connection fails.
   | 'absence' // A missing member causes the finding.
   | 'election' // An election causes the finding.

@@ -42,6 +42,8 @@ export type PossibleCause = {
   /** The reasons, the strongest first; those of the findings that support it when there are none. */
   readonly evidence: readonly Optional<Detailed<string>>[];
   readonly against?: string | undefined;
+  /** Names the measurement, if a host without idle CPU time would produce it too. */
+  readonly canBeCpu?: Optional<string>;
   /** What to do, the safe things first. */
   readonly steps: readonly Optional<Detailed<Step>>[];
   readonly dont?: string | undefined;

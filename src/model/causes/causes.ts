@@ -6,8 +6,10 @@ import { clockDrift } from './clock-drift.ts';
 import { clusterMismatch } from './cluster-mismatch.ts';
 import { dataDiffers } from './data-differs.ts';
 import { fragmentation, noCompaction, quotaExhausted, quotaSoon } from './database-size.ts';
+import { defragmentation } from './defragmentation.ts';
 import { endpointsUnlisted } from './endpoints-unlisted.ts';
 import { entriesNotStored } from './entries-not-stored.ts';
+import { expensiveCalls } from './expensive-calls.ts';
 import { leaderFlapping } from './leader-flapping.ts';
 import { learnerNotPromoted } from './learner-not-promoted.ts';
 import { learnerStalled } from './learner-stalled.ts';
@@ -17,17 +19,22 @@ import { memberStarting } from './member-starting.ts';
 import { neverStarted } from './never-started.ts';
 import { noAnswer } from './no-answer.ts';
 import { nodesCordoned, plannedReboot } from './node-maintenance.ts';
+import { notCatchingUp } from './not-catching-up.ts';
 import { overload } from './overload.ts';
 import { partition } from './partition.ts';
+import { earlierStall, recentStall } from './past-stall.ts';
 import { peerCertificate } from './peer-certificate.ts';
 import { proxySet } from './proxy-set.ts';
 import { quorumLost } from './quorum-lost.ts';
+import { quotaDiffers } from './quota-differs.ts';
 import { requestsRefused } from './requests-refused.ts';
+import { resourceLeak } from './resource-leak.ts';
 import { restart } from './restart.ts';
 import { runawayWriter } from './runaway-writer.ts';
 import { sameName } from './same-name.ts';
 import { slowDisk } from './slow-disk.ts';
 import { slowNetwork } from './slow-network.ts';
+import { snapshotFailing } from './snapshot-failing.ts';
 import { timeoutsDiffer } from './timeouts-differ.ts';
 import { clientsGone, readBurst, writeBurst } from './unusual-load.ts';
 import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
@@ -40,6 +47,10 @@ import { wentBack } from './went-back.ts';
 export const causes: readonly CauseRow[] = [
   certificate,
   peerCertificate,
+  defragmentation,
+  snapshotFailing,
+  notCatchingUp,
+  expensiveCalls,
   busyHost,
   memberStarting,
   noAnswer,
@@ -64,6 +75,7 @@ export const causes: readonly CauseRow[] = [
   leaderFlapping,
   leaseLeak,
   quotaSoon,
+  quotaDiffers,
   runawayWriter,
   noCompaction,
   fragmentation,
@@ -72,6 +84,8 @@ export const causes: readonly CauseRow[] = [
   neverStarted,
   learnerNotPromoted,
   requestsRefused,
+  resourceLeak,
+  recentStall,
   sameName,
   proxySet,
   clockDrift,
@@ -79,4 +93,5 @@ export const causes: readonly CauseRow[] = [
   readBurst,
   clientsGone,
   restart,
+  earlierStall,
 ];

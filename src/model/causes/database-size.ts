@@ -6,14 +6,18 @@ import { fragmentationBounds } from '../checks/database-size.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { alarmText, isOn, otherAlarms } from '../view/alarms.ts';
 import { awayVoters, mayStillFail } from '../view/quorum.ts';
+import { isBeyondRescue } from '../view/quota-room.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
 import { findingsOf, highestReading, onlyOne, readingText } from './evidence.ts';
 import { holdsKubernetes, limitObjects } from './limit-client.ts';
+import { explainSmallQuota } from './quota-differs.ts';
 import { fillerText } from './who-writes.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
+const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
+const deleteOrRaise = 'Delete unneeded keys, or raise --quota-backend-bytes on all members';
 const makeRoom = 'Find what fills the database, stop the writer and delete unneeded keys';
 
 /** The database was full and etcd refuses writes. Once there is free space, only the alarm has to be disarmed. */
@@ -32,10 +36,13 @@ export const quotaExhausted: CauseRow = {
     const member = fullest?.member ?? context.view.members.find(({ access }) => access !== 'down');
     if (support.length === 0 || !member) return [];
     const hasSpace = fullest === undefined ? hasNoQuota(member.readings.quotaBytes) : fullest.value < 0.75;
+    const bySetting = hasSpace || afterOtherAlarm(context) ? undefined : explainSmallQuota(context, support);
+    if (bySetting) return bySetting;
     const share = member.readings.dbInUseRatio.value;
     const mostlyFree = share !== undefined && share < fragmentationBounds.inUseRatio;
     const { commands } = context;
     const whileAway = afterOtherAlarm(context) ?? roomWhileAway(context, true);
+    const isAllLive = whileAway === undefined && isBeyondRescue(member, context.view);
     return {
       confidence: 'high',
       headline: hasSpace
@@ -48,16 +55,25 @@ export const quotaExhausted: CauseRow = {
       evidence: [
         ...(hasSpace
           ? ['the NOSPACE alarm stays active until it is disarmed']
-          : [fullText(member), fillerText(context), 'only defragmentation frees unused space']),
+          : [
+              fullText(member),
+              fillerText(context),
+              isAllLive ? onlyLiveData : 'only defragmentation frees unused space',
+            ]),
         detail(support[0]?.text),
         ...context.view.members.flatMap(databaseSizeText).map(detail),
       ],
       steps: hasSpace
         ? [...(whileAway ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')]
         : [
-            ...(whileAway ?? [commands.rescue('frees space member by member, then disarms the alarm')]),
-            // Data that is wanted no defragmentation returns: the next writes would fill the database again.
-            ...(mostlyFree ? [] : [makeRoom, commands.keyspace()]),
+            ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
+            ...(whileAway ?? [
+              commands.rescue(
+                `${isAllLive ? 'only after that; ' : ''}frees space member by member, then disarms the alarm`,
+              ),
+            ]),
+            // Defragmentation does not free live data, so the next writes would fill the database again.
+            ...(mostlyFree || isAllLive ? [] : [makeRoom, commands.keyspace()]),
           ],
     };
   },
@@ -75,6 +91,8 @@ export const quotaSoon: CauseRow = {
     const fullest = highestReading(context.view.members, 'quotaUsedRatio');
     if (support.length === 0 || !fullest || isOn(context.view, 'NOSPACE')) return [];
     const { member, value } = fullest;
+    const bySetting = support.some(({ check }) => check === 'quota-used') && explainSmallQuota(context, support);
+    if (bySetting) return bySetting;
     const share = member.readings.dbInUseRatio.value;
     const left = member.readings.secondsToQuota.value;
     const mostlyFree = share !== undefined && share < fragmentationBounds.inUseRatio;

@@ -69,21 +69,25 @@ function wholeLog(context: CauseContext): PossibleCause {
   const found = followers.map((member) => ({ member, ...whyNotStored(context, member, standstill) }));
   const known = found.filter(({ why }) => why !== undefined);
   const [first = found[0]] = known;
+  const only = context.view.quorum.voters === 1 ? members.find(({ id }) => id === leader.id) : undefined;
   return {
     confidence: known.length > 0 ? 'high' : 'medium',
     severity: 'critical',
     // Nobody is behind when nothing is committed.
     chart: 'load',
-    headline: `No writes are committed: too few members replicate from ${leader.name ?? 'the leader'}.`,
+    headline: only
+      ? `No writes are committed: the disk of ${only.label} is probably stalled.`
+      : `No writes are committed: too few members replicate from ${leader.name ?? 'the leader'}.`,
     brief: 'No writes are committed',
     dont: 'restart a member until you know the cause',
     support: findingsOf(context, ['nothing-committed']),
-    consequences: [...memberConsequences, 'no-new-entry'],
+    consequences: [...memberConsequences, 'no-new-entry', ...(only ? (['member-down'] as const) : [])],
     evidence: [
+      only && 'a single voter waits only for its own fsync',
       ...known.flatMap(({ member, text, evidence }) => [`${member.label}: ${text}`, ...evidence]),
       detail(findingsOf(context, ['nothing-committed'])[0]?.text),
     ],
-    steps: first?.steps ?? [],
+    steps: only ? diskSteps(only) : (first?.steps ?? []),
   };
 }
 
@@ -111,7 +115,7 @@ function whyNotStored(context: CauseContext, member: MemberView, standstill: num
   const sent = rate(leader, 'etcd_network_peer_sent_bytes_total', { To: member.id });
   const arrived = leader && rate(member, 'etcd_network_peer_received_bytes_total', { From: leader.id });
   const fsyncs = rate(member, 'etcd_disk_wal_fsync_duration_seconds_count');
-  const steps = { lost: lostSteps(leader, member), disk: diskSteps(member) };
+  const steps = { lost: listMtuSteps(leader, member), disk: diskSteps(member) };
   if (leader === undefined || !sent || arrived === undefined)
     return { why: undefined, evidence: [], steps: [...steps.disk, ...steps.lost] };
   const bytes = `${leader.label} sends ${formatBytes(sent)}/s to ${member.label}, but only ${formatBytes(arrived)}/s arrive`;
@@ -132,9 +136,9 @@ function whyNotStored(context: CauseContext, member: MemberView, standstill: num
   return { why: undefined, evidence: [bytes], steps: [...steps.disk, ...steps.lost] };
 }
 
-const lostSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
+export const listMtuSteps = (leader: MemberView | undefined, member: MemberView): readonly Optional<Step>[] => [
   leader && pingLarge(leader, member),
-  'Lower the MTU of the tunnel or network interface between them',
+  'If that fails, lower the MTU of the tunnel or network interface between them',
 ];
 
 const diskSteps = (member: MemberView): readonly Step[] => [

@@ -5,6 +5,7 @@ import type { Finding } from '../view/finding.ts';
 import type { CauseContext, CauseRow, Detailed, PossibleCause } from './cause-row.ts';
 import { causes } from './causes.ts';
 import { findingsOf } from './evidence.ts';
+import { addGeneralEvidence } from './general-evidence.ts';
 
 const certainty: Readonly<Record<Confidence, number>> = { high: 0, medium: 1, low: 2 };
 
@@ -33,7 +34,7 @@ export function evaluateCauses(context: CauseContext): Cause[] {
     const severity = severityOf(cause, consequences.filter(isOpen));
     const explains = [...new Set([...cause.support, ...consequences])].filter(isOpen);
     for (const finding of explains) explained.add(finding);
-    return [causeOf(context, row, cause, severity, explains)];
+    return [causeOf(context, row, addGeneralEvidence(context, cause), severity, explains)];
   });
   return found.sort((a, b) => compareSeverity(a.severity, b.severity) || Number(isGuess(a)) - Number(isGuess(b)));
 }

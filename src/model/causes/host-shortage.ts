@@ -39,7 +39,7 @@ function keepsEtcdWaiting({ moment, view }: CauseContext, member: MemberView): S
   };
 }
 
-function lacksProcessors(member: MemberView, busy: number | undefined): Shortage {
+export function lacksProcessors(member: MemberView, busy: number | undefined): Shortage {
   return {
     what: 'the host is overloaded',
     lacks: 'cpu',
@@ -89,6 +89,9 @@ export function guessedShortage(member: MemberView): Shortage | undefined {
       ],
     };
   const swaps = swappedBytes.value === undefined ? lacksMemory(member) : undefined;
-  const isBusy = cpuWaitSeconds.value === undefined && busy + stolen >= least.busyRatio;
+  const isBusy = cpuWaitSeconds.value === undefined && isSaturated(member);
   return swaps ?? (isBusy ? lacksProcessors(member, busy) : undefined);
 }
+
+export const isSaturated = ({ readings }: MemberView): boolean =>
+  (readings.hostCpuRatio.value ?? 0) + (readings.hostCpuStolenRatio.value ?? 0) >= least.busyRatio;

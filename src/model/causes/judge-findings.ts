@@ -9,7 +9,9 @@ import { describeEndedOutage, waitedForElection } from '../view/outage.ts';
 import { downSeconds, isRebooting, readDuringElection, rebootOf } from '../view/reboots.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { CauseContext } from './cause-row.ts';
+import { followsFromDefrag } from './defragmentation.ts';
 import { evaluateCauses } from './evaluate-causes.ts';
+import { describeUnexplained } from './general-evidence.ts';
 
 type JudgeOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
 
@@ -32,7 +34,11 @@ export function judgeFindings(
     const effectiveSeverity = worseSeverity(severity, severities[0] ?? 'info');
     return { ...cause, severity, effectiveSeverity, isInGracePeriod: severity === 'info' && healthy >= needed };
   });
-  return { findings, causes: worstFirst(causes) };
+  const isOpen = (one: Finding) => one.severity !== 'info' && !causes.some(({ explains }) => explains.includes(one));
+  return {
+    findings: findings.map((one) => (isOpen(one) ? describeUnexplained(context, one) : one)),
+    causes: worstFirst(causes),
+  };
 }
 
 /** Returns whether the rule applies, or a reason to append to the finding. */
@@ -42,6 +48,7 @@ type InhibitRule = (finding: Finding, tags: readonly CheckTag[], context: CauseC
 const inhibitRules: readonly (readonly [Finding['inhibitedBy'], InhibitRule])[] = [
   ['planned-reboot', (_, tags, { moment }) => waitedForElection(moment, tags)],
   ['planned-reboot', followsFromReboot],
+  ['defragmentation', followsFromDefrag],
   ['outage-over', (one, tags, { moment }) => one.severity !== 'info' && describeEndedOutage(moment, tags, one.subject)],
 ];
 

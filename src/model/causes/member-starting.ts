@@ -1,5 +1,5 @@
 import { formatDuration, joinNames, plural } from '../basics/format.ts';
-import { onHost, type Step } from '../basics/step.ts';
+import { isGiven, onHost, type Step } from '../basics/step.ts';
 import { timings } from '../basics/timings.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
@@ -178,6 +178,8 @@ function findPeers({ commands }: CauseContext, place: AskedPlace, places: readon
   const own = peerUrlOf(place);
   const others = [...places.map(peerUrlOf), ...(place.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0])];
   const other = others.find((url) => url !== undefined && url !== own);
+  const isOpen = place.peerPort?.state === 'answers';
+  const suspects = [!isOpen && 'firewall rules', !own?.startsWith('http:') && 'peer certificates', 'peer URLs'];
   return [
     ...(places.length === 1
       ? [
@@ -187,9 +189,17 @@ function findPeers({ commands }: CauseContext, place: AskedPlace, places: readon
     ...(other === undefined ? [] : [onHost(place, connectTo(other), 'tests the connection to its peers')]),
     ...(own === undefined
       ? []
-      : [onHost('from the other members', connectTo(own), 'tests the connection from its peers')]),
+      : [
+          onHost(
+            'from the other members',
+            connectTo(own),
+            isOpen
+              ? 'the port is open from here; a timeout there means that the path is blocked'
+              : 'tests the connection from its peers',
+          ),
+        ]),
     commands.logs(place),
-    `Check firewall rules${own?.startsWith('http:') ? '' : ', peer certificates'} and peer URLs. The member starts serving once it reaches a quorum`,
+    `Check ${joinNames(suspects.filter(isGiven))}. The member starts serving once it reaches a quorum`,
   ];
 }
 

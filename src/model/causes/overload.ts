@@ -1,6 +1,7 @@
 import { formatBytes, formatSeconds } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { listChecksTagged } from '../checks/checks.ts';
+import { describeCalls, explainCpuUse } from '../checks/unusual-cpu.ts';
 import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf, isOutOfBounds, readingTexts } from './evidence.ts';
@@ -71,6 +72,7 @@ export const overload: CauseRow = {
             'proposalsPending',
           ]),
           writer && `${writerText(writer)}: ${writerShare(writer)}`,
+          ...(explainCpuUse(context.moment, member, context.view)?.changed ?? []).slice(0, 2).map(describeCalls),
         ],
         against:
           walFsyncP99.value !== undefined && walFsyncP99.level === 'ok'

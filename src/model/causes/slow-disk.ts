@@ -1,10 +1,12 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatSeconds, namesOf } from '../basics/format.ts';
+import type { Optional } from '../basics/step.ts';
 import { onHost } from '../basics/step.ts';
 import { pickHealthySuccessor } from '../maintenance/successor.ts';
 import { registry } from '../metrics/registry.ts';
 import type { Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
+import { findOutlierBaseline } from '../view/member-differences.ts';
 import { otherVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, type PossibleCause, slowLeader, slowRequests } from './cause-row.ts';
@@ -30,7 +32,7 @@ export const slowDisk: CauseRow = {
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => findingsOf(context, diskChecks, id).length > 0);
     const measured = context.view.members.filter(({ readings }) => readings.walFsyncP99.value !== undefined);
-    if (slow.length > 1 && slow.length === measured.length && !isMuchSlower(slow)) return [allDisks(context, slow)];
+    if (slow.length > 1 && slow.length === measured.length && !hasOutlier(slow)) return [allDisks(context, slow)];
     return [
       ...slow.toSorted((a, b) => fsyncOf(b) - fsyncOf(a)).map((member) => diskOf(context, member, measured)),
       ...diskWithoutMetrics(context),
@@ -38,16 +40,13 @@ export const slowDisk: CauseRow = {
   },
 };
 
+/** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
+const hasFastFsync = ({ readings }: MemberView): boolean => readings.walFsyncP99.level === 'ok';
+
 const fsyncOf = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
 
-/**
- * Whether one disk is much slower than the next slowest. Factor four is two buckets of etcd's histogram, so it is no
- * coincidence.
- */
-function isMuchSlower(slow: readonly MemberView[]): boolean {
-  const [worst = 0, next = 0] = slow.map(fsyncOf).sort((a, b) => b - a);
-  return worst >= 4 * next;
-}
+const hasOutlier = (slow: readonly MemberView[]): boolean =>
+  slow.some((member) => findOutlierBaseline(member, slow, 'walFsyncP99') !== undefined);
 
 function diskOf(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
   const support = findingsOf(context, diskChecks, member.id);
@@ -67,10 +66,13 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
     about: member,
     confidence: confidenceOf(member, fsync, commit),
     severity: isFewWrites(member) ? 'info' : undefined,
+    canBeCpu: hasFastFsync(member) && 'slow commits',
     ...(isOnlyBeyondOwnLimit(support)
       ? ownLimitWords(`The disk of ${member.label} is`)
       : {
-          headline: `${member.label} has a slow disk.`,
+          headline: hasFastFsync(member)
+            ? `${member.label} commits slowly, although its fsync is fast.`
+            : `${member.label} ${confidenceOf(member, fsync, commit) === 'low' && commit !== fsync ? 'possibly ' : ''}has a slow disk.`,
           effect: slowDiskEffect(context, member),
           dont: dontDrain(context, member),
         }),
@@ -130,7 +132,10 @@ function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleC
     ...(isOnlyBeyondOwnLimit(support)
       ? ownLimitWords(disksAre)
       : {
-          headline: `${disksAre} slow.`,
+          headline: slow.every(hasFastFsync)
+            ? 'The members commit slowly, although fsync is fast.'
+            : `${disksAre} slow.`,
+          canBeCpu: slow.every(hasFastFsync) && 'slow commits',
           effect: 'Reads and writes work, but every write is slow.',
           dont: 'take a voter down until the disks recover',
         }),
@@ -172,10 +177,10 @@ function diskWithoutMetrics(context: CauseContext): PossibleCause[] {
 }
 
 /** "its fsync takes 38 ms, the others' at most 4 ms (p99)". */
-function slowText({ readings }: MemberView, others: number | undefined): string {
+function slowText({ readings }: MemberView, others: number | undefined): Optional<string> {
   const { walFsyncP99, backendCommitP99 } = readings;
   if (walFsyncP99.value === undefined || walFsyncP99.level === 'ok')
-    return `commit p99 is ${formatSeconds(backendCommitP99.value ?? 0)}`;
+    return backendCommitP99.value !== undefined && `commit p99 is ${formatSeconds(backendCommitP99.value)}`;
   const compared = others === undefined ? '' : ` (other members: ${formatSeconds(others)} at most)`;
   return `fsync p99 is ${formatSeconds(walFsyncP99.value)}${compared}`;
 }

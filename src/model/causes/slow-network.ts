@@ -35,6 +35,7 @@ export const slowNetwork: CauseRow = {
       ...subject,
       confidence: observations < 2 ? 'low' : observations < 4 || diskSlow ? 'medium' : 'high',
       headline,
+      canBeCpu: 'slow peer round trips',
       effect: 'Reads and writes work, but every write needs a round trip.',
       support: findingsOf(context, ['peer-rtt-p99']),
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',

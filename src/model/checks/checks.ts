@@ -9,17 +9,20 @@ import { clockSkewCheck } from './clock-skew.ts';
 import { compactionCheck, fragmentationCheck, growthCheck } from './database-size.ts';
 import { diskSpaceCheck } from './disk-space.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck } from './endpoints.ts';
+import { failuresRisingCheck } from './failures-rising.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
 import { leaderLostCheck } from './leader-lost.ts';
 import { leaseLeakCheck } from './lease-leak.ts';
 import { linearizableReadCheck } from './linearizable-read.ts';
+import { memberDiffersCheck } from './member-differs.ts';
 import { memberUnstartedCheck } from './member-unstarted.ts';
 import { memberDownCheck, memberRestartedCheck, metricsUnavailableCheck } from './members.ts';
 import { levelChecks } from './metric-levels.ts';
 import { nodeRolesCheck } from './node-roles.ts';
 import { nodesCordonedCheck } from './nodes-cordoned.ts';
+import { pastTroubleCheck } from './past-trouble.ts';
 import { peerCertificateCheck } from './peer-certificate.ts';
 import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
 import { plannedRebootCheck } from './planned-reboot.ts';
@@ -27,8 +30,10 @@ import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck }
 import { requestsRefusedCheck } from './requests-refused.ts';
 import { sameNameCheck } from './same-name.ts';
 import { electionTimeoutCheck, forceNewClusterCheck } from './start-flags.ts';
+import { steadyGrowthCheck } from './steady-growth.ts';
 import { certExpiryCheck, clientUrlCheck } from './tls.ts';
 import { unlistedEndpointCheck } from './unlisted-endpoints.ts';
+import { unusualCpuCheck } from './unusual-cpu.ts';
 import { unusualWritesCheck, writeLoadCheck } from './unusual-writes.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './versions.ts';
 import { evenMembersCheck, learnerCheck, learnerStuckCheck, tooManyMembersCheck } from './voters.ts';
@@ -92,6 +97,11 @@ export const checks: readonly Check[] = [
   nodeRolesCheck,
   largeQuotaCheck,
   manyWatchersCheck,
+  unusualCpuCheck,
+  failuresRisingCheck,
+  steadyGrowthCheck,
+  memberDiffersCheck,
+  pastTroubleCheck,
 ];
 
 const judgedByMetrics = metricIds.flatMap((id) => registry[id].check?.id ?? registry[id].judgedBy ?? []);

@@ -1,3 +1,4 @@
+import { total } from '../sample/series-index.ts';
 import { findSnapshotPhase } from '../view/derive-member-state.ts';
 import { hasIssue } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
@@ -31,7 +32,7 @@ export const snapshotInFlightCheck: Check = {
     return {
       severity: 'info',
       text,
-      remedy: 'No action is needed if it finishes within minutes. If it repeats, the member cannot keep up.',
+      remedy: 'No action is needed if it finishes within minutes.',
       source: 'etcd sends its whole database to a member that lags too far',
     };
   },
@@ -48,3 +49,6 @@ export function takesSnapshot({ sample }: MemberView): string | undefined {
   const phase = findSnapshotPhase(sample);
   return phase && (phase === 'installing' ? 'is installing a snapshot' : 'is receiving a snapshot');
 }
+
+export const isSendingSnapshot = ({ sample: { metrics } }: MemberView, { id }: MemberView): boolean =>
+  metrics !== undefined && (total(metrics.set, 'etcd_network_snapshot_send_inflights_total', { To: id }) ?? 0) > 0;

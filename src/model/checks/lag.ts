@@ -10,6 +10,7 @@ import { takesSnapshot } from './in-flight.ts';
 export const followerLagCheck: Check = {
   id: 'follower-lag',
   title: 'follower lag',
+  tags: ['lag'],
   diagnostic: 'network',
   chart: 'behind',
   reads: 'raftIndexLag',
@@ -34,6 +35,7 @@ export const followerLagCheck: Check = {
 export const revisionLagCheck: Check = {
   id: 'revision-lag',
   title: 'revision lag',
+  tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
   reads: 'revisionLag, appliedIndex in the Status of each member',
@@ -78,6 +80,7 @@ function measureRevisionGap({ id, sample: { status } }: MemberView, { members }:
 export const noNewEntryCheck: Check = {
   id: 'no-new-entry',
   title: 'replication stalled',
+  tags: ['lag'],
   diagnostic: 'health',
   chart: 'behind',
   reads: 'standstillSeconds',

@@ -14,8 +14,9 @@ export function checksWith(bounds: ChangedBounds | undefined): readonly Check[] 
   return ids.length === 0 ? checks : [...checks, ...ids.map(limitCheck)];
 }
 
-export const checkById = (id: CheckId): Check | undefined =>
-  isLimitId(id) ? limitCheck(id) : checks.find((check) => check.id === id);
+export const checkById = (id: CheckId): Check | undefined => (isLimitId(id) ? limitCheck(id) : checksById.get(id));
+
+const checksById = new Map(checks.map((check) => [check.id, check]));
 
 /** The checks whose findings a limit on this metric brings. */
 export const checksOfMetric = (metric: AnyMetricId): readonly CheckId[] =>

@@ -8,6 +8,9 @@ export function committedIndex({ status, metrics }: MemberSample): number | unde
   return metrics && !metrics.relay ? total(metrics.set, 'etcd_server_proposals_committed_total') : undefined;
 }
 
+export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>
+  metrics !== undefined && (total(metrics.set, 'etcd_disk_defrag_inflight') ?? 0) > 0;
+
 /** A proposal waits for so long only when the log stands still. */
 const stuckMs = 3000;
 
@@ -31,7 +34,8 @@ export function createCommitWatch(): (sample: ClusterSample) => number | undefin
       isStuck = false;
     }
     const pending = member.metrics && total(member.metrics.set, 'etcd_server_proposals_pending');
-    if (pending) {
+    // Proposals stay pending until they are applied, which a defragmentation blocks.
+    if (pending && !isDefragmenting(member)) {
       first ??= sample;
       isStuck ||= sample.mono - first.mono >= stuckMs;
     } else if (pending === 0 && !isStuck) first = undefined;

@@ -1,4 +1,5 @@
 import type { Where } from '../sample/metric-set.ts';
+import { hasLabels } from '../sample/metric-set.ts';
 import { increaseOf } from './increase.ts';
 import type { Moment } from './moment.ts';
 import type { PageSpan } from './page-span.ts';
@@ -38,3 +39,18 @@ export function lastSpell(
 /** By how much counters grew over a span of pages; 0 where that is not known. */
 export const grownIn = (span: PageSpan | undefined, family: string, where?: Where): number =>
   span?.pairs.reduce((sum, pair) => sum + (increaseOf(pair, family, where) ?? 0), 0) ?? 0;
+
+/** How much a counter grew for each value of a label, largest first. Values that did not grow are left out. */
+export function rankIncreases(
+  span: PageSpan | undefined,
+  family: string,
+  label: string,
+  where?: Where,
+): readonly { readonly name: string; readonly count: number }[] {
+  const series = span?.pairs.at(-1)?.to.shape.families.get(family) ?? [];
+  const names = new Set(series.flatMap(({ labels }) => (hasLabels(labels, where) ? (labels[label] ?? []) : [])));
+  return [...names]
+    .map((name) => ({ name, count: grownIn(span, family, { ...where, [label]: name }) }))
+    .filter(({ count }) => count > 0)
+    .sort((a, b) => b.count - a.count);
+}

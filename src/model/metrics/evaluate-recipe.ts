@@ -96,10 +96,19 @@ function evaluateStatus(field: StatusNumber, { member }: MetricContext): Evaluat
   return known(Number(value));
 }
 
-function evaluateLinearizable({ member }: MetricContext): Evaluation {
+/** Half of the default warning threshold. The collector repeats a slower read. */
+export const slowReadSeconds = 0.25;
+
+/** One slow read can be a handshake or chance, so its level counts only if the previous read was as slow. */
+function evaluateLinearizable({ member, moment }: MetricContext): Evaluation {
   const read = member.linearizable;
   if (!read) return unknown('not-asked');
-  return read.seconds === undefined ? unknown('down') : known(read.seconds);
+  if (read.seconds === undefined) return unknown('down');
+  if (read.seconds <= slowReadSeconds) return known(read.seconds);
+  const earlier = moment.last((then) => then.member(member.id)?.linearizable?.at !== read.at);
+  const previous = earlier?.member(member.id)?.linearizable;
+  const confirmedValue = previous ? Math.min(read.seconds, previous.seconds ?? read.seconds) : 0;
+  return { ...collecting(moment.sample.intervalSeconds), value: read.seconds, confirmedValue };
 }
 
 function evaluateStandstill({ moment, member }: MetricContext): Evaluation {

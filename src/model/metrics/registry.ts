@@ -1,3 +1,4 @@
+import { failureCounters } from './failure-counters.ts';
 import { familiesOf } from './recipe.ts';
 import { databaseMetrics } from './registry/database.ts';
 import { diskMetrics } from './registry/disk.ts';
@@ -8,6 +9,7 @@ import { probeMetrics } from './registry/probe.ts';
 import { processMetrics } from './registry/process.ts';
 import { raftMetrics } from './registry/raft.ts';
 import { requestMetrics } from './registry/requests.ts';
+import { resourceMetrics } from './registry/resources.ts';
 
 export type { CheckTraits, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
 
@@ -20,6 +22,7 @@ const entries = {
   ...processMetrics,
   ...probeMetrics,
   ...hostMetrics,
+  ...resourceMetrics,
 } as const satisfies Record<string, MetricEntry>;
 
 export type MetricId = keyof typeof entries;
@@ -54,11 +57,16 @@ const identityFamilies = [
 ];
 
 /** Families that tell what becomes of the leases and watches of clients. */
-const clientFamilies = ['etcd_debugging_lease_revoked_total', 'etcd_debugging_mvcc_events_total'];
+const clientFamilies = [
+  'etcd_debugging_lease_revoked_total',
+  'etcd_debugging_mvcc_events_total',
+  'etcd_debugging_server_lease_expired_total',
+];
 
 /** Families of dozens of series of which only one is read, with the key of that one. */
 export const singleSeries: ReadonlyMap<string, string> = new Map([
   ['etcd_debugging_lease_ttl_total', 'etcd_debugging_lease_ttl_total_sum'],
+  ['etcd_disk_backend_defrag_duration_seconds', 'etcd_disk_backend_defrag_duration_seconds_sum'],
   [
     'grpc_server_msg_sent_total',
     'grpc_server_msg_sent_total{grpc_method="LeaseKeepAlive",grpc_service="etcdserverpb.Lease",grpc_type="bidi_stream"}',
@@ -69,6 +77,7 @@ export const singleSeries: ReadonlyMap<string, string> = new Map([
 export const wantedFamilies: ReadonlySet<string> = new Set([
   ...identityFamilies,
   ...clientFamilies,
+  ...failureCounters.map(({ family }) => family),
   ...singleSeries.values(),
   ...metricIds.flatMap((id) => familiesOf(registry[id].recipe)),
 ]);

@@ -3,4 +3,6 @@ export type StartFlags = {
   readonly heartbeatMs?: number | undefined;
   readonly electionMs?: number | undefined;
   readonly forcesNewCluster?: boolean | undefined;
+  /** The flags with a number, duration or boolean as value, each as `name=value`. */
+  readonly tuning?: readonly string[] | undefined;
 };

@@ -4,6 +4,7 @@ import type { DiagnosticId } from '../basics/diagnostic.ts';
 import { formatDuration, formatValue } from '../basics/format.ts';
 import { trimPeriod } from '../basics/message.ts';
 import { worstFirst } from '../basics/severity.ts';
+import { isGiven } from '../basics/step.ts';
 import type { ClusterStateId, ProblemTraits } from '../basics/traits.ts';
 import { slowRequests } from '../causes/cause-row.ts';
 import { causeTitle, findCauseRow } from '../causes/cause-words.ts';
@@ -80,9 +81,10 @@ function problemOf(finding: Finding, { members, waits }: ClusterView, state: Clu
       ...(value === undefined || threshold === undefined || unit === undefined
         ? []
         : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
+      ...(finding.unexplained?.evidence ?? []),
       ...(wait ? [waitText(wait)] : []),
     ],
-    do: remedy === '' ? [] : [remedy],
+    do: [finding.unexplained?.step, remedy !== '' && remedy].filter(isGiven),
     chart: isLimitId(check) ? (limitedMetric(check) as AnyMetricId) : (traits?.chart ?? 'load'),
   };
 }

@@ -27,11 +27,12 @@ export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/** Whether the next samples will tell a partition from an election, or diverged data from a race. */
+/** Whether the next samples will tell a partition from an election, diverged data from a race, or slow reads from chance. */
 export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
       member.mayHaveDiverged ||
+      member.readings.linearizableReadSeconds.unknown?.reason === 'collecting' ||
       (leader.id !== undefined &&
         member.role !== 'learner' &&
         hasIssue(member, 'no-leader') &&

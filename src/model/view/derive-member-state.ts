@@ -21,7 +21,7 @@ import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { isOn } from './alarms.ts';
 import { type CurrentState, type MemberIssue, type MemberState, memberIssues } from './member-state.ts';
-import { isWaitingForPeers } from './starting.ts';
+import { isWaitingForPeers, waitsForPeers } from './starting.ts';
 import type { Alarm, ClusterView } from './view.ts';
 
 /** The evidence about one member. */
@@ -73,23 +73,28 @@ function deriveAbsence(member: MemberSample, moment: Moment): CurrentState | und
   const transition =
     isSilent || (isClosed && isAlive(moment, member.id)) ? findTransition(moment, member.id) : undefined;
   if (transition === 'starting') return { kind: 'starting', phase: 'loading' };
-  if (isSilent) return { kind: 'hung' };
+  if (isSilent) return isCatchingUp(moment, member) ? { kind: 'starting', phase: 'catching-up' } : { kind: 'hung' };
   if (transition === 'stopping') return { kind: 'stopping' };
   return answered(member) ? undefined : { kind: 'down' };
 }
 
 /** A process without a client API is starting if it was just gone, and stopping if it just served clients. */
 function findTransition(moment: Moment, id: string): 'starting' | 'stopping' | undefined {
-  const hasStatus = (then: Moment) => then.member(id)?.status !== undefined;
-  const isGone = (then: Moment) => {
-    const error = then.member(id)?.statusError;
-    return (error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(then, id);
-  };
-  const last = moment.last((then) => hasStatus(then) || isGone(then), timings.shutdownSeconds);
+  const last = findLastUpOrGone(moment, id, timings.shutdownSeconds);
   if (last === undefined) return undefined;
-  if (hasStatus(last)) return 'stopping';
+  if (last.member(id)?.status) return 'stopping';
   return moment.secondsSince(last) <= timings.startSeconds ? 'starting' : undefined;
 }
+
+/** A frozen process does not respond on its peer port either. */
+const isCatchingUp = (moment: Moment, { id, peerPort }: MemberSample): boolean =>
+  waitsForPeers(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
+
+const findLastUpOrGone = (moment: Moment, id: string, seconds?: number): Moment | undefined =>
+  moment.last((then) => {
+    const { status, statusError: error } = then.member(id) ?? {};
+    return status !== undefined || ((error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(then, id));
+  }, seconds);
 
 const isAlive = (moment: Moment, id: string): boolean =>
   moment.member(id)?.metrics !== undefined || hasConnectedPeer(moment.sample.members, id);

@@ -20,7 +20,9 @@ export type Finding = {
   /** Whether it is that of a sample before, as this one cannot measure it. */
   readonly isHeld?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
-  readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | undefined;
+  readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | undefined;
+  /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */
+  readonly unexplained?: { readonly evidence: readonly string[]; readonly step: Step } | undefined;
   readonly unit?: Unit | undefined;
   /** One sentence without the subject's name in front: "WAL fsync p99 38 ms > 10 ms". */
   readonly text: string;

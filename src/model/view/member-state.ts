@@ -12,8 +12,11 @@ export type CurrentState =
   | { readonly kind: 'stopping' | 'hung' | 'down' | 'never-started' }
   | { readonly kind: 'unknown'; readonly reason: 'denied' | 'no-address' | 'local-error' };
 
-/** `joining`: a new member copies the database. `loading`: the process runs, but does not serve clients yet. */
-export type StartPhase = 'joining' | 'waiting-for-peers' | 'loading';
+/**
+ * `joining`: a new member copies the database. `loading`: the process runs, but does not serve clients yet.
+ * `catching-up`: it is connected to its peers, and has taken longer than usual to serve clients.
+ */
+export type StartPhase = 'joining' | 'waiting-for-peers' | 'loading' | 'catching-up';
 
 /** ★ The ways in which a running member can be degraded, worst first. */
 export const memberIssues = [

@@ -63,7 +63,7 @@ const sample: EveryField<ClusterSample> = {
       peerUrls: ['https://10.0.0.11:2380'],
       clientUrls: ['https://10.0.0.11:2379'],
       learner: false,
-      flags: { heartbeatMs: 250, electionMs: 2500, forcesNewCluster: true },
+      flags: { heartbeatMs: 250, electionMs: 2500, forcesNewCluster: true, tuning: ['snapshot-count=100'] },
       status: {
         version: '3.6.4',
         leaderId: '8e9e05c52164694d',

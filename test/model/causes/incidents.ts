@@ -13,6 +13,7 @@ import {
 } from '../samples.ts';
 import { addressUnknown } from './troubles/address-unknown.ts';
 import { endpointsUnlisted } from './troubles/endpoints-unlisted.ts';
+import { generalIncidents } from './troubles/general-rules.ts';
 import { learnerNotPromoted } from './troubles/learner-not-promoted.ts';
 import { leaseLeak } from './troubles/lease-leak.ts';
 import { memberEnds } from './troubles/member-down.ts';
@@ -100,6 +101,7 @@ const lateOn = (perSecond: HostNumbers, now: HostNumbers = {}): Incident =>
 
 /** ★ How each cause comes about in three members, in as many ways as it has steps to print. */
 export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
+  ...generalIncidents,
   'address-unknown': addressUnknown,
   'member-starting': memberStarting,
   'peer-certificate': peerCertificate,

@@ -39,6 +39,7 @@ export const databaseMetrics = {
   },
   quotaBytes: {
     title: 'quota',
+    isIncomparable: true,
     unit: 'bytes',
     recipe: quota,
     column: { header: 'limit', width: 5, weight: 21 },
@@ -69,12 +70,25 @@ export const databaseMetrics = {
   },
   secondsToQuota: {
     title: 'time to quota',
+    isIncomparable: true,
     unit: 'seconds',
     recipe: untilFull(dbInUse, quota),
     below: true,
     help: 'Time until the data in use reaches the quota at the current growth rate. Unknown without growth, and beyond 24 times the available history.',
   },
-  keys: { title: 'keys', unit: 'count', recipe: gauge('etcd_debugging_mvcc_keys_total'), help: 'Number of keys.' },
+  keys: {
+    title: 'keys',
+    leak: {
+      minGrowth: 20_000,
+      minSeconds: 600,
+      suspect: 'a client creates keys and never deletes them',
+      remedy: 'Stop that client, or make it delete its keys or attach leases to them',
+      diagnostic: 'keyspace',
+    },
+    unit: 'count',
+    recipe: gauge('etcd_debugging_mvcc_keys_total'),
+    help: 'Number of keys.',
+  },
   defragInFlight: {
     title: 'defragmentation in progress',
     unit: 'count',
@@ -84,6 +98,7 @@ export const databaseMetrics = {
   },
   secondsSinceCompaction: {
     title: 'time since compaction',
+    isIncomparable: true,
     unit: 'seconds',
     sinceVersion: '3.5.0',
     recipe: since('etcd_debugging_mvcc_db_compaction_last'),

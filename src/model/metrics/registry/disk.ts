@@ -12,6 +12,7 @@ export const diskMetrics = {
     levels: { warning: 0.01, critical: 0.5 },
     check: {
       id: 'wal-fsync-p99',
+      tags: ['latency'],
       diagnostic: 'disk',
       chart: 'fsync',
       outlastsWindow: true,
@@ -29,6 +30,7 @@ export const diskMetrics = {
     levels: { warning: 0.025, critical: 0.25 },
     check: {
       id: 'backend-commit-p99',
+      tags: ['latency'],
       diagnostic: 'disk',
       chart: 'commit',
       outlastsWindow: true,

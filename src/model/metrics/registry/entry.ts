@@ -1,4 +1,5 @@
 import type { CheckId } from '../../basics/check-id.ts';
+import type { DiagnosticId } from '../../basics/diagnostic.ts';
 import type { Unit } from '../../basics/format.ts';
 import type { CheckTag, ProblemTraits } from '../../basics/traits.ts';
 import type { Recipe } from '../recipe.ts';
@@ -22,6 +23,9 @@ export type MetricEntry = {
   readonly sinceVersion?: string | undefined;
   /** The option that etcd needs to expose it, if it does not by default. */
   readonly needs?: string | undefined;
+  /** The value depends on a member's role or age, so a difference between members means nothing. */
+  readonly isIncomparable?: true | undefined;
+  readonly leak?: LeakRule | undefined;
   readonly help: string;
 };
 
@@ -63,4 +67,16 @@ export type CheckTraits = ProblemTraits & {
   readonly outlastsWindow?: boolean | undefined;
   /** How long the finding must be gone before the alert ends; 0 unless given, ten seconds for the level of a metric. */
   readonly clearSeconds?: number | undefined;
+};
+
+/** When steady growth of a gauge is reported. */
+export type LeakRule = {
+  /** Less growth is harmless. */
+  readonly minGrowth: number;
+  /** Normal load can make the gauge grow for this long. */
+  readonly minSeconds?: number;
+  /** The usual reason. */
+  readonly suspect: string;
+  readonly remedy: string;
+  readonly diagnostic: DiagnosticId;
 };

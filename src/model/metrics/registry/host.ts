@@ -106,6 +106,13 @@ export const hostMetrics = {
   },
   dataDirectoryBytes: {
     title: 'data directory',
+    leak: {
+      minGrowth: 2 ** 30,
+      minSeconds: 600,
+      suspect: 'WAL files are written faster than etcd purges them',
+      remedy: 'Lower --snapshot-count, and make sure that --max-wals and --max-snapshots are not 0',
+      diagnostic: 'disk',
+    },
     unit: 'bytes',
     recipe: hostGauge('etcdDataBytes'),
     column: { header: 'data dir', width: 8, weight: 6 },

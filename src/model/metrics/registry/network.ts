@@ -12,6 +12,7 @@ export const networkMetrics = {
     levels: { warning: 0.05, critical: 0.15 },
     check: {
       id: 'peer-rtt-p99',
+      tags: ['latency'],
       diagnostic: 'network',
       chart: 'round-trip',
       remedy:
@@ -22,6 +23,7 @@ export const networkMetrics = {
   },
   peerSentBytesPerSecond: {
     title: 'peer traffic sent',
+    isIncomparable: true,
     unit: 'bytesPerSecond',
     recipe: rate('etcd_network_peer_sent_bytes_total', undefined, shortWindow),
     column: { header: 'sent/s', width: 6, weight: 22 },
@@ -29,6 +31,7 @@ export const networkMetrics = {
   },
   peerReceivedBytesPerSecond: {
     title: 'peer traffic received',
+    isIncomparable: true,
     unit: 'bytesPerSecond',
     recipe: rate('etcd_network_peer_received_bytes_total', undefined, shortWindow),
     column: { header: 'received/s', width: 6, weight: 23 },

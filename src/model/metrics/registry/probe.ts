@@ -11,6 +11,7 @@ export const probeMetrics = {
   },
   linearizableReadSeconds: {
     title: 'linearizable read',
+    isIncomparable: true,
     unit: 'seconds',
     recipe: { kind: 'linearizable' },
     levels: { warning: 0.5, critical: 2 },

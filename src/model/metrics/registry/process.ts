@@ -12,6 +12,13 @@ export const processMetrics = {
   },
   residentBytes: {
     title: 'resident memory',
+    leak: {
+      minGrowth: 512 * 2 ** 20,
+      minSeconds: 120,
+      suspect: 'large reads, slow watchers or large writes hold memory',
+      remedy: 'Throttle the heaviest client before the host runs out of memory',
+      diagnostic: 'clients',
+    },
     unit: 'bytes',
     recipe: gauge('process_resident_memory_bytes'),
     column: { header: 'memory', width: 6, weight: 61 },
@@ -34,6 +41,7 @@ export const processMetrics = {
   },
   uptimeSeconds: {
     title: 'uptime',
+    isIncomparable: true,
     unit: 'seconds',
     recipe: since('process_start_time_seconds'),
     column: { header: 'up', width: 6, weight: 48, show: 'duration' },

@@ -31,7 +31,7 @@ export const raftMetrics = {
     levels: { warning: 500, critical: 5000 },
     check: {
       id: 'apply-backlog',
-      tags: ['load'],
+      tags: ['load', 'lag'],
       diagnostic: 'clients',
       chart: 'backlog',
       remedy:

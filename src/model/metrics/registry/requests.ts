@@ -16,6 +16,8 @@ export const failedCodes = [
 /** Without streams: watches and lease keep-alives end as Canceled or Unavailable when their client leaves, which is no failure. */
 const withoutStreams = { grpc_type: { not: ['bidi_stream'] } } as const;
 
+export const failedCalls = { ...withoutStreams, grpc_code: failedCodes };
+
 /** The types of etcd_server_request_duration_seconds for which clients wait; the others are etcd's own, or rare and always slow. */
 const requestsOfClients = ['Range', 'ReadonlyTxn', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant'];
 
@@ -25,7 +27,7 @@ export const requestMetrics = {
     title: 'gRPC failed',
     unit: 'ratio',
     recipe: ratio(
-      rate('grpc_server_handled_total', { ...withoutStreams, grpc_code: failedCodes }, { atLeast: minutes(1) }),
+      rate('grpc_server_handled_total', failedCalls, { atLeast: minutes(1) }),
       rate('grpc_server_handled_total', withoutStreams, { atLeast: minutes(1) }),
     ),
     levels: { warning: 0.01, critical: 0.05, least: 5 },
@@ -97,6 +99,12 @@ export const requestMetrics = {
   },
   watchers: {
     title: 'watchers',
+    leak: {
+      minGrowth: 500,
+      suspect: 'a client opens watches and never cancels them',
+      remedy: 'Restart that client, and change it to cancel or reuse its watches',
+      diagnostic: 'clients',
+    },
     unit: 'count',
     recipe: gauge('etcd_debugging_mvcc_watcher_total'),
     column: { header: 'watches', width: 5, weight: 47 },

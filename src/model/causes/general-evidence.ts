@@ -1,0 +1,102 @@
+import { formatInteger, formatRatio, namesOf } from '../basics/format.ts';
+import type { Optional } from '../basics/step.ts';
+import { isGiven, onHost } from '../basics/step.ts';
+import type { CheckTag } from '../basics/traits.ts';
+import { checkById } from '../checks/own-limits.ts';
+import { pageSpanOf } from '../history/page-span.ts';
+import { rankIncreases } from '../history/spell.ts';
+import { failedCalls } from '../metrics/registry/requests.ts';
+import { registry } from '../metrics/registry.ts';
+import { handledCalls } from '../sample/client-errors.ts';
+import type { Finding } from '../view/finding.ts';
+import { findDifferences } from '../view/member-differences.ts';
+import type { MemberView } from '../view/view.ts';
+import type { CauseContext, PossibleCause } from './cause-row.ts';
+import { detail } from './cause-row.ts';
+import { isSaturated, lacksProcessors } from './host-shortage.ts';
+/** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
+export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
+  if (cause.support.length === 0) return cause;
+  const { members } = context.view;
+  const member = members.find(({ id }) => id === cause.about?.id);
+  const differences = member ? describeDifferences(member, members) : describeSettings(members);
+  const isSlow = cause.support.some(({ check }) => checkById(check)?.tags?.includes('latency'));
+  const saturated = isSlow
+    ? members.filter(
+        (one) => isSaturated(one) && (one === member || cause.support.some(({ subject }) => subject === one.id)),
+      )
+    : [];
+  const [host] = saturated;
+  const own = cause.evidence.some(isGiven) ? cause.evidence : cause.support.map(({ text }) => text);
+  const evidence = [
+    ...own,
+    ...differences.map((text) => (member && cause.confidence === 'high' ? detail(text) : text)),
+  ];
+  if (host === undefined) return differences.length === 0 ? cause : { ...cause, evidence };
+  if (!cause.canBeCpu) return { ...cause, evidence: [...evidence, describeSaturation(host)] };
+  const brief = `The host CPU of ${namesOf(saturated)} is saturated`;
+  return {
+    ...cause,
+    confidence: 'low',
+    headline: `${brief}, which possibly causes the ${cause.canBeCpu}.`,
+    brief,
+    effect: 'Reads and writes work, but can be slow.',
+    against: undefined,
+    dont: undefined,
+    evidence: [describeSaturation(host), ...evidence],
+    steps: [
+      ...lacksProcessors(host, undefined).steps,
+      'If the problem persists with idle CPU time, continue:',
+      ...cause.steps,
+    ],
+  };
+}
+
+/** For a symptom that no cause explains, says so and adds the evidence and the diagnostic that can find the cause. */
+export function describeUnexplained(context: CauseContext, finding: Finding): Finding {
+  const { members } = context.view;
+  const member = members.find(({ id }) => id === finding.subject);
+  const { tags = [], diagnostic } = checkById(finding.check) ?? {};
+  if (!member || !diagnostic || !tags.some((tag) => symptomTags.includes(tag))) return finding;
+  const evidence = [
+    'the cause is unknown',
+    finding.check === 'grpc-failed' && describeFailedCalls(context, member),
+    isSaturated(member) && describeSaturation(member),
+    ...describeDifferences(member, members),
+  ].filter(isGiven);
+  // A cluster of one has no peer network, so only its disk or CPU can delay it.
+  const id = diagnostic === 'network' && members.length === 1 ? 'disk' : diagnostic;
+  const isRemote = id === 'network' || id === 'health';
+  const step = isRemote ? context.commands.etcdoc(`diagnose ${id}`) : onHost(member, `etcdoc diagnose ${id}`);
+  const remedy = id === diagnostic ? finding.remedy : "Check this member's disk and CPU.";
+  return { ...finding, remedy, unexplained: { evidence, step: context.commands.placed(step) } };
+}
+
+const symptomTags: readonly CheckTag[] = ['request', 'heartbeat', 'lag'];
+const maxDifferences = 3;
+
+/** Leaves out metrics with thresholds, because their own findings report them. */
+const describeDifferences = (member: MemberView, members: readonly MemberView[]): readonly string[] =>
+  findDifferences(member, members)
+    .filter(({ metric }) => metric === undefined || registry[metric].levels === undefined)
+    .slice(0, maxDifferences)
+    .map(({ text }) => text);
+
+const describeSettings = (members: readonly MemberView[]): readonly string[] =>
+  members
+    .flatMap((member) =>
+      findDifferences(member, members).flatMap(({ kind, text }) =>
+        kind === 'setting' ? `${member.label}: ${text}` : [],
+      ),
+    )
+    .slice(0, maxDifferences);
+
+const describeSaturation = ({ label, readings }: MemberView): string =>
+  `host CPU usage on ${label} is ${formatRatio(readings.hostCpuRatio.value ?? 1)}`;
+
+function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Optional<string> {
+  const span = pageSpanOf(moment, id, 60);
+  const [method] = rankIncreases(span, handledCalls, 'grpc_method', failedCalls);
+  const [code] = rankIncreases(span, handledCalls, 'grpc_code', { ...failedCalls, grpc_method: method?.name ?? '' });
+  return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
+}

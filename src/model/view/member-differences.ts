@@ -1,0 +1,74 @@
+import type { Unit } from '../basics/format.ts';
+import { formatValue } from '../basics/format.ts';
+import type { MetricId } from '../metrics/registry.ts';
+import { metricIds, registry } from '../metrics/registry.ts';
+import type { MemberView } from './view.ts';
+/** A way in which one member differs from all others. */
+export type Difference = {
+  /** Settings and sizes are stable. Rates and latencies change with the load. */
+  readonly kind: 'setting' | 'version' | 'size' | 'load';
+  readonly metric?: MetricId;
+  readonly text: string;
+};
+
+/** Compares a member with the others by its flags, its version and every metric in the registry. */
+export function findDifferences(member: MemberView, members: readonly MemberView[]): readonly Difference[] {
+  const others = members.filter((other) => other.id !== member.id && other.access !== 'down');
+  if (others.length === 0) return [];
+  const differences = compareFlags(member, others);
+  const [version, ...moreVersions] = new Set(others.map((other) => other.version));
+  if (member.version && version && moreVersions.length === 0 && version !== member.version)
+    differences.push({ kind: 'version', text: `version ${member.version} (other members: ${version})` });
+  for (const metric of comparedMetrics) {
+    const usual = findOutlierBaseline(member, others, metric);
+    if (usual === undefined) continue;
+    const { title, unit } = registry[metric];
+    const text = `${title} ${formatValue(member.readings[metric].value ?? 0, unit)} (other members: ${formatValue(usual, unit)} at most)`;
+    differences.push({ kind: unit === 'bytes' || unit === 'count' ? 'size' : 'load', metric, text });
+  }
+  return differences;
+}
+
+const comparedMetrics = metricIds.filter((metric) => !registry[metric].isIncomparable && !registry[metric].below);
+
+/** A factor of four spans two buckets of etcd's histograms, so it is not noise. */
+export const outlierFactor = 4;
+
+/** Smaller values are never outliers. */
+const minOutlier: Readonly<Record<Unit, number>> = {
+  seconds: 0.01,
+  bytes: 256 * 2 ** 20,
+  bytesPerSecond: 2 ** 20,
+  perSecond: 50,
+  count: 2000,
+  entries: 500,
+  ratio: 0.5,
+  cores: 0.5,
+};
+
+/** The highest value of the other members, if this member is far above it. */
+export function findOutlierBaseline(
+  member: MemberView,
+  others: readonly MemberView[],
+  metric: MetricId,
+): number | undefined {
+  const { value = 0 } = member.readings[metric];
+  if (value < minOutlier[registry[metric].unit]) return undefined;
+  const values = others.flatMap((other) => (other === member ? [] : (other.readings[metric].value ?? [])));
+  return values.length > 0 && value >= outlierFactor * Math.max(...values) ? Math.max(...values) : undefined;
+}
+
+/** Flags change between minor releases, so only members of the same version are compared. */
+function compareFlags({ sample, version }: MemberView, others: readonly MemberView[]): Difference[] {
+  const own = sample.flags?.tuning;
+  const lists = others.map((other) => (other.version === version ? other.sample.flags?.tuning : undefined));
+  const [first] = lists;
+  if (own === undefined || first === undefined || lists.includes(undefined)) return [];
+  const odd = [...own.filter((flag) => !first.includes(flag)), ...first.filter((flag) => !own.includes(flag))];
+  return [...new Set(odd.map((flag) => flag.split('=')[0]))].flatMap((name) => {
+    const read = (flags: readonly string[] = []) =>
+      flags.find((flag) => flag.startsWith(`${name}=`))?.split('=')[1] ?? 'not on the command line';
+    if (lists.some((flags) => read(flags) !== read(first))) return [];
+    return { kind: 'setting', text: `--${name} is ${read(own)} (other members: ${read(first)})` };
+  });
+}

@@ -1,0 +1,197 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { stepText } from '../../../src/model/basics/step.ts';
+import { failureCounters } from '../../../src/model/metrics/failure-counters.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { isTooSoon, judge } from '../../../src/model/summary/verdict.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
+import { beginning, hostAfter, idOf, pageAfter } from '../samples.ts';
+import { calls, defragmenting, failedSnapshots, stalledFsyncs, withPage } from './troubles/general-rules.ts';
+import { all, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
+
+const find = (view: ClusterView, id: string) => view.findings.find(({ check }) => check === id);
+
+describe('failure counters', () => {
+  test('the table has every failure counter on the real metrics pages', () => {
+    const pages = globSync(join(import.meta.dirname, '../../fixtures/metrics/3.*.txt')).map((file) =>
+      readFileSync(file, 'utf8'),
+    );
+    const names = [
+      ...pages.join('').matchAll(/^# TYPE (etcd_(?!debugging_store)\w*(?:fail|error|slow)\w*) counter/gm),
+    ].map(([, name]) => name);
+    expect(names.length).toBeGreaterThan(0);
+    expect(names.filter((name) => !failureCounters.some(({ family }) => family === name))).toEqual([]);
+  });
+
+  test.each(failureCounters.filter(({ remedy }) => remedy))(
+    '$noun: a steady rise warns, a single burst does not',
+    ({ family, where, noun }) => {
+      const key = where ? `${family}{status="error"}` : family;
+      const after = (count: (at: number) => number) =>
+        find(
+          viewAfter(
+            30,
+            withPage('b', (at) => ({ [key]: count(at) })),
+          ),
+          'failures-rising',
+        );
+      expect(after((at) => 2 * at)).toMatchObject({ severity: 'warning', subjectName: 'b', text: `60 ${noun} in 30s` });
+      expect(after((at) => (at < 20 ? 0 : 500))).toBeUndefined();
+    },
+  );
+
+  test.each([
+    ['old failures', () => 9, 'hung'],
+    ['a member that has exited', (at: number) => at, 'down'],
+  ] as const)('snapshots are not blamed for %s', (_, count, state) => {
+    expect(viewAfter(30, failedSnapshots(count, state)).causes[0]?.cause).toBe(`member-${state}`);
+  });
+});
+
+describe('growth', () => {
+  const watchers = (seconds: number, value: (at: number) => number) =>
+    viewAfter(
+      seconds,
+      withPage('b', (at) => ({ etcd_debugging_mvcc_watcher_total: value(at) })),
+    );
+
+  test('a steady rise is a notice at first and a warning after ten minutes', () => {
+    expect(diagnosisOf(watchers(40, (at) => 30 * at))).toMatchObject({
+      badge: { word: 'NOTICE' },
+      brief: 'Steady growth of watchers on b',
+    });
+    expect(judge(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
+  });
+
+  test.each([
+    ['a step', (at: number) => (at < 110 ? at : 9000 + at)],
+    ['a rise that levels off', (at: number) => 100 * Math.min(at, 100)],
+    ['a cycle', (at: number) => 100 * (at % 24)],
+    ['a small drift', (at: number) => 30_000 + 5 * at],
+  ])('%s is not a leak', (_, value) => {
+    expect(find(watchers(130, value), 'steady-growth')).toBeUndefined();
+  });
+});
+
+describe('differences between members', () => {
+  test('only the odd member is reported, as info', () => {
+    const samples = samplesUntil(4, () => ({})).map((sample) => ({
+      ...sample,
+      members: sample.members.map((one) => ({
+        ...one,
+        flags: { tuning: one.name === 'c' ? [] : ['max-txn-ops=900'] },
+      })),
+    }));
+    expect(viewOf(samples).findings).toMatchObject([
+      { severity: 'info', subjectName: 'c', text: '--max-txn-ops is not on the command line (other members: 900)' },
+    ]);
+  });
+
+  test('an unexplained symptom says so, and lists the outliers and a diagnostic', () => {
+    const view = viewAfter(
+      30,
+      withPage('b', (at) => ({ [calls('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),
+    );
+    const { why, do: steps } = diagnosisOf(view);
+    expect(why.slice(1)).toEqual([
+      'the cause is unknown',
+      '30 Txn calls failed with Internal',
+      'CPU 1 (other members: 0.05 at most)',
+    ]);
+    expect(steps[0]).toMatchObject({ command: 'etcdoc diagnose logs' });
+  });
+});
+
+describe('CPU use', () => {
+  const busyWith = (method: string, perSecond: number) =>
+    diagnosisOf(
+      viewAfter(
+        90,
+        all((at) => {
+          const busy = Math.max(0, at - 60);
+          return {
+            page: pageAfter(at, { process_cpu_seconds_total: 0.05 * at + busy, [calls(method)]: perSecond * busy }),
+          };
+        }),
+      ),
+    );
+
+  test('the method that changed explains it', () => {
+    expect(busyWith('MemberList', 900).brief).toBe('a is busy with MemberList calls');
+    expect(busyWith('HashKV', 2).brief).toBe('a is busy with HashKV calls');
+  });
+
+  test.each([
+    ['Range', 900],
+    ['Authenticate', 1],
+  ])('%s at %d/s is not blamed', (method, perSecond) => {
+    expect(busyWith(method, perSecond).badge.word).toBe('HEALTHY');
+  });
+
+  test.each([
+    ['slow commits', (at: number) => slowPage(at, 0.002, 0.128), 'The host CPU of b is saturated'],
+    ['slow round trips', (at: number) => rttPage(at, ['a', 'c'], 0.2), 'The host CPU of b is saturated'],
+    ['slow fsyncs', (at: number) => slowPage(at, 0.128, 0.128), 'b has a slow disk'],
+  ])('%s on a saturated host', (_, page, headline) => {
+    const diagnosis = diagnosisOf(
+      viewAfter(70, (at) => ({ b: { page: page(at), host: hostAfter(at, { busySeconds: 2 }) } })),
+    );
+    expect(diagnosis.headline).toContain(headline);
+    expect(diagnosis.why).toContain('host CPU usage on b is 100%');
+  });
+});
+
+describe('history', () => {
+  const samples = samplesUntil(
+    4,
+    withPage('b', (at) => ({ ...stalledFsyncs(at, 2), etcd_server_proposals_failed_total: 70 })),
+  );
+
+  test('undated history is a note and keeps the exit code', () => {
+    const view = viewOf(samples);
+    expect(judge(view, 'warning').exitCode).toBe(0);
+    expect(find(view, 'past-trouble')?.text).toMatch(/^in the past.*2 stalled fsyncs.*70 failed proposals/);
+    expect(diagnosisOf(view)).toMatchObject({
+      badge: { word: 'HEALTHY' },
+      notes: ['The disk of b stalled 2 times since its start 1h00m ago.'],
+    });
+  });
+
+  test('the local log dates a stall', () => {
+    const diskStalls = [{ memberId: idOf('b'), at: beginning - 20_000, seconds: 8 }];
+    const view = viewOf(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
+    expect(diagnosisOf(view).headline).toBe('The disk of b stalled 2 times, most recently 24s ago.');
+    expect(judge(view, 'warning').exitCode).toBe(0);
+  });
+});
+
+test('a defragmentation inhibits its symptoms for five minutes only', () => {
+  expect(find(viewAfter(20, defragmenting), 'member-down')?.inhibitedBy).toBe('defragmentation');
+  expect(find(viewAfter(310, defragmenting), 'member-down')?.severity).toBe('warning');
+});
+
+test('a slow read counts only when the next one confirms it', () => {
+  const after = (...seconds: number[]) =>
+    viewAfter(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
+  expect(
+    [after(3), after(0.01, 3), after(3, 0.01), after(3, 3)].map((view) => [judge(view).verdict, isTooSoon(view)]),
+  ).toEqual([
+    ['healthy', true],
+    ['healthy', true],
+    ['healthy', false],
+    ['unhealthy', false],
+  ]);
+});
+
+test.each([
+  [899, /^Delete unneeded keys/],
+  [10, /etcdoc rescue nospace/],
+])('the first step for a full database with %d keys in 899 revisions', (keys, step) => {
+  const status = { dbSizeBytes: 2 ** 31, dbInUseBytes: 2 ** 31, errors: ['memberID:1 alarm:NOSPACE '] };
+  const view = viewAfter(
+    4,
+    all((at) => ({ status, page: pageAfter(at, { etcd_debugging_mvcc_keys_total: keys }) })),
+  );
+  expect(stepText(diagnosisOf(view).do[0] ?? '')).toMatch(step);
+});

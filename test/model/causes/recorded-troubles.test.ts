@@ -1,0 +1,29 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { planRescue } from '../../../src/model/actions/rescue.ts';
+import { stepText } from '../../../src/model/basics/step.ts';
+import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
+import { watch } from '../watch-recording.ts';
+
+const replay = async (name: string) =>
+  (await watch(readSamples(join(import.meta.dirname, `../../fixtures/troubles/${name}.ndjson.gz`)), 'screen')).views;
+
+test.each([
+  ['defrag-by-cron', /is being defragmented/, /^Wait for it/, /NO WRITES|client port|MTU/],
+  ['snapshot-loop', /needs a snapshot of 19M, but sending it keeps failing/, /proxy or tunnel/, /firewall/],
+  ['login-per-request', /^m1 is busy with password logins/, /reuse the token/, /slow disk|network/],
+  ['quota-differs', /smaller quota \(32M\).* is full/, /--quota-backend-bytes=134217728/, /rescue/],
+  ['learner-gets-no-entry', /^Learner m4 is not catching up/, /ping/, /powered off|Kill/],
+  ['disk-stalls', /^The disk of m1 stalled 3 times, most recently/, /Move other I\/O/, /too few members|MTU/],
+])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
+  const diagnoses = (await replay(name)).map(diagnosisOf);
+  expect(stepText(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
+  const texts = new Set(diagnoses.flatMap((one) => [one.badge.word, one.headline, ...one.do.map(stepText)]));
+  expect([...texts].filter((text) => wrong.test(text))).toEqual([]);
+});
+
+test('rescue refuses when only a larger quota can help', async () => {
+  const plans = (await replay('quota-differs')).slice(-1).map((view) => planRescue(view));
+  expect(plans).toMatchObject([{ because: expect.stringContaining('smaller quota') }]);
+});
