@@ -66,6 +66,8 @@ export type Mount = {
   readonly id: string;
   /** `8:2`; `0:42` where no single block device is behind it. */
   readonly device: string;
+  /** The directory of the file system that is mounted: `/`, except for a bind mount. */
+  readonly root: string;
   readonly point: string;
   readonly type: string;
   /** What is mounted: `/dev/sda2`. */
@@ -82,10 +84,18 @@ function readMount(line: string): Mount | undefined {
   // A number of optional fields stands before the dash.
   const [before = '', after] = line.split(' - ', 2);
   if (after === undefined) return undefined;
-  const [id = '', , device = '', , point = ''] = before.split(' ');
+  const [id = '', , device = '', root = '', point = ''] = before.split(' ');
   const [type = '', source = '', options = ''] = after.split(' ');
   const upper = /(?:^|,)upperdir=([^,]+)/.exec(options)?.[1];
-  return { id, device, point: unescaped(point), type, source: unescaped(source), upper: upper && unescaped(upper) };
+  return {
+    id,
+    device,
+    root,
+    point: unescaped(point),
+    type,
+    source: unescaped(source),
+    upper: upper && unescaped(upper),
+  };
 }
 
 /** Spaces and the like stand as octal numbers. */

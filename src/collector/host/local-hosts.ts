@@ -3,6 +3,7 @@ import { startedAt } from '../../model/history/process-start.ts';
 import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts';
 import { isLate } from '../../model/sample/lateness.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import type { StartFiles } from '../../model/sample/start-files.ts';
 import { type ConnectionHere, placeIn } from '../write-log/connection-here.ts';
 import { createDisksAtRest } from './disks-at-rest.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
@@ -10,6 +11,7 @@ import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
 import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
 import { etcdProcesses, listensHere, type RunsHere, runsHere } from './member-process.ts';
 import { limitFileOf, type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
+import { watchStartFiles } from './start-files.ts';
 
 /** What is known of one run of a member, which its start tells from the others. */
 type Run = {
@@ -18,12 +20,15 @@ type Run = {
   here: RunsHere | undefined;
   disk?: MemberDisk | undefined;
   measured?: Measured;
+  readStartFiles?: () => Promise<StartFiles | undefined>;
+  inspected?: { readonly mono: number; readonly files: StartFiles | undefined };
 };
 
 /** What changes slowly, and when it was looked at, monotonic ms. */
 type Measured = { readonly mono: number; readonly space: HostNumbers; readonly limitFile: string | undefined };
 
 const measureEverySeconds = 10;
+const inspectEverySeconds = 60;
 
 /** Adds this host to the members that run on it. Whether one does is looked up once for each start of it. */
 export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | 'dataDir' | 'walDir' | 'searchHere'>) {
@@ -57,6 +62,15 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     return { mono, space: run.disk ? spaceNumbers(run.disk) : {}, limitFile };
   };
 
+  const inspectStartFiles = async ({ mono, intervalSeconds }: ClusterSample) => {
+    for (const run of runs.values()) {
+      const process = run.here?.process;
+      if (process === undefined || !isDue(mono, run.inspected?.mono, inspectEverySeconds, intervalSeconds)) continue;
+      run.readStartFiles ??= watchStartFiles(host, process);
+      run.inspected = { mono, files: await run.readStartFiles() };
+    }
+  };
+
   const hostOf = (member: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
     const { id } = member;
     const run = runs.get(id);
@@ -74,6 +88,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
       run.measured = { ...run.measured, limitFile: limitFileOf(host, now.pid) };
     const own = now && {
       etcdStartSeconds: now.startTicks / ticksPerSecond,
+      ...(run.inspected?.files && { startFiles: run.inspected.files }),
       ...processNumbers(host, now, { limitFile: run.measured?.limitFile, swapUsedBytes: machine.swapUsedBytes }),
     };
     return { ...machine, ...own, ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
@@ -82,6 +97,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
   const withRunning = async (sample: ClusterSample): Promise<ClusterSample> => {
     await lookUpNew(sample);
     if (![...runs.values()].some(({ here }) => here)) return sample;
+    await inspectStartFiles(sample);
     devices ??= networkDevicesOf(host);
     const machine = machineNumbers(host, devices);
     if (machine === undefined) return sample;

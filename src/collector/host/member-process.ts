@@ -44,7 +44,7 @@ export async function runsHere(
 export async function listensHere(
   host: HostFiles,
   processes: readonly ProcessStat[],
-  { endpoint }: MemberSample,
+  { endpoint }: Pick<MemberSample, 'endpoint'>,
 ): Promise<RunsHere | undefined> {
   const sockets = processes.length === 0 ? [] : socketsAt(await ownAddressesAt([endpoint]));
   const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => hasOpen(host, pid, sockets));

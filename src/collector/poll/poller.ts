@@ -22,6 +22,8 @@ import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
 import { createMetricsOnly } from './metrics-source.ts';
 import { createPeerPorts } from './peer-ports.ts';
+import { createPeerTls } from './peer-tls.ts';
+import { createRejectionExplainer } from './rejections.ts';
 import { createStartFlags } from './start-flags.ts';
 import { createUnknownAddresses } from './unknown-addresses.ts';
 
@@ -84,6 +86,10 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
   const withHosts = createMemberHosts(connection, peerDaemons);
   const withFlags = createStartFlags(scraper.text);
   const withPeerPorts = createPeerPorts(connection, closing.signal, statusOnly);
+  const withPeerTls = statusOnly ? undefined : createPeerTls(connection, closing.signal);
+  const explainRejections = createRejectionExplainer(connection, closing.signal);
+  const withProbes = async (sample: ClusterSample) =>
+    withHosts(await withPeerPorts(await explainRejections(sample, tls.current())));
   const clientContext = {
     dialTimeoutMs,
     tls,
@@ -186,8 +192,9 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     else cluster.decide();
     const lock = await readLock(sample, answering, usualMs);
     // Last, so that no answer of a member is timed while the log is read.
+    const complete = await content.add(await withProbes(sample), answering);
     return {
-      ...(await content.add(await withHosts(await withPeerPorts(sample)), answering)),
+      ...(withPeerTls?.(complete) ?? complete),
       ...lock,
       ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
     };
@@ -201,7 +208,7 @@ export function createPoller(connection: ConnectionHere, options: PollerOptions)
     // Without endpoints only the metrics pages can fail.
     const failed = endpoints.length > 0 ? failures : givenMetrics.failed();
     const read = { certificates: certificates.ends(), members, endpoints: failed };
-    return withHosts(await withPeerPorts({ at, mono, intervalSeconds, ...read, ...notices() }));
+    return withProbes({ at, mono, intervalSeconds, ...read, ...notices() });
   };
 
   const notices = (more: readonly string[] = []): Pick<ClusterSample, 'notices'> => {

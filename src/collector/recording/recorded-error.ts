@@ -16,7 +16,7 @@ export const recordedError = z
     return legacy === undefined ? error : { ...error, code: legacy };
   });
 
-/** The messages of releases up to 0.8, which stored no codes. This list is frozen. */
+/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. This list is frozen. */
 const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
   ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
   ['refused', /^no route to/, 'no-route'],
@@ -26,6 +26,12 @@ const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
   ['auth', /user name is empty/, 'user-required'],
   ['auth', /authentication failed/, 'wrong-password'],
   ['auth', /permission denied/, 'permission-denied'],
+  ['tls', /^the certificate of .* expired on/, 'server-cert-expired'],
+  ['tls', /^the certificate of .* is not signed by/, 'server-ca-unknown'],
+  ['tls', /^the certificate of .* is not valid for that name/, 'server-name-mismatch'],
+  ['tls', /^the client certificate .* expired on/, 'client-cert-expired'],
+  ['tls', /^the server requires a client certificate/, 'client-cert-missing'],
+  ['tls', /^the server rejects the client certificate/, 'client-cert-rejected'],
 ];
 
 const inferLegacyCode = (error: SampleError): ErrorCode | undefined =>

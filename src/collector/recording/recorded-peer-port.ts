@@ -7,6 +7,7 @@ import {
   portStates,
 } from '../../model/sample/peer-port-sample.ts';
 import { mostMembers } from '../../model/sample/sample.ts';
+import { type PeerTlsSample, peerTlsStates } from '../../model/sample/tls-sample.ts';
 import { type FieldsOf, text, texts, time } from './recorded-fields.ts';
 
 const certificate = z.object({
@@ -19,6 +20,14 @@ const certificate = z.object({
   notAfter: time,
   isOfOurCa: z.boolean().optional(),
 } satisfies FieldsOf<PeerCertificate>);
+
+export const peerTls = z.object({
+  at: time,
+  state: z.enum(peerTlsStates),
+  certificate: certificate.optional(),
+  chainNames: texts.optional(),
+  trustedNames: texts.optional(),
+} satisfies FieldsOf<PeerTlsSample>);
 
 const knownPeer = z.object({ name: text, peerUrls: texts, clientUrls: texts } satisfies FieldsOf<KnownPeer>);
 

@@ -7,6 +7,13 @@ import {
 } from '../../model/sample/control-plane-sample.ts';
 import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MemberNode } from '../../model/sample/member-node.ts';
+import {
+  type CaFile,
+  caFlags,
+  type StartFiles,
+  type VolatileData,
+  volatileStorages,
+} from '../../model/sample/start-files.ts';
 import type { StartFlags } from '../../model/sample/start-flags.ts';
 import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
@@ -32,6 +39,18 @@ export const startFlags = z.object({
   tuning: z.array(text).optional(),
 } satisfies FieldsOf<StartFlags>);
 
+const volatileData = z.object({ storage: z.enum(volatileStorages), path: text } satisfies FieldsOf<VolatileData>);
+const caFile = z.object({
+  flag: z.enum(caFlags),
+  path: text,
+  notAfter: time,
+  change: z.enum(['extended', 'replaced']).optional(),
+} satisfies FieldsOf<CaFile>);
+const startFiles = z.object({
+  volatileData: volatileData.optional(),
+  caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
+} satisfies FieldsOf<StartFiles>);
+
 const hostNumber = value.min(0).optional();
 const hostNames = [...hostCounters, ...hostGauges];
 const hostNumbers = Object.fromEntries(hostNames.map((name) => [name, hostNumber]));
@@ -39,6 +58,7 @@ export const host = z.object({
   ...(hostNumbers as Record<(typeof hostNames)[number], typeof hostNumber>),
   upSeconds: seconds,
   etcdStartSeconds: seconds.optional(),
+  startFiles: startFiles.optional(),
   from: text.optional(),
 } satisfies FieldsOf<HostSample>);
 

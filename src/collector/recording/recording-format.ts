@@ -6,7 +6,7 @@ import { longestText } from '../../text/shorten.ts';
 import { autoDiagnostics } from './recorded-diagnostics.ts';
 import { recordedError as error } from './recorded-error.ts';
 import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
-import { peerPort } from './recorded-peer-port.ts';
+import { peerPort, peerTls } from './recorded-peer-port.ts';
 import { controlPlane, host, memberNode, startFlags } from './recorded-surroundings.ts';
 
 const shape = z.int().min(0).max(1e6);
@@ -70,6 +70,7 @@ const member = z.object({
   linearizable: linearizable.optional(),
   servingCertNotAfter: time.optional(),
   peerPort: peerPort.optional(),
+  peerTls: peerTls.optional(),
   flags: startFlags.optional(),
   host: host.optional(),
   node: memberNode.optional(),

@@ -23,10 +23,10 @@ export function explainFailure(error: unknown, context: FailureContext): EtcdErr
   const say = (kind: EtcdError['kind'], text: string, errorCode?: ErrorCode) =>
     new EtcdError(kind, text, { cause: error, code: errorCode });
   const refused = refusedCertificate(code, message, context.tls);
-  if (refused !== undefined) return say('tls', refused);
+  if (refused !== undefined) return say('tls', refused.message, refused.errorCode);
   const where = url.host;
   if (/WRONG_VERSION_NUMBER|wrong version number|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST/.test(`${code} ${message}`)) {
-    return say('tls', `${where} does not speak TLS: try http://${where}`);
+    return say('tls', `${where} does not speak TLS: try http://${where}`, 'not-tls');
   }
   switch (code) {
     case 'ECONNREFUSED':

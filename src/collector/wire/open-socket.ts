@@ -100,7 +100,7 @@ function refuse(
   if (!('authorized' in socket) || socket.authorized || tls.files.insecureSkipVerify) return undefined;
   const why: unknown = socket.authorizationError;
   const code = why instanceof Error ? ((why as NodeJS.ErrnoException).code ?? why.message) : String(why);
-  return new EtcdError('tls', rejectedServer(code, url.host, certificate, tls));
+  return rejectedServer(code, url.host, certificate, tls);
 }
 
 function closedEarly(url: URL): string {

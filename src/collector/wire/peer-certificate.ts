@@ -1,13 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
+import type { PeerCertificate } from '../../model/sample/peer-port-sample.ts';
 import { readCertificates } from '../../system/pem/pem-files.ts';
 import { withoutBrackets } from '../../text/host.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
+import { listUsages } from './key-usage.ts';
 import { oneLine } from './tls-error-text.ts';
-
-const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
-const anyUsage = '2.5.29.37.0';
 
 /** What counts for etcd in the certificate that was shown at `url`; undefined where it cannot be read. `caFile` is that of --cacert. */
 export function describeCertificate(
@@ -18,16 +16,13 @@ export function describeCertificate(
   const host = withoutBrackets(url.hostname);
   const [notBefore, notAfter] = [Date.parse(shown.validFrom), Date.parse(shown.validTo)];
   if (Number.isNaN(notBefore + notAfter)) return undefined;
-  // In spite of its name this is the extended key usage.
-  const limits = shown.keyUsage ?? [];
-  const isFree = limits.length === 0 || limits.includes(anyUsage);
   const names = [...(shown.subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g)];
   return {
     subject: shorten(oneLine(shown.subject ?? '')),
     issuer: shorten(oneLine(shown.issuer ?? '')),
     names: shortenAll(names.map(([, name = '']) => name)),
     fitsHost: (isIP(host) === 0 ? shown.checkHost(host, { subject: 'never' }) : shown.checkIP(host)) !== undefined,
-    usages: certificateUsages.filter((usage) => isFree || limits.includes(usageIds[usage])),
+    usages: listUsages(shown),
     notBefore,
     notAfter,
     isOfOurCa: caFile === undefined ? undefined : isSignedBy(shown, caFile),

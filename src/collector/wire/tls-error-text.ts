@@ -1,4 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
+import type { TlsErrorCode } from '../../model/sample/tls-sample.ts';
+import { EtcdError } from './etcd-error.ts';
+import { listUsages } from './key-usage.ts';
 import type { TlsMaterial } from './tls-store.ts';
 
 const untrusted = new Set([
@@ -18,45 +21,75 @@ export function rejectedServer(
   host: string,
   certificate: X509Certificate | undefined,
   tls: TlsMaterial,
-): string {
+): EtcdError {
   const shown = `the certificate of ${host}${certificate === undefined ? '' : ` (${oneLine(certificate.subject)})`}`;
   if (untrusted.has(code)) {
     const by = tls.files.ca ?? 'any trusted CA';
     const issuer = certificate === undefined ? '' : `; it was issued by ${oneLine(certificate.issuer)}`;
-    return `${shown} is not signed by ${by}${issuer}: pass that CA with --cacert`;
+    return tlsError('server-ca-unknown', `${shown} is not signed by ${by}${issuer}: pass that CA with --cacert`);
   }
   if (code === 'CERT_HAS_EXPIRED') {
     const isExpired = certificate !== undefined && Date.parse(certificate.validTo) < Date.now();
     return isExpired
-      ? `${shown} expired on ${day(certificate.validTo)}: renew it on that member`
-      : `a CA certificate in the chain of ${shown} has expired: renew the CA`;
+      ? tlsError('server-cert-expired', `${shown} expired on ${day(certificate.validTo)}: renew it on that member`)
+      : tlsError('server-ca-expired', `a CA certificate in the chain of ${shown} has expired: renew the CA`);
   }
   if (code === 'CERT_NOT_YET_VALID')
-    return `${shown} is not valid before ${day(certificate?.validFrom ?? '')}: check the clocks`;
+    return tlsError(
+      'server-cert-not-yet-valid',
+      `${shown} is not valid before ${day(certificate?.validFrom ?? '')}: check the clocks`,
+    );
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
-    return `${shown} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`;
+    return tlsError(
+      'server-name-mismatch',
+      `${shown} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`,
+    );
   }
-  return `${shown} was not accepted: ${code}`;
+  return tlsError(undefined, `${shown} was not accepted: ${code}`);
 }
 
 /** Why a server refused us by a TLS alert. It looks at our own certificate, because the alert is often vague or wrong. */
-export function refusedCertificate(code: string, message: string, tls: TlsMaterial | undefined): string | undefined {
+export function refusedCertificate(code: string, message: string, tls: TlsMaterial | undefined): EtcdError | undefined {
   const alert = /ALERT_([A-Z_]+)|alert (?:number )?(\d+)/.exec(`${code} ${message}`);
   if (alert === null || tls === undefined) return undefined;
   const name = alert[1] ?? alertNames[alert[2] ?? ''] ?? `alert ${alert[2]}`;
   const { ownCertificate: own, files } = tls;
-  if (/PROTOCOL_VERSION/.test(name)) return 'the server does not support TLS 1.2 or later';
+  if (/PROTOCOL_VERSION/.test(name)) return tlsError('tls-version', 'the server does not support TLS 1.2 or later');
+  if (name === 'INTERNAL_ERROR')
+    return tlsError(
+      'server-internal-error',
+      'the server aborts the TLS handshake with an internal error: check its certificate and key',
+    );
   if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
   if (own === undefined)
-    return `the server requires a client certificate: pass one with --cert and --key (${words(name)})`;
+    return tlsError(
+      'client-cert-missing',
+      `the server requires a client certificate: pass one with --cert and --key (${words(name)})`,
+    );
   if (Date.parse(own.validTo) < Date.now())
-    return `the client certificate ${files.cert} expired on ${day(own.validTo)}: renew it`;
+    return tlsError(
+      'client-cert-expired',
+      `the client certificate ${files.cert} expired on ${day(own.validTo)}: renew it`,
+    );
   if (Date.parse(own.validFrom) > Date.now()) {
-    return `the client certificate ${files.cert} is not valid before ${day(own.validFrom)}: check the clocks`;
+    return tlsError(
+      'client-cert-not-yet-valid',
+      `the client certificate ${files.cert} is not valid before ${day(own.validFrom)}: check the clocks`,
+    );
   }
-  return `the server rejects the client certificate ${files.cert}, issued by ${oneLine(own.issuer)} (${words(name)}): use one signed by a CA that it trusts`;
+  if (!listUsages(own).includes('clientAuth'))
+    return tlsError(
+      'client-cert-usage',
+      `the client certificate ${files.cert} lacks the key usage clientAuth: pass one that has it`,
+    );
+  return tlsError(
+    name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
+    `the server rejects the client certificate ${files.cert}, issued by ${oneLine(own.issuer)} (${words(name)}): use one signed by a CA that it trusts`,
+  );
 }
+
+const tlsError = (code: TlsErrorCode | undefined, text: string) => new EtcdError('tls', text, { code });
 
 const alertNames: Readonly<Record<string, string>> = {
   40: 'HANDSHAKE_FAILURE',
@@ -68,6 +101,7 @@ const alertNames: Readonly<Record<string, string>> = {
   48: 'UNKNOWN_CA',
   49: 'ACCESS_DENIED',
   70: 'PROTOCOL_VERSION',
+  80: 'INTERNAL_ERROR',
   116: 'CERTIFICATE_REQUIRED',
 };
 

@@ -1,3 +1,5 @@
+import type { StartFiles } from './start-files.ts';
+
 /** ★ What the kernel of a host counts up. Those that begin with `etcd` are of the process of the member. */
 export const hostCounters = [
   /** The time of all processors, and of it: at work, taken by the hypervisor, idle while a disk was waited for. */
@@ -48,6 +50,7 @@ export type HostSample = HostNumbers & {
   readonly upSeconds: number;
   /** When the process of the member started, by that clock; undefined where it cannot be seen. */
   readonly etcdStartSeconds?: number | undefined;
+  readonly startFiles?: StartFiles | undefined;
   /** The URL of the daemon that has passed it on: it then stands in every sample until the daemon has the next one. */
   readonly from?: string | undefined;
 };

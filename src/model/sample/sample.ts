@@ -5,6 +5,7 @@ import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample } from './peer-port-sample.ts';
 import type { StartFlags } from './start-flags.ts';
+import { type PeerTlsSample, tlsErrorCodes } from './tls-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
 /** The most members of one cluster that are polled. */
@@ -37,6 +38,7 @@ export const errorCodes = [
   'user-required',
   'wrong-password',
   'permission-denied',
+  ...tlsErrorCodes,
 ] as const;
 
 export type ErrorCode = (typeof errorCodes)[number];
@@ -132,6 +134,8 @@ export type MemberSample = {
   readonly flags?: StartFlags | undefined;
   /** Its peer port; asked only while something is wrong with the member. */
   readonly peerPort?: PeerPortSample | undefined;
+  /** Set while the member responds and has peers that use TLS. */
+  readonly peerTls?: PeerTlsSample | undefined;
   /** Its host, where that is this one, or a daemon there tells of it. */
   readonly host?: HostSample | undefined;
   /** Its node, as it was last read; also while the member is down. */

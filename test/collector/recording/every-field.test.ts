@@ -98,12 +98,23 @@ const sample: EveryField<ClusterSample> = {
       metricsError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       servingCertNotAfter: 1_790_000_000_000,
+      peerTls: {
+        at: peerPort.at,
+        state: 'read',
+        certificate: peerPort.certificate,
+        chainNames: ['cp-1'],
+        trustedNames: ['etcd-ca'],
+      },
       host: {
         ...(Object.fromEntries(
           [...hostCounters, ...hostGauges].map((name, at) => [name, at + 0.5]),
         ) as EveryField<HostNumbers>),
         upSeconds: 86_400.25,
         etcdStartSeconds: 31.07,
+        startFiles: {
+          volatileData: { storage: 'overlay', path: '/data' },
+          caFiles: [{ flag: 'trusted-ca-file', path: '/ca.crt', notAfter: 1_790_000_000_000, change: 'extended' }],
+        },
         from: 'http://10.0.0.11:8080/member',
       },
       node: {

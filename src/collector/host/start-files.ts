@@ -1,0 +1,108 @@
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/start-files.ts';
+import { readTrusted } from '../../system/pem/pem-files.ts';
+import { shorten } from '../../text/shorten.ts';
+import { readFlags } from '../discovery/command-line.ts';
+import { type HostFiles, openHost } from '../discovery/host-files.ts';
+import { environmentOf, fileSystemOf } from '../discovery/processes.ts';
+import { mountAt, mountsOf } from './block-device.ts';
+import { ticksPerSecond } from './kernel-files.ts';
+import { openFilesOf } from './member-process.ts';
+import type { ProcessStat } from './process-numbers.ts';
+
+/** Returns a function that inspects the files that this etcd needs at its next start. What cannot be read is left out. */
+export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
+  let caReaders: readonly CaReader[] | undefined;
+  return async () => {
+    caReaders ??= await openCaFiles(host, process).catch(() => []);
+    const openFiles = openFilesOf(host, process.pid);
+    const walFiles = openFiles.filter((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal( \(deleted\))?$/.test(path));
+    const databases = openFiles.filter((path) => /\/member\/snap\/db( \(deleted\))?$/.test(path));
+    // Older WAL files are purged in normal operation.
+    const newestWal = walFiles.toSorted().at(-1);
+    if (newestWal === undefined) return undefined;
+    const [volatileData] = [...databases, newestWal].flatMap((file): VolatileData | [] => {
+      const storage = classifyStorage(host, process.pid, file);
+      return storage ? { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) } : [];
+    });
+    return { volatileData, caFiles: caReaders.flatMap((read) => read() ?? []) };
+  };
+}
+
+function classifyStorage(host: HostFiles, pid: number, file: string): VolatileData['storage'] | undefined {
+  const path = file.replace(/ \(deleted\)$/, '');
+  // A snapshot from the leader replaces the open database, so the kernel's mark alone is no proof.
+  if (path !== file && !existsSync(join(host.root, `proc/${pid}/root`, path))) return 'deleted';
+  const mount = mountAt(mountsOf(host, pid), path);
+  if (mount === undefined) return undefined;
+  // If etcdoc or init runs on the same mount, this is a sandbox such as a CI job, or an appliance with a persistent overlay.
+  const isShared = (point: string) =>
+    [mountsOf(host, 'self'), mountsOf(host, 1)].some((mounts) => {
+      const own = mountAt(mounts, point);
+      return own?.device === mount.device && own.root === mount.root;
+    });
+  if (mount.root.includes('/kubernetes.io~empty-dir/')) return isShared(path) ? undefined : 'empty-dir';
+  if (mount.type === 'tmpfs' || mount.type === 'ramfs') return 'memory';
+  if (mount.type !== 'overlay' && mount.type !== 'fuse.fuse-overlayfs') return undefined;
+  // A bind mount from an overlay is a volume of a nested container, and outlives that container.
+  return mount.root !== '/' || isShared('/') ? 'root-overlay' : 'overlay';
+}
+
+type CaReader = () => CaFile | undefined;
+
+/** etcd reads its CA files shortly after the process starts. */
+const startupMs = 2000;
+
+async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessStat): Promise<readonly CaReader[]> {
+  // A program that embeds etcd has other flags, and creates its CAs after it has started.
+  if (!name.startsWith('etcd')) return [];
+  const process = { pid, words: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
+  const [flags, environment] = [readFlags(process.words), environmentOf(host, process)];
+  if (environment === undefined) return [];
+  const files = fileSystemOf(openHost(host.root), process);
+  const toAbsolute = (path: string) => resolve(host.link(`/proc/${pid}/cwd`) ?? '/', path);
+  let readSetting = (flag: string) => flags[flag] ?? environment[`ETCD_${flag.toUpperCase().replaceAll('-', '_')}`];
+  const configFile = readSetting('config-file');
+  if (configFile) {
+    const { readEtcdConfigFile } = await import('../discovery/evaluate-settings.ts');
+    const config = readEtcdConfigFile(files, toAbsolute(configFile));
+    readSetting = (flag) => (config.state === 'settings' ? config.settings[flag] : undefined);
+  }
+  const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - startTicks / ticksPerSecond;
+  const loadedAt = Date.now() - ageSeconds * 1000 + startupMs;
+  return caFlags.flatMap((flag) => {
+    const path = readSetting(flag);
+    return path ? watchCaFile(files, flag, toAbsolute(path), loadedAt) : [];
+  });
+}
+
+/**
+ * Distributions rewrite identical files, so a file time proves nothing. A certificate is new if it was issued after `loadedAt`,
+ * or if it was not in the file at the first read.
+ */
+export function watchCaFile(files: HostFiles, flag: CaFile['flag'], path: string, loadedAt: number): CaReader {
+  let firstSeen: readonly string[] | undefined;
+  let last: { readonly text: string; readonly file: CaFile } | undefined;
+  return () => {
+    // Another user's process can name any path, and `text` reads only small regular files.
+    const text = files.text(path);
+    if (text === undefined) return undefined;
+    if (text === last?.text) return last.file;
+    try {
+      const { all } = readTrusted({ path: files.path(path) });
+      firstSeen ??= all.map(({ fingerprint256 }) => fingerprint256);
+      const isRewritten = statSync(files.path(path)).ctimeMs > loadedAt;
+      const added = all.filter(
+        (one) => !firstSeen?.includes(one.fingerprint256) || (isRewritten && Date.parse(one.validFrom) > loadedAt),
+      );
+      const change = added.length === all.length ? 'replaced' : 'extended';
+      const notAfter = Math.max(...all.map(({ validTo }) => Date.parse(validTo)));
+      if (!Number.isFinite(notAfter)) return undefined;
+      last = { text, file: { flag, path: shorten(path), notAfter, ...(added.length > 0 && { change }) } };
+      return last.file;
+    } catch {
+      return undefined;
+    }
+  };
+}

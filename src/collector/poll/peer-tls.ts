@@ -1,0 +1,74 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import { isLoopback } from '../../model/basics/loopback.ts';
+import { findLatentFaults } from '../../model/checks/certificate-faults.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import type { PeerTlsSample } from '../../model/sample/tls-sample.ts';
+import { withoutBrackets } from '../../text/host.ts';
+import type { Connection } from '../wire/connection.ts';
+import { describeCertificate } from '../wire/peer-certificate.ts';
+import { internalErrorAlert, listChainNames, readServerHello } from '../wire/server-hello.ts';
+
+/** etcd logs each probe, so they are frequent only while somebody is likely to be replacing a certificate. */
+const intervalMs = { usual: 900_000, atRisk: 15_000 };
+/** A certificate is probed often before it expires, so that a timely renewal never shows as an expiry. */
+const lookAheadMs = 3_600_000;
+
+type Probe = { result: PeerTlsSample; startedMono: number; trigger?: string; isRunning?: boolean };
+
+/** Adds the peer certificate of each responding member. No sample waits for a probe. */
+export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTimeoutMs' | 'tls'>, closing: AbortSignal) {
+  const probes = new Map<string, Probe>();
+
+  const read = async (url: URL): Promise<PeerTlsSample> => {
+    const { chain, trustedNames, alert } = await readServerHello(url, dialTimeoutMs, closing);
+    const certificate = chain[0] && describeCertificate(chain[0], url, tls.ca);
+    const at = Date.now();
+    if (certificate === undefined)
+      return { at, state: alert === internalErrorAlert ? 'internal-error' : 'unreachable' };
+    // The TLS 1.3 fallback sees neither the accepted CAs nor the whole chain.
+    return { at, state: 'read', certificate, trustedNames, chainNames: trustedNames && listChainNames(chain) };
+  };
+
+  const run = async (probe: Probe, url: URL) => {
+    probe.isRunning = true;
+    const result = await read(url).catch((): PeerTlsSample => ({ at: Date.now(), state: 'unreachable' }));
+    // One lost probe must not clear a known fault.
+    const isRecent = probe.result.state !== 'pending' && result.at - probe.result.at < 2 * intervalMs.usual;
+    if (result.state !== 'unreachable' || !isRecent) probe.result = result;
+    probe.isRunning = false;
+  };
+
+  return (sample: ClusterSample): ClusterSample => {
+    const { at, mono } = sample;
+    for (const id of probes.keys()) if (!sample.members.some((member) => member.id === id)) probes.delete(id);
+    if (sample.members.length < 2 && sample.unasked === undefined) return sample;
+    const members = sample.members.map((member): MemberSample => {
+      if (member.status === undefined || !member.peerUrls[0]?.startsWith('https:')) return member;
+      const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: mono });
+      return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
+    });
+    const isAtRisk = members.some((one) =>
+      [at, at + lookAheadMs].some((time) => findLatentFaults(one, members, time).length > 0),
+    );
+    const cordons = members.filter(({ node }) => node?.cordoned).map(({ id }) => id);
+    for (const member of members) {
+      const probe = member.peerTls && probes.get(member.id);
+      if (probe === undefined || probe.isRunning) continue;
+      // A new connection can follow a restart, and a cordon announces one.
+      const trigger = `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}`;
+      if (trigger === probe.trigger && mono - probe.startedMono < intervalMs[isAtRisk ? 'atRisk' : 'usual']) continue;
+      [probe.trigger, probe.startedMono] = [trigger, mono];
+      const url = pickPeerUrl(member);
+      if (url === undefined) probe.result = { at, state: 'unreachable' };
+      else void run(probe, url);
+    }
+    return { ...sample, members };
+  };
+}
+
+/** The loopback peer URL of a remote member would lead to a different process. */
+function pickPeerUrl({ peerUrls, endpoint }: MemberSample): URL | undefined {
+  const isLocal = (url: URL | null) => url !== null && isLoopback(withoutBrackets(url.hostname));
+  const url = URL.parse(peerUrls[0] ?? '');
+  return url === null || (isLocal(url) && !isLocal(URL.parse(endpoint))) ? undefined : url;
+}

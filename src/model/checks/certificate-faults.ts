@@ -1,0 +1,114 @@
+import { joinNames, namesOf } from '../basics/format.ts';
+import { hostIn } from '../commands/endpoint.ts';
+import { labelOf } from '../sample/access.ts';
+import { certificateUsages, type PeerCertificate } from '../sample/peer-port-sample.ts';
+import type { MemberSample } from '../sample/sample.ts';
+
+/** One reason why peers reject a certificate. */
+export type CertificateFault = {
+  readonly kind: 'address' | 'usage' | 'time' | 'issuer' | 'trust' | 'load';
+  /** Follows "its peer certificate". */
+  readonly what: string;
+  readonly why: string;
+  /** Follows "a new one". */
+  readonly wanted: string;
+  readonly isExpired?: boolean | undefined;
+  /** The key usages that the certificate lacks. */
+  readonly lacking?: PeerCertificate['usages'] | undefined;
+};
+
+/** With --peer-auto-tls each member signs its own certificate, and none verifies the others. */
+export const isSelfSigned = ({ subject, issuer, isOfOurCa }: PeerCertificate): boolean =>
+  subject === issuer && !isOfOurCa;
+
+/** The latest known peer certificate of a responding member, unless its peers do not verify it. */
+export function findPeerCertificate({ peerTls, peerPort }: MemberSample): PeerCertificate | undefined {
+  const certificate = (peerTls && peerPort && peerPort.at > peerTls.at && peerPort.certificate) || peerTls?.certificate;
+  return certificate && !isSelfSigned(certificate) ? certificate : undefined;
+}
+
+/** Why a new peer connection of a running member would fail at the time `at`. Its open connections keep working. */
+export function findLatentFaults(
+  member: MemberSample,
+  members: readonly MemberSample[],
+  at: number,
+): CertificateFault[] {
+  if (member.peerTls?.state === 'internal-error') return [loadFault];
+  const own = findPeerCertificate(member);
+  if (own === undefined) return [];
+  const peers = members.filter(({ id }) => id !== member.id);
+  // SRV discovery needs no address in the certificate, and --peer-client-cert-file needs no clientAuth. The peers show what is usual.
+  const siblings = peers
+    .flatMap((peer) => findPeerCertificate(peer) ?? [])
+    .filter(({ issuer }) => issuer === own.issuer);
+  const usages = certificateUsages.filter((usage) => siblings.some((one) => one.usages.includes(usage)));
+  const url = siblings.some(({ fitsHost }) => fitsHost) ? member.peerUrls[0] : undefined;
+  const needed = usages.filter((usage) => usage === 'serverAuth' || peers.some(({ peerTls }) => peerTls?.trustedNames));
+  return [...findFaults(own, url, needed, at), ...findTrustFaults(member, peers)];
+}
+
+/** `peerUrl` is undefined if the certificate does not have to match it. */
+export function findFaults(
+  certificate: PeerCertificate,
+  peerUrl: string | undefined,
+  needed: PeerCertificate['usages'],
+  at: number,
+): CertificateFault[] {
+  const { fitsHost, names, usages, notBefore, notAfter } = certificate;
+  const lacking = needed.filter((usage) => !usages.includes(usage));
+  const faults: CertificateFault[] = [];
+  if (at > notAfter || at < notBefore)
+    faults.push({
+      kind: 'time',
+      isExpired: at > notAfter,
+      what: at > notAfter ? `expired on ${formatDay(notAfter)}` : `is not valid before ${formatMinute(notBefore)}`,
+      why: `valid from ${formatMinute(notBefore)} to ${formatMinute(notAfter)}${at > notAfter ? '' : '; check the clocks'}`,
+      wanted: 'that is valid now',
+    });
+  if (!fitsHost && peerUrl !== undefined)
+    faults.push({
+      kind: 'address',
+      what: `lacks its address ${hostIn(peerUrl)}`,
+      why: `valid for ${joinNames(names) || 'no address'}, but its peer URL is ${peerUrl}`,
+      wanted: `with ${hostIn(peerUrl)} in its SANs`,
+    });
+  if (lacking.length > 0)
+    faults.push({
+      kind: 'usage',
+      lacking,
+      what: `lacks ${joinNames(lacking)}`,
+      why: `valid for ${usages[0] ?? 'other uses'} only, but a member is both server and client to its peers`,
+      wanted: 'with serverAuth and clientAuth',
+    });
+  return faults;
+}
+
+const loadFault: CertificateFault = {
+  kind: 'load',
+  what: 'probably cannot be loaded',
+  why: 'the peer port reports a TLS internal error, as etcd does if the certificate or key is missing or they do not match',
+  wanted: 'with a matching key that etcd can read',
+};
+
+/** Whether the running process of `member` accepts no CA in the chain of `peer`. */
+export function rejectsIssuer(member: MemberSample, peer: MemberSample): boolean {
+  const [trusted, chain] = [member.peerTls?.trustedNames, peer.peerTls?.chainNames];
+  return trusted !== undefined && chain !== undefined && !trusted.some((name) => chain.includes(name));
+}
+
+function findTrustFaults(member: MemberSample, peers: readonly MemberSample[]): CertificateFault[] {
+  const rejecting = peers.filter((peer) => rejectsIssuer(peer, member));
+  const trusted = rejecting[0]?.peerTls?.trustedNames?.map((name) => `CN=${name}`).join(' or ');
+  if (trusted === undefined) return [];
+  return [
+    {
+      kind: 'trust',
+      what: `is not trusted by ${namesOf(rejecting.map((peer) => ({ label: labelOf(peer) })))}`,
+      why: `issued by ${member.peerTls?.certificate?.issuer}, but a running peer accepts only ${trusted}`,
+      wanted: `signed by ${trusted}`,
+    },
+  ];
+}
+
+export const formatDay = (at: number): string => new Date(at).toISOString().slice(0, 10);
+const formatMinute = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
