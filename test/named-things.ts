@@ -72,6 +72,7 @@ const otherFlags = new Set([
     '--listen-metrics-urls',
   ],
   ...['--peer-cert-file', '--quota-backend-bytes', '--metrics', '--experimental-'],
+  ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
   // what etcd had in earlier releases: --enable-v2 is read up to its digit

@@ -9,7 +9,7 @@ import { describeCertificate } from '../wire/peer-certificate.ts';
 import { internalErrorAlert, listChainNames, readServerHello } from '../wire/server-hello.ts';
 
 /** etcd logs each probe, so they are frequent only while somebody is likely to be replacing a certificate. */
-const intervalMs = { usual: 900_000, atRisk: 15_000 };
+const intervalMs = { usual: 900_000, atRisk: 15_000, min: 5000 };
 /** A certificate is probed often before it expires, so that a timely renewal never shows as an expiry. */
 const lookAheadMs = 3_600_000;
 
@@ -44,19 +44,26 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     if (sample.members.length < 2 && sample.unasked === undefined) return sample;
     const members = sample.members.map((member): MemberSample => {
       if (member.status === undefined || !member.peerUrls[0]?.startsWith('https:')) return member;
-      const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: mono });
+      const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: Number.NEGATIVE_INFINITY });
       return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
     });
     const isAtRisk = members.some((one) =>
       [at, at + lookAheadMs].some((time) => findLatentFaults(one, members, time).length > 0),
     );
     const cordons = members.filter(({ node }) => node?.cordoned).map(({ id }) => id);
-    for (const member of members) {
+    const idle = members.flatMap((member) => {
       const probe = member.peerTls && probes.get(member.id);
-      if (probe === undefined || probe.isRunning) continue;
       // A new connection can follow a restart, and a cordon announces one.
-      const trigger = `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}`;
-      if (trigger === probe.trigger && mono - probe.startedMono < intervalMs[isAtRisk ? 'atRisk' : 'usual']) continue;
+      return probe && !probe.isRunning
+        ? { member, probe, trigger: `${member.status?.connectedMono} ${member.peerUrls[0]} ${cordons}` }
+        : [];
+    });
+    const regularMs = isAtRisk ? intervalMs.atRisk : intervalMs.usual;
+    const isDue = idle.some(
+      ({ probe, trigger }) => mono - probe.startedMono >= (trigger === probe.trigger ? regularMs : intervalMs.min),
+    );
+    // The results are compared with each other, so all members are probed together.
+    for (const { member, probe, trigger } of isDue ? idle : []) {
       [probe.trigger, probe.startedMono] = [trigger, mono];
       const url = pickPeerUrl(member);
       if (url === undefined) probe.result = { at, state: 'unreachable' };

@@ -62,6 +62,7 @@ export const checkIds = [
   'nodes-cordoned',
   'address-unknown',
   'peer-certificate',
+  'restart-risk',
   'requests-refused',
   'lease-leak',
   'leader-lost',

@@ -30,6 +30,7 @@ import { quotaDiffers } from './quota-differs.ts';
 import { requestsRefused } from './requests-refused.ts';
 import { resourceLeak } from './resource-leak.ts';
 import { restart } from './restart.ts';
+import { restartRisk } from './restart-risk.ts';
 import { runawayWriter } from './runaway-writer.ts';
 import { sameName } from './same-name.ts';
 import { slowDisk } from './slow-disk.ts';
@@ -84,6 +85,7 @@ export const causes: readonly CauseRow[] = [
   neverStarted,
   learnerNotPromoted,
   requestsRefused,
+  restartRisk,
   resourceLeak,
   recentStall,
   sameName,

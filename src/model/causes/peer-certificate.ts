@@ -1,11 +1,13 @@
 import { joinNames } from '../basics/format.ts';
 import type { CommandStep } from '../basics/step.ts';
-import { type CertificateFault, faultyCertificates, isKeptOut } from '../checks/peer-certificate.ts';
+import { type CertificateFault, findPeerCertificate } from '../checks/certificate-faults.ts';
+import { faultyCertificates, isKeptOut } from '../checks/peer-certificate.ts';
 import { type AskedPlace, addressIn, askedPlaces, namesOfPlaces, peerUrlOf } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { showExpiry } from '../commands/distributions.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
-import { type CauseRow, detail } from './cause-row.ts';
+import type { Finding } from '../view/finding.ts';
+import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 import { whatWaitingBrings } from './member-starting.ts';
 
@@ -34,7 +36,7 @@ export const peerCertificate: CauseRow = {
     const isOne = faulty.length === 1;
     return {
       about: isOne ? first.place.member : undefined,
-      confidence: fault.kind === 'issuer' ? 'medium' : 'high',
+      confidence: fault.kind === 'issuer' || fault.kind === 'load' ? 'medium' : 'high',
       headline:
         alike.length === 1
           ? `The peer certificate of ${first.place.name} ${fault.what}.`
@@ -42,7 +44,10 @@ export const peerCertificate: CauseRow = {
       effect: effectOf(places, waiting),
       dont: 'restart a member that works, remove one, or delete data',
       support,
-      consequences: whatWaitingBrings(context, places.filter(isKeptOut)),
+      consequences: [
+        ...(places.some(isKeptOut) ? (whatWaitingBrings(context, places.filter(isKeptOut)) ?? []) : []),
+        ...findExpiredPeerFiles(context),
+      ],
       evidence: [
         ...[...Map.groupBy(all, ({ why }) => why)].map(
           ([why, ones]) => `${named(ones.map(({ place }) => place))}: ${why}`,
@@ -53,13 +58,28 @@ export const peerCertificate: CauseRow = {
       ],
       steps: [
         `Issue a new --peer-cert-file ${isOne ? `for ${first.place.name}` : 'for each of them'} ${joinNames([...wanted])}. etcd loads it without a restart`,
-        commands.certificates !== showExpiry && commands.certificates,
-        showCertificate(first.place, shownBy[fault.kind]),
+        fault.kind === 'trust'
+          ? 'To change the CA, first put both CAs in every --peer-trusted-ca-file and restart the members one at a time'
+          : commands.certificates !== showExpiry && commands.certificates,
+        showCertificate(peerUrlOf(first.place) ?? '', shownBy[fault.kind]),
         detail(commands.logs(first.place)),
       ],
     };
   },
 };
+
+/** The cert-expiry findings for files that expired together with a peer certificate in use. */
+export function findExpiredPeerFiles(context: CauseContext): readonly Finding[] {
+  const { view, moment } = context;
+  if (findingsOf(context, ['peer-certificate']).length === 0) return [];
+  const ends = askedPlaces(view).map(
+    ({ member, peerPort }) => ((member && findPeerCertificate(member.sample)) ?? peerPort?.certificate)?.notAfter,
+  );
+  const files = (moment.sample.certificates ?? []).filter(
+    ({ notAfter }) => notAfter < view.at && ends.includes(notAfter),
+  );
+  return files.flatMap(({ what }) => findingsOf(context, ['cert-expiry'], what));
+}
 
 type Placed = CertificateFault & { readonly place: AskedPlace };
 
@@ -71,12 +91,16 @@ const whose = (alike: readonly Placed[], places: readonly AskedPlace[]): string 
 function ofSeveral({ kind, lacking = [] }: CertificateFault, alike: readonly Placed[]): string {
   if (kind === 'address') return "lack their members' addresses";
   if (kind === 'issuer') return 'are signed by different CAs';
+  if (kind === 'trust') return 'are signed by a CA that running members do not trust';
+  if (kind === 'load') return 'probably cannot be loaded';
   if (kind === 'time') return alike.every(({ isExpired }) => isExpired) ? 'have expired' : 'are not valid now';
   const isSame = alike.every((one) => one.lacking?.join() === lacking.join());
   return isSame ? `lack ${joinNames(lacking)}` : 'lack serverAuth or clientAuth';
 }
 
 function effectOf(places: readonly AskedPlace[], waiting: readonly AskedPlace[]): string | undefined {
+  if (places.every((place) => place.error === undefined && !isKeptOut(place)))
+    return 'Open peer connections keep working, but a restarted member could not rejoin.';
   return waiting.length > 1 && waiting.length === places.length
     ? 'The members reject each other and serve no clients.'
     : undefined;
@@ -86,10 +110,12 @@ const shownBy: Readonly<Record<CertificateFault['kind'], string>> = {
   address: '-ext subjectAltName',
   usage: '-ext extendedKeyUsage',
   time: '-dates',
+  trust: '-issuer',
+  load: '-subject',
   issuer: '-issuer -ext authorityKeyIdentifier',
 };
 
-const showCertificate = (place: AskedPlace, what: string): CommandStep => ({
-  command: `openssl s_client -connect ${shellWord(addressIn(peerUrlOf(place) ?? ''))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
+export const showCertificate = (url: string, what: string): CommandStep => ({
+  command: `openssl s_client -connect ${shellWord(addressIn(url))} </dev/null 2>&1 | openssl x509 -noout ${what}`,
   remark: 'shows the certificate in use',
 });

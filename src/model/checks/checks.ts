@@ -28,6 +28,7 @@ import { peerDisconnectedCheck, splitViewCheck } from './peer-disconnected.ts';
 import { plannedRebootCheck } from './planned-reboot.ts';
 import { leaderChangesCheck, noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './quorum.ts';
 import { requestsRefusedCheck } from './requests-refused.ts';
+import { restartRiskCheck } from './restart-risk-check.ts';
 import { sameNameCheck } from './same-name.ts';
 import { electionTimeoutCheck, forceNewClusterCheck } from './start-flags.ts';
 import { steadyGrowthCheck } from './steady-growth.ts';
@@ -93,6 +94,7 @@ export const checks: readonly Check[] = [
   unlistedEndpointCheck,
   certExpiryCheck,
   peerCertificateCheck,
+  restartRiskCheck,
   clockSkewCheck,
   nodeRolesCheck,
   largeQuotaCheck,

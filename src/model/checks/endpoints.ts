@@ -1,5 +1,6 @@
 import { firstFew } from '../basics/first-few.ts';
 import { formatDuration, plural } from '../basics/format.ts';
+import { groupTlsErrors } from '../sample/group-errors.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check, CheckFinding } from './check.ts';
@@ -22,7 +23,14 @@ export const endpointDownCheck: Check = {
     if (members.length > 0) return noMemberAnswers(members);
     // Who refuses our user has answered, which access-denied tells.
     if (endpoints.length === 0 || endpoints.some(({ error }) => error.kind === 'auth')) return [];
-    const errors = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`);
+    const errors = groupTlsErrors(endpoints).map(
+      (group) =>
+        `${firstFew(
+          group.map(({ endpoint }) => endpoint),
+          namedEndpoints,
+          ', ',
+        )}: ${group[0].error.text}`,
+    );
     return {
       severity: 'critical',
       text: `all endpoints are unreachable: ${firstFew(errors, namedEndpoints, '; ')}`,

@@ -1,21 +1,20 @@
-import { joinNames } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { type AskedPlace, askedPlaces } from '../commands/asked-places.ts';
-import { hostIn } from '../commands/endpoint.ts';
 import type { Moment } from '../history/moment.ts';
 import { seesLeader } from '../sample/access.ts';
 import { certificateUsages, type PeerCertificate, servesPeersOnly } from '../sample/peer-port-sample.ts';
+import type { PeerTlsSample } from '../sample/tls-sample.ts';
 import type { Facts } from '../view/derive-view.ts';
+import { type CertificateFault, findFaults, isSelfSigned } from './certificate-faults.ts';
 import type { Check } from './check.ts';
+import { describeFaults, listLatentFaults } from './restart-risks.ts';
 
-/** Peer ports are asked only while members do not find each other: in a cluster that is well this finds nothing. */
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',
   title: 'peer certificate',
   diagnostic: 'logs',
   states: ['unreachable', 'no-quorum', 'no-tolerance'],
-  reads:
-    "the certificate on each member's peer port, read only while a member is unresponsive or lacks a leader or a peer",
+  reads: "the certificate on each member's peer port, and the CAs that the port accepts",
   evaluate: (facts, { moment }) => {
     const faulty = faultyCertificates(facts, moment);
     const isCritical = faulty.length > 0 && askedPlaces(facts).some(isKeptOut);
@@ -24,12 +23,16 @@ export const peerCertificateCheck: Check = {
       subject: id,
       subjectName: name,
       severity: isCritical ? 'critical' : 'warning',
-      text: `its peer certificate ${joinNames(faults.map(({ what }) => what))}`,
-      remedy: `Issue a new certificate ${joinNames(faults.map(({ wanted }) => wanted))}. etcd loads the new files without a restart.`,
+      text: describeFaults(faults).text,
+      remedy: `${describeFaults(faults).remedy}.`,
       source: 'the certificate on its peer port',
     }));
   },
-  unmeasured: () => [],
+  unmeasured: ({ members }) =>
+    members.flatMap(({ id, label, sample }) => {
+      const text = sample.peerTls && whyUnread[sample.peerTls.state];
+      return text ? { subject: id, subjectName: label, text } : [];
+    }),
   notApplicable: (members) =>
     members.length > 0 && members.every(({ sample }) => sample.peerUrls[0]?.startsWith('http:'))
       ? 'peers do not use TLS'
@@ -37,38 +40,42 @@ export const peerCertificateCheck: Check = {
   cleared: () => 'its peer certificate no longer blocks a member',
 };
 
+const whyUnread: Partial<Record<PeerTlsSample['state'], string>> = {
+  pending: 'its peer port has not responded yet',
+  unreachable: 'its peer port is unreachable from here',
+};
+
 /** Whether it serves no client, or sees no leader. */
 export const isKeptOut = ({ peerPort, member }: AskedPlace): boolean =>
   servesPeersOnly(peerPort) || (member !== undefined && seesLeader(member.sample) === false);
 
-/** One thing for which peers refuse a certificate. */
-export type CertificateFault = {
-  readonly kind: 'address' | 'usage' | 'time' | 'issuer';
-  /** Follows "its peer certificate". */
-  readonly what: string;
-  readonly why: string;
-  /** Follows "a new one". */
-  readonly wanted: string;
-  readonly isExpired?: boolean | undefined;
-  /** The key usages that the certificate lacks. */
-  readonly lacking?: PeerCertificate['usages'] | undefined;
-};
-
 export type FaultyCertificate = { readonly place: AskedPlace; readonly faults: readonly CertificateFault[] };
 
-/** The peer certificates that were seen and that other members refuse. */
+/** The peer certificates that other members reject now, or would reject on a new connection. */
 export function faultyCertificates(facts: Facts, moment: Moment): FaultyCertificate[] {
+  const rejected = findRejected(facts, moment);
+  if (facts.members.every((member) => listLatentFaults(member, facts).length === 0)) return rejected;
+  return askedPlaces(facts).flatMap((place) => {
+    const faults = place.member ? listLatentFaults(place.member, facts) : [];
+    return rejected.find((one) => one.place.id === place.id) ?? (faults.length > 0 ? { place, faults } : []);
+  });
+}
+
+/** While members cannot connect, weaker evidence is enough. */
+function findRejected(facts: Facts, moment: Moment): FaultyCertificate[] {
   if (![...moment.sample.members, ...facts.endpoints].some(({ peerPort }) => peerPort?.certificate)) return [];
   const places = askedPlaces(facts);
   // With --peer-auto-tls each member signs its own, and none looks at those of the others.
   if (places.every(({ peerPort }) => !peerPort?.certificate || isSelfSigned(peerPort.certificate))) return [];
   const usages = certificateUsages.filter((usage) => usage === 'serverAuth' || needsClientAuth(places, moment));
-  const sure = places.map((place) => ({ place, faults: faultsOf(place, usages, facts.at) }));
+  const sure = places.map((place) => {
+    const { certificate, url } = place.peerPort ?? {};
+    // Without a member list, the address that its peers use is unknown.
+    return { place, faults: certificate ? findFaults(certificate, place.member && url, usages, facts.at) : [] };
+  });
   const faulty = sure.filter(({ faults }) => faults.length > 0);
   return faulty.length > 0 ? faulty : places.flatMap((place) => otherIssuer(place, places, moment) ?? []);
 }
-
-const isSelfSigned = ({ subject, issuer, isOfOurCa }: PeerCertificate): boolean => subject === issuer && !isOfOurCa;
 
 /**
  * A member may have a second certificate to be a client with, which is not seen from here. So the lack counts only where nothing else accounts
@@ -80,40 +87,6 @@ function needsClientAuth(places: readonly AskedPlace[], moment: Moment): boolean
     return false;
   const hasLeader = places.some(({ member }) => member && seesLeader(member.sample) === true);
   return !hasLeader || seen.some((place) => !isNew(moment, place));
-}
-
-function faultsOf({ peerPort, member }: AskedPlace, needed: PeerCertificate['usages'], at: number): CertificateFault[] {
-  if (peerPort?.certificate === undefined) return [];
-  const { fitsHost, names, usages, notBefore, notAfter } = peerPort.certificate;
-  const host = hostIn(peerPort.url);
-
-  const lacking = needed.filter((usage) => !usages.includes(usage));
-  const faults: CertificateFault[] = [];
-  if (at > notAfter || at < notBefore)
-    faults.push({
-      kind: 'time',
-      isExpired: at > notAfter,
-      what: at > notAfter ? `expired on ${dayOf(notAfter)}` : `is not valid before ${minuteOf(notBefore)}`,
-      why: `valid from ${minuteOf(notBefore)} to ${minuteOf(notAfter)}${at > notAfter ? '' : '; check the clocks'}`,
-      wanted: 'that is valid now',
-    });
-  // Without a member list it is not known at which address its peers ask it.
-  if (!fitsHost && member !== undefined)
-    faults.push({
-      kind: 'address',
-      what: `lacks its address ${host}`,
-      why: `valid for ${joinNames(names) || 'no address'}, but its peer URL is ${peerPort.url}`,
-      wanted: `with ${host} in its SANs`,
-    });
-  if (lacking.length > 0)
-    faults.push({
-      kind: 'usage',
-      lacking,
-      what: `lacks ${joinNames(lacking)}`,
-      why: `valid for ${usages[0] ?? 'other uses'} only, but a member is both server and client to its peers`,
-      wanted: 'with serverAuth and clientAuth',
-    });
-  return faults;
 }
 
 /** Members may trust several authorities, so another one counts only for a member that stays out while the others agree. */
@@ -142,6 +115,3 @@ const isNew = (moment: Moment, { id }: AskedPlace): boolean =>
 
 const isUnasked = (then: Moment, id: string): boolean =>
   (then.member(id) ?? then.sample.endpoints.find(({ endpoint }) => endpoint === id))?.peerPort === undefined;
-
-const dayOf = (at: number): string => new Date(at).toISOString().slice(0, 10);
-const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;

@@ -2,6 +2,7 @@ import { namesOf } from '../basics/format.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, unmeasuredMembers } from './check.ts';
+import { warnOfRisks } from './restart-risk-check.ts';
 
 const ofCommandLine: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
   unmeasured: (facts) => unmeasuredMembers(facts, ({ sample }) => (sample.flags ? undefined : notKnown)),
@@ -56,13 +57,8 @@ export const forceNewClusterCheck: Check = {
   title: 'started with --force-new-cluster',
   reads: 'the command line of each member, from /debug/vars',
   ...ofCommandLine,
-  ofMember: ({ sample }) =>
-    sample.flags?.forcesNewCluster
-      ? {
-          severity: 'warning',
-          text: 'was started with --force-new-cluster, which drops all other members at every start',
-          remedy: 'Remove the flag from its unit or manifest. The finding clears after a restart without it.',
-          source: 'etcd configuration: an unsafe flag, meant for a single start',
-        }
+  ofMember: (member, _, facts) =>
+    member.sample.flags?.forcesNewCluster
+      ? warnOfRisks('force-new-cluster', member, facts, 'etcd configuration: an unsafe flag, meant for a single start')
       : undefined,
 };

@@ -4,6 +4,7 @@ import { hostIn } from '../commands/endpoint.ts';
 import type { Levels } from '../metrics/registry.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import type { Facts } from '../view/derive-view.ts';
+import { findPeerCertificate } from './certificate-faults.ts';
 import { type Check, type CheckFinding, remedies, unmeasuredMembers } from './check.ts';
 
 const day = 86_400;
@@ -11,13 +12,24 @@ const day = 86_400;
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
   title: 'certificate expiry',
-  reads: "each member's serving certificate, the client's, and files that discovery found",
+  reads: "each member's serving and peer certificates, the client's, and files that discovery found",
   thresholdUnit: 'seconds left',
   shows: ({ sample: { servingCertNotAfter } }, at) =>
     servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
   levels: { warning: 30 * day, critical: 7 * day, below: true },
-  ofMember: ({ sample }, { bounds }, facts) =>
-    expiryOf('serving certificate', sample.servingCertNotAfter, facts, bounds),
+  ofMember: ({ sample }, { bounds }, facts) => {
+    const serving = expiryOf('serving certificate', sample.servingCertNotAfter, facts, bounds);
+    const notAfter = findPeerCertificate(sample)?.notAfter;
+    // Once it has expired, peer-certificate reports it. Both only warn, because open peer connections outlive it.
+    const peer =
+      notAfter !== undefined && notAfter >= facts.at
+        ? expiryOf('peer certificate', notAfter, facts, bounds)
+        : undefined;
+    if (peer === undefined) return serving;
+    return serving
+      ? { ...serving, text: `${serving.text}; ${peer.text}` }
+      : { ...peer, severity: 'warning', threshold: bounds.warning };
+  },
   evaluate: (facts, { moment, bounds }) =>
     (moment.sample.certificates ?? []).flatMap(({ what, notAfter }) => {
       const details = expiryOf('certificate', notAfter, facts, bounds);
@@ -32,10 +44,11 @@ export const certExpiryCheck: Check = {
         : undefined,
     ),
   notApplicable: (members) =>
-    members.length > 0 && members.every(({ sample }) => sample.endpoint.startsWith('http:'))
+    members.length > 0 && members.every(({ sample }) => sample.endpoint.startsWith('http:') && !sample.peerTls)
       ? 'no member is queried over TLS'
       : undefined,
-  unknown: (_, member) => member !== undefined && member.sample.servingCertNotAfter === undefined,
+  unknown: (_, member) =>
+    member !== undefined && member.sample.servingCertNotAfter === undefined && !member.sample.peerTls?.certificate,
   cleared: () => 'certificate was renewed',
 };
 

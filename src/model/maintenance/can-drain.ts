@@ -10,6 +10,7 @@ import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Blocker } from './blocker.ts';
 import { describeVotersLeft, drainBlockers } from './drain-blockers.ts';
+import { listRejoinCaveats } from './rejoin-blockers.ts';
 import { pickSuccessor } from './successor.ts';
 import { isDownAlready } from './voter-problems.ts';
 
@@ -108,5 +109,6 @@ function explainYes(facts: Facts, member: MemberView): string[] {
     nodeProblem && `a cordon of ${withoutNode.map(({ label }) => label).join(', ')} would not be seen (${nodeProblem})`,
     withoutMetrics && `the disks of ${withoutMetrics} are not verified (no metrics)`,
     withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
+    ...listRejoinCaveats(facts, member),
   ].flatMap((text) => text || []);
 }

@@ -17,6 +17,7 @@ import {
   secondsUntilSound,
   waitForUptime,
 } from './recent-starts.ts';
+import { findRejoinBlockers } from './rejoin-blockers.ts';
 import { findVoterProblem, isDownAlready } from './voter-problems.ts';
 
 /**
@@ -29,13 +30,14 @@ export function drainBlockers(facts: Facts, member: MemberView): readonly Blocke
   if (member.state.kind === 'never-started') return [];
   if (facts.quorum.state === 'lost')
     return [no('no-quorum', 'there is no quorum', 'bring voters back before any maintenance')];
-  if (!isVoter(member)) return [];
+  const rejoin = isDownAlready(member) ? [] : findRejoinBlockers(facts, member);
+  if (!isVoter(member)) return rejoin;
   const missingBasis = findMissingBasis(facts);
   if (missingBasis !== undefined) return [missingBasis];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const subject = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
   const rules = isDownAlready(member) ? quorumRules : [...quorumRules, ...timingRules];
-  return rules.flatMap((rule) => rule(subject) ?? []).toSorted((a, b) => rank(a) - rank(b));
+  return [...rules.flatMap((rule) => rule(subject) ?? []), ...rejoin].toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */

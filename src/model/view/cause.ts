@@ -40,6 +40,7 @@ export const causeIds = [
   'address-unknown',
   'member-starting',
   'peer-certificate',
+  'restart-risk',
   'requests-refused',
   'lease-leak',
   'timeouts-differ',

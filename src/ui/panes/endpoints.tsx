@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
+import { groupTlsErrors } from '../../model/sample/group-errors.ts';
 import { refusalOf, refusedErrors } from '../../model/sample/refusal.ts';
 import { width } from '../../text/width.ts';
 import type { Host } from '../host.ts';
@@ -33,6 +34,8 @@ export const Endpoints = memo(function Endpoints(props: EndpointsProps): ReactEl
 export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoints' | 'mode'>): EndpointsProps {
   const { view, state, columns, look } = context;
   const errors = new Map(view.endpoints.map(({ endpoint, error }) => [endpoint, error.text]));
+  for (const [first, ...others] of groupTlsErrors(view.endpoints))
+    for (const { endpoint } of others) errors.set(endpoint, `same error as ${first.endpoint}`);
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
   const [refused] = refusedErrors(view);
   // If another cause is known, the address and the certificates are right.

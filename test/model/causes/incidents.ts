@@ -105,6 +105,14 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
   'address-unknown': addressUnknown,
   'member-starting': memberStarting,
   'peer-certificate': peerCertificate,
+  'restart-risk': [
+    incident(4, (at) => ({
+      c: {
+        page: pageAfter(at),
+        host: hostAfter(at, {}, { startFiles: { volatileData: { storage: 'overlay', path: '/data' } } }),
+      },
+    })),
+  ],
   'requests-refused': requestsRefused,
   'lease-leak': leaseLeak,
   'timeouts-differ': timeoutsDiffer,

@@ -1,6 +1,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { canDrain } from '../../../src/model/maintenance/can-drain.ts';
 import {
   clientCertificate,
   createAuthority,
@@ -57,6 +58,24 @@ describe.each(
     writeFileSync(client.cert, third.cert);
     writeFileSync(client.key, third.key);
     await watched.untilView('all well', (view) => isWell(view, 3));
+  });
+
+  test('an expired peer certificate and a replaced CA are named before any restart', async () => {
+    const cluster = await lab.cluster(options);
+    const { authority, client, server } = pkiOf(cluster);
+    const pki = join(cluster.directory, 'pki');
+    writePem(pki, 'peer', await serverCertificate(authority, expired(1)));
+    const watched = lab.keep(watch(cluster));
+    await watched.expectView((view) => {
+      expect(view.causes.map(({ cause }) => cause)).toContain('peer-certificate');
+      for (const { blockers } of canDrain(view)) expect(blockers.map(({ id }) => id)).toContain('peer-certificate');
+    });
+
+    const next = await createAuthority('next CA');
+    writePem(pki, 'next', await serverCertificate(next));
+    for (const pair of [server, client]) copyPair(join(pki, 'next'), pair);
+    writeAuthority(pki, next);
+    await watched.expectView((view) => expect(rowOf(view, 'm1').sample.statusError?.code).toBe('shared-ca-unknown'));
   });
 
   test('an error names the CA, the expiry date or the host names that make the handshake fail', async () => {

@@ -1,0 +1,210 @@
+import type { CheckId } from '../basics/check-id.ts';
+import { formatDuration, joinNames, namesOf, plural } from '../basics/format.ts';
+import { timings } from '../basics/timings.ts';
+import { seesLeader } from '../sample/access.ts';
+import type { CaFile, VolatileData } from '../sample/start-files.ts';
+import type { Facts } from '../view/derive-view.ts';
+import { isVoter } from '../view/quorum.ts';
+import type { MemberView } from '../view/view.ts';
+import {
+  type CertificateFault,
+  findLatentFaults,
+  findPeerCertificate,
+  formatDay,
+  rejectsIssuer,
+} from './certificate-faults.ts';
+
+/** Something that does no harm while a member runs, and shows at its next restart. */
+export type RestartRisk = {
+  readonly id: string;
+  /** The check that warns about it. Without one, only the drain gate mentions it. */
+  readonly check?: CheckId | undefined;
+  /** Whether the member would rejoin after a restart. The drain gate gives this answer. */
+  readonly canRejoin: 'yes' | 'no' | 'unknown';
+  readonly losesData?: boolean | undefined;
+  /** A clause about the member: "its data is on ...". */
+  readonly text: string;
+  readonly effect?: string | undefined;
+  readonly why?: string | undefined;
+  readonly remedy: string;
+};
+
+/** The checks and the drain gate share this list. It is derived from facts, so alert settings cannot change it. */
+export const listRestartRisks = (member: MemberView, facts: Facts): readonly RestartRisk[] =>
+  rules.flatMap((rule) => rule(member, facts) ?? []);
+
+export const describeFaults = (faults: readonly CertificateFault[]) => ({
+  text: `its peer certificate ${joinNames(faults.map(({ what }) => what))}`,
+  remedy: `Issue a new certificate ${joinNames(faults.map(({ wanted }) => wanted))}. etcd loads the new files without a restart`,
+});
+
+export const listLatentFaults = ({ sample }: MemberView, { members, at }: Facts, aheadSeconds = 0) =>
+  sample.peerTls
+    ? findLatentFaults(
+        sample,
+        members.map((one) => one.sample),
+        at + aheadSeconds * 1000,
+      )
+    : [];
+
+type Rule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
+
+/** ★ The restart risks, worst first. */
+const rules: readonly Rule[] = [
+  checkStorage,
+  checkForceNewCluster,
+  checkOwnCertificate,
+  checkPeersCertificates,
+  checkCaFiles,
+];
+
+const moveData =
+  'After a snapshot, stop etcd, copy the data directory to a persistent volume, and start etcd with that --data-dir';
+
+const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id'>>> = {
+  deleted: {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data files were deleted',
+    effect: 'etcd still has them open, and loses the data when it exits.',
+    remedy: 'After a snapshot, replace the member, or restore the snapshot if no other member has its files',
+  },
+  overlay: {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data is on an overlay file system, not on a volume',
+    effect: 'The data is lost when the container is removed.',
+    remedy: `${moveData}. If stopping etcd removes the container, restore the snapshot (only member) or replace the member instead`,
+  },
+  'empty-dir': {
+    check: 'restart-risk',
+    canRejoin: 'no',
+    losesData: true,
+    text: 'its data is in an emptyDir volume',
+    effect: 'The data is lost when the pod is evicted or deleted.',
+    remedy: 'After a snapshot, replace the member with one that has a persistent volume',
+  },
+  // Test clusters use these two on purpose.
+  memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot', remedy: moveData },
+  'root-overlay': {
+    canRejoin: 'yes',
+    text: 'its data is on an overlay that is possibly not persistent',
+    remedy: moveData,
+  },
+};
+
+function checkStorage({ sample }: MemberView): RestartRisk | undefined {
+  const data = sample.host?.startFiles?.volatileData;
+  return data && { id: data.storage, why: `etcd has its files open in ${data.path}`, ...storageRisks[data.storage] };
+}
+
+/** Only the running command line is known. If the flag has been removed since, a restart is safe. */
+function checkForceNewCluster({ sample }: MemberView): RestartRisk | undefined {
+  if (!sample.flags?.forcesNewCluster) return undefined;
+  return {
+    id: 'force-new-cluster',
+    check: 'force-new-cluster',
+    canRejoin: 'unknown',
+    text: 'it was started with --force-new-cluster, which drops all other members at every start',
+    remedy:
+      'Remove the flag from its unit or manifest, then restart etcd. etcdoc sees the change only after that restart',
+  };
+}
+
+/** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */
+const renewingIssuers = /^CN=etcd-peer(-ca@\d+|s-ca-\w+)$/;
+
+/** A member that is already cut off loses nothing by a restart, which can be the cure. */
+const unlessCutOff = ({ sample }: MemberView, answer: RestartRisk['canRejoin']) =>
+  seesLeader(sample) === false ? 'yes' : answer;
+
+/** A yes of the gate is valid for as long as the lock lasts, and the certificates have to outlast it. */
+function listFaultsDuringDrain(member: MemberView, facts: Facts): readonly CertificateFault[] {
+  const now = listLatentFaults(member, facts);
+  if (now.length > 0) return now;
+  const { drainLockSeconds } = timings;
+  return listLatentFaults(member, facts, drainLockSeconds).map((fault) => ({
+    ...fault,
+    what: `expires within ${formatDuration(drainLockSeconds)}`,
+    wanted: 'that is valid for longer',
+  }));
+}
+
+function checkOwnCertificate(member: MemberView, facts: Facts): RestartRisk | undefined {
+  const faults = listFaultsDuringDrain(member, facts);
+  if (faults.length === 0) return undefined;
+  const issuer = findPeerCertificate(member.sample)?.issuer ?? '';
+  const isRenewedAtStart = faults.every(({ isExpired }) => isExpired) && renewingIssuers.test(issuer);
+  const canRejoin = isRenewedAtStart ? 'yes' : unlessCutOff(member, 'no');
+  return { id: 'peer-certificate', check: 'peer-certificate', canRejoin, ...describeFaults(faults) };
+}
+
+/** Both ends verify a new connection, and any voter can be the leader by the time the member is back. */
+function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk | undefined {
+  const peers = facts.members.filter(
+    (peer) => peer.sample.peerTls && peer.id !== member.id && isVoter(peer) && seesLeader(peer.sample),
+  );
+  const invalid = peers.filter((peer) => listFaultsDuringDrain(peer, facts).some(({ kind }) => kind !== 'trust'));
+  if (invalid.length > 0)
+    return {
+      id: 'certificates-of-peers',
+      canRejoin: unlessCutOff(member, 'no'),
+      text: `it would reject the peer ${plural(invalid, 'certificate')} of ${namesOf(invalid)}`,
+      remedy: `Renew the peer ${plural(invalid, 'certificate')} of ${namesOf(invalid)} (see etcdoc check)`,
+    };
+  const untrusted = peers.filter((peer) => rejectsIssuer(member.sample, peer.sample));
+  // With a new CA file, the restart is the cure.
+  if (untrusted.length === 0 || listCaFiles(member).some((file) => isPeerCa(file) && file.change)) return undefined;
+  return {
+    id: 'untrusted-peers',
+    canRejoin: unlessCutOff(member, 'unknown'),
+    text: `it does not trust the peer CA of ${namesOf(untrusted)}`,
+    remedy: 'Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd',
+  };
+}
+
+const listCaFiles = ({ sample }: MemberView) => sample.host?.startFiles?.caFiles ?? [];
+const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
+
+function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly RestartRisk[] {
+  const files = listCaFiles(member);
+  const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
+  const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
+  const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
+  const why = changed && `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
+  const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
+  const check = 'restart-risk';
+  if (peerCa !== undefined && peerCa.notAfter < at)
+    return [
+      {
+        id: 'peer-ca-expired',
+        check,
+        canRejoin: unlessCutOff(member, 'no'),
+        text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
+        effect: 'Open peer connections keep working, but new ones fail.',
+        why: `every certificate in ${peerCa.path} has expired`,
+        remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
+      },
+    ];
+  // A CA that was renewed with the same key is harmless, but the old key is not known.
+  if (peerCa?.change === 'replaced')
+    return [
+      {
+        id: 'peer-ca-replaced',
+        check,
+        canRejoin: unlessCutOff(member, 'unknown'),
+        text: 'its peer CA was replaced after etcd started',
+        effect,
+        why,
+        remedy:
+          'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
+      },
+    ];
+  if (changed === undefined) return [];
+  const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
+  return [
+    { id: 'ca-changed', check, canRejoin: 'yes', text: 'its CA file changed after etcd started', effect, why, remedy },
+  ];
+}
