@@ -66,6 +66,7 @@ const started = 1_790_000_040.12;
 
 test('the numbers are those below the host root, of the device of its log and of real interfaces', async () => {
   expect(await hostWith().hostOf('a', started)).toEqual({
+    startFiles: { caFiles: [] },
     ...{ upSeconds: 5000.25, cpuSeconds: 100, busySeconds: 15, stolenSeconds: 11, ioWaitSeconds: 4 },
     ...{ memoryBytes: 8000 * 1024, memoryUsedBytes: 6000 * 1024, swapUsedBytes: 60 * 1024, swappedPages: 12 },
     ...{ diskRequests: 40, diskRequestSeconds: 2, diskBusySeconds: 0.7, receivedBytes: 300, sentBytes: 200 },

@@ -203,7 +203,7 @@ describe('of an incident the cause is named first, and nothing else above info',
     );
     expect(named(loud(view))).toEqual(['certificate c high']);
     expect(view.causes[0]?.evidence.join()).toContain(text);
-    expect(textsOf(view.causes[0]?.next)[0]).toContain('for each file of --cert-file');
+    expect(textsOf(view.causes[0]?.next)[0]).toContain('etcdoc diagnose logs');
   });
 
   test('what one reason keeps several from being asked is evidence once', () => {
@@ -214,13 +214,13 @@ describe('of an incident the cause is named first, and nothing else above info',
       () => ({}),
       () => ({ endpoints }),
     );
-    expect(view.causes[0]?.evidence).toEqual([`https://d:2379, https://e:2379: ${error.text}`]);
+    expect(view.causes[0]?.evidence).toEqual([`d:2379, e:2379: ${error.text}`]);
   });
 
   test('a handshake that fails everywhere sends nobody to renew the certificates of others', () => {
     const refused: MemberPlan = { status: false, page: false, error: 'tls' };
     const next = textsOf(viewAfter(2, () => ({ a: refused, b: refused, c: refused })).causes[0]?.next);
-    expect(next[0]).toContain('. Check --cacert and --cert first');
+    expect(next[0]).toContain('etcdoc diagnose logs');
     expect(next.join()).not.toContain('for each file of --cert-file');
   });
 

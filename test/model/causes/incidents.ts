@@ -296,7 +296,10 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
       return { a: clock(0), b: clock(0), c: clock(5) };
     }),
   ],
-  certificate: [incident(2, () => ({ c: refused })), incident(2, () => ({ a: refused, b: refused, c: refused }))],
+  certificate: [
+    incident(2, () => ({ c: { ...refused, errorCode: 'server-cert-expired' } })),
+    incident(2, () => ({ a: refused, b: refused, c: refused })),
+  ],
   'upgrade-in-progress': [incident(10, running('3.5.30', '3.6.14', '3.5.30'))],
   'downgrade-in-progress': [incident(10, running('3.6.14*', '3.6.14*', '3.6.14*'))],
   'cluster-mismatch': [
