@@ -69,7 +69,7 @@ export function countAlertRows(context: PaneContext): { min: number; compact: nu
 const listFindings = ({ view, diagnosis }: PaneContext): readonly Finding[] =>
   diagnosis.badge.level === 'ok' ? [] : view.findings.filter(({ severity }) => severity !== 'info');
 
-function describeBreach({ view, state }: PaneContext, finding: Finding): Breach {
+function describeBreach({ view, state, diagnosis }: PaneContext, finding: Finding): Breach {
   const { check, subject, subjectName, severity } = finding;
   const alert = view.alerts.find(
     (one) => one.check === check && one.subject === subject && one.clearedAt === undefined,
@@ -77,11 +77,19 @@ function describeBreach({ view, state }: PaneContext, finding: Finding): Breach 
   const name = subject === 'cluster' ? '' : `${subjectName}: `;
   // The title of a metric, such as "WAL fsync p99", would not say what is wrong.
   const { title = check, metric } = checkById(check) ?? {};
+  // TLS errors are long, and the advice below quotes them.
+  const [cause] = view.causes;
+  const isQuoted =
+    check === 'member-down' &&
+    cause?.cause === 'certificate' &&
+    cause.headline === diagnosis.headline &&
+    cause.explains.includes(finding);
+  const forms = isQuoted ? ['TLS handshake fails'] : [...listForms(finding), ...(metric === undefined ? [title] : [])];
   const isAcknowledged = alert !== undefined && state.acknowledged.includes(alert.key);
   return {
     sign: signOfSeverity(severity),
     tone: isAcknowledged || severity === 'info' ? 'dim' : severity,
-    forms: [...listForms(finding), ...(metric === undefined ? [title] : [])].map((text) => name + text),
+    forms: forms.map((text) => name + text),
     since: alert === undefined ? 'pending' : alert.wasFound ? '' : `since ${clockTime(alert.raisedAt)}`,
   };
 }
