@@ -58,17 +58,13 @@ const rules: readonly Rule[] = [
   checkCaFiles,
 ];
 
-const moveData =
-  'After a snapshot, stop etcd, copy the data directory to a persistent volume, and start etcd with that --data-dir';
-
-const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id'>>> = {
+const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
   deleted: {
     check: 'restart-risk',
     canRejoin: 'no',
     losesData: true,
     text: 'its data files were deleted',
     effect: 'etcd still has them open, and loses the data when it exits.',
-    remedy: 'After a snapshot, replace the member, or restore the snapshot if no other member has its files',
   },
   overlay: {
     check: 'restart-risk',
@@ -76,7 +72,6 @@ const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, '
     losesData: true,
     text: 'its data is on an overlay file system, not on a volume',
     effect: 'The data is lost when the container is removed.',
-    remedy: `${moveData}. If stopping etcd removes the container, restore the snapshot (only member) or replace the member instead`,
   },
   'empty-dir': {
     check: 'restart-risk',
@@ -84,20 +79,29 @@ const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, '
     losesData: true,
     text: 'its data is in an emptyDir volume',
     effect: 'The data is lost when the pod is evicted or deleted.',
-    remedy: 'After a snapshot, replace the member with one that has a persistent volume',
   },
   // Test clusters use these two on purpose.
-  memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot', remedy: moveData },
+  memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot' },
   'root-overlay': {
     canRejoin: 'yes',
     text: 'its data is on an overlay that is possibly not persistent',
-    remedy: moveData,
   },
 };
 
-function checkStorage({ sample }: MemberView): RestartRisk | undefined {
+function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk | undefined {
   const data = sample.host?.startFiles?.volatileData;
-  return data && { id: data.storage, why: `etcd has its files open in ${data.path}`, ...storageRisks[data.storage] };
+  if (data === undefined) return undefined;
+  const { storage, path } = data;
+  const rebuild =
+    members.length > 1
+      ? 'replace the member with one on a persistent volume, while all others are healthy'
+      : 'restore that new snapshot to a persistent volume; later writes are lost';
+  const fix =
+    storage === 'deleted' || storage === 'empty-dir'
+      ? rebuild
+      : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
+  const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
+  return { id: storage, why: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
 }
 
 /** Only the running command line is known. If the flag has been removed since, a restart is safe. */
@@ -109,7 +113,7 @@ function checkForceNewCluster({ sample }: MemberView): RestartRisk | undefined {
     canRejoin: 'unknown',
     text: 'it was started with --force-new-cluster, which drops all other members at every start',
     remedy:
-      'Remove the flag from its unit or manifest, then restart etcd. etcdoc sees the change only after that restart',
+      'Remove the flag from its unit or manifest, then restart etcd. The change is visible only after that restart',
   };
 }
 

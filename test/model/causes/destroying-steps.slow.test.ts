@@ -61,11 +61,13 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Take a snapshot of each differing member before you remove it', 'the snapshot comes first'],
   ['remove a permanently lost node from both Kubernetes and etcd', 'that node is gone already'],
   ['If it is gone and the others have quorum, remove the member', 'its data is gone already'],
+  ['on a persistent volume, while all others are healthy', 'a snapshot comes first, and the others have the data'],
   // A data directory that is emptied
   ['and empty its data directory. No key was ever written to it (revision 1)', 'it names the place'],
   ['Add it again with an empty data directory: the voters have all data', 'a learner has a copy'],
   // A snapshot that is restored
   ['. Do not restore an older snapshot', 'the voter that is left has the newest data, which is saved first'],
+  ['restore that new snapshot to a persistent volume', 'only for a single member, whose data was saved just before'],
   ['snapshot restore backup.db ', 'into a new directory'],
   [
     'Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it',
