@@ -54,9 +54,10 @@ export const clients: Diagnostic = {
       refused.take(line);
       const request = requestIn(line);
       if (request === undefined) return;
-      const { from, method, resource = 'no key' } = request;
+      const { from, method } = request;
+      const resource = request.resource ?? (method === 'Authenticate' ? logins : 'no key');
       const client = from && clientName(from.address, processes.get(`${from.address} ${from.port}`));
-      if (client !== undefined) byClient.add(client, request, `${method} ${resource}`);
+      if (client !== undefined) byClient.add(client, request, resource === logins ? method : `${method} ${resource}`);
       (client === undefined ? applied : served).add(
         resource,
         request,
@@ -104,6 +105,11 @@ type Evidence = {
   readonly isOwn: boolean;
 };
 
+const logins = 'logins';
+const loginAdvice =
+  'Each login runs bcrypt, which is CPU-intensive. Make the client reuse its token, or use client certificates.';
+const listAdvice = 'Paginate large lists, or replace them with a watch.';
+
 const mostRows = 30;
 const mostResources = 8;
 
@@ -149,7 +155,8 @@ function conclude(
       ...[...byResource].slice(0, mostResources).map(resourceText),
       byClient.size === 0 && byResource.size > 0 && `This log does not name the clients: ${whyNoClient(view)}.`,
       ...apiServerNotes(apiServer),
-      isSlowNow && `Slow requests are from ${recentWords}. Paginate large lists, or replace them with a watch.`,
+      isSlowNow &&
+        `Slow requests are from ${recentWords}. ${byResource.keys().next().value === logins ? loginAdvice : listAdvice}`,
       ...refusalNotes(refusals, view),
       ...readingNotes(
         read,
@@ -196,5 +203,6 @@ function resourceText([name, slow]: readonly [string, SlowRequests]): string {
   const { count, longestSeconds, longest, bytes, mostly } = slow;
   const keys = longest?.keys ? ` returning ${formatInteger(longest.keys)} keys` : '';
   const from = longest === undefined ? '' : ` from ${longest.key}${keys}`;
-  return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${formatBytes(bytes)} returned in total, mostly ${mostly}`;
+  const returned = name === logins ? '' : `${formatBytes(bytes)} returned in total, `;
+  return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${returned}mostly ${mostly}`;
 }

@@ -7,7 +7,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, HostContext } from './diagnostic.ts';
 import { nowLine, seenThen } from './now-line.ts';
 import { apiServerData, apiServerNotes, isoTime } from './server-log/api-server.ts';
-import { type Counted, exampleText } from './server-log/counted.ts';
+import { type Counted, exampleText, joinError } from './server-log/counted.ts';
 import { type Ending, endingText } from './server-log/ending.ts';
 import {
   type LogEvidence,
@@ -56,8 +56,9 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
     .flatMap((one) => one.endings.map((ending) => ({ ...ending, member: whose(one) })))
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
   const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const rowNotes = ({ pattern, severity, example, last, isRecent: isNow }: Row): readonly Step[] => {
-    const told = `${pattern.title}: ${pattern.means}`;
+  const rowNotes = (row: Row): readonly Step[] => {
+    const { pattern, severity, example, last, isRecent: isNow } = row;
+    const told = `${pattern.title}: ${explainRow(row, view)}`;
     if (pattern === suppressed) return [];
     if (pattern === restarted || pattern === started) return [told];
     if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
@@ -130,6 +131,13 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
       apiServer: apiServerData(apiServer),
     },
   };
+}
+
+function explainRow({ pattern, example, explainedBy }: Row, view: ClusterView | undefined): string {
+  const { variant, withPeers } = pattern;
+  const means = variant?.says.test(joinError(example)) ? variant.means : pattern.means;
+  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${means}`;
+  return withPeers === undefined || view?.quorum.voters === 1 ? means : `${means} ${withPeers}`;
 }
 
 const longestLabel = 22;

@@ -4,7 +4,7 @@ import type { ClusterView } from '../model/view/view.ts';
 
 /** What the cluster itself says now, beside what its host tells of before. */
 export const nowLine = (view: ClusterView | undefined): string =>
-  view === undefined ? 'Now: all members are unreachable.' : `Now: ${diagnosisOf(view).headline}`;
+  view === undefined ? 'Now: the state of the cluster is unknown.' : `Now: ${diagnosisOf(view).headline}`;
 
 /** A message of the log and what etcdoc saw belong together when they are no further apart. */
 const nearMs = 30_000;

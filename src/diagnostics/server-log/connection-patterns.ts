@@ -29,7 +29,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     says: new RegExp(`(?:${ofPeers}).*(?:x509: |remote error: tls: )`),
     severity: 'warning',
     means:
-      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA.',
+      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA. etcd trusts a replaced CA file only after a restart.',
   },
   {
     id: 'tls-refused',
@@ -37,6 +37,11 @@ export const connectionPatterns: readonly LogPattern[] = [
     // Who hangs up was not refused: the check of a load balancer, or a client that has its answer from another member.
     says: /(?:rejected connection|TLS handshake error)(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
     severity: 'warning',
+    variant: {
+      says: /signed by unknown authority/,
+      means:
+        'A certificate was signed by a CA that etcd does not trust. etcd reads its CA file only at startup: if the CA was replaced since then, restart the members one at a time. Otherwise, the client has the wrong certificate.',
+    },
     means:
       "A connection had no acceptable certificate, did not use TLS, or rejected etcd's certificate. This is usually a client with the wrong certificates, or a port scan. Before 3.5, the log does not distinguish clients from peers.",
   },

@@ -55,6 +55,28 @@ const told: readonly (readonly [word: string, fields: readonly string[]])[] = [
   ['error', ['error']],
 ];
 
+/** Message and error of a line, for matching. */
+export const joinError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
+
+/** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
+const genericExit = /^(?:discovery failed|listener failed|failed to start etcd|failed to verify flags|server error)$/;
+
+/** The reason in a fatal line, with the file, address or variable that it names. */
+export function formatExitLine({ message, fields }: LogLine): string {
+  const { error } = fields;
+  const parts = error && genericExit.test(message) ? [error] : [message.replace(/^etcdmain: /, ''), error];
+  const reason = parts.filter(Boolean).join(': ');
+  const names = [
+    ...['path', 'dir', 'data-dir', 'wal-dir', 'file', 'address', 'url', 'flag'].map((name) => fields[name]),
+    fields['environment-variable']?.split('=', 1)[0],
+  ].filter((value) => value && !reason.includes(value));
+  const text = withoutSecrets(names.length === 0 ? reason : `${reason} (${names.join(', ')})`)
+    // A panic can quote the request that was being applied.
+    .replace(/\b(value|password):\s*\\*".*/is, '$1: ...')
+    .replace(/\.$/, '');
+  return text.length > longest ? `${text.slice(0, longest)}...` : text;
+}
+
 const longest = 240;
 
 /** A line for people: its message and the figures beside it, with the names of the members where the view knows them. */

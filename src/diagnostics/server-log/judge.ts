@@ -2,11 +2,12 @@ import { dayTime } from '../../model/basics/clock.ts';
 import { formatDuration, formatSeconds, joinNames } from '../../model/basics/format.ts';
 import { compareSeverity, type Level, type Severity } from '../../model/basics/severity.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import type { Counted } from './counted.ts';
+import { type Counted, formatExitLine, joinError } from './counted.ts';
 import { endKinds } from './ending.ts';
 import { type LogEvidence, type MemberEvidence, restarted } from './evidence.ts';
 import { manyStarts } from './life.ts';
 import type { LogKind } from './log-pattern.ts';
+import { fatal } from './pattern-of.ts';
 import { started } from './patterns.ts';
 import { isRecent, missingText, noLineText, recentWords } from './reading-words.ts';
 
@@ -20,6 +21,8 @@ export type Row = Counted & {
   /** For the summary: in full, and as one of many. */
   readonly told: string;
   readonly name: string;
+  /** The row that probably caused this one. */
+  readonly explainedBy?: LogKind | undefined;
 };
 
 export const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
@@ -38,14 +41,16 @@ export function rowsOf(
       return share === undefined ? [] : { ...share, label };
     });
     const longest = all.seconds === undefined ? '' : `, longest ${formatSeconds(all.seconds)}`;
+    const title = [pattern.title, pattern.subject?.(joinError(all.example))].filter(Boolean).join(' ');
+    const reason = pattern === fatal ? ` (${formatExitLine(all.example)})` : '';
     const row = {
       ...all,
       pattern,
       severity: pattern.severity,
       isRecent: isRecent(all.last, end) || down.some(({ lastEnd }) => lastEnd?.kind === pattern),
       shares: shares.toSorted((a, b) => b.count - a.count),
-      told: `${pattern.title} ${timesText(all.count)}${on(shares)}${longest}`,
-      name: pattern.title,
+      told: `${title} ${timesText(all.count)}${on(shares)}${longest}${reason}`,
+      name: title,
     };
     const [looping] = members.toSorted((a, b) => (b.burst?.to ?? 0) - (a.burst?.to ?? 0));
     if (pattern === started && looping?.burst !== undefined) {
@@ -59,6 +64,20 @@ export function rowsOf(
     const told = `systemd's restart counter is at ${counter}${on(members.filter((one) => one.restartCounter === counter))}`;
     return { ...row, severity: 'warning', told, name: told };
   });
+  return rankRows(rows);
+}
+
+function rankRows(found: readonly Row[]): readonly Row[] {
+  const listEffects = (cause: Row) => found.filter((row) => canExplain(cause, row));
+  const rows = found.map(
+    (row): Row => ({
+      ...row,
+      // Routine work is a problem only if requests suffered from it.
+      severity: row.severity === 'info' && listEffects(row).length > 0 ? 'warning' : row.severity,
+      explainedBy: found.find((cause) => canExplain(cause, row))?.pattern,
+    }),
+  );
+  const weigh = (row: Row) => listEffects(row).reduce((sum, { count }) => sum + count, row.count);
   // That systemd tried again, or gave up, follows from why etcd ended.
   const follows = ({ pattern }: Row) => Number(pattern === restarted || pattern === endKinds.givenUp);
   return rows.toSorted(
@@ -66,7 +85,21 @@ export function rowsOf(
       Number(b.isRecent) - Number(a.isRecent) ||
       compareSeverity(a.severity, b.severity) ||
       follows(a) - follows(b) ||
-      b.count - a.count,
+      weigh(b) - weigh(a),
+  );
+}
+
+/** A request is logged when it ends or times out, which can be this long after its cause. */
+const effectDelayMs = 30_000;
+
+/** Whether the worst or latest line of `effect` coincides with the first, worst or last line of the cause. */
+function canExplain({ pattern, first, last, seconds, example }: Row, effect: Row): boolean {
+  const { at } = effect.example;
+  if (!pattern.explains?.includes(effect.pattern.id)) return false;
+  if (at === undefined) return false;
+  if (pattern.took !== undefined && (seconds ?? 0) < 1) return false;
+  return [first, example.at, last].some(
+    (end) => end !== undefined && at >= end - (seconds ?? 0) * 1000 - effectDelayMs && at <= end + effectDelayMs,
   );
 }
 

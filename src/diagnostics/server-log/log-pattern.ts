@@ -11,6 +11,14 @@ export type LogPattern = {
   readonly took?: { readonly fields: readonly string[]; readonly text?: RegExp; readonly least?: number } | undefined;
   /** What it means, and what to do. */
   readonly means: string;
+  /** Replaces `means` if the example line matches. */
+  readonly variant?: { readonly says: RegExp; readonly means: string } | undefined;
+  /** Follows `means`, unless the cluster has only one member or another row explains this one. */
+  readonly withPeers?: string | undefined;
+  /** The ids of the patterns that this one can cause. It ranks above them if they occur at the same time. */
+  readonly explains?: readonly string[] | undefined;
+  /** Extracts the flag, file or address from the message and its error. */
+  readonly subject?: ((text: string) => string | undefined) | undefined;
 };
 
 /** What a row of the result stands for, whether a message or something else shows it. */

@@ -58,7 +58,7 @@ export function createMembers() {
       const [, id, clusterId] = namesOwner.exec(message) ?? [];
       const name = message === 'starting an etcd server' ? fields.name : undefined;
       const refused = line.level === 'fatal' ? bootstrapped.exec(fields.error ?? message)?.[1] : undefined;
-      const writer = withKey(withKey(before, 'name', name), 'id', fields['local-member-id'] ?? id ?? refused);
+      const writer = withKey(withKey(before, 'name', name), 'id', readMemberId(line) ?? id ?? refused);
       writer.clusterId = fields['cluster-id'] ?? clusterId ?? writer.clusterId;
       writer.hasLines = true;
       return writer;
@@ -67,6 +67,12 @@ export function createMembers() {
     /** Whether lines of several members stand between each other without anything that tells whose each one is. */
     isMixed: (): boolean => [...returns.values()].some((count) => count > mostReturns),
   };
+}
+
+/** A few messages log the ID as a decimal number, which JSON parsing rounds. */
+function readMemberId({ fields }: LogLine): string | undefined {
+  const id = fields['local-member-id'];
+  return id !== undefined && /^\d{17,}$/.test(id) ? undefined : id;
 }
 
 const namesOwner = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster ([0-9a-f]+)/;

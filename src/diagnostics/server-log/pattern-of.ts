@@ -5,6 +5,8 @@ import type { LogPattern } from './log-pattern.ts';
 import { patterns } from './patterns.ts';
 import { requestIn } from './request.ts';
 
+export const storageError = /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc)(?![\w/-])/i;
+
 /** Any other message with which etcd ends. */
 export const fatal: LogPattern = {
   id: 'fatal',
@@ -12,6 +14,10 @@ export const fatal: LogPattern = {
   says: /^/,
   severity: 'critical',
   means: 'etcd exited with this message, which gives the reason. It will exit again at each start until that is fixed.',
+  variant: {
+    says: storageError,
+    means: 'etcd exited with an error about its data. To check the files for damage, run etcdoc inspect DATA-DIR.',
+  },
 };
 
 /** Any other message at the level of errors. */

@@ -19,6 +19,8 @@ export const started: LogPattern = {
     'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
 };
 
+const stalledRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', 'late-heartbeat'];
+
 /** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
 export const patterns: readonly LogPattern[] = [
   {
@@ -49,6 +51,14 @@ export const patterns: readonly LogPattern[] = [
     severity: 'critical',
     means:
       'A file in the data directory is damaged, which usually stops etcd from starting. To find it, run etcdoc inspect DATA-DIR.',
+  },
+  {
+    id: 'database-too-old',
+    title: 'database older than raft snapshot',
+    says: /failed to find database snapshot file|database file \(.{1,999}\) does not match with snapshot/,
+    severity: 'critical',
+    means:
+      'The database is missing or lacks entries that etcd had applied, for example after a power failure. To see how to recover, run etcdoc inspect DATA-DIR.',
   },
   {
     id: 'corrupt',
@@ -93,12 +103,44 @@ export const patterns: readonly LogPattern[] = [
     id: 'unknown-flag',
     title: 'unknown flag',
     says: /flag provided but not defined/,
+    subject: (text) => /not defined: -+([\w.-]{1,80})/.exec(text)?.[1]?.replace(/^/, '--'),
     severity: 'critical',
     means:
       'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag. Remove it from the arguments.',
   },
   {
+    id: 'address-in-use',
+    title: 'address in use',
+    says: /listen tcp\d? \S{1,99}: bind: address already in use/,
+    subject: (text) => /listen tcp\d? (\S{1,99}): bind/.exec(text)?.[1],
+    severity: 'critical',
+    means: 'Another process listens on an address that etcd needs. To find it, run ss -ltnp.',
+  },
+  {
+    id: 'defrag',
+    title: 'defragmentation',
+    says: /^(?:finished defragmenting directory|defragmented)$/,
+    severity: 'info',
+    took: { fields: ['took'] },
+    explains: stalledRequests,
+    means:
+      'A member serves no requests while it is defragmented. If nobody ran it by hand, look for a cron job or an operator, and schedule it for a quiet time.',
+  },
+  {
+    id: 'snapshot-failed',
+    title: 'snapshot transfer failed',
+    says: anyOf(
+      /failed to send database snapshot(?! to writer)|failed to save incoming database snapshot/,
+      /database snapshot \[.{1,99}\] failed to be sent out|failed to save KV snapshot/,
+    ),
+    severity: 'warning',
+    explains: ['peer-lost', 'network-full', 'not-published', 'slow-read-index', 'slow-apply', 'slow-request'],
+    means:
+      "A member needs the whole database and did not get it. If this repeats, check the receiver's free disk space, and look for a proxy or firewall that closes long connections to its peer port.",
+  },
+  {
     id: 'slow-fsync',
+    explains: [...stalledRequests, 'lost-leader', 'lost-quorum', 'network-full'],
     title: 'slow fdatasync',
     says: /slow fdatasync|sync duration of/i,
     severity: 'warning',
@@ -120,7 +162,8 @@ export const patterns: readonly LogPattern[] = [
     title: 'slow read index',
     says: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
     severity: 'warning',
-    means: 'Linearizable reads had to wait for the leader: the network to it is slow, or there was no leader.',
+    means: 'Linearizable reads had to wait for raft, which a slow disk or too little CPU can delay.',
+    withPeers: 'So can a slow network or a missing leader.',
   },
   {
     id: 'slow-apply',
@@ -167,7 +210,7 @@ export const patterns: readonly LogPattern[] = [
   ...connectionPatterns,
   {
     id: 'snapshot',
-    title: 'snapshot sent or received',
+    title: 'snapshot transfer',
     says: /sending merged snapshot|start to send database snapshot|received and saved database snapshot/i,
     severity: 'info',
     means: 'A member lagged so far that it needed the whole database. It was new, or down for a long time.',

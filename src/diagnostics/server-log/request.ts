@@ -40,8 +40,9 @@ function servedRequest({ at, fields }: LogLine): LoggedRequest {
     method: /[^/]*$/.exec(fields['response type'] ?? '')?.[0] ?? '',
     ...keyIn(fields['request content'] ?? ''),
     seconds: secondsOf(fields['time spent']),
-    count: Number(fields['response count'] ?? 0),
-    bytes: Number(fields['response size'] ?? 0),
+    // etcd logs -1 for calls that it does not measure.
+    count: Math.max(0, Number(fields['response count']) || 0),
+    bytes: Math.max(0, Number(fields['response size']) || 0),
   };
 }
 

@@ -106,7 +106,7 @@ function killIn(line: string, at: number | undefined): ServiceNews | undefined {
 
 const toldToStop = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
 /** etcd ends with these, though it calls them warnings. */
-const lastWarning = /^(?:failed to verify flags|failed to start etcd|etcdmain: error verifying flags)/;
+const lastWarning = /^(?:failed to verify flags|failed to start etcd|server error$|etcdmain: error verifying flags)/;
 
 /** The end that etcd itself tells of in a line of this kind. */
 export function witnessOf(line: LogLine, kind: LogKind | undefined): Witness | undefined {

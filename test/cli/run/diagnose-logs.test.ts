@@ -30,7 +30,7 @@ test('a log is read from standard input while no member answers', async () => {
   let text = '';
   for await (const part of child.stdout) text += part;
   expect(text).toMatch(/^WARN logs: slow fdatasync once, longest 1\.3 s\n/);
-  expect(text).toMatch(/- Now: all members are unreachable\.\n$/);
+  expect(text).toMatch(/- Now: the state of the cluster is unknown\.\n$/);
 });
 
 test('what needs members says so beside it', async () => {
