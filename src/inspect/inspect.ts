@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../collector/etcd-files/crc32c.ts';
 import { isLogFile, logFilesIn } from '../collector/etcd-files/log-file.ts';
 import { bytes, readMessage, unsigned32 } from '../collector/wire/grpc/answers.ts';
@@ -65,7 +65,9 @@ async function inspectFile(path: string, progress: OnProgress | undefined): Prom
 /** Reads `<data directory>/member`: each part by itself, so that one that is broken hides no other. */
 async function readMember(directory: string, { walDir, progress }: InspectOptions): Promise<StoredMember> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
+  const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
   return {
+    paths: { data, snap: resolve(snap), wal: resolve(wal) },
     database: await orUnread<Database>(join(snap, 'db'), 'The database', async (path) => {
       // etcd unpacks nothing: here all but a plain database keeps it from starting.
       const other = await otherProgramAt(path);

@@ -2,11 +2,11 @@ import { formatInteger, plural } from '../basics/format.ts';
 import { type FileJudgement, type FileRule, levelOf, notesOf, withSteps } from './judgement.ts';
 import { lockText } from './lock.ts';
 import type { BrokenRecord, Log } from './log.ts';
-import { replaceMember } from './remedies.ts';
+import { recoverMember } from './remedies.ts';
 
 /** Whether a write-ahead log is whole, and what else its reader should know. */
 export function judgeLog(log: Log): FileJudgement {
-  const notes = notesOf(rules, log).map(withSteps(replaceMember(log.memberId)));
+  const notes = notesOf(rules, log).map(withSteps(recoverMember(log)));
   const level = levelOf(notes);
   if (losesWrites(log))
     return { level, headline: 'This WAL is damaged. Do not start etcd from it: it would lose writes.', notes };

@@ -8,7 +8,8 @@ import { type FileJudgement, type FileNote, type FileRule, levelOf, notesOf, wit
 import { type FileLock, lockText } from './lock.ts';
 import type { Log } from './log.ts';
 import { isUnread, readable, type StoredMember } from './member.ts';
-import { replaceMember } from './remedies.ts';
+import { isOnlyVoter, recoverMember } from './remedies.ts';
+import { planWalReplay } from './replay-wal.ts';
 
 /** Whether a member can start from its data directory, judged as etcd itself does when it starts. */
 export function judgeMember(member: StoredMember): FileJudgement {
@@ -16,13 +17,14 @@ export function judgeMember(member: StoredMember): FileJudgement {
   const unread = [database, log].filter(isUnread);
   const [known, written] = [readable(database), readable(log)];
   const both = known && written && { database: known, log: written, member };
-  const notes = worstFirst([
+  const found = worstFirst([
     ...unread.map(({ text, broken }): FileNote => ({ severity: broken ? 'critical' : 'warning', text })),
     ...(known ? judgeDatabase(known).notes : []),
     ...(written ? judgeLog(written).notes : []),
     ...notesOf(missing, member),
     ...(both ? notesOf(rules, both) : []),
-  ]).map(withSteps(replaceMember(written?.memberId)));
+  ]);
+  const notes = found.map(withSteps((both && planRepair(both, found)) ?? recoverMember(written, known)));
   const level = levelOf(notes);
   if (both && (isAhead(both) || losesWrites(both.log)))
     return { level: 'critical', headline: 'Do not start this member from these files: it would lose writes.', notes };
@@ -89,6 +91,20 @@ const isAhead = (both: Both): boolean =>
   brokenRecord(both.log.broken) === undefined &&
   (both.database.index ?? 0) > Math.max(both.log.last ?? 0, startOf(both));
 
+function isTooOld(both: Both): boolean {
+  const { index = 0 } = both.database;
+  const start = startOf(both);
+  return index > 0 && index < start && !both.member.received.includes(start);
+}
+
+/** A member with peers is replaced instead, which needs no change to etcd's files. */
+function planRepair(both: Both, notes: readonly FileNote[]) {
+  const { member, database, log } = both;
+  const isOnlyFault = isTooOld(both) && notes.filter(({ severity }) => severity === 'critical').length === 1;
+  if (!isOnlyFault || !needsFiles(database) || !isOnlyVoter(log, database)) return undefined;
+  return planWalReplay(member, database, log);
+}
+
 /** The first entries of every cluster name its members: these files are of a start that got none of them. */
 const holdsNothing = ({ database, log }: Both): boolean =>
   log.entries === 0 && !log.snapshots.some((index) => index > 0) && database.members.length === 0;
@@ -99,7 +115,7 @@ const rules: readonly FileRule<Both>[] = [
     holdsNothing(both) && {
       severity: 'warning',
       text: 'That is normal only for a member that was just added. A member that ran before has lost its data, and exits at each start with "tocommit ... is out of range". Look for its original directory or an unmounted volume. Use the steps below only if the data is permanently lost.',
-      steps: replaceMember(both.log.memberId),
+      steps: recoverMember(both.log),
     },
   (both) => {
     const next = nextAfter(startOf(both), both.log);
@@ -114,11 +130,9 @@ const rules: readonly FileRule<Both>[] = [
     const { index = 0 } = both.database;
     const start = startOf(both);
     return (
-      index > 0 &&
-      index < start &&
-      !both.member.received.includes(start) && {
+      isTooOld(both) && {
         severity: 'critical',
-        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. The two are possibly from different times.`,
+        text: `The database is too old: it ends at entry ${formatInteger(index)}, and the WAL continues from ${formatInteger(start)}. A power failure or a partial restore can cause this.`,
       }
     );
   },

@@ -15,6 +15,8 @@ export type RaftSnapshot = {
 
 /** The data directory of a member. What is missing in it is undefined. */
 export type StoredMember = {
+  /** Absolute paths of the data directory and its parts. */
+  readonly paths?: { readonly data: string; readonly snap: string; readonly wal: string } | undefined;
   readonly database: Database | Unread | undefined;
   readonly log: Log | Unread | undefined;
   readonly snapshots: readonly RaftSnapshot[];

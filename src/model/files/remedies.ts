@@ -1,9 +1,46 @@
+import { formatInteger } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { shellWord } from '../commands/command-line.ts';
+import type { Database } from './database.ts';
+import type { Log } from './log.ts';
 
-/** What to do with a member whose files cannot be used; `id` where its log tells it. */
-export const replaceMember = (id = 'ID'): readonly Step[] => [
+/** What to do with a member whose files cannot be used. */
+export const recoverMember = (log: Log | undefined, database?: Database): readonly Step[] => [
   'copy these files before you do anything else',
+  ...(isOnlyVoter(log, database) ? restoreOnlyMember(database) : replaceMember(log?.memberId)),
+];
+
+export function isOnlyVoter(log: Log | undefined, database: Database | undefined): boolean {
+  const changes = log?.kinds.find(({ kind }) => kind === 'member change')?.entries ?? 0;
+  // The first entry of a cluster adds its first member.
+  const laterChanges = log?.first === 1 ? changes - 1 : changes;
+  const voters = database?.members.filter(({ learner }) => !learner) ?? [];
+  if (database === undefined || voters.length === 0 || database.faults.count > 0)
+    return log?.first === 1 && laterChanges === 0 && log.gaps.length === 0 && log.broken.count === 0;
+  // The member list of an old database can be outdated.
+  const isBehind = (database.index ?? 0) < (log?.committed ?? 0);
+  if (isBehind && (laterChanges > 0 || log?.gaps.length)) return false;
+  return voters.length === 1 && (log?.memberId === undefined || voters[0]?.id === log.memberId);
+}
+
+function restoreOnlyMember(database: Database | undefined): readonly Step[] {
+  const isIntact = database?.faults.count === 0 && database.fileBytes >= database.neededBytes;
+  return [
+    { where: 'these files list no other voter, so find the newest backup', command: 'etcdoc diagnose backup' },
+    ...(isIntact
+      ? [
+          `if no backup is newer than revision ${formatInteger(database.revision)}, use member/snap/db as FILE, with --skip-hash-check`,
+        ]
+      : []),
+    {
+      command: 'etcdutl snapshot restore FILE --data-dir NEW-DIR',
+      remark: "add the member's --name, --initial-cluster and --initial-advertise-peer-urls; later writes are lost",
+    },
+    'put NEW-DIR in place of the data directory, start etcd and restart its clients',
+  ];
+}
+
+const replaceMember = (id = 'ID'): readonly Step[] => [
   {
     where: 'if the other members have quorum',
     command: `etcdctl member remove ${shellWord(id)}`,
