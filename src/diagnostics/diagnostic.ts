@@ -83,7 +83,12 @@ export type LogChoice = {
   /** Whether nobody has said which cluster it is of: the one that was found may be another. */
   readonly isOfAnyCluster?: boolean | undefined;
   readonly since?: Since | undefined;
+  /** Reads only the end of the local logs, and skips the API server's. */
+  readonly tail?: LogTail | undefined;
 };
+
+/** The limit for log files, and for a journal. */
+export type LogTail = { readonly bytes: number; readonly lines: number };
 
 /** From when on lines count: so many seconds before now, for named files before their end; or from a moment on, wall ms. */
 export type Since = { readonly seconds: number } | { readonly at: number };

@@ -20,26 +20,52 @@ export type OpenFeed = () => Promise<Feed>;
 /** Gives the connection when the feed is opened. It may look up SRV records for that. */
 type Connect = () => Promise<Connection>;
 
+/** Adds data from a higher layer to each sample. The poller uses the `connection` that it returns. */
+export type OpenEnricher = (connection: Connection) => Promise<{
+  readonly connection: Connection;
+  readonly add: (sample: ClusterSample) => Promise<ClusterSample>;
+  readonly close: () => void;
+}>;
+
+type FeedOptions = PollerOptions & { readonly enrich?: OpenEnricher | undefined };
+
 /** Polls the cluster once an interval, and sooner when a member ends. */
 export const liveFeed = (
   connect: Connect,
   intervalSeconds: number,
-  options?: Pick<PollerOptions, 'followsPods'>,
+  options?: Pick<FeedOptions, 'followsPods' | 'enrich'>,
 ): OpenFeed => pollerFeed(connect, { intervalSeconds, sampleAfterLoss: true, ...options });
 
 /** Polls the cluster. A certificate that cannot be used is a usage error. */
 const pollerFeed =
-  (connect: Connect, options: PollerOptions): OpenFeed =>
+  (connect: Connect, { enrich, ...options }: FeedOptions): OpenFeed =>
   async () => {
     const [{ createPoller }, connection] = await Promise.all([import('../collector/poll/poller.ts'), connect()]);
-    const poller = asUsage(() => createPoller(connection, options));
-    return { source: poller, ...poller };
+    const enricher = await enrich?.(connection);
+    const poller = asUsage(() => createPoller(enricher?.connection ?? connection, options));
+    if (enricher === undefined) return { source: poller, ...poller };
+    const source = {
+      async *[Symbol.asyncIterator]() {
+        for await (const sample of poller) yield await enricher.add(sample);
+      },
+    };
+    const close = () => {
+      enricher.close();
+      poller.close();
+    };
+    return { ...poller, source, close };
   };
 
 /** Polls the cluster for a few samples. Also with a short interval the members have time to answer, twice within the command timeout. */
-export const windowFeed = (connect: Connect, intervalSeconds: number, commandTimeoutMs: number): OpenFeed =>
+export const windowFeed = (
+  connect: Connect,
+  intervalSeconds: number,
+  commandTimeoutMs: number,
+  enrich?: OpenEnricher,
+): OpenFeed =>
   pollerFeed(connect, {
     intervalSeconds,
+    enrich,
     leastDeadlineMs: Math.min(longestAnswerMs, commandTimeoutMs / 2),
   });
 

@@ -3,6 +3,7 @@ import { type OutputsConfig, outputIds } from '../../daemon/outputs/outputs.ts';
 import type { ServeSettings } from '../../daemon/state/settings.ts';
 import { liveFeed } from '../../loop/feed.ts';
 import type { Environment } from '../process/environment.ts';
+import { autoDiagnose } from './auto-diagnose.ts';
 import { configCandidates } from './config-file.ts';
 import type { Config } from './config-text.ts';
 import type { ConnectionFlags } from './connection-flags.ts';
@@ -22,7 +23,7 @@ export async function readConfiguration(flags: ServeFlags): Promise<Configuratio
   // A command in an alert is run in another shell, without the daemon's variables for user, password and proxy.
   const reach = { ...plan.reach, user: plan.user?.name, proxy: undefined };
   const connection = { ...plan, reach, daemons: otherDaemons(plan, settings) };
-  const open = liveFeed(connectionOf(connection), settings.intervalSeconds);
+  const open = liveFeed(connectionOf(connection), settings.intervalSeconds, { enrich: autoDiagnose() });
   return { settings, plan: connection, open, thresholds, outputs };
 }
 

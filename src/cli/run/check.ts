@@ -16,6 +16,7 @@ import { noSampleJson, noSampleText } from '../../report/no-sample.ts';
 import { coloured } from '../../report/report-colours.ts';
 import type { ReportOrigin } from '../../report/report-origin.ts';
 import { UsageError } from '../../text/errors.ts';
+import { autoDiagnose } from '../options/auto-diagnose.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
@@ -118,8 +119,9 @@ function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: Conne
   }
   if (flags.quick === true) return { open: quickLook(plan), windowSeconds: 0, samples: 1, limitMs: undefined };
   const samples = windowSeconds < judgedWithinSeconds ? 2 : 3;
+  const enrich = flags.canDrain === undefined ? autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2)) : undefined;
   return {
-    open: windowFeed(connectionOf(plan), windowSeconds / (samples - 1), plan.commandTimeoutMs),
+    open: windowFeed(connectionOf(plan), windowSeconds / (samples - 1), plan.commandTimeoutMs, enrich),
     progress: flags.wait !== undefined ? undefined : openCheckProgress(windowSeconds, more.watched, samples),
     windowSeconds,
     samples,

@@ -3,6 +3,7 @@ import { createSession } from '../../loop/session.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import { judge } from '../../model/summary/verdict.ts';
 import { cleanLines } from '../../text/clean.ts';
+import { autoDiagnose } from '../options/auto-diagnose.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { hasTerminal } from '../process/signals.ts';
@@ -30,7 +31,7 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
   const monitor = createMonitor({ windowSeconds, thresholds, memberSamples: 1000 });
   const session = createSession({
     monitor,
-    open: liveFeed(connectionOf(plan), flags.interval, { followsPods: true }),
+    open: liveFeed(connectionOf(plan), flags.interval, { followsPods: true, enrich: autoDiagnose() }),
     writer: () => recording,
   });
   let problem: string | undefined;

@@ -12,6 +12,7 @@ import { UsageError } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { stateOfView } from '../../ui/saved-view.ts';
 import { type TerminalUse, terminalUse } from '../../ui/terminal.ts';
+import { autoDiagnose } from '../options/auto-diagnose.ts';
 import { fileForSettings } from '../options/config-file.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
@@ -94,8 +95,12 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
   // Who asks for a single line waits for it, so its samples follow each other soon.
   const isAwaited =
     format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
+  // A status bar runs the single line every few seconds, and has no room for the results.
+  const enrich = isAwaited ? undefined : autoDiagnose();
   const live = () =>
-    quick ? quickLook(plan) : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1 });
+    quick
+      ? quickLook(plan)
+      : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1, enrich });
   const seek = createSeek(replay === undefined ? undefined : flags.at);
   const session = createSession({
     monitor: report?.following(monitor, onMessage) ?? monitor,

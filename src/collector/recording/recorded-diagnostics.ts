@@ -1,7 +1,35 @@
 import * as z from 'zod';
-import type { AutoDiagnostics, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
-import { type FieldsOf, seconds, text, time } from './recorded-fields.ts';
+import type { AutoDiagnostics, KeyspaceSample, LoggedExit, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
 const stall = z.object({ memberId: text, at: time, seconds } satisfies FieldsOf<LoggedStall>);
 
-export const autoDiagnostics = z.object({ diskStalls: z.array(stall).optional() } satisfies FieldsOf<AutoDiagnostics>);
+const exit = z.object({
+  memberId: text.optional(),
+  name: text.optional(),
+  at: time,
+  kind: text,
+  subject: text.optional(),
+  text,
+  count: value,
+  hasRestarted: z.boolean(),
+  hitStartLimit: z.boolean().optional(),
+  dataDir: text.optional(),
+  walDir: text.optional(),
+  manifest: text.optional(),
+} satisfies FieldsOf<LoggedExit>);
+
+const keyspace = z.object({
+  resource: text,
+  keys: value,
+  bytes,
+  totalBytes: bytes.optional(),
+  secrets: value,
+  inUseBytes: bytes,
+} satisfies FieldsOf<KeyspaceSample>);
+
+export const autoDiagnostics = z.object({
+  diskStalls: z.array(stall).optional(),
+  exits: z.array(exit).optional(),
+  keyspace: keyspace.optional(),
+} satisfies FieldsOf<AutoDiagnostics>);

@@ -71,6 +71,22 @@ export async function* findGroups(ask: AskKeys): AsyncGenerator<KeyGroup> {
   if (count > 0) yield { resource: '(others)', count, ranges: [rest] };
 }
 
+/** A group can come in several parts, with keys of others between them. */
+export function mergeGroups(groups: readonly KeyGroup[]): readonly KeyGroup[] {
+  const byName = Map.groupBy(groups, ({ resource }) => resource);
+  return [...byName.values()].flatMap(([first, ...others]) =>
+    first === undefined
+      ? []
+      : [
+          {
+            ...first,
+            count: others.reduce((sum, { count }) => sum + count, first.count),
+            ranges: [first, ...others].flatMap(({ ranges }) => ranges),
+          },
+        ],
+  );
+}
+
 /** The characters that end a word in a key without a slash, as runs of their codes. */
 const separators = ['  ', '##', '-.', '0:'] as const;
 

@@ -8,7 +8,7 @@ import { anyMember } from '../any-member.ts';
 import { type Conclusion, type Diagnostic, type DiagnosticContext, type Progress, progress } from '../diagnostic.ts';
 import { changesOf, changeText, type GroupChange, signed } from './changes.ts';
 import type { EarlierKeys, Written } from './earlier.ts';
-import { type AskKeys, findGroups, type KeyGroup, registry } from './find-groups.ts';
+import { type AskKeys, findGroups, type KeyGroup, mergeGroups, registry } from './find-groups.ts';
 import { judgeLargest } from './largest.ts';
 import { type GroupSize, measureGroup, type NamespaceCount } from './measure-groups.ts';
 import { restText } from './rest.ts';
@@ -42,7 +42,7 @@ async function* lookAt(member: MemberView, context: DiagnosticContext): AsyncGen
     groups.push(group);
     yield progress(0, 1, `${group.resource}: ${formatInteger(group.count)}`);
   }
-  const sorted = merged(groups).toSorted((a, b) => b.count - a.count);
+  const sorted = mergeGroups(groups).toSorted((a, b) => b.count - a.count);
   const names = await namespacesOf(ask);
   const measured: Measured[] = [];
   for (const [rank, group] of sorted.slice(0, mostMeasured).entries()) {
@@ -59,22 +59,6 @@ async function* lookAt(member: MemberView, context: DiagnosticContext): AsyncGen
   }
   const rest = sorted.slice(mostMeasured).map((group): Measured => ({ ...group, namespaces: [] }));
   return concludeKeyspace([...measured, ...rest], member, context);
-}
-
-/** A group can come in several parts, with keys of others between them. */
-function merged(groups: readonly KeyGroup[]): readonly KeyGroup[] {
-  const byName = Map.groupBy(groups, ({ resource }) => resource);
-  return [...byName.values()].flatMap(([first, ...others]) =>
-    first === undefined
-      ? []
-      : [
-          {
-            ...first,
-            count: others.reduce((sum, { count }) => sum + count, first.count),
-            ranges: [first, ...others].flatMap(({ ranges }) => ranges),
-          },
-        ],
-  );
 }
 
 /** The namespaces of Kubernetes, by their own keys. */

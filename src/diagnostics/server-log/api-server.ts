@@ -50,7 +50,10 @@ export function createApiServerLog(reading: Reading) {
     take,
     async *finish(): AsyncGenerator<Progress, ApiServerRead> {
       const isOfHost = reading.log.files === undefined;
-      const read = isOfHost ? yield* readOtherLog(logFiles, reading, take) : { names: [], notes: [] };
+      const read =
+        isOfHost && reading.log.tail === undefined
+          ? yield* readOtherLog(logFiles, reading, take)
+          : { names: [], notes: [] };
       // A request and its call to etcd are not added up.
       const slow = [...(groups.request.size > 0 ? groups.request : groups.storage).values()];
       return { ...read, slow: slow.toSorted((a, b) => b.count - a.count || b.longestSeconds - a.longestSeconds) };

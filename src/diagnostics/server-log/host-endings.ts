@@ -26,7 +26,9 @@ export async function* readHostEndings(
     const news = newsIn(line);
     if (news?.is === 'end' && news.witness.by === 'the kernel') take(news.witness);
   };
-  const journal = journals.some((path) => isThere(host, path)) ? [journalSource(undefined, place.root, since)] : [];
+  const journal = journals.some((path) => isThere(host, path))
+    ? [journalSource(undefined, place.root, since, log.tail?.lines)]
+    : [];
   const { notes } = yield* readOtherLog(kernelFiles, reading, takeKill, journal);
   return [...denied, ...notes];
 }

@@ -3,16 +3,21 @@ import { formatInteger } from '../../model/basics/format.ts';
 import type { LogSource } from './log-source.ts';
 
 /** The log of a systemd unit, or without one that of the kernel, since a time (wall ms), of the host whose `/` is mounted at `root`. */
-export function journalSource(unit: string | undefined, root: string, since: number): LogSource {
+export function journalSource(
+  unit: string | undefined,
+  root: string,
+  since: number,
+  maxLines = defaultMaxLines,
+): LogSource {
   const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
   // -k would leave out what was before the last start of the host.
   const whose = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
   const asked = [...whose, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
-  return { name, isOfHost: true, open: ({ signal }) => [{ name, bytes: readJournal(asked, root, signal) }] };
+  return { name, isOfHost: true, open: ({ signal }) => [{ name, bytes: readJournal(asked, root, maxLines, signal) }] };
 }
 
 /** The newest lines, so that reading takes a few seconds also where others write into the same journal. */
-const mostLines = 200_000;
+const defaultMaxLines = 200_000;
 const limitMs = 20_000;
 
 export const whoSeesJournal = 'only root and members of the systemd-journal group can read service logs';
@@ -21,11 +26,12 @@ export const whoSeesJournal = 'only root and members of the systemd-journal grou
 async function* readJournal(
   asked: readonly string[],
   root: string,
+  maxLines: number,
   signal?: AbortSignal,
 ): AsyncGenerator<Buffer, void> {
   const inRoot = root === '/' ? [] : ['chroot', root];
   // Lines of 3.3 and older have no time of their own here. With -q it would not say that it hides a part from this user.
-  const form = ['-r', '-n', String(mostLines), '-o', 'short-unix'];
+  const form = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
   const [program = '', ...words] = [...inRoot, 'journalctl', ...asked, ...form];
   const byHand = `journalctl ${asked.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
   const child = spawn(program, words, { stdio: ['ignore', 'pipe', 'pipe'] });
@@ -57,9 +63,9 @@ async function* readJournal(
     if (code === 'missing') throw missing;
     if (/not seeing messages from|insufficient permissions/.test(said)) throw new Error(whoSeesJournal);
     if (code !== 0) throw new Error(said.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
-    if (lines >= mostLines)
+    if (lines >= maxLines)
       throw new Error(
-        `only its newest ${formatInteger(mostLines)} lines were read. Use a shorter --since, or read all of it: ${byHand}`,
+        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${byHand}`,
       );
   } catch (error) {
     throw isLate

@@ -7,7 +7,7 @@ import { distributionOf } from '../../model/commands/distributions.ts';
 import { contentsOf } from '../../system/input/contents.ts';
 import { shellWord } from '../../system/input/file-kinds.ts';
 import { bytesOf } from '../../system/input/open-file.ts';
-import type { HostPlace } from '../diagnostic.ts';
+import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { journalSource } from './journal.ts';
 import { type FoundLogs, fileSource, type LogSource } from './log-source.ts';
 
@@ -16,10 +16,12 @@ export const logPlacesOf = (place: HostPlace): readonly LogPlace[] =>
   place.logs ?? distributionOf(place.distribution).logs;
 
 /** The first of these places that has a log since a time (wall ms). */
-export function findLog(places: readonly LogPlace[], { root }: HostPlace, since: number): FoundLogs {
+export function findLog(places: readonly LogPlace[], { root }: HostPlace, since: number, tail?: LogTail): FoundLogs {
   for (const one of places) {
     const found =
-      'unit' in one ? { sources: [journalSource(one.unit, root, since)] } : logFiles(one.files, root, since);
+      'unit' in one
+        ? { sources: [journalSource(one.unit, root, since, tail?.lines)] }
+        : logFiles(one.files, root, since, tail?.bytes);
     if (found.sources.length > 0) return found;
   }
   return { sources: [] };
@@ -34,23 +36,24 @@ export function noLogText(places: readonly LogPlace[]): string {
 }
 
 /** More than kubelet keeps. Nobody has asked for gigabytes to be read from the disk that etcd may wait for. */
-const mostBytes = 64 * 1024 * 1024;
+const defaultMaxBytes = 64 * 1024 * 1024;
 
-function logFiles(pattern: string, root: string, since: number): FoundLogs {
+function logFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
   const host = openHost(root);
   const files = matchingFiles(host, pattern)
     .flatMap((path) => fileAt(host.path(path)) ?? [])
     .filter(({ changedAt }) => changedAt >= since)
     .toSorted((a, b) => b.changedAt - a.changedAt);
-  let room = mostBytes;
+  let room = maxBytes;
   const sources = files.flatMap(({ path, bytes }) => {
     const left = room;
     room -= bytes;
-    if (left <= 0) return [];
+    // A rotated file would unpack to many times the size of a tail.
+    if (left <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
     return bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
   });
   const all = shellWord(root === '/' ? pattern : root + pattern);
-  const limit = `Only the newest ${formatBytes(mostBytes)} of ${formatBytes(mostBytes - room)} were read. To read all of it: etcdoc diagnose logs --log-file ${all}`;
+  const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - room)} were read. To read all of it: etcdoc diagnose logs --log-file ${all}`;
   // Oldest first, as the lines are.
   return { sources: sources.reverse(), limit: room < 0 ? limit : undefined };
 }

@@ -72,7 +72,11 @@ export async function* readServerLog(
   const places = files === undefined ? logPlacesOf(place) : [];
   const units = places.flatMap((one) => ('unit' in one ? one.unit : []));
   let since = files === undefined || (wanted && 'at' in wanted) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
-  const { sources, gaps = [], limit } = files === undefined ? findLog(places, place, since) : namedLogs(files);
+  const {
+    sources,
+    gaps = [],
+    limit,
+  } = files === undefined ? findLog(places, place, since, log.tail) : namedLogs(files);
   const tally = createTally(listener, units);
   const [withLines, doubted] = [new Set<string>(), new Set<string>()];
   let older = 0;
@@ -170,7 +174,7 @@ export async function* readOtherLog(
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = sinceOnHost(log);
   const places = patterns.map((files) => ({ files }));
-  const { sources, limit } = findLog(places, place, since);
+  const { sources, limit } = findLog(places, place, since, log.tail);
   let hasOlder = false;
   const { names, failures } = yield* readSources(sources.length > 0 ? sources : instead, signal, () => (entry) => {
     if (entry.kind !== 'other') return;

@@ -8,6 +8,8 @@ export type Distribution = {
   readonly name: string;
   /** Where etcd logs; the first place that has a log counts. */
   readonly logs: readonly LogPlace[];
+  /** The static pod manifest in which users edit etcd's flags. */
+  readonly manifest?: string | undefined;
   /** Shows that log, where reading the first place is not how it is done. */
   readonly showsLog?: string | undefined;
   /** Where it may be else. */

@@ -44,6 +44,7 @@ const inPod =
 
 const kubeadm: Distribution = {
   name: 'kubeadm',
+  manifest: '/etc/kubernetes/manifests/etcd.yaml',
   logs: [podLogs],
   state: 'crictl ps -a --name etcd',
   certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
@@ -117,6 +118,7 @@ export const distributions = {
   'eks-anywhere': {
     ...kubeadm,
     name: 'EKS Anywhere on Bottlerocket',
+    manifest: undefined,
     state: anyHost.state,
     certificates: {
       where: 'on the admin machine',

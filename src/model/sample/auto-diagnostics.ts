@@ -2,7 +2,45 @@
 export type AutoDiagnostics = {
   /** Multi-second fdatasync calls in the log of the local member, oldest first. */
   readonly diskStalls?: readonly LoggedStall[] | undefined;
+  /** The last exit of each local etcd that is down or has just restarted. */
+  readonly exits?: readonly LoggedExit[] | undefined;
+  readonly keyspace?: KeyspaceSample | undefined;
 };
 
 /** `at` is the end of the stall, in wall ms. */
 export type LoggedStall = { readonly memberId: string; readonly at: number; readonly seconds: number };
+
+export type LoggedExit = {
+  readonly memberId?: string | undefined;
+  readonly name?: string | undefined;
+  /** Wall ms. */
+  readonly at: number;
+  /** An id such as `unknown-flag`. Newer recordings can contain ids that this release does not know. */
+  readonly kind: string;
+  /** The flag, file or address that the error names. */
+  readonly subject?: string | undefined;
+  /** The logged reason. Output only. */
+  readonly text: string;
+  /** Consecutive exits for this reason in the part of the log that was read. */
+  readonly count: number;
+  /** etcd has run since, so this exit can explain a crash loop, but not why etcd is down now. */
+  readonly hasRestarted: boolean;
+  /** systemd no longer starts the unit. */
+  readonly hitStartLimit?: boolean | undefined;
+  readonly dataDir?: string | undefined;
+  readonly walDir?: string | undefined;
+  readonly manifest?: string | undefined;
+};
+
+/** The largest resource or key prefix. Bytes are estimates, and exclude old revisions and Secrets. */
+export type KeyspaceSample = {
+  readonly resource: string;
+  readonly keys: number;
+  readonly bytes: number;
+  /** All resources together; undefined if there are too many to list. */
+  readonly totalBytes?: number | undefined;
+  /** The number of Secrets, which are not read. */
+  readonly secrets: number;
+  /** The bytes in use that the member reported at the time. */
+  readonly inUseBytes: number;
+};

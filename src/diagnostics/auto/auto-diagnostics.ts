@@ -1,0 +1,50 @@
+import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { createLocalServers } from './local-servers.ts';
+import { watchExits } from './watch-exits.ts';
+import { watchKeyspace } from './watch-keyspace.ts';
+import { watchStalls } from './watch-stalls.ts';
+import type { Watcher } from './watcher.ts';
+
+const timeoutMs = 10_000;
+
+/**
+ * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
+ * `waitMs` is for commands that exit after a few samples: each sample but the first waits that long from its start.
+ */
+export function createAutoDiagnostics(given: ConnectionHere, waitMs = 0) {
+  const { connection, findServers } = createLocalServers(given);
+  const watchers = [watchExits(findServers), watchStalls(findServers), watchKeyspace(connection)];
+  const running = new Map<Watcher, Promise<void>>();
+  const closing = new AbortController();
+  let isFirst = true;
+
+  const run = async (watcher: Watcher, sample: ClusterSample) => {
+    try {
+      await watcher.run(sample, AbortSignal.any([closing.signal, AbortSignal.timeout(timeoutMs)]));
+    } catch {
+      // The diagnosis then advises `etcdoc diagnose`, which reports the error.
+    }
+  };
+
+  return {
+    connection,
+    async add(sample: ClusterSample): Promise<ClusterSample> {
+      for (const watcher of watchers)
+        if (watcher.observe(sample) && !running.has(watcher))
+          running.set(
+            watcher,
+            run(watcher, sample).finally(() => running.delete(watcher)),
+          );
+      if (waitMs > 0 && !isFirst) await endsWithin(Promise.all(running.values()), timeLeft(sample.mono + waitMs));
+      isFirst = false;
+      const results = watchers.flatMap((watcher) => watcher.report(sample) ?? []);
+      if (results.length === 0) return sample;
+      const diagnostics: AutoDiagnostics = Object.assign({}, ...results);
+      return { ...sample, diagnostics };
+    },
+    close: () => closing.abort(),
+  };
+}

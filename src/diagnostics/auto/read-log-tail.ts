@@ -1,0 +1,123 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { logFilesIn } from '../../collector/etcd-files/log-file.ts';
+import { logDirectoryOf } from '../../collector/write-log/log-owner.ts';
+import { anyHost, distributionOf } from '../../model/commands/distributions.ts';
+import type { LoggedExit, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import { shorten } from '../../text/shorten.ts';
+import type { HostPlace, LogTail } from '../diagnostic.ts';
+import { formatExitLine, joinError } from '../server-log/counted.ts';
+import { type Ending, endingText, endKinds } from '../server-log/ending.ts';
+import { readEvidence } from '../server-log/evidence.ts';
+import type { LogLine } from '../server-log/line.ts';
+import { fatal, patternOf, secondsIn, storageError } from '../server-log/pattern-of.ts';
+import { findLog, logPlacesOf } from '../server-log/places.ts';
+import { type LogRead, readServerLog, sinceOnHost } from '../server-log/read.ts';
+import type { LocalServer } from './local-servers.ts';
+
+/** The reason can be followed by a dump of all goroutines. */
+const exitTail: LogTail = { bytes: 2 ** 20, lines: 5000 };
+const stallTail: LogTail = { bytes: 8 * 2 ** 20, lines: 20_000 };
+/** The files and log lines of one exit are written within this time. */
+const sameExitMs = 5000;
+
+/** The last exit in the log of a local etcd. Undefined if the log could be another server's. */
+export async function readLastExit(server: LocalServer, signal: AbortSignal): Promise<LoggedExit | undefined> {
+  const { place } = server;
+  const evidence = await runToEnd(readEvidence({ place, log: { tail: exitTail }, signal }));
+  const [life] = evidence?.members ?? [];
+  if (evidence === undefined || life === undefined || !isOwnLog(server, evidence.read)) return undefined;
+  const endings = life.endings.filter(isOwnExit);
+  const last = endings.at(-1);
+  if (last?.at === undefined || last.at > Date.now() + sameExitMs) return undefined;
+  const describe = (ending: Ending) => (ending.line ? formatExitLine(ending.line) : shorten(endingText(ending)));
+  const isRepeat = (ending: Ending) =>
+    ending.kind === last.kind && (ending.kind !== fatal || describe(ending) === describe(last));
+  return {
+    memberId: server.memberId ?? life.id,
+    name: shorten(life.label) || undefined,
+    at: last.at,
+    ...classifyExit(last),
+    text: describe(last),
+    count: endings.length - 1 - endings.findLastIndex((ending) => !isRepeat(ending)),
+    hasRestarted: life.lastEnd === undefined || readWalTime(place) > last.at + sameExitMs,
+    hitStartLimit: life.endings.at(-1)?.witnesses.some(({ kind }) => kind === endKinds.givenUp),
+    dataDir: place.dataDir,
+    walDir: place.walDir,
+    manifest: distributionOf(place.distribution).manifest,
+  };
+}
+
+/** Changes whenever the log files do. Undefined for a journal. */
+export function fingerprintLog({ place }: LocalServer): string | undefined {
+  const { sources } = findLog(logPlacesOf(place), place, sinceOnHost({}), { ...exitTail, bytes: Number.MAX_VALUE });
+  if (sources.some(({ bytes }) => bytes === undefined)) return undefined;
+  return JSON.stringify([readWalTime(place), sources.map(({ name, bytes }) => [name, bytes])]);
+}
+
+/** The "slow fdatasync" lines from `since` (wall ms) on. */
+export async function readStalls(server: LocalServer, since: number, signal: AbortSignal) {
+  const stalls: Omit<LoggedStall, 'memberId'>[] = [];
+  const take = (line: LogLine) => {
+    const pattern = patternOf(line);
+    const seconds = pattern?.id === 'slow-fsync' ? secondsIn(pattern, line) : undefined;
+    if (seconds !== undefined && line.at !== undefined) stalls.push({ at: line.at, seconds });
+  };
+  const reading = { place: server.place, log: { since: { at: since }, tail: stallTail }, signal };
+  const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
+  return read !== undefined && isOwnLog(server, read) ? stalls : [];
+}
+
+/** A log whose location is a guess must name the member. Any other log must not name only other members. */
+function isOwnLog({ place, memberId }: LocalServer, { members }: LogRead): boolean {
+  const ids = members.flatMap(({ writers }) => writers.flatMap(({ id }) => id ?? []));
+  if (memberId !== undefined && ids.length > 0) return ids.includes(memberId);
+  return logPlacesOf(place) !== anyHost.logs;
+}
+
+function isOwnExit({ kind, at = 0, witnesses }: Ending, index: number, all: readonly Ending[]): boolean {
+  // The kernel names only the program, and a host can run several.
+  if (kind === endKinds.givenUp || witnesses.every(({ by }) => by === 'the kernel')) return false;
+  // systemd reports a clean stop if etcd exits with code 0 after an error, or is stopped between two starts.
+  const before = all[index - 1];
+  const followsError = before?.line !== undefined && at - (before.at ?? 0) < sameExitMs;
+  return !(followsError && kind === endKinds.stopped && witnesses.every(({ by }) => by !== 'etcd'));
+}
+
+/** ★ Kinds of fatal errors that have no log pattern. The first group is the subject. */
+const fatalKinds: readonly (readonly [kind: string, says: RegExp])[] = [
+  ['file-denied', /(?:(\/[^\s:"]{1,300}): )?permission denied/],
+  ['read-only', /(?:(\/[^\s:"]{1,300}): )?read-only file system/],
+  ['io-error', /input\/output error/],
+  ['file-missing', /(?:open|stat) (?!\S{0,300}member\/)([^\s:"]{1,300}): no such file or directory/],
+  ['address-missing', /listen tcp\d? (\S{1,99}): bind: cannot assign requested address/],
+  ['bad-setting', /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/],
+  ['storage', storageError],
+];
+
+function classifyExit({ kind, line }: Ending): Pick<LoggedExit, 'kind' | 'subject'> {
+  const text = line === undefined ? '' : shorten(joinError(line));
+  const known = kind === fatal ? fatalKinds.find(([, says]) => says.test(text)) : undefined;
+  return known
+    ? { kind: known[0], subject: known[1].exec(text)?.[1] }
+    : { kind: kind.id, subject: kind.subject?.(text) };
+}
+
+/** When the WAL was last written; 0 if unknown. It reveals a later run that logged elsewhere, or not at all. */
+function readWalTime({ dataDir, walDir }: HostPlace): number {
+  if (dataDir === undefined) return 0;
+  try {
+    const directory = logDirectoryOf({ dataDir, walDir });
+    const newest = logFilesIn(directory).at(-1);
+    return newest === undefined ? 0 : statSync(join(directory, newest)).mtimeMs;
+  } catch {
+    return 0;
+  }
+}
+
+async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {
+  for (;;) {
+    const step = await run.next();
+    if (step.done) return step.value;
+  }
+}

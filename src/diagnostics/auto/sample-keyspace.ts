@@ -1,0 +1,70 @@
+import { holdsSecret } from '../../collector/etcd-files/key-place.ts';
+import type { Connection } from '../../collector/wire/connection.ts';
+import { createEtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
+import { clientContextOf } from '../../collector/wire/member-clients.ts';
+import type { KeyspaceSample } from '../../model/sample/auto-diagnostics.ts';
+import { closing } from '../../system/closing.ts';
+import { shorten } from '../../text/shorten.ts';
+import { type AskKeys, findGroups, type KeyGroup, mergeGroups } from '../keyspace/find-groups.ts';
+import { measureGroup } from '../keyspace/measure-groups.ts';
+
+type Found = Omit<KeyspaceSample, 'inUseBytes'>;
+type Sized = KeyGroup & { readonly bytes: number };
+
+/** Requests are sequential. The first one that fails or is slow ends the run. */
+const limits = { requests: 600, bytes: 24 * 2 ** 20, totalMs: 4000, requestMs: 1000 };
+const maxGroups = { listed: 200, probed: 60, measured: 3 };
+
+export async function sampleMember(endpoint: string, connection: Connection, signal: AbortSignal) {
+  using client = closing(createEtcdClient(endpoint, clientContextOf(connection)));
+  return await sampleKeyspace((range) => client.keys(range, limits.requestMs, signal));
+}
+
+/** Estimates each resource from one object, then measures the largest more closely. Secrets are only counted. */
+export async function sampleKeyspace(unlimited: AskKeys): Promise<Found | undefined> {
+  const ask = limitRequests(unlimited);
+  const listed: KeyGroup[] = [];
+  for await (const group of findGroups(ask)) if (listed.push(group) >= maxGroups.listed) break;
+  const groups = mergeGroups(listed).toSorted((a, b) => b.count - a.count);
+  const secrets = groups.filter(({ ranges }) => ranges.some(({ key }) => holdsSecret(key)));
+
+  const probed: Sized[] = [];
+  for (const group of groups.filter((one) => !secrets.includes(one)).slice(0, maxGroups.probed)) {
+    const [range] = group.ranges;
+    const [first] = range ? (await ask({ ...range, limit: 1, want: 'sizes' })).keys : [];
+    if (first) probed.push({ ...group, bytes: (first.key.length + first.valueBytes) * group.count });
+  }
+
+  const measured: Sized[] = [];
+  for (const group of probed.sort(bySize).slice(0, maxGroups.measured)) {
+    const points = group.bytes / group.count > 100_000 ? 4 : 16;
+    const size = await measureGroup(ask, group, [], points).catch(() => undefined);
+    if (size === undefined) break;
+    measured.push({ ...group, bytes: size.bytes });
+  }
+  const [largest] = measured.toSorted(bySize);
+  if (largest === undefined) return undefined;
+  const totalBytes = [...measured, ...probed.slice(measured.length)].reduce((sum, { bytes }) => sum + bytes, 0);
+  return {
+    resource: shorten(largest.resource),
+    keys: largest.count,
+    bytes: Math.round(largest.bytes),
+    totalBytes: listed.length < maxGroups.listed ? Math.round(totalBytes) : undefined,
+    secrets: secrets.reduce((sum, { count }) => sum + count, 0),
+  };
+}
+
+const bySize = (a: Sized, b: Sized) => b.bytes - a.bytes;
+
+function limitRequests(ask: AskKeys): AskKeys {
+  const deadline = performance.now() + limits.totalMs;
+  let [requests, bytes] = [0, 0];
+  return async (range) => {
+    requests += 1;
+    if (requests > limits.requests || bytes > limits.bytes || performance.now() > deadline)
+      throw new Error('the keyspace sample reached its limit');
+    const response = await ask(range);
+    for (const { key, valueBytes } of response.keys) bytes += key.length + valueBytes;
+    return response;
+  };
+}

@@ -1,0 +1,91 @@
+import { startedAt } from '../../model/history/process-start.ts';
+import type { LoggedExit } from '../../model/sample/auto-diagnostics.ts';
+import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
+import type { FindServers, LocalServer } from './local-servers.ts';
+import type { Watcher } from './watcher.ts';
+
+/** While etcd stays down, its log is read again if it has changed: fixing one error often reveals the next. */
+const recheckMs = { first: 2000, max: 30_000 };
+/** An exit explains a crash loop for this long after etcd has started again. */
+const keepMs = 120_000;
+
+type MemberRun = { readonly answeredAt: number; readonly startedAt: number | undefined };
+type Read = { readonly fingerprint: string | undefined; readonly exit: LoggedExit | undefined };
+
+/** Reads the end of the log of a local etcd that is down or has restarted. */
+export function watchExits(findServers: FindServers): Watcher {
+  const runs = new Map<string, MemberRun>();
+  const reads = new Map<LocalServer, Read>();
+  const restarted = new Set<string>();
+  let down: readonly string[] = [];
+  let servers: readonly LocalServer[] = [];
+  let exits: readonly LoggedExit[] = [];
+  let isNewIncident = false;
+  let [ranMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
+
+  const trackRuns = ({ members, at }: ClusterSample) => {
+    for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
+    for (const { id, status, metrics } of members) {
+      if (status === undefined) continue;
+      const before = runs.get(id)?.startedAt;
+      const now = (metrics && startedAt(metrics.set)) ?? before;
+      if (before !== undefined && now !== before) restarted.add(id);
+      runs.set(id, { answeredAt: at, startedAt: now });
+    }
+  };
+
+  return {
+    observe(sample) {
+      trackRuns(sample);
+      const before = down;
+      down = listDown(sample);
+      isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
+      if (isNewIncident) return sample.mono >= ranMono + recheckMs.first;
+      return down.length > 0 && servers.length > 0 && sample.mono >= ranMono + delayMs;
+    },
+    async run(sample, signal) {
+      const affected = [...down, ...restarted];
+      restarted.clear();
+      ranMono = sample.mono;
+      delayMs = isNewIncident ? recheckMs.first : Math.min(2 * delayMs, recheckMs.max);
+      if (isNewIncident) {
+        isNewIncident = false;
+        servers = await findServers(sample);
+        reads.clear();
+      }
+      servers = servers.filter((server) => isAffected(server, sample, affected));
+      for (const server of servers) {
+        const { fingerprintLog, readLastExit } = await import('./read-log-tail.ts');
+        const fingerprint = fingerprintLog(server);
+        if (fingerprint === undefined || fingerprint !== reads.get(server)?.fingerprint)
+          reads.set(server, { fingerprint, exit: await readLastExit(server, signal) });
+      }
+      exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
+    },
+    report({ at, members }) {
+      const current = exits.flatMap((exit) => {
+        // Without a WAL, only the name identifies the member.
+        const memberId = exit.memberId ?? members.find(({ name }) => name === exit.name)?.id;
+        const answeredAt = runs.get(memberId ?? '')?.answeredAt ?? 0;
+        const hasRestarted = exit.hasRestarted || answeredAt > exit.at + 1000;
+        return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
+      });
+      if (current.length === 0) exits = [];
+      return current.length === 0 ? undefined : { exits: current };
+    },
+  };
+}
+
+/** The IDs of the members without a Status, or the endpoints if there is no member list. */
+function listDown({ clusterId, members, endpoints }: ClusterSample): readonly string[] {
+  if (clusterId === undefined) return endpoints.filter(({ error }) => canBeExit(error)).map(({ endpoint }) => endpoint);
+  return members.filter(({ statusError }) => canBeExit(statusError)).map(({ id }) => id);
+}
+
+/** A timeout counts too: etcd opens its ports before it loads its data, and another process can hold them. */
+const canBeExit = (error: SampleError | undefined): boolean =>
+  error !== undefined && !['auth', 'dns', 'local', 'address', 'unstarted'].includes(error.kind);
+
+function isAffected({ memberId }: LocalServer, { clusterId }: ClusterSample, affected: readonly string[]): boolean {
+  return clusterId === undefined || memberId === undefined || affected.includes(memberId);
+}
