@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { field, numberField } from '../collector/etcd-files/protobuf-fields.ts';
-import { boltBytes } from '../collector/etcd-files/write-bolt.ts';
+import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
 import { type LoggedRecord, logBytes, putRequest } from '../collector/etcd-files/write-log.ts';
 import { bucketsAt, keyBucket } from './stored.ts';
 
@@ -24,6 +24,7 @@ export type Shape = {
   /** Those of them that are broken. */
   readonly brokenSnapshots?: readonly number[];
   readonly cluster?: number;
+  readonly isOnlyMember?: boolean;
   /** The release that has written it. */
   readonly storageVersion?: string;
 };
@@ -50,7 +51,8 @@ export function makeDataDirectory(path: string, shape: Shape = {}): string {
   }
   if (applied !== undefined) {
     const writes = Array.from({ length: applied }, (_, at) => ({ key: `/registry/pods/shop/web-${at}`, value: 'v' }));
-    const buckets = bucketsAt(applied, storageVersion);
+    const alone: Buckets = { members: [[Buffer.from('abc'), Buffer.from('{"id":2748,"name":"a"}')]] };
+    const buckets = { ...bucketsAt(applied, storageVersion), ...(shape.isOnlyMember && alone) };
     writeFileSync(join(path, 'member/snap/db'), boltBytes({ ...buckets, key: keyBucket(writes) }));
   }
   return path;

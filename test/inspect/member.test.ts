@@ -7,6 +7,7 @@ import { inspect } from '../../src/inspect/inspect.ts';
 import { compareFiles } from '../../src/model/files/compare.ts';
 import { judgeInspected } from '../../src/model/files/judge.ts';
 import { type Buckets, boltBytes } from '../collector/etcd-files/write-bolt.ts';
+import { textsOf } from '../model/steps.ts';
 import { entries, makeDataDirectory, type Shape } from './data-directory.ts';
 import { keyBucket, usualBuckets } from './stored.ts';
 
@@ -80,6 +81,29 @@ describe('a log with a gap that a snapshot covers', () => {
     const [level, , ...notes] = await verdict({ ...shape, applied: 9, storageVersion: '3.7.0' });
     expect(level).toBe('critical');
     expect(notes.join('\n')).toMatch(/too old: it ends at entry 9, and the WAL continues from 50/);
+  });
+});
+
+describe('the only member, with a database older than its raft snapshot', () => {
+  const tail = (term = 1) => [...entries(11, 15, term), { snapshot: 15 }, ...entries(16, 20, term), { committed: 20 }];
+  const head = [...entries(1, 5), { snapshot: 5 }, ...entries(6, 10)];
+  const advise = async (change: Shape) => {
+    const shape = { isOnlyMember: true, applied: 8, files: [head, tail()], snapshots: [5, 15], ...change };
+    return textsOf((await judged(dataDirectory(shape))).judgement.notes[0]?.steps).join('\n');
+  };
+
+  test('replays its WAL after a copy', async () => {
+    expect(await advise({})).toMatch(/cp -aL .* && mv \S+0f\.snap \S+\.bak\n.*entries 9 to 20/);
+  });
+
+  test.each<[string, Shape]>([
+    ['entries are missing', { files: [tail()] }],
+    ['the WAL and the snapshot differ in term', { files: [head, tail(2)] }],
+    ['etcd ignores the snapshot files', { storageVersion: '3.7.0' }],
+  ])('restores a backup if %s', async (_, change) => {
+    const advice = await advise(change);
+    expect(advice).toContain('snapshot restore');
+    expect(advice).not.toMatch(/member remove| mv /);
   });
 });
 

@@ -61,6 +61,9 @@ export function watchExits(findServers: FindServers): Watcher {
           reads.set(server, { fingerprint, exit: await readLastExit(server, signal) });
       }
       exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
+      // A start is in progress, and can fail at any moment.
+      if (exits.some(({ hasRestarted, at }) => hasRestarted && sample.at < at + recheckMs.max))
+        delayMs = recheckMs.first;
     },
     report({ at, members }) {
       const current = exits.flatMap((exit) => {

@@ -11,6 +11,7 @@ import { type CauseContext, type CauseRow, detail, missingMember, type PossibleC
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
 import { measuredShortage } from './host-shortage.ts';
 import { type Lack, lackOf } from './last-seen.ts';
+import { explainExit, withExitReason } from './logged-exit.ts';
 import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.ts';
@@ -28,12 +29,15 @@ export const memberDown: CauseRow = {
   find: (context) => [
     ...missingMembers(context, ({ state }) => state.kind === 'down' || state.kind === 'stopping')
       .filter((member) => !isReachableByPeersOnly(context, member))
-      .map((member) => asFailedReboot(context, member, endedMember(context, member))),
+      .map((member) => withLoggedExit(context, member, endedMember(context, member))),
     ...(anyAnswers(context) ? context.view.members : [])
       .filter(({ state }) => state.kind === 'crash-looping')
-      .map((member) => restartLoop(context, member)),
+      .map((member) => withExitReason(explainExit(context, [member]), restartLoop(context, member))),
   ],
 };
+
+const withLoggedExit = (context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause =>
+  withExitReason(explainExit(context, [member]), asFailedReboot(context, member, cause));
 
 function endedMember(context: CauseContext, member: MemberView): PossibleCause {
   const { disconnectedPeers } = peerConnectionsOf(context, member.id);
@@ -121,7 +125,7 @@ export const memberHung: CauseRow = {
       const { connectedPeers, disconnectedPeers } = peerConnectionsOf(context, member.id);
       const connected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
       const shortage = measuredShortage(context, member);
-      return asFailedReboot(context, member, {
+      return withLoggedExit(context, member, {
         about: member,
         confidence: recent ? 'low' : connected ? 'high' : 'medium',
         severity: recent ? 'info' : undefined,

@@ -4,9 +4,10 @@ import type { Optional, Step } from '../basics/step.ts';
 import { askedPlaces, type FailedPlace, hasFailed, thisHost } from '../commands/asked-places.ts';
 import type { ErrorKind } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseContext, type CauseRow, missingMember } from './cause-row.ts';
+import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 import { lacksOf } from './last-seen.ts';
+import { explainExit, withExitReason } from './logged-exit.ts';
 
 /** No member answers: either all are down or the network from here is cut. Quorum is unknown then, not lost. */
 export const noAnswer: CauseRow = {
@@ -30,7 +31,7 @@ export const noAnswer: CauseRow = {
     if (support.length === 0 || !asked.some(({ error }) => countedErrors.has(error.kind))) return [];
     const failure = failureKindOf(asked);
     const lacks = lacksOf(context, started);
-    return {
+    return withLocalExit(context, asked, {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
       headline: `${capitalised(whoDoesNotAnswer(context, asked))}.`,
@@ -44,9 +45,29 @@ export const noAnswer: CauseRow = {
         failure === 'refused' && context.view.clusterId !== undefined
           ? [...lacks.steps, lastStep(context), ...stepsOf(context, asked, failure)]
           : [...lacks.steps, ...stepsOf(context, asked, failure), lastStep(context)],
-    };
+    });
   },
 };
+
+/** The local log explains one member. Any others still need the general advice. */
+function withLocalExit(context: CauseContext, asked: readonly FailedPlace[], cause: PossibleCause): PossibleCause {
+  const { members, clusterId, quorum } = context.view;
+  const report = explainExit(context, members);
+  const explained = withExitReason(report, cause);
+  if (report?.failure === undefined) return explained;
+  const isOnlyMember = clusterId !== undefined && quorum.voters === 1;
+  const others =
+    asked.length > 1
+      ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
+      : 'If the cluster has other members, pass one with --endpoints to check quorum';
+  return {
+    ...explained,
+    effect: isOnlyMember ? 'Reads and writes fail.' : cause.headline,
+    dont: 'delete or restore anything before you have a copy of the data directory',
+    evidence: [report.evidence, errorCounts(asked)],
+    steps: [...explained.steps, !isOnlyMember && others],
+  };
+}
 
 const countedErrors = new Set<ErrorKind>(['refused', 'timeout', 'dns', 'other']);
 

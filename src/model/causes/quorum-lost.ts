@@ -3,10 +3,12 @@ import { lastedAt } from '../history/lasted.ts';
 import { trueForSeconds } from '../history/member-history.ts';
 import { answered, isLearner } from '../sample/access.ts';
 import { currentState } from '../view/member-state.ts';
+import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, slowRequests } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 import { lacksOf } from './last-seen.ts';
 import { lastWayOut } from './last-way-out.ts';
+import { explainExit } from './logged-exit.ts';
 
 /** Too many voters are down for a quorum. */
 export const quorumLost: CauseRow = {
@@ -28,7 +30,6 @@ export const quorumLost: CauseRow = {
     const { needed } = context.view.quorum;
     const left = voters.length - gone.length;
     const missing = needed - left;
-    const first = gone.slice(0, Math.max(1, missing));
     const isRefused = gone.every(({ sample }) => sample.statusError?.code === 'port-closed');
     const [names, verb] = [gone.map(({ label }) => label), plural(gone, 'refuses', 'refuse')];
     const errors = gone.map(
@@ -37,14 +38,15 @@ export const quorumLost: CauseRow = {
     );
     const lacks = lacksOf(context, gone);
     const areDown = gone.every((member) => currentState(member).kind === 'down');
-    const who =
-      missing >= gone.length ? namesOf(gone) : missing === 1 ? namesOf(gone, 'or') : `${missing} of ${namesOf(gone)}`;
+    const exit = explainExit(context, gone);
+    const failure = exit?.failure;
+    const startable = gone.filter((member) => failure === undefined || member !== exit?.member);
     // Enough voters that cannot talk to each other need the network, and no new cluster.
     const wayOut = missing > 0 ? lastWayOut(context, gone) : undefined;
     return {
       confidence: areDown ? 'high' : 'medium',
       severity: 'critical',
-      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${plural(gone, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.`,
+      headline: `Quorum is lost: ${gone.length} of ${voters.length} voters ${plural(gone, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
       brief: 'Quorum is lost',
       dont: 'delete a data directory or remove a member',
       support,
@@ -55,23 +57,33 @@ export const quorumLost: CauseRow = {
         ...gone.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
       ],
       evidence: [
+        failure && `${exit.member?.label}: ${exit.evidence}`,
         ...lacks.reasons,
         ...(isRefused ? [`${joinNames(names)} ${verb} connections: etcd is not running`] : errors),
         `${left} of ${voters.length} voters left, ${needed} needed${missing > 0 ? '' : ', but they elect no leader'}`,
         ...(isRefused ? errors.map(detail) : []),
       ],
       steps: [
-        ...lacks.steps,
-        missing > 0 && (isRefused ? `Start etcd on ${who} to restore quorum` : `Bring ${who} back to restore quorum`),
+        ...(failure?.steps ?? lacks.steps),
+        adviseStart(startable, missing, isRefused),
         ...(wayOut?.save ?? []),
         missing <= 0 && 'Check the network between the remaining voters',
-        ...first.flatMap((member) => [context.commands.state(member), context.commands.logs(member)]),
+        ...startable
+          .slice(0, Math.max(1, missing))
+          .flatMap((member) => [context.commands.state(member), context.commands.logs(member)]),
 
         ...(wayOut?.newCluster ?? []).map(detail),
       ],
     };
   },
 };
+
+function adviseStart(gone: readonly MemberView[], missing: number, isRefused: boolean): string | undefined {
+  if (missing <= 0 || gone.length === 0) return undefined;
+  const some = missing === 1 ? namesOf(gone, 'or') : `${missing} of ${namesOf(gone)}`;
+  const who = missing >= gone.length ? namesOf(gone) : some;
+  return isRefused ? `Start etcd on ${who} to restore quorum` : `Bring ${who} back to restore quorum`;
+}
 
 function downForText(context: CauseContext, id: string): string {
   const seconds = trueForSeconds(context.moment, id, (member) => !answered(member));

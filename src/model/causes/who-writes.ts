@@ -1,6 +1,7 @@
-import { formatBytes, formatDuration, formatRatio } from '../basics/format.ts';
+import { formatBytes, formatDuration, formatRatio, plural } from '../basics/format.ts';
 import type { Step } from '../basics/step.ts';
 import { shellWord } from '../commands/command-line.ts';
+import type { KeyspaceSample } from '../sample/auto-diagnostics.ts';
 import { leastShare } from '../view/main-writer.ts';
 import { writesOver } from '../view/writes.ts';
 import { type WriterView, whatIsWritten } from '../view/writes-view.ts';
@@ -31,8 +32,27 @@ const fillSeconds = 600;
 /** In less time a single large object would look like what fills the database. */
 const leastFillSeconds = 4;
 
-/** "configmaps in ci by label-sync: 13M a minute, 81% of what was written in 10m": what fills the database, where it is known. */
-export function fillerText({ moment }: CauseContext): string | undefined {
+/** What fills the database, if known: what it holds, then what is being written. */
+export function fillerText(context: CauseContext): string | undefined {
+  const keyspace = context.moment.sample.diagnostics?.keyspace;
+  return [keyspace && describeContents(keyspace), describeMainWriter(context)].filter(Boolean).join('; ') || undefined;
+}
+
+/** Pages are only partly filled, so even a database with a single resource is larger than its keys and values. */
+const minContentShare = 0.3;
+
+function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseBytes }: KeyspaceSample) {
+  const share = (part: number) =>
+    `about ${formatBytes(Math.min(part, inUseBytes))} of the ${formatBytes(inUseBytes)} in use`;
+  if ((totalBytes ?? bytes) >= minContentShare * inUseBytes)
+    return `the largest sampled resource is ${resource} (${plural(keys, '# key')}, ${share(bytes)})`;
+  if (totalBytes === undefined) return undefined;
+  const unread = secrets > 0 ? ` or ${plural(secrets, '# Secret')} (not sampled)` : ' or leases';
+  return `current keys take ${share(totalBytes)}, so the rest is probably old revisions${unread}`;
+}
+
+/** "configmaps in ci by label-sync: 13M a minute, 81% of what was written in 10m". */
+function describeMainWriter({ moment }: CauseContext): string | undefined {
   const writes = writesOver(moment, fillSeconds);
   // Deletes give space back.
   const filling = writes?.writers.filter((one) => one.deletesPerSecond <= one.writesPerSecond / 2) ?? [];

@@ -39,7 +39,9 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   const urls = new Set([...(host.mode === 'live' ? host.endpoints : []), ...errors.keys()]);
   const [refused] = refusedErrors(view);
   // If another cause is known, the address and the certificates are right.
-  const isExplained = view.causes.length > 0 && view.causes.every(({ cause }) => cause !== 'no-answer');
+  const isExplained =
+    view.causes.length > 0 &&
+    view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high');
   return {
     area: pickArea(context),
     tableColumns: listColumns(context, tableShape(view, columns, state.columns, look)),

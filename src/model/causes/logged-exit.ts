@@ -1,0 +1,173 @@
+import { formatDuration } from '../basics/format.ts';
+import { type Optional, onHost, type Step } from '../basics/step.ts';
+import { thisHost } from '../commands/asked-places.ts';
+import { shellWord } from '../commands/command-line.ts';
+import type { CommandPlace } from '../commands/endpoint.ts';
+import type { LoggedExit } from '../sample/auto-diagnostics.ts';
+import type { SampleError } from '../sample/sample.ts';
+import type { MemberView } from '../view/view.ts';
+import { type CauseContext, detail, type PossibleCause } from './cause-row.ts';
+import { rejoinSteps } from './lost-data.ts';
+
+/** What the local log says about a member that is down. */
+export type ExitReport = {
+  readonly member: MemberView | undefined;
+  readonly evidence: string;
+  /** Undefined if etcd was stopped or killed, so that starting it can work. */
+  readonly failure?: { readonly brief: string; readonly reason: string; readonly steps: readonly Optional<Step>[] };
+};
+
+/** Explains the exit of one of these members, preferring a failure to a stop. */
+export function explainExit(context: CauseContext, members: readonly MemberView[]): ExitReport | undefined {
+  const { view, moment } = context;
+  const reports = (moment.sample.diagnostics?.exits ?? []).flatMap((exit) => {
+    const member = members.find(({ id }) => id === exit.memberId);
+    if (member === undefined && view.clusterId !== undefined) return [];
+    const errors = member ? [member.sample.statusError] : view.endpoints.map(({ error }) => error);
+    const isLooping = member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted);
+    if (!isLooping && !errors.some((error) => explainsError(exit, error, moment.at))) return [];
+    return describeExit({ context, exit, member, place: member ?? { label: thisHost, sample: { endpoint: '' } } });
+  });
+  return reports.find(({ failure }) => failure) ?? reports[0];
+}
+
+/** Replaces the headline and the general advice of a cause with the logged reason and its fix. */
+export function withExitReason(report: ExitReport | undefined, cause: PossibleCause): PossibleCause {
+  if (report === undefined) return cause;
+  const { failure, evidence } = report;
+  if (failure === undefined) return { ...cause, evidence: [...cause.evidence, evidence] };
+  return {
+    ...cause,
+    confidence: 'high',
+    headline: `${failure.brief}: ${failure.reason}.`,
+    brief: failure.brief,
+    evidence: [evidence, ...cause.evidence.map((one) => (typeof one === 'string' ? detail(one) : one))],
+    against: undefined,
+    steps: failure.steps,
+  };
+}
+
+/** In a fast crash loop, the log often ends in the middle of the next start. */
+const nextExitMs = 15_000;
+
+function explainsError(exit: LoggedExit, error: SampleError | undefined, now: number): boolean {
+  if (error === undefined || (exit.hasRestarted && (exit.count < 2 || now > exit.at + nextExitMs))) return false;
+  // The process that holds etcd's port can respond in any way.
+  return error.code === 'port-closed' || error.kind === 'reset' || exit.kind === 'address-in-use';
+}
+
+type Incident = {
+  readonly context: CauseContext;
+  readonly exit: LoggedExit;
+  readonly member: MemberView | undefined;
+  readonly place: CommandPlace;
+};
+
+function describeExit(incident: Incident): ExitReport {
+  const { context, exit, member, place } = incident;
+  const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
+  const evidence = `its log shows ${exit.count > 1 ? `${exit.count} exits, the last` : 'an exit'} ${age} ago: ${exit.text}`;
+  if (withoutReason.has(exit.kind)) return { member, evidence };
+  const advise = (Object.hasOwn(remedies, exit.kind) && remedies[exit.kind]) || adviseUnknown;
+  const { reason = exit.text, steps, isComplete } = advise(incident);
+  const restart = exit.hitStartLimit
+    ? 'After the fix, run systemctl reset-failed and start the unit: systemd has stopped retrying'
+    : !isComplete && exit.manifest === undefined && 'After the fix, restart etcd unless it restarts automatically';
+  const brief = `${member?.label ?? 'The local etcd'} ${exit.count > 1 ? 'keeps exiting' : 'exited'}`;
+  return { member, evidence, failure: { brief, reason, steps: [...steps, restart, context.commands.logs(place)] } };
+}
+
+const withoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout']);
+
+/** `reason` defaults to the logged text. `isComplete`: the steps also say when to start etcd. */
+type Remedy = (incident: Incident) => {
+  readonly reason?: string | undefined;
+  readonly steps: readonly Optional<Step>[];
+  readonly isComplete?: true;
+};
+
+const nameSettings = ({ manifest }: LoggedExit): string => manifest ?? "etcd's arguments, environment or config file";
+
+const adviseUnknown: Remedy = ({ exit }) =>
+  exit.count > 1
+    ? { steps: [`Fix this error: restarts have not helped. Check recent changes to ${nameSettings(exit)}`] }
+    : { steps: ['Fix this error if it names a setting or a file, then start etcd again'], isComplete: true };
+
+const inspectFiles =
+  (reason?: string): Remedy =>
+  ({ exit: { dataDir = 'DATA-DIR', walDir }, place }) => {
+    const paths = `${shellWord(dataDir)}${walDir === undefined ? '' : ` --wal-dir ${shellWord(walDir)}`}`;
+    return { reason, steps: [onHost(place, `etcdoc inspect ${paths}`, 'shows how to recover')], isComplete: true };
+  };
+
+/** ★ The fix for each kind of exit. */
+const remedies: Readonly<Record<string, Remedy>> = {
+  'unknown-flag': ({ exit }) => {
+    const { subject: flag = 'that flag', manifest = "etcd's arguments" } = exit;
+    const renamed = flag.startsWith('--experimental-') && 'If you need its effect, find its successor in etcd --help';
+    return { reason: exit.subject && `unknown flag ${flag}`, steps: [`Remove ${flag} from ${manifest}`, renamed] };
+  },
+  'bad-setting': ({ exit }) => ({ steps: [`Correct that setting in ${nameSettings(exit)}`] }),
+  'address-in-use': ({ exit: { subject = 'its address' }, place }) => {
+    const port = /:(\d{1,5})$/.exec(subject)?.[1];
+    return {
+      reason: `${subject} is already in use`,
+      steps: [
+        `Stop the process that listens on ${subject}, or give etcd another port`,
+        onHost(place, `ss -ltnp${port === undefined ? '' : ` sport = :${port}`}`, 'shows that process'),
+      ],
+    };
+  },
+  'address-missing': ({ exit, place }) => ({
+    reason: exit.subject && `${exit.subject} is not an address of its host`,
+    steps: [
+      `Give the host that IP address back, or correct the URLs in ${nameSettings(exit)}`,
+      onHost(place, 'ip -brief address', 'a new address also needs new certificates and etcdctl member update'),
+    ],
+  }),
+  'file-missing': ({ exit }) => ({
+    reason: exit.subject && `${exit.subject} does not exist`,
+    steps: [`Restore that file, or correct its path in ${nameSettings(exit)}`],
+  }),
+  'file-denied': ({ exit }) => ({
+    steps: [
+      `Give etcd's user access to ${exit.subject ?? 'what the error names'}: check owner, mode and SELinux label`,
+    ],
+  }),
+  'read-only': ({ place }) => ({
+    steps: ['Make that file system writable', onHost(place, 'dmesg | tail -n 50', 'check for disk errors first')],
+  }),
+  'io-error': ({ place }) => ({
+    steps: ['Repair or replace the disk', onHost(place, 'dmesg | tail -n 50', 'shows the failing device')],
+  }),
+  'disk-full': ({ place }) => ({
+    reason: 'no space left on its disk',
+    steps: [
+      `Free disk space on ${place.label}. Do not delete anything under member/`,
+      onHost(place, 'df -h; df -i', 'shows which disk is full'),
+    ],
+  }),
+  'open-files': () => ({
+    reason: 'too many open files',
+    steps: ['Raise its open file limit (LimitNOFILE of its service)'],
+  }),
+  'out-of-memory': () => ({ reason: 'OOM killed', steps: ['Raise its memory limit, or free memory on its host'] }),
+  'not-run': () => ({ steps: ['Correct the executable, user, directory or environment file in its systemd unit'] }),
+  watchdog: () => ({ reason: 'killed by the systemd watchdog', steps: ['Remove WatchdogSec= from its unit'] }),
+  'database-too-old': inspectFiles('its database is older than its raft snapshot'),
+  'damaged-file': inspectFiles(),
+  storage: inspectFiles(),
+  'data-lost': ({ context: { view, commands }, member }) => ({
+    reason: 'its data directory is empty or outdated',
+    steps: [
+      'Find its original data directory: check --data-dir and unmounted volumes',
+      ...(member && view.quorum.voters > 1 ? rejoinSteps(view, commands, member) : []),
+    ],
+    isComplete: true,
+  }),
+  removed: () => ({
+    reason: 'it was removed from the cluster',
+    steps: ['To rejoin, move its data directory aside and add it as a new member through one of the others'],
+    isComplete: true,
+  }),
+};

@@ -1,0 +1,122 @@
+import { appendFileSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { ConnectionHere } from '../../src/collector/write-log/connection-here.ts';
+import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnostics.ts';
+import { sampleKeyspace } from '../../src/diagnostics/auto/sample-keyspace.ts';
+import type { AskKeys } from '../../src/diagnostics/keyspace/find-groups.ts';
+import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
+import { makeDataDirectory } from '../inspect/data-directory.ts';
+import { viewOf } from '../model/causes/views.ts';
+import { memberOf, setOf } from '../model/samples.ts';
+import { textsOf } from '../model/steps.ts';
+import { directoryOf } from './named-log.ts';
+
+const line = (secondsAgo: number, level: string, msg: string, fields = {}) =>
+  `${JSON.stringify({ level, ts: new Date(Date.now() - secondsAgo * 1000), caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;
+const fatal = (error: string, secondsAgo = 60) => line(secondsAgo, 'fatal', 'discovery failed', { error });
+
+const error = { kind: 'refused', code: 'port-closed', text: 'connection refused' } as const;
+const unreachable = { members: [], endpoints: [{ endpoint: 'http://127.0.0.1:1', error }] };
+const local = { ...memberOf('c', {}, 0), id: 'abc' };
+const stop = (member: MemberSample) => ({ ...member, status: undefined, metrics: undefined, statusError: error });
+const cluster = (...members: MemberSample[]) => ({ clusterId: '7', members, endpoints: [] });
+const [a, b] = [memberOf('a', {}, 0), memberOf('b', {}, 0)];
+
+/** A host with the log and the data of member abc. */
+function createHost(log: string, walSecondsAgo = 600) {
+  const root = directoryOf({ 'etcd.log': log });
+  const dataDir = makeDataDirectory(join(root, 'data'));
+  const written = Date.now() / 1000 - walSecondsAgo;
+  utimesSync(join(dataDir, 'member/wal/0000000000000001-000000000000000b.wal'), written, written);
+  let searches = 0;
+  const searchHere = async () => {
+    searches += 1;
+    return { found: [{ dataDir, logs: [{ files: '/etcd.log' }] }] };
+  };
+  const auto = createAutoDiagnostics({ hostRoot: root, searchHere } as unknown as ConnectionHere, 60_000);
+  onTestFinished(auto.close);
+  const samples: ClusterSample[] = [];
+  const poll = async (parts: Pick<ClusterSample, 'members' | 'endpoints'>) => {
+    for (let count = 0; count < 3; count++) {
+      const mono = performance.now() + samples.length * 10_000;
+      samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds: 10, ...parts }));
+    }
+    const [cause] = viewOf(samples).causes;
+    return { headline: cause?.headline, steps: textsOf(cause?.do), ...samples.at(-1)?.diagnostics };
+  };
+  return { poll, root, countSearches: () => searches };
+}
+
+describe('the exit reason', () => {
+  test.each([
+    ['flag provided but not defined: -enable-v2', 'unknown flag --enable-v2', /^Remove --enable-v2/],
+    ['listen tcp 10.0.0.1:2380: bind: address already in use', '10.0.0.1:2380 is already in use', /^Stop the process/],
+    ['open /pki/a.crt: no such file or directory', '/pki/a.crt does not exist', /^Restore that file/],
+    ['failed to find database snapshot file', 'its database is older than its raft snapshot', /etcdoc inspect \//],
+    ['something new at https://me:secret@h', 'something new at https://h', /^Fix this error/],
+    ['cannot apply key:"a" value:"secret"', 'cannot apply key:"a" value: ...', /^Fix this error/],
+  ])('is the headline: %s', async (text, reason, step) => {
+    const { headline, steps } = await createHost(fatal(text, 90) + fatal(text)).poll(unreachable);
+    expect(headline).toMatch(`The local etcd keeps exiting: ${reason}`);
+    expect(steps[0]).toMatch(step);
+    expect(steps.join()).not.toContain('Start etcd');
+  });
+
+  test.each([
+    ['etcd has started since', () => createHost(fatal('boom') + line(50, 'info', 'starting an etcd server'))],
+    ['the WAL is newer', () => createHost(fatal('boom'), 10)],
+    ['the log is of another member', () => createHost(line(60, 'fatal', 'boom', { 'local-member-id': 'def' }))],
+    ['etcd was stopped', () => createHost(fatal('boom') + line(10, 'info', 'received signal; shutting down'))],
+  ])('is not the headline if %s', async (_, create) => {
+    expect((await create().poll(unreachable)).headline).toMatch(/^The endpoint is unreachable/);
+  });
+
+  test('is ignored if the member has responded since', async () => {
+    const host = createHost(fatal('boom'));
+    await host.poll(cluster(a, b, local));
+    expect(host.countSearches()).toBe(0);
+    expect((await host.poll(cluster(a, b, stop(local)))).headline).toBe('c is down.');
+  });
+
+  test('belongs to the local member only', async () => {
+    expect((await createHost(fatal('boom')).poll(cluster(a, b, stop(local)))).headline).toBe('c exited: boom.');
+    expect((await createHost(fatal('boom')).poll(cluster(a, stop(b), local))).exits).toBeUndefined();
+  });
+
+  test('follows the log, without another search', async () => {
+    const host = createHost(fatal('first'));
+    await host.poll(unreachable);
+    appendFileSync(join(host.root, 'etcd.log'), fatal('second', 1));
+    expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: second.');
+    expect(host.countSearches()).toBe(1);
+  });
+});
+
+test('disk stalls are the newest 20 since the start of the member', async () => {
+  const log = Array.from({ length: 30 }, (_, at) => line(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }));
+  const readStalls = async (uptimeSeconds: number) => {
+    const set = setOf({
+      process_start_time_seconds: Date.now() / 1000 - uptimeSeconds,
+      'etcd_disk_wal_fsync_duration_seconds_bucket{le="1.024"}': 5,
+      'etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"}': 7,
+    });
+    const metrics = { from: '', seconds: 0, bytes: 0, mono: 0, set };
+    return (await createHost(log.join('')).poll(cluster({ ...local, metrics }))).diskStalls;
+  };
+  expect(await readStalls(29)).toMatchObject([{ memberId: 'abc', seconds: 28 }, { seconds: 29 }]);
+  expect(await readStalls(999)).toHaveLength(20);
+});
+
+test('the keyspace sample finds the largest resource by bytes, and reads no Secret', async () => {
+  const create = (resource: string, length: number, valueBytes: number) =>
+    Array.from({ length }, (_, at) => ({ key: Buffer.from(`/registry/${resource}/ns/${100 + at}`), valueBytes }));
+  const all = [...create('configmaps', 20, 50_000), ...create('pods', 200, 100), ...create('secrets', 5, 10)];
+  const ask: AskKeys = async ({ key, end, limit, want }) => {
+    const found = all.filter((one) => one.key.compare(key) >= 0 && (end[0] === 0 || one.key.compare(end) < 0));
+    const keys = found.slice(0, limit);
+    if (want === 'sizes') expect(keys.map((one) => one.key).join()).not.toContain('secrets');
+    return { count: found.length, keys };
+  };
+  expect(await sampleKeyspace(ask)).toMatchObject({ resource: 'configmaps', keys: 20, secrets: 5 });
+});
