@@ -79,6 +79,11 @@ describe('the exit reason', () => {
     expect((await host.poll(cluster(a, b, stop(local)))).headline).toBe('c is down.');
   });
 
+  test('is dated by its file if the line has no time', async () => {
+    const host = createHost(`${line(300, 'info', 'starting an etcd server')}panic: boom\n`, 10);
+    expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: panic: boom.');
+  });
+
   test('belongs to the local member only', async () => {
     expect((await createHost(fatal('boom')).poll(cluster(a, b, stop(local)))).headline).toBe('c exited: boom.');
     expect((await createHost(fatal('boom')).poll(cluster(a, stop(b), local))).exits).toBeUndefined();

@@ -47,7 +47,7 @@ describe('a bundle', () => {
 
   test('has the last words of etcd read, whatever their file is called', async () => {
     const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
-    expect((await diagnosed(files)).summary).toMatch(/^unknown flag once on m2\.log; /);
+    expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x once on m2\.log; /);
   });
 
   test('has each file read once, by whatever links', async () => {

@@ -24,6 +24,7 @@ export type Shape = {
   /** Those of them that are broken. */
   readonly brokenSnapshots?: readonly number[];
   readonly cluster?: number;
+  readonly snapshotTerm?: number;
   readonly isOnlyMember?: boolean;
   /** The release that has written it. */
   readonly storageVersion?: string;
@@ -47,7 +48,7 @@ export function makeDataDirectory(path: string, shape: Shape = {}): string {
       numberField(1, crc32c(brokenSnapshots.includes(index) ? Buffer.alloc(1) : data)),
       field(2, data),
     ]);
-    writeFileSync(join(path, 'member/snap', `${hex(1)}-${hex(index)}.snap`), bytes);
+    writeFileSync(join(path, 'member/snap', `${hex(shape.snapshotTerm ?? 1)}-${hex(index)}.snap`), bytes);
   }
   if (applied !== undefined) {
     const writes = Array.from({ length: applied }, (_, at) => ({ key: `/registry/pods/shop/web-${at}`, value: 'v' }));

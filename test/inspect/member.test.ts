@@ -85,10 +85,17 @@ describe('a log with a gap that a snapshot covers', () => {
 });
 
 describe('the only member, with a database older than its raft snapshot', () => {
-  const tail = (term = 1) => [...entries(11, 15, term), { snapshot: 15 }, ...entries(16, 20, term), { committed: 20 }];
-  const head = [...entries(1, 5), { snapshot: 5 }, ...entries(6, 10)];
+  const tail = (term = 4) => [...entries(11, 15, term), { snapshot: 15 }, ...entries(16, 20, term), { committed: 20 }];
+  const head = [...entries(1, 5, 4), { snapshot: 5 }, ...entries(6, 10, 4)];
   const advise = async (change: Shape) => {
-    const shape = { isOnlyMember: true, applied: 8, files: [head, tail()], snapshots: [5, 15], ...change };
+    const shape = {
+      isOnlyMember: true,
+      snapshotTerm: 4,
+      applied: 8,
+      files: [head, tail()],
+      snapshots: [5, 15],
+      ...change,
+    };
     return textsOf((await judged(dataDirectory(shape))).judgement.notes[0]?.steps).join('\n');
   };
 
@@ -98,7 +105,7 @@ describe('the only member, with a database older than its raft snapshot', () => 
 
   test.each<[string, Shape]>([
     ['entries are missing', { files: [tail()] }],
-    ['the WAL and the snapshot differ in term', { files: [head, tail(2)] }],
+    ['the WAL and the snapshot differ in term', { files: [head, tail(5)] }],
     ['etcd ignores the snapshot files', { storageVersion: '3.7.0' }],
   ])('restores a backup if %s', async (_, change) => {
     const advice = await advise(change);

@@ -10,6 +10,7 @@ import { formatExitLine, joinError } from '../server-log/counted.ts';
 import { type Ending, endingText, endKinds } from '../server-log/ending.ts';
 import { readEvidence } from '../server-log/evidence.ts';
 import type { LogLine } from '../server-log/line.ts';
+import { crashRank } from '../server-log/parse/crash.ts';
 import { fatal, patternOf, secondsIn, storageError } from '../server-log/pattern-of.ts';
 import { findLog, logPlacesOf } from '../server-log/places.ts';
 import { type LogRead, readServerLog, sinceOnHost } from '../server-log/read.ts';
@@ -29,18 +30,19 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
   if (evidence === undefined || life === undefined || !isOwnLog(server, evidence.read)) return undefined;
   const endings = life.endings.filter(isOwnExit);
   const last = endings.at(-1);
-  if (last?.at === undefined || last.at > Date.now() + sameExitMs) return undefined;
+  const at = last && dateExit(last, last === life.lastEnd && place.logs !== undefined);
+  if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
   const describe = (ending: Ending) => (ending.line ? formatExitLine(ending.line) : shorten(endingText(ending)));
   const isRepeat = (ending: Ending) =>
     ending.kind === last.kind && (ending.kind !== fatal || describe(ending) === describe(last));
   return {
     memberId: server.memberId ?? life.id,
     name: shorten(life.label) || undefined,
-    at: last.at,
+    at,
     ...classifyExit(last),
     text: describe(last),
     count: endings.length - 1 - endings.findLastIndex((ending) => !isRepeat(ending)),
-    hasRestarted: life.lastEnd === undefined || readWalTime(place) > last.at + sameExitMs,
+    hasRestarted: life.lastEnd === undefined || readWalTime(place) > at + sameExitMs,
     hitStartLimit: life.endings.at(-1)?.witnesses.some(({ kind }) => kind === endKinds.givenUp),
     dataDir: place.dataDir,
     walDir: place.walDir,
@@ -68,6 +70,13 @@ export async function readStalls(server: LocalServer, since: number, signal: Abo
   return read !== undefined && isOwnLog(server, read) ? stalls : [];
 }
 
+/** Go prints panics and flag errors without a time. At the end of etcd's own output file, the file's time applies. */
+function dateExit({ at, line, witnesses }: Ending, endsOwnFile: boolean): number | undefined {
+  const file = witnesses[0]?.log;
+  if (!endsOwnFile || !file?.includes('/') || line === undefined || crashRank(line.message) === undefined) return at;
+  return statSync(file, { throwIfNoEntry: false })?.mtime.getTime() ?? at;
+}
+
 /** A log whose location is a guess must name the member. Any other log must not name only other members. */
 function isOwnLog({ place, memberId }: LocalServer, { members }: LogRead): boolean {
   const ids = members.flatMap(({ writers }) => writers.flatMap(({ id }) => id ?? []));
@@ -75,13 +84,16 @@ function isOwnLog({ place, memberId }: LocalServer, { members }: LogRead): boole
   return logPlacesOf(place) !== anyHost.logs;
 }
 
-function isOwnExit({ kind, at = 0, witnesses }: Ending, index: number, all: readonly Ending[]): boolean {
+function isOwnExit({ kind, at = 0, witnesses, line }: Ending, index: number, all: readonly Ending[]): boolean {
   // The kernel names only the program, and a host can run several.
   if (kind === endKinds.givenUp || witnesses.every(({ by }) => by === 'the kernel')) return false;
-  // systemd reports a clean stop if etcd exits with code 0 after an error, or is stopped between two starts.
   const before = all[index - 1];
   const followsError = before?.line !== undefined && at - (before.at ?? 0) < sameExitMs;
-  return !(followsError && kind === endKinds.stopped && witnesses.every(({ by }) => by !== 'etcd'));
+  if (!followsError) return true;
+  // etcd's scheduler logs a panic a second time, without its reason.
+  if (line?.message.endsWith('execute job failed')) return false;
+  // systemd reports a clean stop if etcd exits with code 0 after an error, or is stopped between two starts.
+  return !(kind === endKinds.stopped && witnesses.every(({ by }) => by !== 'etcd'));
 }
 
 /** ★ Kinds of fatal errors that have no log pattern. The first group is the subject. */

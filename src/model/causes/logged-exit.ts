@@ -40,12 +40,18 @@ export function withExitReason(report: ExitReport | undefined, cause: PossibleCa
     ...cause,
     confidence: 'high',
     headline: `${failure.brief}: ${failure.reason}.`,
-    brief: failure.brief,
+    brief: `${failure.brief}: ${abbreviate(failure.reason, briefLength - failure.brief.length)}`,
     evidence: [evidence, ...cause.evidence.map((one) => (typeof one === 'string' ? detail(one) : one))],
     against: undefined,
     steps: failure.steps,
   };
 }
+
+/** Keeps the start of a long reason in the header of a narrow screen. */
+const briefLength = 52;
+
+const abbreviate = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, Math.max(10, length - 3)).trimEnd()}...`;
 
 /** In a fast crash loop, the log often ends in the middle of the next start. */
 const nextExitMs = 15_000;

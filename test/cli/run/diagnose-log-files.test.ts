@@ -24,7 +24,7 @@ test.each([
   [
     '01-removed-flag-journal.log',
     1,
-    /^CRIT logs: unknown flag once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
+    /^CRIT logs: unknown flag --enable-v2 once; also: systemd's restart counter is at 5; the log ends with etcd down; .*-enable-v2/,
   ],
   ['01-restart-loop.log', 0, /^WARN logs: etcd started 8 times within 14m00s; the log ends with etcd stopped/],
   ['02-journal-lines-cut-by-pager.log', 0, /^WARN logs: slow fdatasync 40 times.* 40 lines are truncated.* --no-pager/],

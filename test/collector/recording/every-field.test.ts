@@ -174,7 +174,26 @@ const sample: EveryField<ClusterSample> = {
     unread: { entries: 12, bytes: 44_000 },
     problem: 'etcd’s log',
   },
-  diagnostics: { diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }] },
+  diagnostics: {
+    diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
+    exits: [
+      {
+        memberId: 'a',
+        name: 'm1',
+        at: 1,
+        kind: 'unknown-flag',
+        subject: '--x',
+        text: 'not defined',
+        count: 2,
+        hasRestarted: true,
+        hitStartLimit: true,
+        dataDir: '/data',
+        walDir: '/wal',
+        manifest: '/etcd.yaml',
+      },
+    ],
+    keyspace: { resource: 'pods', keys: 1, bytes: 2, totalBytes: 3, secrets: 4, inUseBytes: 5 },
+  },
   marks: [{ at: 1_759_999_999_000, text: 'upgrade begins' }],
 };
 
