@@ -72,7 +72,7 @@ export function formatExitLine({ message, fields }: LogLine): string {
   ].filter((value) => value && !reason.includes(value));
   const text = withoutSecrets(names.length === 0 ? reason : `${reason} (${names.join(', ')})`)
     // A panic can quote the request that was being applied.
-    .replace(/\b(value|password):\s*\\*".*/is, '$1: ...')
+    .replace(/\b(value|password):\s*\\*".*/is, '$1: (omitted)')
     .replace(/\.$/, '');
   return text.length > longest ? `${text.slice(0, longest)}...` : text;
 }

@@ -14,7 +14,7 @@ const crash = /^CRIT logs: damaged file once; the log ends with etcd down MESSAG
 const json =
   /^WARN logs: slow fdatasync once, longest 2\.4 s; also: slow apply, leader lost .* 2025-02-03 04:05 .*: 4 lines from etcd/;
 const text =
-  /^WARN logs: slow apply 2 times, longest 2\.3 s; also: slow fdatasync, leader lost .* 2025-03-04 12:15 .*: 5 lines from etcd/;
+  /^WARN logs: slow fdatasync once, longest 1\.5 s; also: slow apply, leader lost .* 2025-03-04 12:15 .*: 5 lines from etcd/;
 
 test.each([
   ['01-crash-plain.log', 1, crash],
