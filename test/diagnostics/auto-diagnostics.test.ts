@@ -55,7 +55,7 @@ describe('the exit reason', () => {
     ['open /pki/a.crt: no such file or directory', '/pki/a.crt does not exist', /^Restore that file/],
     ['failed to find database snapshot file', 'its database is older than its raft snapshot', /etcdoc inspect \//],
     ['something new at https://me:secret@h', 'something new at https://h', /^Fix this error/],
-    ['cannot apply key:"a" value:"secret"', 'cannot apply key:"a" value: (omitted)', /^Fix this error/],
+    ['cannot apply key:"a" value:"secret"', 'cannot apply key:"a" value:...', /^Fix this error/],
   ])('is the headline: %s', async (text, reason, step) => {
     const { headline, steps } = await createHost(fatal(text, 90) + fatal(text)).poll(unreachable);
     expect(headline).toMatch(`The local etcd keeps exiting: ${reason}`);

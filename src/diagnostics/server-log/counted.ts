@@ -70,10 +70,7 @@ export function formatExitLine({ message, fields }: LogLine): string {
     ...['path', 'dir', 'data-dir', 'wal-dir', 'file', 'address', 'url', 'flag'].map((name) => fields[name]),
     fields['environment-variable']?.split('=', 1)[0],
   ].filter((value) => value && !reason.includes(value));
-  const text = withoutSecrets(names.length === 0 ? reason : `${reason} (${names.join(', ')})`)
-    // A panic can quote the request that was being applied.
-    .replace(/\b(value|password):\s*\\*".*/is, '$1: (omitted)')
-    .replace(/\.$/, '');
+  const text = withoutSecrets(names.length === 0 ? reason : `${reason} (${names.join(', ')})`).replace(/\.$/, '');
   return text.length > longest ? `${text.slice(0, longest)}...` : text;
 }
 
