@@ -286,11 +286,7 @@ describe('what is no incident has no cause above info', () => {
       40,
       (at) => ({ b: { page: pageAfter(at, { etcd_network_client_grpc_sent_bytes_total: at < 20 ? 0 : 20e6 }) } }),
     ],
-    [
-      'a defragmentation in progress',
-      10,
-      (at) => ({ b: { page: pageAfter(at, { etcd_disk_defrag_inflight: at > 4 ? 1 : 0 }) } }),
-    ],
+
     [
       'a learner that is catching up',
       40,

@@ -1,11 +1,10 @@
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { stepText } from '../../../src/model/basics/step.ts';
 import { failureCounters } from '../../../src/model/metrics/failure-counters.ts';
 import { diagnosisOf } from '../../../src/model/summary/diagnosis.ts';
 import { isTooSoon, judge } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
+import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
 import { beginning, hostAfter, idOf, pageAfter } from '../samples.ts';
 import { calls, defragmenting, failedSnapshots, stalledFsyncs, withPage } from './troubles/general-rules.ts';
 import { all, rttPage, samplesUntil, slowPage, viewAfter, viewOf } from './views.ts';
@@ -14,9 +13,7 @@ const find = (view: ClusterView, id: string) => view.findings.find(({ check }) =
 
 describe('failure counters', () => {
   test('the table has every failure counter on the real metrics pages', () => {
-    const pages = globSync(join(import.meta.dirname, '../../fixtures/metrics/3.*.txt')).map((file) =>
-      readFileSync(file, 'utf8'),
-    );
+    const pages = [...fixturePages.values()];
     const names = [
       ...pages.join('').matchAll(/^# TYPE (etcd_(?!debugging_store)\w*(?:fail|error|slow)\w*) counter/gm),
     ].map(([, name]) => name);
@@ -28,7 +25,7 @@ describe('failure counters', () => {
     '$noun: a steady rise warns, a single burst does not',
     ({ family, where, noun }) => {
       const key = where ? `${family}{status="error"}` : family;
-      const after = (count: (at: number) => number) =>
+      const replay = (count: (at: number) => number) =>
         find(
           viewAfter(
             30,
@@ -36,8 +33,12 @@ describe('failure counters', () => {
           ),
           'failures-rising',
         );
-      expect(after((at) => 2 * at)).toMatchObject({ severity: 'warning', subjectName: 'b', text: `60 ${noun} in 30s` });
-      expect(after((at) => (at < 20 ? 0 : 500))).toBeUndefined();
+      expect(replay((at) => 2 * at)).toMatchObject({
+        severity: 'warning',
+        subjectName: 'b',
+        text: `60 ${noun} in 30s`,
+      });
+      expect(replay((at) => (at < 20 ? 0 : 500))).toBeUndefined();
     },
   );
 
@@ -172,10 +173,10 @@ test('a defragmentation inhibits its symptoms for five minutes only', () => {
 });
 
 test('a slow read counts only when the next one confirms it', () => {
-  const after = (...seconds: number[]) =>
+  const replay = (...seconds: number[]) =>
     viewAfter(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
   expect(
-    [after(3), after(0.01, 3), after(3, 0.01), after(3, 3)].map((view) => [judge(view).verdict, isTooSoon(view)]),
+    [replay(3), replay(0.01, 3), replay(3, 0.01), replay(3, 3)].map((view) => [judge(view).verdict, isTooSoon(view)]),
   ).toEqual([
     ['healthy', true],
     ['healthy', true],

@@ -37,7 +37,7 @@ describe('a member that is silent', () => {
       b: { page: peersPage(at, { c: 1 }) },
       c: 'hung',
     }));
-    expect(healthOfC(withPorts(connected, { c: waitingPort('c') }))).toBe('HUNG');
+    expect(viewOf(withPorts(connected, { c: waitingPort('c') })).causes[0]?.cause).toBe('not-catching-up');
   });
 
   test('is starting by its metrics alone, where it has never seen a leader', () => {

@@ -5,9 +5,16 @@ import { beginning, type MemberPlan, pageAfter, threeAt } from '../samples.ts';
 import { every, findingsBy, unmeasuredBy, viewOf } from './check-findings.ts';
 
 describe('linearizable-read', () => {
-  const read = (linearizable: MemberPlan['linearizable'], more: MemberPlan = {}) => [
-    threeAt(0, { b: { page: pageAfter(0), ...more, ...(linearizable ? { linearizable } : {}) } }),
-  ];
+  const read = (linearizable: MemberPlan['linearizable'], more: MemberPlan = {}) =>
+    [0, 2].map((at) =>
+      threeAt(at, {
+        b: {
+          page: pageAfter(at),
+          ...more,
+          ...(linearizable ? { linearizable: { ...linearizable, at: beginning + at } } : {}),
+        },
+      }),
+    );
   test('slow, slower, failed', () => {
     expect(findingsBy('linearizable-read', read({ at: beginning, seconds: 0.8 }))).toMatchObject([
       { severity: 'warning', text: 'linearizable read took 800 ms > 500 ms' },

@@ -33,6 +33,7 @@ describe('the registry', () => {
       expect(wantedFamilies).toContain(family);
     expect([...wantedFamilies].filter((family) => /_(bucket|sum|count)$/.test(family))).toEqual([
       'etcd_debugging_lease_ttl_total_sum',
+      'etcd_disk_backend_defrag_duration_seconds_sum',
     ]);
   });
 });
