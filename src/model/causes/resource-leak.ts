@@ -16,7 +16,9 @@ export const resourceLeak: CauseRow = {
     const support = findingsOf(context, ['steady-growth']);
     const leaks = context.view.members
       .filter(({ id }) => support.some(({ subject }) => subject === id))
-      .flatMap((member) => findLeaks(context.moment, member).map((leak) => ({ ...leak, member })));
+      .flatMap((member) =>
+        findLeaks(context.moment, member, context.view.members).map((leak) => ({ ...leak, member })),
+      );
     const [first] = leaks;
     if (first === undefined) return [];
     const members = leaks.filter(({ metric }) => metric === first.metric).map(({ member }) => member);
@@ -30,7 +32,7 @@ export const resourceLeak: CauseRow = {
       support,
       ownConsequences: ['many-watchers', 'member-differs'],
       evidence: leaks.map(({ member, text }) => `${member.label}: ${text}`),
-      steps: [onHost(first.member, `etcdoc diagnose ${first.diagnostic}`, 'shows where it comes from'), first.remedy],
+      steps: [onHost(first.member, `etcdoc diagnose ${first.diagnostic}`, 'helps to find the client'), first.remedy],
     };
   },
 };

@@ -4,6 +4,7 @@ import type { Moment } from '../history/moment.ts';
 import type { LeakRule } from '../metrics/registry/entry.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
+import { findOutlierBaseline } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
 import { unmeasuredCluster, withoutMetrics } from './check.ts';
@@ -15,8 +16,8 @@ export const steadyGrowthCheck: Check = {
   reads:
     'watchers, watch streams, pending events, file descriptors, read transactions, goroutines, keys, memory and the data directory, over 30 seconds to 30 minutes',
   clearSeconds: 60,
-  ofMember: (member, { moment }) => {
-    const leaks = findLeaks(moment, member);
+  ofMember: (member, { moment }, { members }) => {
+    const leaks = findLeaks(moment, member, members);
     const [first] = leaks;
     if (first === undefined) return undefined;
     return {
@@ -28,7 +29,7 @@ export const steadyGrowthCheck: Check = {
     };
   },
   unmeasured: (facts, { moment }) => {
-    const secondsLeft = windows[3] - moment.historySeconds();
+    const secondsLeft = shortestWindow - moment.historySeconds();
     return secondsLeft > 0 ? unmeasuredCluster(secondsLeft) : withoutMetrics(facts);
   },
   unknown: (_, member) => member !== undefined && member.sample.metrics === undefined,
@@ -37,7 +38,8 @@ export const steadyGrowthCheck: Check = {
 export type Leak = LeakRule & { readonly metric: MetricId; readonly seconds: number; readonly text: string };
 
 /** In seconds, longest first. */
-const windows = [1800, 600, 120, 30] as const;
+const windows = [1800, 600, 300, 120, 60, 30];
+const shortestWindow = Math.min(...windows);
 /** A rollout of clients can look like a leak for some minutes. */
 const warningSeconds = 600;
 /** The gauge must rise in each part of a window, which rules out steps and cycles. */
@@ -50,23 +52,30 @@ const gauges = metricIds
   .sort((a, b) => a.minSeconds - b.minSeconds);
 
 /** The growing gauges of a member, the most specific first. */
-export function findLeaks(moment: Moment, { id, readings }: MemberView): readonly Leak[] {
+export function findLeaks(moment: Moment, member: MemberView, members: readonly MemberView[]): readonly Leak[] {
   return gauges.flatMap((gauge) => {
     const { metric, minGrowth, minSeconds } = gauge;
-    const now = readings[metric].value ?? 0;
+    const now = member.readings[metric].value ?? 0;
     if (now < minGrowth) return [];
-    const maxSeconds = Math.min(moment.historySeconds(), secondsSinceRestart(moment, id));
-    const readAgo = (seconds: number) => lastReading(moment.since(seconds), id, metric, 0) ?? Number.NaN;
-    for (const seconds of windows.filter((one) => one >= minSeconds && one <= maxSeconds)) {
-      const start = readAgo(seconds);
-      if (now - start < Math.max(minGrowth, minRelativeGrowth * start)) continue;
-      if (!isSteadyRise(Array.from({ length: parts + 1 }, (_, part) => readAgo(seconds - (seconds * part) / parts))))
-        continue;
-      const { title, unit } = registry[metric];
-      const text = `${title} grew from ${formatValue(start, unit)} to ${formatValue(now, unit)} in ${formatDuration(seconds)}`;
-      return { ...gauge, seconds, text };
-    }
-    return [];
+    const maxSeconds = Math.min(moment.historySeconds(), secondsSinceRestart(moment, member.id));
+    const readAgo = (seconds: number) => lastReading(moment.since(seconds), member.id, metric, 0) ?? Number.NaN;
+    const hasGrown = (seconds: number) =>
+      now - readAgo(seconds) >= Math.max(minGrowth, minRelativeGrowth * readAgo(seconds)) &&
+      isSteadyRise(Array.from({ length: parts + 1 }, (_, part) => readAgo(seconds - (seconds * part) / parts)));
+    // A short check sees too little of the past, so the other members take its place.
+    const isGrowingOutlier =
+      maxSeconds < shortestWindow &&
+      maxSeconds === moment.historySeconds() &&
+      minSeconds === 0 &&
+      now - readAgo(shortestWindow) > (minGrowth * Math.max(maxSeconds, 5)) / shortestWindow &&
+      findOutlierBaseline(member, members, metric) !== undefined;
+    const seconds = isGrowingOutlier
+      ? Math.ceil(maxSeconds)
+      : windows.find((one) => one >= minSeconds && one <= maxSeconds && hasGrown(one));
+    if (seconds === undefined) return [];
+    const { title, unit } = registry[metric];
+    const growth = `by ${formatValue(now - readAgo(seconds), unit)} to ${formatValue(now, unit)}`;
+    return { ...gauge, seconds, text: `${title} grew ${growth} in ${formatDuration(seconds)}` };
   });
 }
 

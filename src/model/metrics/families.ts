@@ -99,5 +99,5 @@ function familyOf(seriesName: string, { families }: Shape, declared: Declaration
 
 /** Some gauges of etcd end in `_total` too. */
 const isNamedAsCounter = (name: string): boolean =>
-  name.endsWith('_total') &&
+  /_(?:total|failures)$/.test(name) &&
   !/_(?:keys|watcher|watch_stream|pending_events|inflights|in_progress|committed|applied)_total$/.test(name);

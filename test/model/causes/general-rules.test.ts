@@ -65,6 +65,16 @@ describe('growth', () => {
     expect(judge(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
   });
 
+  test('a short check reports an outlier only while it grows', () => {
+    const check = (perSecond: number) =>
+      viewAfter(6, (at) => ({
+        a: { page: pageAfter(at, { etcd_debugging_mvcc_watcher_total: 90 }) },
+        b: { page: pageAfter(at, { etcd_debugging_mvcc_watcher_total: 9000 + perSecond * at }) },
+      }));
+    expect(find(check(100), 'steady-growth')?.text).toBe('watchers grew by 600 to 9.6k in 6s');
+    expect(find(check(1), 'steady-growth')).toBeUndefined();
+  });
+
   test.each([
     ['a step', (at: number) => (at < 110 ? at : 9000 + at)],
     ['a rise that levels off', (at: number) => 100 * Math.min(at, 100)],

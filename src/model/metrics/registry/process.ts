@@ -13,11 +13,12 @@ export const processMetrics = {
   residentBytes: {
     title: 'resident memory',
     leak: {
-      minGrowth: 512 * 2 ** 20,
-      minSeconds: 120,
-      suspect: 'large reads, slow watchers or large writes hold memory',
-      remedy: 'Throttle the heaviest client before the host runs out of memory',
-      diagnostic: 'clients',
+      minGrowth: 256 * 2 ** 20,
+      minSeconds: 60,
+      suspect: 'large writes accumulate in the raft log',
+      remedy:
+        'If the writes are large, lower --snapshot-count: etcd keeps those entries in memory. Otherwise look for large reads',
+      diagnostic: 'writers',
     },
     unit: 'bytes',
     recipe: gauge('process_resident_memory_bytes'),
