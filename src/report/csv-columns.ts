@@ -64,4 +64,9 @@ export const csvColumns: readonly string[] = [
   'swappedBytes',
   'dataDirectoryBytes',
   'refusedPerSecond',
+  'pendingEvents',
+  'watchStreams',
+  'openFds',
+  'openReads',
+  'goroutines',
 ];

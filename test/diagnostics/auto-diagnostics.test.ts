@@ -84,6 +84,17 @@ describe('the exit reason', () => {
     expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: panic: boom.');
   });
 
+  test('is found after a restore has changed the member ID', async () => {
+    const host = createHost(line(900, 'info', 'starting an etcd server', { 'local-member-id': 'def' }) + fatal('boom'));
+    expect((await host.poll(unreachable)).headline).toBe('The local etcd exited: boom.');
+  });
+
+  test('explains an endpoint whose member was removed', async () => {
+    const host = createHost(fatal('the member has been permanently removed from the cluster'));
+    const parts = { ...cluster(a, b), endpoints: unreachable.endpoints, given: [a.endpoint, 'http://127.0.0.1:1'] };
+    expect((await host.poll(parts)).headline).toBe('The local etcd exited: it was removed from the cluster.');
+  });
+
   test('belongs to the local member only', async () => {
     expect((await createHost(fatal('boom')).poll(cluster(a, b, stop(local)))).headline).toBe('c exited: boom.');
     expect((await createHost(fatal('boom')).poll(cluster(a, stop(b), local))).exits).toBeUndefined();
@@ -124,4 +135,23 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
     return { count: found.length, keys };
   };
   expect(await sampleKeyspace(ask)).toMatchObject({ resource: 'configmaps', keys: 20, secrets: 5 });
+});
+
+test.each([
+  [5, 'c cannot join its peers: peers mix http and https.'],
+  [300, 'c is waiting for its peers.'],
+])('a warning that a waiting member repeated %d s ago', async (secondsAgo, headline) => {
+  const warning = (at: number) =>
+    line(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', {
+      error: 'tls: first record does not look like a TLS handshake',
+    });
+  const waiting: MemberSample = {
+    ...stop(local),
+    statusError: { kind: 'timeout', text: 'timeout' },
+    peerPort: { at: 0, url: 'http://c:2380', state: 'answers', clientState: 'silent' },
+  };
+  expect(
+    (await createHost(Array.from({ length: 30 }, (_, at) => warning(at / 10)).join('')).poll(cluster(a, b, waiting)))
+      .headline,
+  ).toBe(headline);
 });

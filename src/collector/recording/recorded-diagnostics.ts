@@ -1,5 +1,11 @@
 import * as z from 'zod';
-import type { AutoDiagnostics, KeyspaceSample, LoggedExit, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import type {
+  AutoDiagnostics,
+  KeyspaceSample,
+  LoggedExit,
+  LoggedStall,
+  LoggedWarning,
+} from '../../model/sample/auto-diagnostics.ts';
 import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
 const stall = z.object({ memberId: text, at: time, seconds } satisfies FieldsOf<LoggedStall>);
@@ -19,6 +25,14 @@ const exit = z.object({
   manifest: text.optional(),
 } satisfies FieldsOf<LoggedExit>);
 
+const warning = z.object({
+  memberId: text.optional(),
+  count: value,
+  text,
+  title: text.optional(),
+  advice: text.optional(),
+} satisfies FieldsOf<LoggedWarning>);
+
 const keyspace = z.object({
   resource: text,
   keys: value,
@@ -31,5 +45,6 @@ const keyspace = z.object({
 export const autoDiagnostics = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
+  warnings: z.array(warning).optional(),
   keyspace: keyspace.optional(),
 } satisfies FieldsOf<AutoDiagnostics>);

@@ -3,17 +3,19 @@ import { join } from 'node:path';
 import { logFilesIn } from '../../collector/etcd-files/log-file.ts';
 import { logDirectoryOf } from '../../collector/write-log/log-owner.ts';
 import { anyHost, distributionOf } from '../../model/commands/distributions.ts';
-import type { LoggedExit, LoggedStall } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, LoggedStall, LoggedWarning } from '../../model/sample/auto-diagnostics.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { formatExitLine, joinError } from '../server-log/counted.ts';
 import { type Ending, endingText, endKinds } from '../server-log/ending.ts';
 import { readEvidence } from '../server-log/evidence.ts';
 import type { LogLine } from '../server-log/line.ts';
+import type { LogPattern } from '../server-log/log-pattern.ts';
 import { crashRank } from '../server-log/parse/crash.ts';
 import { fatal, patternOf, secondsIn, storageError } from '../server-log/pattern-of.ts';
 import { findLog, logPlacesOf } from '../server-log/places.ts';
 import { type LogRead, readServerLog, sinceOnHost } from '../server-log/read.ts';
+import { requestIn } from '../server-log/request.ts';
 import type { LocalServer } from './local-servers.ts';
 
 /** The reason can be followed by a dump of all goroutines. */
@@ -25,7 +27,11 @@ const sameExitMs = 5000;
 /** The last exit in the log of a local etcd. Undefined if the log could be another server's. */
 export async function readLastExit(server: LocalServer, signal: AbortSignal): Promise<LoggedExit | undefined> {
   const { place } = server;
-  const evidence = await runToEnd(readEvidence({ place, log: { tail: exitTail }, signal }));
+  const readFrom = (since?: { readonly at: number }) =>
+    runToEnd(readEvidence({ place, log: { since, tail: exitTail }, signal }));
+  const whole = await readFrom();
+  // A restore gives the member a new ID, so the lines from before it seem to be another member's.
+  const evidence = whole && !isOwnLog(server, whole.read) ? await readFrom({ at: readWalTime(place) }) : whole;
   const [life] = evidence?.members ?? [];
   if (evidence === undefined || life === undefined || !isOwnLog(server, evidence.read)) return undefined;
   const endings = life.endings.filter(isOwnExit);
@@ -68,6 +74,36 @@ export async function readStalls(server: LocalServer, since: number, signal: Abo
   const reading = { place: server.place, log: { since: { at: since }, tail: stallTail }, signal };
   const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
   return read !== undefined && isOwnLog(server, read) ? stalls : [];
+}
+
+const warningWindowMs = 60_000;
+/** Peers retry several times per second. etcdoc's own probes of the peer port cause fewer warnings than this. */
+const minRepeats = 20;
+
+/** The warning that a local etcd has repeated most in the last minute. One that explains a failed start takes precedence. */
+export async function readRepeatedWarning(
+  server: LocalServer,
+  signal: AbortSignal,
+): Promise<LoggedWarning | undefined> {
+  const groups = new Map<
+    string,
+    { readonly line: LogLine; readonly pattern: LogPattern | undefined; readonly count: number }
+  >();
+  const take = (line: LogLine) => {
+    const pattern = patternOf(line);
+    // Lines about requests contain keys.
+    if (line.level === 'info' || line.level === 'debug' || requestIn(line)) return;
+    const key = pattern?.id ?? line.message;
+    groups.set(key, { line, pattern, count: (groups.get(key)?.count ?? 0) + 1 });
+  };
+  const log = { since: { at: Date.now() - warningWindowMs }, tail: exitTail };
+  const read = await runToEnd(readServerLog({ place: server.place, log, signal }, { line: take, trace: () => {} }));
+  const repeated = [...groups.values()].filter(({ count }) => count >= minRepeats).sort((a, b) => b.count - a.count);
+  const first = repeated.find(({ pattern }) => pattern?.blocksJoin) ?? repeated[0];
+  if (first === undefined || read === undefined || !isOwnLog(server, read)) return undefined;
+  const { line, pattern, count } = first;
+  const known = pattern?.blocksJoin && { title: pattern.title, advice: pattern.means };
+  return { memberId: server.memberId, count, text: formatExitLine(line), ...known };
 }
 
 /** Go prints panics and flag errors without a time. At the end of etcd's own output file, the file's time applies. */

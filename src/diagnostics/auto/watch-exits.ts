@@ -1,5 +1,5 @@
 import { startedAt } from '../../model/history/process-start.ts';
-import type { LoggedExit } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, LoggedWarning } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
@@ -10,9 +10,13 @@ const recheckMs = { first: 2000, max: 30_000 };
 const keepMs = 120_000;
 
 type MemberRun = { readonly answeredAt: number; readonly startedAt: number | undefined };
-type Read = { readonly fingerprint: string | undefined; readonly exit: LoggedExit | undefined };
+type Read = {
+  readonly fingerprint: string | undefined;
+  readonly exit: LoggedExit | undefined;
+  readonly warning: LoggedWarning | undefined;
+};
 
-/** Reads the end of the log of a local etcd that is down or has restarted. */
+/** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
 export function watchExits(findServers: FindServers): Watcher {
   const runs = new Map<string, MemberRun>();
   const reads = new Map<LocalServer, Read>();
@@ -55,10 +59,12 @@ export function watchExits(findServers: FindServers): Watcher {
       }
       servers = servers.filter((server) => isAffected(server, sample, affected));
       for (const server of servers) {
-        const { fingerprintLog, readLastExit } = await import('./read-log-tail.ts');
+        const { fingerprintLog, readLastExit, readRepeatedWarning } = await import('./read-log-tail.ts');
         const fingerprint = fingerprintLog(server);
-        if (fingerprint === undefined || fingerprint !== reads.get(server)?.fingerprint)
-          reads.set(server, { fingerprint, exit: await readLastExit(server, signal) });
+        if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
+        const exit = await readLastExit(server, signal);
+        const warning = isSilent(server, sample) ? await readRepeatedWarning(server, signal) : undefined;
+        reads.set(server, { fingerprint, exit, warning });
       }
       exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
       // A start is in progress, and can fail at any moment.
@@ -74,21 +80,36 @@ export function watchExits(findServers: FindServers): Watcher {
         return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
       });
       if (current.length === 0) exits = [];
-      return current.length === 0 ? undefined : { exits: current };
+      const warnings = down.length === 0 ? [] : [...reads.values()].flatMap(({ warning }) => warning ?? []);
+      if (current.length === 0 && warnings.length === 0) return undefined;
+      return { ...(current.length > 0 && { exits: current }), ...(warnings.length > 0 && { warnings }) };
     },
   };
 }
 
-/** The IDs of the members without a Status, or the endpoints if there is no member list. */
+/** The IDs of the members without a Status, and the failing endpoints that belong to no member. */
 function listDown({ clusterId, members, endpoints }: ClusterSample): readonly string[] {
-  if (clusterId === undefined) return endpoints.filter(({ error }) => canBeExit(error)).map(({ endpoint }) => endpoint);
-  return members.filter(({ statusError }) => canBeExit(statusError)).map(({ id }) => id);
+  const listed = clusterId === undefined ? [] : members;
+  return [
+    ...listed.filter(({ statusError }) => canBeExit(statusError)).map(({ id }) => id),
+    ...endpoints.filter(({ error }) => canBeExit(error)).map(({ endpoint }) => endpoint),
+  ];
 }
 
 /** A timeout counts too: etcd opens its ports before it loads its data, and another process can hold them. */
 const canBeExit = (error: SampleError | undefined): boolean =>
   error !== undefined && !['auth', 'dns', 'local', 'address', 'unstarted'].includes(error.kind);
 
-function isAffected({ memberId }: LocalServer, { clusterId }: ClusterSample, affected: readonly string[]): boolean {
-  return clusterId === undefined || memberId === undefined || affected.includes(memberId);
+function isAffected(
+  { memberId }: LocalServer,
+  { clusterId, members }: ClusterSample,
+  affected: readonly string[],
+): boolean {
+  const member = clusterId === undefined ? undefined : members.find(({ id }) => id === memberId);
+  return member === undefined || affected.includes(member.id);
 }
+
+const isSilent = ({ memberId }: LocalServer, { members, endpoints }: ClusterSample): boolean =>
+  [members.find(({ id }) => id === memberId)?.statusError, ...endpoints.map(({ error }) => error)].some(
+    (error) => error?.kind === 'timeout',
+  );

@@ -6,6 +6,7 @@ const ofPeers = 'on peer endpoint|prober detected|health check for peer|failed t
 export const connectionPatterns: readonly LogPattern[] = [
   {
     id: 'peer-address',
+    blocksJoin: true,
     title: 'peer certificate lacks address',
     // etcd compares the address of its peers alone with their certificates.
     says: new RegExp(
@@ -17,6 +18,7 @@ export const connectionPatterns: readonly LogPattern[] = [
   },
   {
     id: 'key-usage',
+    blocksJoin: true,
     title: 'certificate lacks key usage',
     says: /incompatible key usage/,
     severity: 'warning',
@@ -25,6 +27,7 @@ export const connectionPatterns: readonly LogPattern[] = [
   },
   {
     id: 'peer-tls',
+    blocksJoin: true,
     title: 'peer certificate rejected',
     says: new RegExp(`(?:${ofPeers}).*(?:x509: |remote error: tls: )`),
     severity: 'warning',
@@ -32,10 +35,20 @@ export const connectionPatterns: readonly LogPattern[] = [
       'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA. etcd trusts a replaced CA file only after a restart.',
   },
   {
+    id: 'peer-scheme',
+    blocksJoin: true,
+    title: 'peers mix http and https',
+    says: new RegExp(`(?:${ofPeers}).*(?:does not look like a TLS handshake|HTTP response to HTTPS client)`),
+    severity: 'warning',
+    explains: ['peer-lost', 'not-published'],
+    means:
+      'If this repeats every second, give --listen-peer-urls the scheme that the member list has. To switch to TLS, run etcdctl member update for one member at a time before you restart it.',
+  },
+  {
     id: 'tls-refused',
     title: 'TLS rejected',
-    // Who hangs up was not refused: the check of a load balancer, or a client that has its answer from another member.
-    says: /(?:rejected connection|TLS handshake error)(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
+    // A client that hangs up was not rejected. etcdoc's own probes of the peer port send no certificate and offer TLS 1.2.
+    says: /(?:rejected connection|TLS handshake error)(?! on peer endpoint.*(?:didn't provide a certificate|unsupported versions))(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
     severity: 'warning',
     variant: {
       says: /signed by unknown authority/,

@@ -34,6 +34,7 @@ export const patterns: readonly LogPattern[] = [
   dataLost,
   {
     id: 'open-files',
+    blocksJoin: true,
     title: 'too many open files',
     says: /too many open files/i,
     severity: 'critical',
@@ -85,6 +86,7 @@ export const patterns: readonly LogPattern[] = [
   },
   {
     id: 'cluster-mismatch',
+    blocksJoin: true,
     title: 'cluster id mismatch',
     says: /cluster id mismatch/i,
     severity: 'critical',

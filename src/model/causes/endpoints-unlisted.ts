@@ -7,6 +7,7 @@ import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, type Detailed, detail, type PossibleCause } from './cause-row.ts';
 import { findingsOf, leaderOrVoter } from './evidence.ts';
 import { addSteps } from './join-steps.ts';
+import { explainExit, withExitReason } from './logged-exit.ts';
 
 /** Endpoints that a person gave, and at which no member answers: the list is wrong, or the cluster has forgotten members. */
 export const endpointsUnlisted: CauseRow = {
@@ -29,7 +30,9 @@ export const endpointsUnlisted: CauseRow = {
       view.quorum.voters === 1 && voter?.role === 'leader' && mayHaveRun.length > 1
         ? leftAlone(context, voter, unlisted)
         : wrongList(context, voter, unlisted);
-    return { confidence: 'high', support, consequences: ['force-new-cluster'], ...told };
+    const cause: PossibleCause = { confidence: 'high', support, consequences: ['force-new-cluster'], ...told };
+    // After a forced new cluster, the other nodes can hold newer data, and that warning must stay.
+    return told.dont === undefined ? withExitReason(explainExit(context, []), cause) : cause;
   },
 };
 

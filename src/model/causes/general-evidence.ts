@@ -1,4 +1,4 @@
-import { formatInteger, formatRatio, namesOf } from '../basics/format.ts';
+import { formatInteger, formatRatio, howOften, namesOf } from '../basics/format.ts';
 import type { Optional } from '../basics/step.ts';
 import { isGiven, onHost } from '../basics/step.ts';
 import type { CheckTag } from '../basics/traits.ts';
@@ -99,4 +99,17 @@ function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Opti
   const [method] = rankIncreases(span, handledCalls, 'grpc_method', failedCalls);
   const [code] = rankIncreases(span, handledCalls, 'grpc_code', { ...failedCalls, grpc_method: method?.name ?? '' });
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
+}
+
+/** Adds what a silent local etcd keeps logging. A known reason replaces a guess in the headline. */
+export function addLoggedWarning({ moment, view }: CauseContext, cause: PossibleCause): PossibleCause {
+  const warning = moment.sample.diagnostics?.warnings?.find(
+    ({ memberId }) => view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId),
+  );
+  if (warning === undefined || cause.severity === 'info') return cause;
+  const { title, advice, count, text } = warning;
+  const logged = `the local log shows ${howOften(count)} in a minute: ${text}`;
+  if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };
+  const brief = `${cause.about?.label ?? 'The local etcd'} cannot join its peers`;
+  return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };
 }

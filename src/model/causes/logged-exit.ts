@@ -17,12 +17,13 @@ export type ExitReport = {
   readonly failure?: { readonly brief: string; readonly reason: string; readonly steps: readonly Optional<Step>[] };
 };
 
-/** Explains the exit of one of these members, preferring a failure to a stop. */
+/** Explains the exit of one of these members, or of an unlisted one if there are none. A failure ranks above a stop. */
 export function explainExit(context: CauseContext, members: readonly MemberView[]): ExitReport | undefined {
   const { view, moment } = context;
   const reports = (moment.sample.diagnostics?.exits ?? []).flatMap((exit) => {
     const member = members.find(({ id }) => id === exit.memberId);
-    if (member === undefined && view.clusterId !== undefined) return [];
+    const isUnlisted = members.length === 0 && !view.members.some(({ id }) => id === exit.memberId);
+    if (member === undefined && view.clusterId !== undefined && !isUnlisted) return [];
     const errors = member ? [member.sample.statusError] : view.endpoints.map(({ error }) => error);
     const isLooping = member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted);
     if (!isLooping && !errors.some((error) => explainsError(exit, error, moment.at))) return [];
@@ -136,8 +137,11 @@ const remedies: Readonly<Record<string, Remedy>> = {
     steps: [`Restore that file, or correct its path in ${nameSettings(exit)}`],
   }),
   'file-denied': ({ exit }) => ({
+    reason: exit.subject && `permission denied for ${exit.subject}`,
     steps: [
       `Give etcd's user access to ${exit.subject ?? 'what the error names'}: check owner, mode and SELinux label`,
+      exit.subject?.includes('/member') &&
+        "If root restored or copied the data, change the owner of the whole data directory to etcd's user (chown -R)",
     ],
   }),
   'read-only': ({ place }) => ({

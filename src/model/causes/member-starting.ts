@@ -18,6 +18,7 @@ import {
   slowRequests,
 } from './cause-row.ts';
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
+import { addLoggedWarning } from './general-evidence.ts';
 
 /** etcd serves no client before it has found its cluster, though its port is open: whatever keeps it from its peers looks like silence. */
 export const memberStarting: CauseRow = {
@@ -42,7 +43,7 @@ export const memberStarting: CauseRow = {
     const isOrdinary = isServed && waiting.every((place) => hasJustStarted(context, place));
     const isOne = waiting.length === 1;
     const lost = first.member ? peerConnectionsOf(context, first.id).disconnectedPeers : [];
-    return {
+    const cause: PossibleCause = {
       about: isOne ? first.member : undefined,
       confidence: isOrdinary ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
       severity: isOrdinary ? 'info' : isServed ? undefined : 'critical',
@@ -65,6 +66,7 @@ export const memberStarting: CauseRow = {
       ],
       steps: stopped.length > 0 ? startOthers(context, stopped) : findPeers(context, first, places),
     };
+    return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
   },
 };
 

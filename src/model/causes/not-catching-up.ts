@@ -7,6 +7,7 @@ import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { missingMember } from './cause-row.ts';
 import { listMtuSteps } from './entries-not-stored.ts';
 import { findingsOf } from './evidence.ts';
+import { addLoggedWarning } from './general-evidence.ts';
 /** A member serves clients only after it has applied the raft log, so one that receives no entries looks frozen or unstarted. */
 export const notCatchingUp: CauseRow = {
   id: 'not-catching-up',
@@ -26,7 +27,12 @@ export const notCatchingUp: CauseRow = {
       const support = findingsOf(context, ['member-down', 'member-unstarted'], member.id);
       if (support.every(({ severity }) => severity === 'info')) return [];
       const asVoter = !isLearner(member.sample) && { dont: 'take another voter down', consequences: missingMember };
-      return { about: member, support, ...asVoter, ...explainDelay(context, member, leader) };
+      return addLoggedWarning(context, {
+        about: member,
+        support,
+        ...asVoter,
+        ...explainDelay(context, member, leader),
+      });
     });
   },
 };

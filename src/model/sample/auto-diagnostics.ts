@@ -4,6 +4,8 @@ export type AutoDiagnostics = {
   readonly diskStalls?: readonly LoggedStall[] | undefined;
   /** The last exit of each local etcd that is down or has just restarted. */
   readonly exits?: readonly LoggedExit[] | undefined;
+  /** The most repeated warning of each local etcd that is running but serves no clients. */
+  readonly warnings?: readonly LoggedWarning[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
 };
 
@@ -43,4 +45,14 @@ export type KeyspaceSample = {
   readonly secrets: number;
   /** The bytes in use that the member reported at the time. */
   readonly inUseBytes: number;
+};
+
+export type LoggedWarning = {
+  readonly memberId?: string | undefined;
+  /** How often it was logged within a minute. */
+  readonly count: number;
+  readonly text: string;
+  /** Set if the warning is known to keep a member from joining. */
+  readonly title?: string | undefined;
+  readonly advice?: string | undefined;
 };

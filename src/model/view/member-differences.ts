@@ -3,8 +3,9 @@ import { formatValue } from '../basics/format.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
 import type { MemberView } from './view.ts';
+
 /** A way in which one member differs from all others. */
-export type Difference = {
+type Difference = {
   /** Settings and sizes are stable. Rates and latencies change with the load. */
   readonly kind: 'setting' | 'version' | 'size' | 'load';
   readonly metric?: MetricId;

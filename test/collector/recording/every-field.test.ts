@@ -176,6 +176,7 @@ const sample: EveryField<ClusterSample> = {
   },
   diagnostics: {
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
+    warnings: [{ memberId: 'a', count: 3, text: 'rejected connection', title: 'TLS', advice: 'Renew it' }],
     exits: [
       {
         memberId: 'a',

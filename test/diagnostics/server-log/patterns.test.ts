@@ -33,8 +33,8 @@ describe.each(releases)('the log of etcd %s', (release) => {
   });
 
   test('has a line for each pattern', () => {
-    // 3.4 tells of slow requests at level debug alone.
-    const others = release.startsWith('3.4') ? ['slow-request'] : [];
+    // 3.4 tells of slow requests at level debug alone, and does not say which port rejected a connection.
+    const others = release.startsWith('3.4') ? ['slow-request', 'peer-scheme'] : [];
     // Its text format does not log how long a defragmentation took.
     if (release === '3.4-text') others.push('defrag');
     const expected = patterns.map(({ id }) => id).filter((id) => !others.includes(id));
