@@ -315,6 +315,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: peer certificate."
             description: Check the members that it names.
+        - alert: EtcdRestartRisk
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="restart-risk", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: restart risk."
+            description: Check the members that it names.
         - alert: EtcdLeaseLeak
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
           annotations:
@@ -339,6 +344,31 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd, {{ $labels.member }}: duplicate member name."
+            description: Check the members that it names.
+        - alert: EtcdFailuresRising
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="failures-rising", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: failure counter rising."
+            description: Check the members that it names.
+        - alert: EtcdSteadyGrowth
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="steady-growth", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: steady growth."
+            description: Check the members that it names.
+        - alert: EtcdMemberDiffers
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="member-differs", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: member differs."
+            description: Check the members that it names.
+        - alert: EtcdUnusualCpu
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="unusual-cpu", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: unusual CPU use."
+            description: Check the members that it names.
+        - alert: EtcdPastTrouble
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="past-trouble", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: past trouble."
             description: Check the members that it names.
         - alert: EtcdElectionTimeout
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0

@@ -14,7 +14,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
     ['slow-disk', 34, /^DEGRADED {2}cp-2 has a slow disk\.$/, 'do    on cp-2: etcdoc diagnose disk'],
     ['member-killed', 16, /^AT RISK {2}cp-1 is unreachable/, 'do    Start etcd on cp-1'],
     ['quorum-lost-and-regained', 18, /^NO WRITES {2}Quorum is lost/, 'do    Start etcd on cp-1 or cp-2'],
-    ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    etcdoc rescue nospace'],
+    ['nospace', 14, /^NO WRITES {2}The database is full/, 'do    Delete unneeded keys'],
   ])('%s', async (recording, seconds, sentence, step) => {
     const lines = linesOf((await playTo(recording, seconds)).latest ?? clusterView([]));
     expect(lines[0]).toMatch(sentence);
@@ -30,7 +30,7 @@ describe('a real fault fits on a terminal of 24 lines with the prompt', () => {
 test('what a shell needs stands before the first command that needs it', async () => {
   const reach = { envFlags: '--cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/client.crt' };
   const text = linesOf((await playTo('nospace', 14, 30, {}, reach)).latest ?? clusterView([])).join('\n');
-  expect(text).toMatch(/^do {4}eval [\s\S]*\n +etcdoc rescue nospace /m);
+  expect(text).toMatch(/^do {4}Delete .*\n +eval [\s\S]*\n +etcdoc diagnose keyspace /m);
 });
 
 test.each(Object.entries(scenarios))('%s has its sentence first and stays in view', (_, view) => {

@@ -75,6 +75,6 @@ describe.each(moments)('$recording, $moment', ({ recording, at, moment, says }) 
   });
 });
 
-test('a full database on a screen without room: what is left is the command that makes writes work again', async () => {
-  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +etcdoc rescue nospace/);
+test('a small screen keeps the first step for a database that is full of live data', async () => {
+  expect(screenOf(await playTo('nospace', 14), 60, 12)).toMatch(/\ndo +Delete unneeded keys/);
 });
