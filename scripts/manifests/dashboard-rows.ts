@@ -7,6 +7,7 @@ import { probeMetrics } from '../../src/model/metrics/registry/probe.ts';
 import { processMetrics } from '../../src/model/metrics/registry/process.ts';
 import { raftMetrics } from '../../src/model/metrics/registry/raft.ts';
 import { requestMetrics } from '../../src/model/metrics/registry/requests.ts';
+import { resourceMetrics } from '../../src/model/metrics/registry/resources.ts';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
 import { formerCauseNames } from '../../src/model/view/cause.ts';
 import {
@@ -46,6 +47,7 @@ export const rows = (): readonly Row[] => [
   folded(metricsRow('etcd process', processMetrics)),
   folded(metricsRow('Probes from etcdoc', probeMetrics)),
   folded(metricsRow('Host', hostMetrics)),
+  folded(metricsRow('Client resources', resourceMetrics)),
   folded({ title: 'etcdoc', panels: itself, size: () => third }),
 ];
 

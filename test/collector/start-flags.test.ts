@@ -13,10 +13,15 @@ test('only the numbers and the switch are taken from a command line', () => {
     '250',
     '-election-timeout=2500',
     '--force-new-cluster',
-    '--discovery-password=x',
+    '--discovery-password=1234',
   ];
-  expect(startFlagsIn(pageOf(...flags))).toEqual({ heartbeatMs: 250, electionMs: 2500, forcesNewCluster: true });
-  expect(startFlagsIn(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({});
+  expect(startFlagsIn(pageOf(...flags))).toEqual({
+    heartbeatMs: 250,
+    electionMs: 2500,
+    forcesNewCluster: true,
+    tuning: ['heartbeat-interval=250', 'election-timeout=2500'],
+  });
+  expect(startFlagsIn(pageOf(own, '--force-new-cluster=false', '--election-timeout=soon'))).toEqual({ tuning: [] });
 });
 
 test.each([

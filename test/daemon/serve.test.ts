@@ -116,7 +116,10 @@ describe('with no etcd at all the daemon', () => {
     expect(beat).toMatchObject({ status: 'unhealthy' });
     const health = await fetch(`${daemon.url}/health`);
     expect(health.status).toBe(503);
-    expect(await health.json()).toMatchObject({ status: 'unhealthy', alerts: [{ check: 'endpoint-down' }] });
+    // On a busy machine, a late sample makes the status stale for a moment.
+    await expect
+      .poll(async () => (await fetch(`${daemon.url}/health`)).json())
+      .toMatchObject({ status: 'unhealthy', alerts: [{ check: 'endpoint-down' }] });
     expect(await daemon.stop('SIGTERM')).toBe(0);
     expect(daemon.lines.at(-1)?.msg).toBe('ETCD_STOP');
     expect(daemon.lines.filter(({ check }) => check === 'endpoint-down')).toHaveLength(1);

@@ -148,7 +148,10 @@ const remedies: Readonly<Record<string, Remedy>> = {
     steps: ['Make that file system writable', onHost(place, 'dmesg | tail -n 50', 'check for disk errors first')],
   }),
   'io-error': ({ place }) => ({
-    steps: ['Repair or replace the disk', onHost(place, 'dmesg | tail -n 50', 'shows the failing device')],
+    steps: [
+      'Copy the data directory if it is still readable, then repair or replace the disk',
+      onHost(place, 'dmesg | tail -n 50', 'shows the failing device'),
+    ],
   }),
   'disk-full': ({ place }) => ({
     reason: 'no space left on its disk',

@@ -70,6 +70,6 @@ describe.each(
 /** The names of the members that hold the alarm, as etcd itself tells. */
 async function raisersOf(cluster: LabCluster): Promise<Set<string>> {
   const errors = (await cluster.members[0]?.api.status())?.errors.join(' ') ?? '';
-  const ids = [...errors.matchAll(/memberID:(\d+) alarm:NOSPACE/g)].map(([, id = '0']) => BigInt(id).toString(16));
+  const ids = [...errors.matchAll(/memberID:(\d+) +alarm:NOSPACE/g)].map(([, id = '0']) => BigInt(id).toString(16));
   return new Set(cluster.members.filter(({ id }) => ids.includes(id)).map(({ name }) => name));
 }
