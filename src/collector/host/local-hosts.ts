@@ -1,5 +1,6 @@
 import { isDue } from '../../model/basics/due.ts';
 import { startedAt } from '../../model/history/process-start.ts';
+import { metricsNotAsked } from '../../model/sample/access.ts';
 import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts';
 import { isLate } from '../../model/sample/lateness.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -97,7 +98,8 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
   const withRunning = async (sample: ClusterSample): Promise<ClusterSample> => {
     await lookUpNew(sample);
     if (![...runs.values()].some(({ here }) => here)) return sample;
-    await inspectStartFiles(sample);
+    // A quick check reads no metrics, and skips this too.
+    if (!sample.members.every(metricsNotAsked)) await inspectStartFiles(sample);
     devices ??= networkDevicesOf(host);
     const machine = machineNumbers(host, devices);
     if (machine === undefined) return sample;

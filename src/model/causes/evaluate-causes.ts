@@ -1,5 +1,6 @@
 import { compareSeverity, type Severity, worseSeverity } from '../basics/severity.ts';
 import { isGiven, withWaysByHand } from '../basics/step.ts';
+import { toList } from '../basics/to-list.ts';
 import type { Cause, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { CauseContext, CauseRow, Detailed, PossibleCause } from './cause-row.ts';
@@ -15,7 +16,7 @@ const certainty: Readonly<Record<Confidence, number>> = { high: 0, medium: 1, lo
  */
 export function evaluateCauses(context: CauseContext): Cause[] {
   const possible = causes.flatMap((row, rank) =>
-    [row.find(context)].flat().map((cause) => {
+    toList(row.find(context)).map((cause) => {
       const consequences = consequencesOf(context, cause);
       return { row, rank, cause, consequences, severity: severityOf(cause, consequences) };
     }),

@@ -96,12 +96,13 @@ export function unmeasuredMembers(
   facts: Facts,
   why: (member: MemberView) => Reason | undefined,
 ): readonly Unmeasured[] {
-  return facts.members.flatMap((member) => {
-    if (member.role === 'unstarted') return [];
+  const unmeasured: Unmeasured[] = [];
+  for (const member of facts.members) {
+    if (member.role === 'unstarted') continue;
     const reason = member.access === 'down' ? memberDown : why(member);
-    if (reason === undefined) return [];
-    return [{ subject: member.id, subjectName: member.label, ...reasonOf(reason) }];
-  });
+    if (reason !== undefined) unmeasured.push({ subject: member.id, subjectName: member.label, ...reasonOf(reason) });
+  }
+  return unmeasured;
 }
 
 /** The same for a check that reads one metric. */

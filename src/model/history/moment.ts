@@ -41,7 +41,10 @@ export class Moment {
   }
 
   member(id: string): MemberSample | undefined {
-    return this.sample.members.find((member) => member.id === id);
+    // This runs thousands of times per refresh, so it allocates no closure.
+    const { members } = this.sample;
+    for (let at = 0; at < members.length; at += 1) if (members[at]?.id === id) return members[at];
+    return undefined;
   }
 
   /** The moment before this one; none when there is a gap between them. */

@@ -31,6 +31,15 @@ export function readMetric(recipe: Recipe, context: MetricContext, levels: Level
 
 /** A reading: the evaluation with its level. A number without bounds is ok, a missing number unknown. */
 export function withLevel(evaluation: Evaluation, levels: Levels | undefined): Reading {
+  // Most metrics have no thresholds, and the rest pattern below is slow.
+  const { value, windowSeconds } = evaluation;
+  if (
+    levels === undefined &&
+    value !== undefined &&
+    evaluation.observations === undefined &&
+    evaluation.bucket === undefined
+  )
+    return windowSeconds === undefined ? { value, level: 'ok' } : { value, windowSeconds, level: 'ok' };
   const { buckets, events, sum, confirmedValue, unknown, ...read } = evaluation;
   if (read.value === undefined) return { ...read, unknown, level: hasNoQuota({ unknown }) ? 'ok' : 'unknown' };
   const few = events !== undefined && events < (levels?.least ?? 0);

@@ -1,5 +1,6 @@
 import { clockTime } from '../basics/clock.ts';
 import { formatDuration, joinNames, plural } from '../basics/format.ts';
+import { rememberRecent } from '../basics/get-or-create.ts';
 import type { Step } from '../basics/step.ts';
 import { findCauseRow } from '../causes/cause-words.ts';
 import { isUnusedCluster } from '../causes/unusual-load.ts';
@@ -43,7 +44,9 @@ export type Diagnosis = {
 };
 
 /** The diagnosis of a view. The badge is never greener than the truth, and the headline tells what the badge is about. */
-export function diagnosisOf(view: ClusterView): Diagnosis {
+export const diagnosisOf: (view: ClusterView) => Diagnosis = rememberRecent(diagnose);
+
+function diagnose(view: ClusterView): Diagnosis {
   const row = rowFor(view);
   const stage = stageOf(view);
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
