@@ -139,7 +139,7 @@ function isSeries(
   wanted: ReadonlySet<string>,
   expected: Expectation | undefined,
 ): boolean {
-  if (expected !== undefined && isZeroOf(page, start, stop, expected.zeros)) return false;
+  if (expected !== undefined && isZeroOf(page, start, stop, expected.zeros, line.family)) return false;
   return findParts(page, start, stop, line) && (isOfFamily(page, line) || isWanted(page, wanted, line));
 }
 
@@ -157,9 +157,10 @@ function isExpected(page: Buffer, start: number, stop: number, key: string | und
   return true;
 }
 
-/** Whether the line is a series of the family with labels and the value 0. */
-function isZeroOf(page: Buffer, start: number, stop: number, family: string): boolean {
-  return hasTextAt(page, '} 0', stop - 3) && hasTextAt(page, family, start) && page[start + family.length] === brace;
+/** Whether the line is a series of the family with labels and the value 0. There are hundreds, so a declared name is not compared. */
+function isZeroOf(page: Buffer, start: number, stop: number, family: string, declared: string): boolean {
+  if (page[start + family.length] !== brace || !hasTextAt(page, '} 0', stop - 3)) return false;
+  return declared === family || hasTextAt(page, family, start);
 }
 
 /** The offset after the brace that closes the labels. A brace within quotes does not count. */

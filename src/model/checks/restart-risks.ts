@@ -1,5 +1,6 @@
 import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration, joinNames, namesOf, plural } from '../basics/format.ts';
+import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { CaFile, VolatileData } from '../sample/start-files.ts';
@@ -38,14 +39,24 @@ export const describeFaults = (faults: readonly CertificateFault[]) => ({
   remedy: `Issue a new certificate ${joinNames(faults.map(({ wanted }) => wanted))}. etcd loads the new files without a restart`,
 });
 
-export const listLatentFaults = ({ sample }: MemberView, { members, at }: Facts, aheadSeconds = 0) =>
-  sample.peerTls
-    ? findLatentFaults(
-        sample,
-        members.map((one) => one.sample),
-        at + aheadSeconds * 1000,
-      )
-    : [];
+/** The checks and the drain gate ask about each pair of members, so the results for the latest views are cached. */
+const faultCache = rememberRecent<readonly MemberView[], Map<string, readonly CertificateFault[]>>(() => new Map());
+
+export function listLatentFaults(
+  { sample }: MemberView,
+  { members, at }: Facts,
+  aheadSeconds = 0,
+): readonly CertificateFault[] {
+  if (sample.peerTls === undefined) return [];
+  const time = at + aheadSeconds * 1000;
+  const find = () =>
+    findLatentFaults(
+      sample,
+      members.map((one) => one.sample),
+      time,
+    );
+  return getOrCreate(faultCache(members), `${sample.id} ${time}`, find);
+}
 
 type Rule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
 
