@@ -6,6 +6,7 @@ import type { ColorChoice } from '../../model/basics/screen-options.ts';
 import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
 import { checksOff } from '../../model/rules/rule-sets.ts';
+import { hasConnectedPeer } from '../../model/sample/access.ts';
 import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { briefText } from '../../report/brief-text.ts';
@@ -45,11 +46,27 @@ type Watch = More & { readonly watched: string };
 /** A voter that still sees no leader when an election would be over is cut off. Whether a member is down on purpose, its node tells. */
 const elections: Watch = {
   needed: (view) =>
-    isTooSoon(view) || view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
+    isTooSoon(view) ||
+    isPeerProbePending(view) ||
+    view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   ms: 6000,
   everySeconds: 1,
   watched: 'an unconfirmed problem for a few seconds',
 };
+
+/** Only the peer port tells a frozen member from one that is connected to its peers and still starting. */
+const isPeerProbePending = ({ members }: ClusterView): boolean =>
+  members.some(
+    ({ id, state, access, sample }) =>
+      state.kind === 'hung' &&
+      access === 'down' &&
+      sample.peerPort === undefined &&
+      sample.statusError?.code !== 'connect-timeout' &&
+      hasConnectedPeer(
+        members.map((one) => one.sample),
+        id,
+      ),
+  );
 
 /** Samples, a report, an exit code. */
 export async function check(flags: CheckFlags): Promise<number> {

@@ -60,6 +60,10 @@ function explainDelay(
       'no snapshot is being sent; a slow disk or a long WAL would look the same',
     ],
     against: 'not frozen: it responds to its peers',
-    steps: [...listMtuSteps(leader, member), logs],
+    steps: [
+      ...listMtuSteps(leader, member),
+      `If it is still behind after that fix, restart etcd on ${member.label} to reset its connections`,
+      logs,
+    ],
   };
 }
