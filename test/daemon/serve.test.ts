@@ -106,7 +106,8 @@ describe('a configuration that cannot be used ends in one line and exit code 2',
 
 describe('with no etcd at all the daemon', () => {
   test('runs on, reports the endpoint that does not answer, and ends with 0 on SIGTERM', async () => {
-    const daemon = await start(nowhere);
+    // The status becomes stale after two intervals without a response.
+    const daemon = await start(['--endpoints', 'http://127.0.0.1:1', '--interval', '30']);
     const alert = await daemon.until('the alert', ({ check }) => check === 'endpoint-down');
     expect(alert).toMatchObject({
       ...{ msg: 'ETCD_ALERT', level: 'error', severity: 'critical', state: 'firing', endpoint: 'http://127.0.0.1:1' },
@@ -116,10 +117,7 @@ describe('with no etcd at all the daemon', () => {
     expect(beat).toMatchObject({ status: 'unhealthy' });
     const health = await fetch(`${daemon.url}/health`);
     expect(health.status).toBe(503);
-    // On a busy machine, a late sample makes the status stale for a moment.
-    await expect
-      .poll(async () => (await fetch(`${daemon.url}/health`)).json())
-      .toMatchObject({ status: 'unhealthy', alerts: [{ check: 'endpoint-down' }] });
+    expect(await health.json()).toMatchObject({ status: 'unhealthy', alerts: [{ check: 'endpoint-down' }] });
     expect(await daemon.stop('SIGTERM')).toBe(0);
     expect(daemon.lines.at(-1)?.msg).toBe('ETCD_STOP');
     expect(daemon.lines.filter(({ check }) => check === 'endpoint-down')).toHaveLength(1);

@@ -120,6 +120,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'Restore that file, or correct',
     'Remove size and time limits',
   ].map((part) => [part, 'it changes only configuration'] as const),
+  ['to reset its connections', 'it restarts a member that serves no clients, and keeps its data'],
   // No steps
   ['its data directory is empty or outdated', noStep],
   ['a partial restore can cause this', noStep],
