@@ -29,7 +29,9 @@ describe('check does not hang', () => {
       try {
         const asked = ['--endpoints', cluster.endpoints.join(',')];
         const report = await checkedJson(...asked, ...flags);
-        expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1, from: { samples: 2 } });
+        expect(report).toMatchObject({ verdict: 'unhealthy', exitCode: 1 });
+        // A short window is extended until the peer ports have been probed.
+        expect(report.from.samples).toBeGreaterThanOrEqual(2);
         expect(report.cluster).toMatchObject({ members: 3, reachable: 1 });
         for (const { name } of others)
           expect(report.members).toContainEqual(expect.objectContaining({ name, source: 'down', health: 'HUNG' }));
