@@ -17,6 +17,7 @@ export type LoggedRefusal = {
 /** ★ The errors that etcd writes down, by its words for them there. Of reads it writes down none but a wrong token. */
 const signs: readonly (readonly [sign: RegExp, error: ClientErrorId])[] = [
   [/auth: user name is empty/, 'noUser'],
+  [/auth: revision in header is old/, 'outdatedToken'],
   [/auth: permission denied/, 'denied'],
   [/auth: authentication failed/, 'wrongPassword'],
   [/invalid auth token/, 'invalidToken'],

@@ -3,6 +3,7 @@ import { onHost } from '../basics/step.ts';
 import { type Refused, refusedNow } from '../checks/refusals.ts';
 import { refusedText } from '../checks/requests-refused.ts';
 import { type ClientErrorId, clientErrors } from '../sample/client-errors.ts';
+import type { Cause } from '../view/cause.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 
@@ -22,7 +23,7 @@ export const requestsRefused: CauseRow = {
     const errors = [...new Set(refused.flatMap((one) => one.errors))];
     const [member] = most.members;
     return {
-      confidence: most.isUnsure ? 'low' : 'high',
+      confidence: rateConfidence(most),
       severity: 'info',
       headline: `${refusedText(most)}.`,
       support,
@@ -44,6 +45,12 @@ export const requestsRefused: CauseRow = {
     };
   },
 };
+
+/** etcd counts only the gRPC code, so several possible errors make the cause a guess. */
+function rateConfidence({ isUnsure, errors }: Refused): Cause['confidence'] {
+  if (isUnsure) return 'low';
+  return errors.length > 1 ? 'medium' : 'high';
+}
 
 const quoted = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
 
@@ -69,9 +76,12 @@ const advice: Readonly<Record<ClientErrorId, string>> = {
   tooManyOperations: 'Split the transaction, or raise --max-txn-ops (default 128)',
   duplicateKey: 'Change the client to write each key only once per transaction',
   noKey: 'Change the client to send a key with each request',
+  keyNotFound: 'Change the client to use ignore_value and ignore_lease only for keys that exist',
+  invalidSort: 'Change the client to send a valid sort order and sort target',
   noUser: 'Give the client a user and password, or a client certificate for a user',
   wrongPassword: "Correct the client's password. etcd's log names the user",
   invalidToken: 'Make the client log in again. Tokens expire after --auth-token-ttl and at a restart',
+  outdatedToken: 'Make the client log in again, or restart it. Any change to a user or role invalidates all JWTs',
   denied: "Grant the user's role access to these keys, if it should have it: etcdctl role grant-permission",
   leaseNotFound: 'Make the client request a new lease after expiry, or restart it',
   longLease: 'Make the client request a TTL of at most 9,000,000,000 seconds',

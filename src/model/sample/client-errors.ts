@@ -21,6 +21,8 @@ const errors = {
   },
   duplicateKey: { message: 'etcdserver: duplicate key given in txn request', short: 'duplicate key', method: 'Txn' },
   noKey: { message: 'etcdserver: key is not provided', short: 'missing key' },
+  keyNotFound: { message: 'etcdserver: key not found', short: 'key not found', method: 'Put' },
+  invalidSort: { message: 'etcdserver: invalid sort option', short: 'invalid sort option', method: 'Range' },
   noUser: { message: 'etcdserver: user name is empty', short: 'missing user', needsUsers: true },
   wrongPassword: {
     message: 'etcdserver: authentication failed, invalid user ID or password',
@@ -31,6 +33,7 @@ const errors = {
     short: 'invalid auth token',
     needsUsers: true,
   },
+  outdatedToken: { message: 'etcdserver: revision of auth store is old', short: 'outdated JWT', needsUsers: true },
   denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsUsers: true },
   leaseNotFound: { message: 'etcdserver: requested lease not found', short: 'lease not found' },
   longLease: { message: 'etcdserver: too large lease TTL', short: 'lease TTL too large' },
@@ -68,15 +71,15 @@ const kinds = {
   invalidWrites: {
     calls: 'writes',
     where: ended('InvalidArgument', writes),
-    errors: ['noUser', 'tooLarge', 'tooManyOperations'],
-    seldom: ['duplicateKey', 'noKey'],
+    errors: ['noUser', 'outdatedToken', 'tooLarge', 'tooManyOperations'],
+    seldom: ['duplicateKey', 'noKey', 'keyNotFound'],
     usual: 'never',
   },
   invalidRequests: {
     calls: 'requests',
     where: ended('InvalidArgument', others),
-    errors: ['noUser'],
-    seldom: ['noKey'],
+    errors: ['noUser', 'outdatedToken'],
+    seldom: ['noKey', 'invalidSort'],
     usual: 'sometimes',
   },
   logins: {

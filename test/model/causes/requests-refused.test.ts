@@ -55,8 +55,17 @@ describe('writes that are refused', () => {
       checked((at) => ({ ...callsPage('Put', 'InvalidArgument', 7 * at), ...users(revision) })).causes[0]?.headline;
     expect([said(1), said(5)]).toEqual([
       'b rejects 7 writes/s: request too large.',
-      'b rejects 7 writes/s: missing user or request too large.',
+      'b rejects 7 writes/s: missing user, outdated JWT or request too large.',
     ]);
+  });
+
+  test('are a guess if several errors share the gRPC code, and each gets its advice', () => {
+    const cause = checked((at) => ({ ...callsPage('Range', 'InvalidArgument', 7 * at), ...users(5) })).causes[0];
+    expect(cause).toMatchObject({
+      headline: 'b rejects 7 requests/s: missing user or outdated JWT.',
+      confidence: 'medium',
+    });
+    expect(cause?.do.join()).toMatch(/user and password.*log in again/);
   });
 });
 
