@@ -130,7 +130,7 @@ export const memberHung: CauseRow = {
         confidence: recent ? 'low' : connected ? 'high' : 'medium',
         severity: recent ? 'info' : undefined,
         headline: joining
-          ? `${member.label} was just added and is copying the database.`
+          ? `${member.label} was just added and does not serve clients yet.`
           : starts
             ? `${member.label} is starting.`
             : `${member.label} is not responding: frozen, powered off or cut off.`,

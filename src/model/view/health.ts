@@ -128,7 +128,7 @@ function describeAbsence(member: MemberSample, facts: HealthFacts): string | und
 }
 
 function describeStart(member: MemberSample, phase: StartPhase): string {
-  if (phase === 'joining') return 'was just added and is copying the database';
+  if (phase === 'joining') return 'was just added and does not serve clients yet';
   if (phase === 'catching-up') return 'is connected to its peers, but does not serve clients yet';
   if (phase === 'loading') return 'is starting and does not serve clients yet';
   const sign =

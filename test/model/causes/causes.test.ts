@@ -399,7 +399,7 @@ describe('causes', () => {
         cause: 'member-hung',
         severity: 'info',
         confidence: 'low',
-        headline: 'd was just added and is copying the database.',
+        headline: 'd was just added and does not serve clients yet.',
       },
     ]);
     expect(added(40).findings.filter(({ severity }) => severity !== 'info')).toEqual([]);
