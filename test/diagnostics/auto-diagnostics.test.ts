@@ -138,13 +138,11 @@ test('the keyspace sample finds the largest resource by bytes, and reads no Secr
 });
 
 test.each([
-  [5, 'c cannot join its peers: peers mix http and https.'],
-  [300, 'c is waiting for its peers.'],
-])('a warning that a waiting member repeated %d s ago', async (secondsAgo, headline) => {
-  const warning = (at: number) =>
-    line(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', {
-      error: 'tls: first record does not look like a TLS handshake',
-    });
+  [5, 'tls: first record does not look like a TLS handshake', 'c cannot join its peers: peers mix http and https.'],
+  [5, 'client certificate authentication failed', 'c cannot join its peers: peer certificate rejected.'],
+  [300, 'client certificate authentication failed', 'c is waiting for its peers.'],
+])('a warning that a waiting member repeated %d s ago: %s', async (secondsAgo, error, headline) => {
+  const warning = (at: number) => line(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', { error });
   const waiting: MemberSample = {
     ...stop(local),
     statusError: { kind: 'timeout', text: 'timeout' },
@@ -154,4 +152,41 @@ test.each([
     (await createHost(Array.from({ length: 30 }, (_, at) => warning(at / 10)).join('')).poll(cluster(a, b, waiting)))
       .headline,
   ).toBe(headline);
+});
+
+describe('a start that has not finished', () => {
+  const timeout = { kind: 'timeout', text: 'timeout' } as const;
+  const silentMember = cluster(a, b, { ...stop(local), statusError: timeout });
+  const silentEndpoint = { members: [], endpoints: [{ endpoint: 'http://127.0.0.1:1', error: timeout }] };
+  const start = (secondsAgo: number) => line(secondsAgo, 'info', 'starting an etcd server');
+  const locked = start(60) + line(50, 'info', 'db file is flocked by another process, or taking too long');
+
+  test.each([
+    ['c', silentMember],
+    ['The local etcd', silentEndpoint],
+  ])('is the headline, with the last log line of %s', async (name, sample) => {
+    const { headline, steps } = await createHost(locked).poll(sample);
+    expect(headline).toBe(`${name} has not finished starting: database locked or slow to open.`);
+    expect(steps[0]).toMatch(/^Stop any other process/);
+  });
+
+  test('quotes a line that has no pattern', async () => {
+    const { headline } = await createHost(start(60) + line(59, 'info', 'something new')).poll(silentMember);
+    expect(headline).toBe('c has not finished starting: something new.');
+  });
+
+  test.each([
+    ['it has just begun', () => createHost(start(0)), silentMember],
+    ['raft runs', () => createHost(locked + line(40, 'info', 'abc became follower at term 2')), silentMember],
+    ['a later run has written the WAL', () => createHost(locked, 10), silentMember],
+    ['the process is gone', () => createHost(locked), cluster(a, b, stop(local))],
+  ])('is not reported if %s', async (_, create, sample) => {
+    expect((await create().poll(sample)).headline).toMatch(/^c is (not responding|down)/);
+  });
+
+  test('is not reported if the member has responded since', async () => {
+    const host = createHost(locked);
+    await host.poll(cluster(a, b, local));
+    expect((await host.poll(silentMember)).headline).toMatch(/^c is not responding/);
+  });
 });

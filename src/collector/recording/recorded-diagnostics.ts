@@ -5,6 +5,7 @@ import type {
   LoggedExit,
   LoggedStall,
   LoggedWarning,
+  UnfinishedStart,
 } from '../../model/sample/auto-diagnostics.ts';
 import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
@@ -33,6 +34,14 @@ const warning = z.object({
   advice: text.optional(),
 } satisfies FieldsOf<LoggedWarning>);
 
+const start = z.object({
+  memberId: text.optional(),
+  at: time,
+  lastLine: text,
+  title: text.optional(),
+  advice: text.optional(),
+} satisfies FieldsOf<UnfinishedStart>);
+
 const keyspace = z.object({
   resource: text,
   keys: value,
@@ -46,5 +55,6 @@ export const autoDiagnostics = z.object({
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
+  starts: z.array(start).optional(),
   keyspace: keyspace.optional(),
 } satisfies FieldsOf<AutoDiagnostics>);

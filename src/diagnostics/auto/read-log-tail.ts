@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { logFilesIn } from '../../collector/etcd-files/log-file.ts';
 import { logDirectoryOf } from '../../collector/write-log/log-owner.ts';
 import { anyHost, distributionOf } from '../../model/commands/distributions.ts';
-import type { LoggedExit, LoggedStall, LoggedWarning } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { formatExitLine, joinError } from '../server-log/counted.ts';
@@ -13,6 +13,7 @@ import type { LogLine } from '../server-log/line.ts';
 import type { LogPattern } from '../server-log/log-pattern.ts';
 import { crashRank } from '../server-log/parse/crash.ts';
 import { fatal, patternOf, secondsIn, storageError } from '../server-log/pattern-of.ts';
+import { started } from '../server-log/patterns.ts';
 import { findLog, logPlacesOf } from '../server-log/places.ts';
 import { type LogRead, readServerLog, sinceOnHost } from '../server-log/read.ts';
 import { requestIn } from '../server-log/request.ts';
@@ -104,6 +105,30 @@ export async function readRepeatedWarning(
   const { line, pattern, count } = first;
   const known = pattern?.blocksJoin && { title: pattern.title, advice: pattern.means };
   return { memberId: server.memberId, count, text: formatExitLine(line), ...known };
+}
+
+/** Once raft runs, the peer port responds and tells more than the log. */
+const raftRuns = /became (?:follower|candidate|leader)|elected leader|ready to serve/;
+
+/** The last start of a local etcd, if its log ends before raft runs. */
+export async function readUnfinishedStart(
+  server: LocalServer,
+  signal: AbortSignal,
+): Promise<UnfinishedStart | undefined> {
+  let start: { readonly at: number; readonly last: LogLine } | undefined;
+  const take = (line: LogLine) => {
+    const at = patternOf(line) === started ? line.at : start?.at;
+    const hasEnded = line.level === 'fatal' || raftRuns.test(line.message) || requestIn(line) !== undefined;
+    start = at === undefined || hasEnded ? undefined : { at, last: line };
+  };
+  const reading = { place: server.place, log: { tail: exitTail }, signal };
+  const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
+  if (start === undefined || read === undefined || !isOwnLog(server, read)) return undefined;
+  const { at, last } = start;
+  if (readWalTime(server.place) > (last.at ?? at) + sameExitMs) return undefined;
+  const pattern = patternOf(last);
+  const known = pattern && pattern.severity !== 'info' && { title: pattern.title, advice: pattern.means };
+  return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...known };
 }
 
 /** Go prints panics and flag errors without a time. At the end of etcd's own output file, the file's time applies. */

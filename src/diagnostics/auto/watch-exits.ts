@@ -1,5 +1,5 @@
 import { startedAt } from '../../model/history/process-start.ts';
-import type { LoggedExit, LoggedWarning } from '../../model/sample/auto-diagnostics.ts';
+import type { LoggedExit, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
@@ -14,6 +14,7 @@ type Read = {
   readonly fingerprint: string | undefined;
   readonly exit: LoggedExit | undefined;
   readonly warning: LoggedWarning | undefined;
+  readonly start: UnfinishedStart | undefined;
 };
 
 /** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
@@ -59,12 +60,16 @@ export function watchExits(findServers: FindServers): Watcher {
       }
       servers = servers.filter((server) => isAffected(server, sample, affected));
       for (const server of servers) {
-        const { fingerprintLog, readLastExit, readRepeatedWarning } = await import('./read-log-tail.ts');
+        const { fingerprintLog, readLastExit, readRepeatedWarning, readUnfinishedStart } = await import(
+          './read-log-tail.ts'
+        );
         const fingerprint = fingerprintLog(server);
         if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
         const exit = await readLastExit(server, signal);
-        const warning = isSilent(server, sample) ? await readRepeatedWarning(server, signal) : undefined;
-        reads.set(server, { fingerprint, exit, warning });
+        const isRunning = isSilent(server, sample);
+        const warning = isRunning ? await readRepeatedWarning(server, signal) : undefined;
+        const start = isRunning ? await readUnfinishedStart(server, signal) : undefined;
+        reads.set(server, { fingerprint, exit, warning, start });
       }
       exits = [...reads.values()].flatMap(({ exit }) => exit ?? []);
       // A start is in progress, and can fail at any moment.
@@ -80,9 +85,17 @@ export function watchExits(findServers: FindServers): Watcher {
         return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
       });
       if (current.length === 0) exits = [];
-      const warnings = down.length === 0 ? [] : [...reads.values()].flatMap(({ warning }) => warning ?? []);
-      if (current.length === 0 && warnings.length === 0) return undefined;
-      return { ...(current.length > 0 && { exits: current }), ...(warnings.length > 0 && { warnings }) };
+      const ofDown = down.length === 0 ? [] : [...reads.values()];
+      const warnings = ofDown.flatMap(({ warning }) => warning ?? []);
+      const starts = ofDown
+        .flatMap(({ start }) => start ?? [])
+        .filter(({ memberId = '', at }) => at > (runs.get(memberId)?.answeredAt ?? 0));
+      if (current.length + warnings.length + starts.length === 0) return undefined;
+      return {
+        ...(current.length > 0 && { exits: current }),
+        ...(warnings.length > 0 && { warnings }),
+        ...(starts.length > 0 && { starts }),
+      };
     },
   };
 }

@@ -29,10 +29,12 @@ export const connectionPatterns: readonly LogPattern[] = [
     id: 'peer-tls',
     blocksJoin: true,
     title: 'peer certificate rejected',
-    says: new RegExp(`(?:${ofPeers}).*(?:x509: |remote error: tls: )`),
+    says: new RegExp(
+      `(?:${ofPeers}).*(?:x509: |remote error: tls: |certificate authentication failed|certificate serial \\w+ revoked)`,
+    ),
     severity: 'warning',
     means:
-      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA. etcd trusts a replaced CA file only after a restart.',
+      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA, and --peer-cert-allowed-cn. etcd trusts a replaced CA file only after a restart.',
   },
   {
     id: 'peer-scheme',

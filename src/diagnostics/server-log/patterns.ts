@@ -42,6 +42,14 @@ export const patterns: readonly LogPattern[] = [
       'etcd ran out of file descriptors: it accepts no connections, and exits when it needs a file. Raise the limit (LimitNOFILE). To see the connections, run etcdoc diagnose clients.',
   },
   {
+    id: 'database-locked',
+    title: 'database locked or slow to open',
+    says: /db file is flocked by another process|another etcd process is using .* holds the file lock/i,
+    severity: 'warning',
+    means:
+      'Stop any other process that has the database open (fuser -v DATA-DIR/member/snap/db). If there is none, wait until etcd has loaded it.',
+  },
+  {
     id: 'damaged-file',
     title: 'damaged file',
     says: anyOf(

@@ -108,7 +108,7 @@ export function addLoggedWarning({ moment, view }: CauseContext, cause: Possible
   );
   if (warning === undefined || cause.severity === 'info') return cause;
   const { title, advice, count, text } = warning;
-  const logged = `the local log shows ${howOften(count)} in a minute: ${text}`;
+  const logged = `the local etcd logged this ${howOften(count)} in a minute: ${text}`;
   if (title === undefined) return { ...cause, evidence: [...cause.evidence, logged] };
   const brief = `${cause.about?.label ?? 'The local etcd'} cannot join its peers`;
   return { ...cause, headline: `${brief}: ${title}.`, brief, evidence: [logged, ...cause.evidence], steps: [advice] };

@@ -27,7 +27,7 @@ export function explainExit(context: CauseContext, members: readonly MemberView[
     const errors = member ? [member.sample.statusError] : view.endpoints.map(({ error }) => error);
     const isLooping = member?.state.kind === 'crash-looping' && (exit.count > 1 || !exit.hasRestarted);
     if (!isLooping && !errors.some((error) => explainsError(exit, error, moment.at))) return [];
-    return describeExit({ context, exit, member, place: member ?? { label: thisHost, sample: { endpoint: '' } } });
+    return describeExit({ context, exit, member, place: member ?? unlistedPlace });
   });
   return reports.find(({ failure }) => failure) ?? reports[0];
 }
@@ -47,6 +47,9 @@ export function withExitReason(report: ExitReport | undefined, cause: PossibleCa
     steps: failure.steps,
   };
 }
+
+/** Where to run commands for a local etcd that is in no member list. */
+export const unlistedPlace: CommandPlace = { label: thisHost, sample: { endpoint: '' } };
 
 /** Keeps the start of a long reason in the header of a narrow screen. */
 const briefLength = 52;

@@ -15,6 +15,7 @@ import { explainExit, withExitReason } from './logged-exit.ts';
 import { asFailedReboot } from './node-maintenance.ts';
 import { isReachableByPeersOnly } from './partition.ts';
 import { endsText, lastWordsSteps, lostOftenText, restartLoop } from './restart.ts';
+import { withUnfinishedStart } from './unfinished-start.ts';
 
 /** A member whose process or host is gone: its host refuses or resets the connection, or has no route. Or its process ends after each start. */
 export const memberDown: CauseRow = {
@@ -37,7 +38,10 @@ export const memberDown: CauseRow = {
 };
 
 const withLoggedExit = (context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause =>
-  withExitReason(explainExit(context, [member]), asFailedReboot(context, member, cause));
+  withExitReason(
+    explainExit(context, [member]),
+    withUnfinishedStart(context, [member], asFailedReboot(context, member, cause)),
+  );
 
 function endedMember(context: CauseContext, member: MemberView): PossibleCause {
   const { disconnectedPeers } = peerConnectionsOf(context, member.id);

@@ -8,6 +8,7 @@ import { type CauseContext, type CauseRow, missingMember, type PossibleCause } f
 import { findingsOf } from './evidence.ts';
 import { lacksOf } from './last-seen.ts';
 import { explainExit, withExitReason } from './logged-exit.ts';
+import { withUnfinishedStart } from './unfinished-start.ts';
 
 /** No member answers: either all are down or the network from here is cut. Quorum is unknown then, not lost. */
 export const noAnswer: CauseRow = {
@@ -54,7 +55,7 @@ function withLocalExit(context: CauseContext, asked: readonly FailedPlace[], cau
   const { members, clusterId, quorum } = context.view;
   const report = explainExit(context, members);
   const explained = withExitReason(report, cause);
-  if (report?.failure === undefined) return explained;
+  if (report?.failure === undefined) return withUnfinishedStart(context, members, explained);
   const isOnlyMember = clusterId !== undefined && quorum.voters === 1;
   const others =
     asked.length > 1

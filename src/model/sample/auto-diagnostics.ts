@@ -6,6 +6,8 @@ export type AutoDiagnostics = {
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The most repeated warning of each local etcd that is running but serves no clients. */
   readonly warnings?: readonly LoggedWarning[] | undefined;
+  /** Each local etcd that is running but has not got as far as raft. */
+  readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
 };
 
@@ -53,6 +55,16 @@ export type LoggedWarning = {
   readonly count: number;
   readonly text: string;
   /** Set if the warning is known to keep a member from joining. */
+  readonly title?: string | undefined;
+  readonly advice?: string | undefined;
+};
+
+export type UnfinishedStart = {
+  readonly memberId?: string | undefined;
+  /** When the process started, in wall ms. */
+  readonly at: number;
+  readonly lastLine: string;
+  /** Set if the last line is a known warning. */
   readonly title?: string | undefined;
   readonly advice?: string | undefined;
 };

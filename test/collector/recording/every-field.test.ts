@@ -177,6 +177,7 @@ const sample: EveryField<ClusterSample> = {
   diagnostics: {
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
     warnings: [{ memberId: 'a', count: 3, text: 'rejected connection', title: 'TLS', advice: 'Renew it' }],
+    starts: [{ memberId: 'a', at: 1, lastLine: 'db file is flocked', title: 'locked', advice: 'Wait' }],
     exits: [
       {
         memberId: 'a',
