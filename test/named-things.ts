@@ -80,7 +80,7 @@ const otherFlags = new Set([
     '--metrics',
     '--experimental-',
   ],
-  ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file'],
+  ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file', '--peer-cert-allowed-cn'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],
   // what etcd had in earlier releases: --enable-v2 is read up to its digit
