@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { hostRuntime } from './executable.ts';
 import { prepareServers } from './test/prepare-servers.ts';
-import { type FileResult, selectRetries, summarize } from './test/summary.ts';
+import { type FileResult, mergeRetry, selectRetries, summarize } from './test/summary.ts';
 
 // Runs a test suite: node scripts/test.ts quick|slow|bun [arguments for vitest]
 
@@ -36,8 +36,7 @@ await Promise.all(
 for (const first of process.env.CI ? selectRetries(results) : []) {
   const run = first.project === 'bun' ? bun : { projects: [first.project] };
   const second = await runVitest(run, [first.file], 'retry');
-  const hasPassed = second.some(({ file }) => file === first.file) && second.every(({ failed }) => failed.length === 0);
-  if (hasPassed) results[results.indexOf(first)] = { ...first, failed: [], flaky: first.failed };
+  results[results.indexOf(first)] = mergeRetry(first, second);
 }
 const { lines, isGreen } = summarize(results, { isCi: Boolean(process.env.CI) });
 console.log(`\n${lines.join('\n')}`);

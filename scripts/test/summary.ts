@@ -42,6 +42,13 @@ export function selectRetries(results: readonly FileResult[]): readonly FileResu
   return failed.length <= maxRetriedFiles && failed.every(isRetriable) ? failed : [];
 }
 
+/** A retry that passes replaces the first run, in which a failed hook can also have skipped tests. */
+export function mergeRetry(first: FileResult, retry: readonly FileResult[]): FileResult {
+  const second = retry.find(({ file }) => file === first.file);
+  if (second === undefined || retry.some(({ failed }) => failed.length > 0)) return first;
+  return { ...second, flaky: first.failed };
+}
+
 /** Lists the most expensive files, the skips and the failures, and ends with the totals. In CI an unlisted skip fails. */
 export function summarize(
   results: readonly FileResult[],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type FileResult, selectRetries, summarize } from '../../scripts/test/summary.ts';
+import { type FileResult, mergeRetry, selectRetries, summarize } from '../../scripts/test/summary.ts';
 
 const result = (changes: Partial<FileResult> = {}): FileResult => ({
   ...{ project: 'live', file: 'test/a.test.ts', seconds: 1, cpuSeconds: 1, passed: 2, failed: [], skipped: [] },
@@ -36,4 +36,20 @@ test.each<[string, Partial<FileResult>[], number]>([
   ['five files', [{}, {}, {}, {}, {}], 0],
 ])('retries after a failure of %s', (_, failed, count) => {
   expect(selectRetries([result(), ...failed.map((one) => result({ failed: ['one'], ...one }))])).toHaveLength(count);
+});
+
+test('a retry that passes also clears the skips that a failed hook caused', () => {
+  const first = result({ failed: ['(outside a test): timeout'], skipped: ['one'] });
+  const { lines, isGreen } = summarize([mergeRetry(first, [result()])], { isCi: true });
+  expect(isGreen).toBe(true);
+  expect(lines.at(-1)).toMatch(/0 failed, 0 skipped, 1 flaky$/);
+});
+
+test.each<[string, FileResult[]]>([
+  ['fails again', [result({ failed: ['one'] })]],
+  ['crashes', [result(), result({ file: 'vitest', failed: ['exit code 1'] })]],
+  ['does not run the file', []],
+])('a retry that %s keeps the failure', (_, retry) => {
+  const first = result({ failed: ['one'] });
+  expect(mergeRetry(first, retry)).toBe(first);
 });
