@@ -69,8 +69,12 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
 
   /** As many revisions as a command may look back, and as need a compaction. */
   async function writeMuch() {
-    const { api } = await currentLeader(cluster);
-    await Promise.all(Array.from({ length: 1100 }, (_, index) => api.put(`written/${index}`, 'x')));
+    // On a busy machine, a batch can miss its deadline or meet an election.
+    for (let batch = 0; batch < 11; batch += 1)
+      await eventually(async () => {
+        const { api } = await currentLeader(cluster);
+        return Promise.all(Array.from({ length: 100 }, (_, index) => api.put(`written/${batch * 100 + index}`, 'x')));
+      });
   }
 
   /** The commands that are printed for a cause when it comes about now, each with the exports that it needs. */
