@@ -19,8 +19,8 @@ const root = join(import.meta.dirname, '..');
 const cache = join(root, '.cache');
 
 /**
- * Writes etcdoc as one executable: Bun, with the program in it as bytecode. Parts that a command does not need are files of their own within it,
- * and are not read. Gives what the bundle is made of.
+ * Builds etcdoc as one executable that contains Bun, and returns the bundle's metafile. The bundle is split, so a
+ * command loads only the modules that it needs.
  */
 export async function buildExecutable(
   outfile: string,
@@ -43,23 +43,33 @@ export async function buildExecutable(
     // The name is written into the file: it is the same for every place that the file goes to.
     const executable = join(directory, 'etcdoc');
     const words = [
-      ...['build', '--compile', '--bytecode', '--format=esm', '--splitting', '--minify-syntax', '--minify-whitespace'],
+      ...['build', '--compile', '--format=esm', '--splitting', '--minify-syntax', '--minify-whitespace'],
       // Files of the working directory would otherwise set variables and load code.
       ...['--no-compile-autoload-dotenv', '--no-compile-autoload-bunfig'],
-      // Most functions run a few times every two seconds: to compile one to machine code costs more than it saves in an hour.
-      '--compile-jit-policy=40',
-      `--target=${architectures[architecture].target}`,
-      `--compile-executable-path=${await runtimeFor(architecture)}`,
+      ...(await compilerFlags(architecture)),
       `--outfile=${executable}`,
       './etcdoc.js',
     ];
     // The bytecode depends on the path that the program is given by: from here it is the same for every checkout.
-    await run(await runtimeFor(hostArchitecture()), words, { cwd: parts });
+    await run(await runtimeFor(hostArchitecture()), words, { cwd: parts, maxBuffer: 2 ** 24 });
     await rename(executable, outfile);
     return metafile;
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/**
+ * Most functions run a few times per poll, which is too rare for a JIT to pay off, so they are compiled ahead of time.
+ * Bun can do that only for the host. A cross-compiled executable gets bytecode and a JIT that starts late.
+ */
+async function compilerFlags(architecture: Architecture): Promise<readonly string[]> {
+  if (architecture === hostArchitecture()) return ['--aot'];
+  return [
+    ...['--bytecode', '--compile-jit-policy=40'],
+    `--target=${architectures[architecture].target}`,
+    `--compile-executable-path=${await runtimeFor(architecture)}`,
+  ];
 }
 
 export function hostArchitecture(): Architecture {
