@@ -76,6 +76,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
   const happeningsAfter = createHappenings();
   const happeningLists = createValueChanges<readonly Happening[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
+  let newestFirst: readonly EventEntry[] = [];
   const levelsOf = levelsWith(thresholds);
   const bounds = changedBounds(thresholds);
   let windowSeconds = options.windowSeconds;
@@ -109,10 +110,8 @@ export function createMonitor(options: MonitorOptions): Monitor {
   }
 
   function eventsUpTo(number: number): readonly EventEntry[] {
-    return events
-      .filter((event) => event.number <= number)
-      .map(({ entry }) => entry)
-      .reverse();
+    const later = events.length - 1 - events.findLastIndex((event) => event.number <= number);
+    return later === 0 ? newestFirst : newestFirst.slice(later);
   }
 
   const clamp = (number: number) => Math.min(history.newest, Math.max(history.oldest, number));
@@ -131,11 +130,14 @@ export function createMonitor(options: MonitorOptions): Monitor {
       alertLists.record(moment, alerts.list);
       alertLists.forgetBefore(history.oldest);
       const entries = eventsOf(moment, before, changes, derived.causes);
-      if (entries.length > 0) events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-keptEvents);
+      if (entries.length > 0) {
+        events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-keptEvents);
+        newestFirst = events.map(({ entry }) => entry).reverse();
+      }
       const view = {
         ...derived,
         alerts: alerts.list,
-        events: entries.length > 0 ? eventsUpTo(number) : derived.events,
+        events: eventsUpTo(number),
       };
       const happenings = happeningsAfter({ moment, view, events: entries });
       happeningLists.record(moment, happenings);

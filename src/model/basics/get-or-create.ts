@@ -20,7 +20,8 @@ export function getOrCreate<Key, Value>(store: Store<Key, Value>, key: Key, crea
 export function rememberRecent<Of, Made>(make: (of: Of) => Made, most = 2): (of: Of) => Made {
   const made = new Map<Of, Made>();
   return (of) => {
-    if (made.has(of)) return made.get(of) as Made;
+    const known = made.get(of);
+    if (known !== undefined || made.has(of)) return known as Made;
     const found = make(of);
     made.set(of, found);
     const [oldest] = made.size > most ? made.keys() : [];

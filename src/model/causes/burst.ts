@@ -1,5 +1,5 @@
 import type { Moment } from '../history/moment.ts';
-import { type RateOverTime, rateOverTime, rateSinceBefore } from '../history/rate-over-time.ts';
+import { type RateOverTime, rateOverTime, ratesPerSample } from '../history/rate-over-time.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { revisionOf } from '../view/revision.ts';
@@ -26,7 +26,8 @@ export function burstOf(moment: Moment, what: keyof typeof kinds): Burst | undef
   const rate = rateOverTime(moment, counter);
   const isMore = (one: number) => one >= least && one >= burstFactor * (rate?.usual ?? 0);
   if (rate === undefined || !isMore(rate.now)) return undefined;
-  const bringsMore = (then: Moment) => isMore(rateSinceBefore(then, counter) ?? 0);
+  const rateAt = ratesPerSample(moment, counter);
+  const bringsMore = (then: Moment) => isMore(rateAt(then) ?? 0);
   const last = moment.last(bringsMore, rate.blockSeconds) ?? moment;
   let first = last;
   for (let then: Moment | undefined = last; then; then = then.before?.last(bringsMore, longestPauseSeconds))

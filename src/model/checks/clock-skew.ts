@@ -1,8 +1,7 @@
 import { formatSeconds } from '../basics/format.ts';
 import { median } from '../basics/median.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
-import type { ClockSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, noMetrics, ofMember, unmeasuredMembers } from './check.ts';
 
@@ -60,28 +59,32 @@ export const clockSkewCheck: Check = {
 };
 
 /** The offsets that agree with all recent answers of a member. After its clock was set, only later answers count. */
-function offsetRangeOf(moment: Moment, { id, sample }: MemberView): OffsetRange | undefined {
-  if (!sample.metrics?.clock) return undefined;
-  let range = rangeOfSample(sample.metrics.clock);
-  for (
-    let then = moment.before;
-    then && then.sampleNumber >= moment.sampleNumber - combinedSamples;
-    then = then.before
-  ) {
-    const clock = then.member(id)?.metrics?.clock;
-    if (!clock) continue;
-    const one = rangeOfSample(clock);
-    const both = { low: Math.max(range.low, one.low), high: Math.min(range.high, one.high) };
-    if (both.low > both.high) break;
-    range = both;
+function offsetRangeOf(moment: Moment, { id }: MemberView): OffsetRange | undefined {
+  const lows = moment.column(lowColumn, id);
+  const highs = moment.column(highColumn, id);
+  let low = lows.at(moment.sampleNumber);
+  let high = highs.at(moment.sampleNumber);
+  if (low === undefined || high === undefined) return undefined;
+  const first = Math.max(moment.sampleNumber - combinedSamples, moment.comparableFrom, moment.oldest.sampleNumber);
+  for (let number = moment.sampleNumber - 1; number >= first; number -= 1) {
+    const bothLow: number = Math.max(low, lows.at(number) ?? low);
+    const bothHigh: number = Math.min(high, highs.at(number) ?? high);
+    if (bothLow > bothHigh) break;
+    low = bothLow;
+    high = bothHigh;
   }
-  return range;
+  return { low, high };
 }
 
-const rangeOfSample = ({ offsetSeconds, errorSeconds }: ClockSample): OffsetRange => ({
-  low: offsetSeconds - errorSeconds,
-  high: offsetSeconds + errorSeconds,
-});
+const offsetBound =
+  (sign: 1 | -1): ColumnDefinition =>
+  (moment, id) => {
+    const clock = moment.member(id)?.metrics?.clock;
+    return clock && clock.offsetSeconds + sign * clock.errorSeconds;
+  };
+
+const lowColumn = offsetBound(-1);
+const highColumn = offsetBound(1);
 
 /**
  * The least offset of a clock from most of the others. When only two clocks differ, both are reported, because either

@@ -1,6 +1,6 @@
 import { formatBytes, formatCount, formatDuration, formatRatio } from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { forecastOf, growthOf } from '../metrics/growth.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import type { MetricSet } from '../sample/metric-set.ts';
@@ -167,11 +167,17 @@ function neverCompacted(set: MetricSet): boolean {
 function revisionUnchanged(moment: Moment, { compactRevision, members }: Facts): LastCompaction | undefined {
   const witness = members.find(({ sample }) => sample.metrics);
   if (!witness || compactRevision === undefined) return undefined;
-  const family = 'etcd_debugging_mvcc_compact_revision';
-  const isSame = (then: Moment) => {
-    const page = then.member(witness.id)?.metrics;
-    return page && (total(page.set, family) ?? compactRevision) >= compactRevision;
+  const revisions = moment.column(compactRevisionColumn, witness.id);
+  const isSame = ({ sampleNumber }: Moment) => {
+    const revision = revisions.at(sampleNumber);
+    return revision === undefined ? undefined : revision >= compactRevision;
   };
   const atLeast = moment.last((then) => isSame(then) === false) === undefined;
   return { seconds: moment.secondsWhile(isSame), ever: true, atLeast };
 }
+
+/** A page without the metric does not count as a change. */
+const compactRevisionColumn: ColumnDefinition = (moment, id) => {
+  const page = moment.member(id)?.metrics;
+  return page && (total(page.set, 'etcd_debugging_mvcc_compact_revision') ?? Number.POSITIVE_INFINITY);
+};

@@ -1,5 +1,6 @@
 import { formatRatio } from '../basics/format.ts';
-import type { Moment } from '../history/moment.ts';
+import { getOrCreate } from '../basics/get-or-create.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { evaluate } from '../metrics/evaluate-recipe.ts';
 import { metricContextAt } from '../metrics/evaluation.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
@@ -24,10 +25,16 @@ export const withFilesUsedUp = (check: Check): Check => ({
 
 /** The last value that a number of one sample had in the last `seconds`. */
 export function lastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
-  const read = (then: Moment) => {
-    const member = then.member(id);
-    return member && evaluate(registry[metric].recipe, metricContextAt(then, member, 0)).value;
-  };
-  const last = moment.last((then) => read(then) !== undefined, seconds);
-  return last && read(last);
+  const values = moment.column(readingColumn(metric), id);
+  const last = moment.last(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
+  return last && values.at(last.sampleNumber);
 }
+
+const readingColumns = new Map<MetricId, ColumnDefinition>();
+
+/** The column of a metric that needs no window. */
+export const readingColumn = (metric: MetricId): ColumnDefinition =>
+  getOrCreate(readingColumns, metric, () => (moment, id) => {
+    const member = moment.member(id);
+    return member && evaluate(registry[metric].recipe, metricContextAt(moment, member, 0)).value;
+  });

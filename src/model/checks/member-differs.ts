@@ -21,7 +21,7 @@ export const memberDiffersCheck: Check = {
       const text = `its quota of ${formatBytes(value)} is smaller than that of another member`;
       return { severity: 'warning', value, unit: 'bytes', text, remedy: `${capitalised(quota.remedy)}.`, source };
     }
-    const stable = findDifferences(member, facts.members).filter(({ kind }) => kind === 'setting' || kind === 'size');
+    const stable = findDifferences(member, facts.members, false).filter(({ kind }) => kind !== 'version');
     if (stable.length === 0) return undefined;
     const text = firstFew(
       stable.map((one) => one.text),

@@ -8,7 +8,7 @@ import { findOutlierBaseline } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
 import { unmeasuredCluster, withoutMetrics } from './check.ts';
-import { lastReading } from './files-used-up.ts';
+import { readingColumn } from './files-used-up.ts';
 /** Reports every gauge with a `leak` rule that grows without leveling off. */
 export const steadyGrowthCheck: Check = {
   id: 'steady-growth',
@@ -58,7 +58,8 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
     const now = member.readings[metric].value ?? 0;
     if (now < minGrowth) return [];
     const maxSeconds = Math.min(moment.historySeconds(), secondsSinceRestart(moment, member.id));
-    const readAgo = (seconds: number) => lastReading(moment.since(seconds), member.id, metric, 0) ?? Number.NaN;
+    const values = moment.column(readingColumn(metric), member.id);
+    const readAgo = (seconds: number) => values.at(moment.since(seconds).sampleNumber) ?? Number.NaN;
     const hasGrown = (seconds: number) =>
       now - readAgo(seconds) >= Math.max(minGrowth, minRelativeGrowth * readAgo(seconds)) &&
       isSteadyRise(Array.from({ length: parts + 1 }, (_, part) => readAgo(seconds - (seconds * part) / parts)));

@@ -2,6 +2,7 @@ import { type Access, accessOf, answered, tellsNothing, unstarted, votersOf } fr
 import { type ReportedLeader, reportedLeader, sameLeader } from '../sample/reported-leader.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonedNodes } from './cordoned-nodes.ts';
+import { createResetDetector } from './counter-resets.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
 import { createCommitWatch } from './log-progress.ts';
 import { createNodeSteps, type NodeSteps } from './node-steps.ts';
@@ -35,10 +36,12 @@ export type MemberValues = {
   /** When the last restart was noticed, in wall ms. Unlike `run`, this includes restarts that are only likely. */
   readonly restartedAt: number | undefined;
   readonly divergence: Divergence | undefined;
+  /** Changes with the first metrics page after each restart. The value is the number of the sample with the page before. */
+  readonly reset: number;
 };
 
 /** One run of a member's process, from its start to its end; `run` counts those that were seen, from 0. */
-type ProcessRun = { readonly run: number; readonly version?: string | undefined };
+export type ProcessRun = { readonly run: number; readonly version?: string | undefined };
 
 type ChangesOf<Values> = { readonly [What in keyof Values]: ValueChanges<Values[What]> };
 
@@ -108,17 +111,22 @@ function createMemberChanges() {
   const runs = createValueChanges<ProcessRun>((a, b) => a.run === b.run && a.version === b.version);
   const restartedAt = createValueChanges<number | undefined>();
   const detectRestart = createRestartDetector();
+  const reset = createValueChanges<number>();
+  const detectReset = createResetDetector();
   let run = 0;
   let version: string | undefined;
   return {
     access,
     run: runs,
     restartedAt,
+    reset,
     divergence: createValueChanges<Divergence | undefined>(),
     /** Returns whether the member has provably restarted since its last response. */
     record(when: When, sample: ClusterSample, member: MemberSample): boolean {
       access.record(when, accessOf(member));
       version = member.status?.version ?? version;
+      const lastBeforeReset = detectReset(when.sampleNumber, sample, member);
+      if (lastBeforeReset !== undefined) reset.record(when, lastBeforeReset);
       const evidence = detectRestart(sample, member);
       if (evidence !== undefined) restartedAt.record(when, when.at);
       if (evidence === 'proven') run += 1;

@@ -2,7 +2,9 @@ import type { Shape } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { WritesSample } from '../sample/writes-sample.ts';
 import { createClusterChanges } from './cluster-changes.ts';
+import { Columns } from './column.ts';
 import { Moment, type Timeline } from './moment.ts';
+import { SampleStore } from './sample-store.ts';
 
 /** One hour of seven members, polled every two seconds. */
 const defaultMemberSamples = 1800 * 7;
@@ -23,16 +25,23 @@ export type History = {
 
 export function createHistory(memberSamples = defaultMemberSamples, mostBytes = mostHistoryBytes): History {
   const held: Moment[] = [];
-  const timeline: Timeline = { held, changes: createClusterChanges() };
+  const timeline: Timeline = {
+    held,
+    changes: createClusterChanges(),
+    samples: new SampleStore(),
+    columns: new Columns(),
+  };
   let heldMembers = 0;
-  /** Bytes that each sample takes. */
+  /** What each sample counts against the two limits. The bytes are those of the unpacked sample. */
+  const memberCounts: number[] = [];
   const sizes: number[] = [];
   const sizeOf = createSampleSizes();
   let bytes = 0;
 
   function drop() {
     while ((heldMembers > memberSamples || bytes > mostBytes) && held.length > 1) {
-      heldMembers -= memberCount(held.shift()?.sample);
+      held.shift();
+      heldMembers -= memberCounts.shift() ?? 0;
       bytes -= sizes.shift() ?? 0;
     }
   }
@@ -48,6 +57,8 @@ export function createHistory(memberSamples = defaultMemberSamples, mostBytes = 
       const moment = new Moment(timeline, shared, { sampleNumber, comparableFrom, forwardFrom });
       held.push(moment);
       timeline.changes.record(moment, shared, comparableFrom === sampleNumber ? before?.at : undefined);
+      timeline.columns.keepMembers(shared.members);
+      memberCounts.push(memberCount(shared));
       heldMembers += memberCount(shared);
       const size = sizeOf(shared, before?.sample);
       sizes.push(size);
@@ -67,8 +78,8 @@ export function createHistory(memberSamples = defaultMemberSamples, mostBytes = 
 }
 
 /** At least 1, so that samples without members are limited too. */
-function memberCount(sample: ClusterSample | undefined): number {
-  return Math.max(1, sample?.members.length ?? 1);
+function memberCount(sample: ClusterSample): number {
+  return Math.max(1, sample.members.length);
 }
 
 /** Whether no rate may be computed between two samples in a row: a clock jumped, samples are missing, or the second is from another process. */

@@ -1,17 +1,18 @@
 import type { MetricSet, Where } from '../sample/metric-set.ts';
-import { histogramIndex, keyIndex, seriesIndex } from '../sample/series-index.ts';
+import { histogramIndex, keyIndex, selectSeries } from '../sample/series-index.ts';
 
 /** Two metrics pages of one member; `restarted` when its process restarted in between. */
 export type PagePair = { readonly from: MetricSet; readonly to: MetricSet; readonly restarted: boolean };
 
 /** By how much the counters of a family grew. After a reset the new value is the growth, as in PromQL, so it is never negative. */
 export function increaseOf(pair: PagePair, family: string, where?: Where): number | undefined {
-  if (seriesIndex(pair.to.shape, family).length === 0 || seriesIndex(pair.from.shape, family).length === 0)
-    return undefined;
-  const series = seriesIndex(pair.to.shape, family, where);
+  const { shape } = pair.to;
+  const series = selectSeries(shape, family, where);
+  if (series.length === 0 && !shape.families.has(family)) return undefined;
+  if (pair.from.shape !== shape && !pair.from.shape.families.has(family)) return undefined;
   let sum: number | undefined = series.length === 0 ? 0 : undefined;
-  for (const index of series) {
-    const grown = seriesIncrease(pair, index, pair.restarted);
+  for (const { index } of series) {
+    const grown = seriesIncrease(pair, index);
     if (grown !== undefined) sum = (sum ?? 0) + grown;
   }
   return sum;
@@ -24,17 +25,27 @@ export type BucketIncrease = { readonly bounds: readonly number[]; readonly coun
 export function bucketIncreaseOf(pair: PagePair, family: string, where?: Where): BucketIncrease | undefined {
   const to = histogramIndex(pair.to.shape, family, where);
   if (!to || !sameBounds(pair, to.bounds, family, where)) return undefined;
-  const restarted = pair.restarted || countsFell(pair, to.buckets);
+  const counts = countObservations(pair, to.buckets, pair.restarted) ?? countObservations(pair, to.buckets, true) ?? [];
+  return { bounds: to.bounds, counts };
+}
+
+/** Undefined if a bucket fell. The whole histogram has then restarted at 0, even if other buckets exceed their old counts. */
+function countObservations(pair: PagePair, buckets: readonly Int32Array[], restarted: boolean): number[] | undefined {
+  const { values } = pair.to;
   const counts: number[] = [];
   let below = 0;
-  for (const bucket of to.buckets) {
+  for (const bucket of buckets) {
     let cumulative = 0;
-    // No for...of: this runs hundreds of times per refresh, and an iterator creates an object per step.
-    for (let at = 0; at < bucket.length; at += 1) cumulative += seriesIncrease(pair, bucket[at] ?? 0, restarted) ?? 0;
+    for (let at = 0; at < bucket.length; at += 1) {
+      const index = bucket[at] ?? 0;
+      const grown = (values[index] ?? 0) - (restarted ? 0 : (valueBefore(pair, index) ?? 0));
+      if (grown < 0 && !restarted) return undefined;
+      if (grown > 0) cumulative += grown;
+    }
     counts.push(Math.max(0, cumulative - below));
     below = Math.max(below, cumulative);
   }
-  return { bounds: to.bounds, counts };
+  return counts;
 }
 
 function sameBounds(pair: PagePair, bounds: readonly number[], family: string, where: Where | undefined): boolean {
@@ -49,21 +60,10 @@ function isLabelled({ shape }: MetricSet, family: string): boolean {
   return (shape.families.get(`${family}_bucket`) ?? []).some(({ labels }) => Object.keys(labels).length > 1);
 }
 
-/** When one bucket fell, the whole histogram started again at 0, even if other buckets are above their old counts by now. */
-function countsFell(pair: PagePair, buckets: readonly Int32Array[]): boolean {
-  return buckets.some((bucket) =>
-    bucket.some((index) => {
-      const before = valueBefore(pair, index);
-      const now = pair.to.values[index];
-      return before !== undefined && now !== undefined && now < before;
-    }),
-  );
-}
-
-function seriesIncrease(pair: PagePair, index: number, restarted: boolean): number | undefined {
+function seriesIncrease(pair: PagePair, index: number): number | undefined {
   const now = pair.to.values[index];
   if (now === undefined || Number.isNaN(now)) return undefined;
-  if (restarted) return Math.max(0, now);
+  if (pair.restarted) return Math.max(0, now);
   const before = valueBefore(pair, index);
   if (before === undefined) return Math.max(0, now);
   if (Number.isNaN(before)) return undefined;
@@ -73,7 +73,6 @@ function seriesIncrease(pair: PagePair, index: number, restarted: boolean): numb
 /** A series that was absent was at 0: etcd's counters with labels appear when they first count. */
 function valueBefore(pair: PagePair, index: number): number | undefined {
   if (pair.from.shape === pair.to.shape) return pair.from.values[index];
-  const key = pair.to.shape.keys[index];
-  const at = key === undefined ? undefined : keyIndex(pair.from.shape, key);
+  const at = keyIndex(pair.from.shape, pair.to.shape.keys[index] ?? '');
   return at === undefined ? undefined : pair.from.values[at];
 }

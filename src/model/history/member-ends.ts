@@ -1,10 +1,10 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
+import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
 import { answered, hasConnectedPeer, isHostUnreachable } from '../sample/access.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { restartsOf } from './member-history.ts';
-import type { Moment } from './moment.ts';
+import type { ColumnDefinition, Moment } from './moment.ts';
 import { localStartTime, startedAt } from './process-start.ts';
 
 /** Ends of the process of a member that have followed each other closely. */
@@ -40,19 +40,17 @@ const shortRunSeconds = 20;
 const manyEnds = 3;
 
 const none: Ends = { seen: [], again: [], areMany: false, goOn: false };
-const known = new WeakMap<Moment, Map<string, Ends>>();
+const known = rememberRecent<Moment, Map<string, Ends>>(() => new Map());
 
 /** How the process of a member has ended lately, also where no sample has met it while it ran. */
 export function endsOf(moment: Moment, id: string): Ends {
+  // This fills the column while the sample is unpacked.
+  moment.column(startColumn, id);
   const access = moment.memberChanges(id, 'access').at(-1);
   const changes = [access, moment.memberChanges(id, 'run').at(-1)];
   const isSettled = changes.every((one) => !one?.sampleNumber || moment.secondsSince(one) > recoverySeconds);
   if (access?.value !== 'down' && isSettled && !isYoung(moment, id, recoverySeconds)) return none;
-  return getOrCreate(
-    getOrCreate(known, moment, () => new Map()),
-    id,
-    () => judged(moment, id),
-  );
+  return getOrCreate(known(moment), id, () => judged(moment, id));
 }
 
 /** Whether the process of a member ends soon after each start. */
@@ -98,7 +96,7 @@ function judged(moment: Moment, id: string): Ends {
   return { seen, again, areMany, goOn: moment.secondsSince(last) < patience + moment.sample.intervalSeconds };
 }
 
-type Run = { readonly by: End['by']; readonly from: Moment; readonly to: Moment };
+type Run = { readonly by: End['by']; readonly from: Moment; to: Moment };
 
 /** Goes through the samples: the ends since it last ran for long, the run that goes on, and how we found it, if it has not run for long since. */
 function followed(moment: Moment, id: string) {
@@ -109,7 +107,17 @@ function followed(moment: Moment, id: string) {
   let found: { readonly at: Moment; readonly isGone: boolean } | undefined;
   let before: Sign | undefined;
   let lastStart: number | undefined;
+  const starts = moment.column(startColumn, id);
   for (const then of moments) {
+    const { sampleNumber } = then;
+    // Most samples only extend the current run, and need not be unpacked.
+    if (run?.by === 'answers' && before?.by === 'answers' && !restarts.has(sampleNumber)) {
+      const start = starts.at(sampleNumber);
+      if (start !== undefined && start === starts.at(sampleNumber - 1)) {
+        run.to = then;
+        continue;
+      }
+    }
     const sign = signAt(then, id);
     // The same process as before: it was the way to it that had ended.
     if (run === undefined && sign.startedAt !== undefined && sign.startedAt === lastStart) seen = [];
@@ -117,7 +125,7 @@ function followed(moment: Moment, id: string) {
     // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
     if (sign.by === 'answers') seen = seen.filter(({ by }) => by !== 'address');
     const isGone = sign.by === undefined && (sign.port === 'refuses' || sign.port === 'resets');
-    const isReplaced = run?.by === 'answers' && restarts.has(then.sampleNumber);
+    const isReplaced = run?.by === 'answers' && restarts.has(sampleNumber);
     const unseen = isGone && before?.by === undefined ? lossesBetween(before, sign) : 0;
     // An address that was silent for long was that of a host that was off.
     const isDoubtful =
@@ -143,6 +151,12 @@ function followed(moment: Moment, id: string) {
   }
   return { seen, run, found };
 }
+
+/** When a member's process started, 0 if that is not known, and undefined if the member did not respond. */
+const startColumn: ColumnDefinition = (moment, id) => {
+  const member = moment.member(id);
+  return member && answered(member) ? ((member.metrics && startedAt(member.metrics.set)) ?? 0) : undefined;
+};
 
 /** What one sample shows of a process. */
 type Sign = {

@@ -1,9 +1,11 @@
+import { getOrCreate } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
-import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import type { ProcessRun } from './cluster-changes.ts';
 import { committedIndex } from './log-progress.ts';
-import type { Moment } from './moment.ts';
-import type { When } from './value-changes.ts';
+import type { ColumnDefinition, Moment } from './moment.ts';
+import type { Change, When } from './value-changes.ts';
 
 /** For how many seconds something has been true of a member, looking little further back than `most`; undefined when it is not true now. */
 export function trueForSeconds(
@@ -50,11 +52,13 @@ export function isJoining(moment: Moment, id: string): boolean {
  * whose disk hangs, or that only small messages reach, is seldom far behind, but it stands still.
  */
 export function standstillSeconds(moment: Moment, id: string): number | undefined {
-  const index = indexAt(moment, id);
+  const indexes = moment.column(indexColumn, id);
+  const furthest = moment.column(furthestIndexColumn);
+  const index = indexes.at(moment.sampleNumber);
   if (index === undefined) return undefined;
-  return moment.secondsWhile((then) => {
-    const own = indexAt(then, id);
-    return own === undefined ? undefined : own === index && furthestIndex(then.sample) > own;
+  return moment.secondsWhile(({ sampleNumber }) => {
+    const own = indexes.at(sampleNumber);
+    return own === undefined ? undefined : own === index && (furthest.at(sampleNumber) ?? 0) > own;
   });
 }
 
@@ -63,10 +67,11 @@ export function standstillSeconds(moment: Moment, id: string): number | undefine
  * entry as committed while it is still writing it, so only a second entry proves that the first one reached the disk.
  */
 export function hasStoredEntry(moment: Moment, id: string): boolean {
+  const indexes = moment.column(indexColumn, id);
   let rises = 0;
   let last: number | undefined;
   for (const then of moment.past(Math.max(timings.writeEvidenceSeconds, 3 * moment.sample.intervalSeconds))) {
-    const index = indexAt(then, id);
+    const index = indexes.at(then.sampleNumber);
     if (index === undefined) continue;
     if (last !== undefined && index > last) rises += 1;
     last = index;
@@ -74,12 +79,12 @@ export function hasStoredEntry(moment: Moment, id: string): boolean {
   return rises > 1 && standstillSeconds(moment, id) === 0;
 }
 
-function indexAt(moment: Moment, id: string): number | undefined {
+const indexColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
   return member && committedIndex(member);
-}
+};
 
-const furthestIndex = ({ members }: ClusterSample): number =>
+const furthestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
   members.reduce((furthest, member) => Math.max(furthest, committedIndex(member) ?? 0), 0);
 
 /** A restart of a member that answered before it and after it. */
@@ -95,6 +100,13 @@ export type Restart = When & {
 /** The restarts of a member, oldest first. */
 export function restartsOf(moment: Moment, id: string): readonly Restart[] {
   const runs = moment.memberChanges(id, 'run');
+  const last = runs[runs.length - 1];
+  return last === undefined ? [] : getOrCreate(restartsUpTo, last, () => listRestarts(runs));
+}
+
+const restartsUpTo = new WeakMap<Change<ProcessRun>, readonly Restart[]>();
+
+function listRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[] {
   const restarts: Restart[] = [];
   let first = runs[0];
   for (let at = 1; at < runs.length; at++) {

@@ -1,9 +1,19 @@
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { ClusterChanges, ClusterValues, MemberValues } from './cluster-changes.ts';
+import { Column, type Columns } from './column.ts';
+import type { SampleStore, StoredSample } from './sample-store.ts';
 import type { Change } from './value-changes.ts';
 
 /** What all moments of one history share: those that are held, oldest first, and the changes between all that there were. */
-export type Timeline = { readonly held: readonly Moment[]; readonly changes: ClusterChanges };
+export type Timeline = {
+  readonly held: readonly Moment[];
+  readonly changes: ClusterChanges;
+  readonly samples: SampleStore;
+  readonly columns: Columns<ColumnDefinition>;
+};
+
+/** Computes a number from one moment, for the cluster or for a member. Its identity names the column, so it must be a constant. */
+export type ColumnDefinition = (moment: Moment, id: string) => number | undefined;
 
 /** Where a moment stands among the others, by the numbers of their samples. */
 type Place = {
@@ -19,31 +29,49 @@ export class Moment {
   readonly sampleNumber: number;
   readonly comparableFrom: number;
   readonly forwardFrom: number;
-  readonly sample: ClusterSample;
+  /** Wall ms. */
+  readonly at: number;
+  /** Monotonic ms. */
+  readonly mono: number;
+  readonly #stored: StoredSample;
   readonly #timeline: Timeline;
 
   constructor(timeline: Timeline, sample: ClusterSample, { sampleNumber, comparableFrom, forwardFrom }: Place) {
     this.sampleNumber = sampleNumber;
     this.comparableFrom = comparableFrom;
     this.forwardFrom = forwardFrom;
-    this.sample = sample;
+    this.at = sample.at;
+    this.mono = sample.mono;
+    this.#stored = timeline.samples.add(sample);
     this.#timeline = timeline;
   }
 
-  /** Wall ms. */
-  get at(): number {
-    return this.sample.at;
+  /** Reading an old sample unpacks it. Code that looks far back on each poll should use `column`. */
+  get sample(): ClusterSample {
+    return this.#timeline.samples.read(this.#stored);
   }
 
-  /** Monotonic ms. */
-  get mono(): number {
-    return this.sample.mono;
+  /** The values of `definition` by sample number. Each is computed once and kept in a typed array. */
+  column(definition: ColumnDefinition, id = ''): Column {
+    const column = this.#timeline.columns.of(id).get(definition) ?? this.#addColumn(definition, id);
+    // The current sample is cheap to read now, and may be packed later.
+    column.at(this.sampleNumber);
+    return column;
+  }
+
+  #addColumn(definition: ColumnDefinition, id: string): Column {
+    const column = createColumn(this.#timeline.held, definition, id);
+    this.#timeline.columns.of(id).set(definition, column);
+    return column;
   }
 
   member(id: string): MemberSample | undefined {
     // This runs thousands of times per refresh, so it allocates no closure.
     const { members } = this.sample;
-    for (let at = 0; at < members.length; at += 1) if (members[at]?.id === id) return members[at];
+    for (let at = 0; at < members.length; at += 1) {
+      const member = members[at];
+      if (member?.id === id) return member;
+    }
     return undefined;
   }
 
@@ -65,15 +93,29 @@ export class Moment {
 
   /** The first moment of the last `seconds`; this one when there is none before it. */
   since(seconds: number): Moment {
+    const { held } = this.#timeline;
+    const first = this.oldest.sampleNumber;
     const from = this.mono - seconds * 1000;
-    let low = Math.max(this.comparableFrom, this.oldest.sampleNumber);
+    let low = Math.max(this.comparableFrom, first);
     let high = this.sampleNumber;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.earlier(middle)?.mono ?? from) >= from) high = middle;
+    // Samples are almost evenly spaced, so the first two probes usually find the answer.
+    const guess = high - Math.round(((high - low) * seconds * 1000) / (this.mono - (held[low - first]?.mono ?? from)));
+    for (let probe = guess; low < high; ) {
+      const middle = probe >= low && probe < high ? probe : (low + high) >> 1;
+      if ((held[middle - first]?.mono ?? from) >= from) high = middle;
       else low = middle + 1;
+      probe = Math.abs(middle - guess) > 1 ? -1 : high === middle ? middle - 1 : low;
     }
     return this.earlier(low) ?? this;
+  }
+
+  /** The first moment of the last `seconds` of which something is true. */
+  first(isTrue: (then: Moment) => boolean, seconds: number): Moment | undefined {
+    for (let number = this.since(seconds).sampleNumber; number <= this.sampleNumber; number += 1) {
+      const then = this.earlier(number);
+      if (then && isTrue(then)) return then;
+    }
+    return undefined;
   }
 
   /** The moments of the last `seconds`, oldest first, with this one. */
@@ -119,3 +161,9 @@ export class Moment {
     return this.#timeline.changes.member(id)?.[what].upTo(this.sampleNumber) ?? [];
   }
 }
+
+const createColumn = (held: readonly Moment[], definition: ColumnDefinition, id: string): Column =>
+  new Column((sampleNumber) => {
+    const moment = held[sampleNumber - (held[0]?.sampleNumber ?? 0)];
+    return moment && definition(moment, id);
+  });

@@ -1,7 +1,6 @@
-import type { MetricsSample } from '../sample/sample.ts';
 import type { PagePair } from './increase.ts';
 import type { Moment } from './moment.ts';
-import { readAt, restartedBetween, startedAt } from './process-start.ts';
+import { startedAt } from './process-start.ts';
 
 /** The metrics pages of a member over some time, as pairs to compare: the first and the last, and those around each restart between them. Never empty. */
 export type PageSpan = {
@@ -17,7 +16,7 @@ export type PageSpan = {
 export function pageSpanOf(moment: Moment, id: string, seconds: number): PageSpan | undefined {
   if (!moment.member(id)?.metrics) return undefined;
   const hasPage = (then: Moment) => then.member(id)?.metrics !== undefined;
-  const first = moment.past(seconds + moment.sample.intervalSeconds / 2).find(hasPage);
+  const first = moment.first(hasPage, seconds + moment.sample.intervalSeconds / 2);
   const start = first === moment ? moment.before?.last(hasPage) : first;
   return start && pageSpanBetween(olderPage(start, moment, id), moment, id);
 }
@@ -36,35 +35,34 @@ export function olderPage(start: Moment, end: Moment, id: string): Moment {
   return (last?.relay && start.last((then) => (then.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
 }
 
-/** Without a restart, the first and the last page are enough. Where there may have been one, each page is compared with the next. */
+/** The first and the last page are enough, except around each restart. */
 function pairsBetween(start: Moment, end: Moment, id: string): PagePair[] {
-  const first = pageAt(start, id);
-  const last = pageAt(end, id);
-  if (!first || !last) return [];
-  const [before, after] = [startedAt(first.page.set), startedAt(last.page.set)];
-  if (before !== undefined && after !== undefined && Math.abs(after - before) < 1000) {
-    return [{ from: first.page.set, to: last.page.set, restarted: false }];
-  }
   const pairs: PagePair[] = [];
-  const knowsStart = before !== undefined;
-  let from = first;
-  let previous = first;
-  for (let sampleNumber = start.sampleNumber + 1; sampleNumber <= end.sampleNumber; sampleNumber++) {
-    const next = pageAt(end.earlier(sampleNumber), id);
-    if (!next || (next.page.relay && next.page.mono === previous.page.mono)) continue;
-    const restarted = restartedBetween(previous.page.set, next.page.set, previous.at);
-    if (restarted || !knowsStart) {
-      if (previous !== from) pairs.push({ from: from.page.set, to: previous.page.set, restarted: false });
-      pairs.push({ from: previous.page.set, to: next.page.set, restarted });
-      from = next;
-    }
-    previous = next;
+  let from = start;
+  const extendTo = (to: Moment | undefined, restarted: boolean) => {
+    const before = from.member(id)?.metrics;
+    const after = to?.member(id)?.metrics;
+    if (!before || !to || !after || to.sampleNumber <= from.sampleNumber) return;
+    if (after.relay && after.mono === before.mono) return;
+    pairs.push({ from: before.set, to: after.set, restarted });
+    from = to;
+  };
+  const resets = end.memberChanges(id, 'reset');
+  const first = start.member(id)?.metrics;
+  if (first && startedAt(first.set) === undefined) {
+    // Without a start time, only a falling counter reveals a restart, so each page is compared with the next.
+    for (let number = start.sampleNumber + 1; number <= end.sampleNumber; number += 1)
+      extendTo(
+        end.earlier(number),
+        resets.some(({ sampleNumber }) => sampleNumber === number),
+      );
+    return pairs;
   }
-  if (previous !== from) pairs.push({ from: from.page.set, to: previous.page.set, restarted: false });
+  const next = resets.findLastIndex(({ sampleNumber }) => sampleNumber <= start.sampleNumber) + 1;
+  for (const { sampleNumber, value: lastBefore } of resets.slice(next)) {
+    extendTo(end.earlier(lastBefore), false);
+    extendTo(end.earlier(sampleNumber), true);
+  }
+  extendTo(end, false);
   return pairs;
-}
-
-function pageAt(moment: Moment | undefined, id: string): { page: MetricsSample; at: number } | undefined {
-  const page = moment?.member(id)?.metrics;
-  return moment && page && { page, at: readAt(moment.sample, page) };
 }

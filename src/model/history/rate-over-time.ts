@@ -3,7 +3,7 @@ import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { median } from '../basics/median.ts';
 import { takesWrites } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
-import type { Moment } from './moment.ts';
+import type { ColumnDefinition, Moment } from './moment.ts';
 
 /**
  * A rate is measured over blocks of this many seconds, or of one interval when that is longer. The latest block is
@@ -38,6 +38,21 @@ const rates = rememberRecent<Moment, Map<Counter, RateOverTime | undefined>>(() 
 
 const blockSecondsOf = ({ sample }: Moment): number => Math.max(shortestBlock, sample.intervalSeconds);
 
+const counterColumns = new WeakMap<Counter, ColumnDefinition>();
+
+const columnOf = (counter: Counter): ColumnDefinition =>
+  getOrCreate(counterColumns, counter, () => (moment) => Number(counter(moment.sample)));
+
+const writableColumn: ColumnDefinition = ({ sample }) => Number(takesWrites(sample));
+
+/** The first moment of each block, newest first. */
+const blockStarts = rememberRecent((moment: Moment): readonly Moment[] => {
+  const blockSeconds = blockSecondsOf(moment);
+  const starts: Moment[] = [];
+  for (let block = 1; block <= mostBlocks; block += 1) starts.push(moment.since(block * blockSeconds));
+  return starts;
+});
+
 function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined {
   const blockSeconds = blockSecondsOf(moment);
   const blocks: Block[] = [];
@@ -45,15 +60,15 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   const back = moment.changes('anyAnswered').at(-1);
   // A restore may have raised the revision while nobody answered.
   if (back?.previousAt !== undefined && back.sampleNumber > moment.since(blockSeconds).sampleNumber) return undefined;
+  const counts = moment.column(columnOf(counter));
+  const writable = moment.column(writableColumn);
   let later = moment;
-  for (let block = 1; block <= mostBlocks; block += 1) {
-    const earlier = moment.since(block * blockSeconds);
-    const rate = rateBetween(counter(earlier.sample), counter(later.sample), later.secondsSince(earlier));
+  for (const earlier of blockStarts(moment)) {
+    const [from, to] = [earlier.sampleNumber, later.sampleNumber];
+    const rate = rateBetween(counts.at(from), counts.at(to), later.secondsSince(earlier));
     if (rate === undefined) break;
-    const hasPause = pauses.some(
-      ({ sampleNumber }) => sampleNumber > earlier.sampleNumber && sampleNumber < later.sampleNumber,
-    );
-    blocks.push({ rate, counts: !hasPause && takesWrites(earlier.sample) && takesWrites(later.sample) });
+    const hasPause = pauses.some(({ sampleNumber }) => sampleNumber > from && sampleNumber < to);
+    blocks.push({ rate, counts: !hasPause && writable.at(from) === 1 && writable.at(to) === 1 });
     later = earlier;
   }
   const [latest, ...others] = blocks;
@@ -82,21 +97,20 @@ function beforeBurst(blocks: readonly Block[], now: number): readonly number[] |
   return before.length < leastBlocks ? undefined : before;
 }
 
-function rateBetween(
-  from: number | bigint | undefined,
-  to: number | bigint | undefined,
-  seconds: number,
-): number | undefined {
+function rateBetween(from: number | undefined, to: number | undefined, seconds: number): number | undefined {
   if (from === undefined || to === undefined || from > to || seconds < shortestBlock / 2) return undefined;
-  return (Number(to) - Number(from)) / seconds;
+  return (to - from) / seconds;
 }
 
-/** How fast a counter grew from the sample before to this one. */
-export function rateSinceBefore(moment: Moment, counter: Counter): number | undefined {
-  const { before } = moment;
-  const [from, to] = [before && counter(before.sample), counter(moment.sample)];
-  if (before === undefined || from === undefined || to === undefined) return undefined;
-  return (Number(to) - Number(from)) / moment.secondsSince(before);
+/** Returns how fast a counter grew up to a moment, since the sample before it. `now` is the latest moment to ask about. */
+export function ratesPerSample(now: Moment, counter: Counter): (moment: Moment) => number | undefined {
+  const counts = now.column(columnOf(counter));
+  return (moment) => {
+    const { before } = moment;
+    const from = before && counts.at(before.sampleNumber);
+    const to = counts.at(moment.sampleNumber);
+    return before && from !== undefined && to !== undefined ? (to - from) / moment.secondsSince(before) : undefined;
+  };
 }
 
 /** How much more history it takes before a rate can be compared with the usual one; at most 0 when there is enough. */
@@ -123,7 +137,7 @@ const growthSeconds = 10;
 
 /** How a revision grows, over about ten seconds or since the sample before; undefined without an earlier one. */
 export function revisionGrowth(moment: Moment, read: (then: Moment) => bigint | undefined): Growth | undefined {
-  const first = moment.past(growthSeconds).find((then) => read(then) !== undefined);
+  const first = moment.first((then) => read(then) !== undefined, growthSeconds);
   const before = first === moment ? moment.before : first;
   const [from, to] = [before && read(before), read(moment)];
   if (before === undefined || from === undefined || to === undefined) return undefined;

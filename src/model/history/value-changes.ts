@@ -17,6 +17,8 @@ export type ValueChanges<T> = {
   forgetBefore(sampleNumber: number): void;
 };
 
+const forgetAtOnce = 256;
+
 /** Keeps at most `bound` changes. */
 export function createValueChanges<T>(same = (a: T, b: T) => a === b, bound = 2000): ValueChanges<T> {
   const changes: Change<T>[] = [];
@@ -32,12 +34,13 @@ export function createValueChanges<T>(same = (a: T, b: T) => a === b, bound = 20
     },
     at: (sampleNumber) => changes.findLast((change) => change.sampleNumber <= sampleNumber),
     upTo(sampleNumber) {
-      const end = changes.findLastIndex((change) => change.sampleNumber <= sampleNumber) + 1;
-      return end === changes.length ? changes : changes.slice(0, end);
+      if ((changes[changes.length - 1]?.sampleNumber ?? 0) <= sampleNumber) return changes;
+      return changes.slice(0, changes.findLastIndex((change) => change.sampleNumber <= sampleNumber) + 1);
     },
     forgetBefore(sampleNumber) {
-      const needed = changes.findLastIndex((change) => change.sampleNumber <= sampleNumber);
-      if (needed >= 256) changes.splice(0, needed);
+      // Dropping many at once is cheaper than shifting the array for each.
+      while ((changes[forgetAtOnce]?.sampleNumber ?? Number.POSITIVE_INFINITY) <= sampleNumber)
+        changes.splice(0, forgetAtOnce);
     },
   };
 }

@@ -36,6 +36,6 @@ function firstInWindow(now: HostSample, { moment, member, windowSeconds = 0 }: M
     const host = then.member(member.id)?.host;
     return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;
   };
-  const inWindow = moment.past(windowSeconds + moment.sample.intervalSeconds / 2).find(isEarlier);
+  const inWindow = moment.first(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
   return (inWindow ?? moment.last(isEarlier, longestSeconds))?.member(member.id)?.host;
 }

@@ -1,6 +1,6 @@
 import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { startedAt } from '../history/process-start.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
 import type { MetricSet, Where } from '../sample/metric-set.ts';
@@ -18,6 +18,8 @@ const togetherMs = 15_000;
 export const judgedWithinSeconds = 2 * everySeconds + 5;
 /** How many probers etcd has for each peer. A prober that gets no answer records its last value, or 0, every 5 seconds. */
 const probers = 2;
+const countFamily = `${roundTripFamily}_count`;
+const sumFamily = `${roundTripFamily}_sum`;
 const windowSeconds = 300;
 /** How much of one record is still in the next: each of the seven answers between them leaves seven eighths. */
 const carriedOver = (7 / 8) ** 7;
@@ -31,8 +33,7 @@ export function evaluateRoundTrip(to: string | undefined, context: MetricContext
   if (!member.metrics) return withoutPage(member);
   const { clusterId, members } = moment.sample;
   if (clusterId !== undefined && members.length === 1) return unknown('no-peers');
-  if (total(member.metrics.set, `${roundTripFamily}_count`) === undefined)
-    return beforeFirstRecord(member.metrics.set, moment);
+  if (total(member.metrics.set, countFamily) === undefined) return beforeFirstRecord(member.metrics.set, moment);
   if (to !== undefined) return toPeer(to, context);
   const all = moment.sample.members.filter(({ id }) => id !== member.id).map(({ id }) => toPeer(id, context));
   const known = all.filter(({ value }) => value !== undefined);
@@ -94,15 +95,15 @@ type Found = { readonly records: readonly ProbeRecord[]; readonly from: number }
 const found = rememberRecent<Moment, Map<string, Found>>(() => new Map());
 
 function countOf(member: MemberSample | undefined, where: Where): number | undefined {
-  return member?.metrics && total(member.metrics.set, `${roundTripFamily}_count`, where);
+  return member?.metrics && total(member.metrics.set, countFamily, where);
 }
 
 function findRecords(moment: Moment, id: string, where: Where, first: number): Found {
   const records: { seconds: number; observations: number; unanswered: boolean; mono: number }[] = [];
   const read = (then: Moment) => {
     const page = then.member(id)?.metrics;
-    const count = page && total(page.set, `${roundTripFamily}_count`, where);
-    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, `${roundTripFamily}_sum`, where) ?? 0 };
+    const count = page && total(page.set, countFamily, where);
+    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, sumFamily, where) ?? 0 };
   };
   let later = read(moment);
   let then = moment.before;
@@ -154,12 +155,23 @@ type Outages = {
  */
 export function isRoundTripOutdated(moment: Moment, from: string, to: string): boolean {
   const { down, withoutLeader, silent } = recentOutages(moment);
-  return down.has(to) || withoutLeader.has(from) || withoutLeader.has(to) || silent.has(pairOf(from, to));
+  return (
+    down.has(to) ||
+    withoutLeader.has(from) ||
+    withoutLeader.has(to) ||
+    (silent.size > 0 && silent.has(pairOf(from, to)))
+  );
 }
 
 const recentOutages = rememberRecent(outagesBefore);
 
 const pairOf = (one: string, other: string): string => (one < other ? `${one} ${other}` : `${other} ${one}`);
+
+/** 1 if a sample shows no sign of an outage. */
+const calmColumn: ColumnDefinition = (moment) => {
+  const isCalm = (member: MemberSample) => answered(member) && seesLeader(member) !== false;
+  return Number(moment.sample.members.every(isCalm) && silentPairs(moment).length === 0);
+};
 
 function outagesBefore(moment: Moment): Outages {
   /** For how many seconds each member did not answer. */
@@ -168,7 +180,9 @@ function outagesBefore(moment: Moment): Outages {
   const leaderLostAt = new Map<string, number>();
   const withoutLeader = new Set<string>();
   const silent = new Set<string>();
+  const calm = moment.column(calmColumn);
   for (const then of moment.past(outdatedSeconds)) {
+    if (leaderLostAt.size === 0 && calm.at(then.sampleNumber) === 1) continue;
     const { members, intervalSeconds, mono } = then.sample;
     const hasLeader = members.some((member) => seesLeader(member) === true);
     for (const member of members) {

@@ -5,7 +5,7 @@ import type { Moment } from '../history/moment.ts';
 import { type PageSpan, pageSpanOf } from '../history/page-span.ts';
 import { metricsNotAsked, refusesStatus } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { histogramIndex, seriesIndex, total } from '../sample/series-index.ts';
+import { bucketFamily, histogramIndex, sumFamily, total } from '../sample/series-index.ts';
 import { addBuckets, quantileOf } from './quantile.ts';
 import type { RecipeOf, Window } from './recipe.ts';
 
@@ -47,14 +47,15 @@ export type MetricContext = {
 
 /** The context of a member at the moment where its windows end. The pages of each window are looked up once. */
 export function metricContextAt(moment: Moment, member: MemberSample, screenSeconds: number): MetricContext {
-  const spans = new Map<number, PageSpan | undefined>();
+  let spans: Map<number, PageSpan | undefined> | undefined;
   return {
     moment,
     member,
     windowSeconds: screenSeconds,
     pageSpan(window) {
       const seconds = secondsOf(window, screenSeconds);
-      return getOrCreate(spans, seconds, () => pageSpanOf(moment, member.id, seconds));
+      spans ??= new Map();
+      return spans.get(seconds) ?? getOrCreate(spans, seconds, () => pageSpanOf(moment, member.id, seconds));
     },
   };
 }
@@ -79,7 +80,7 @@ export function evaluateCounter(recipe: RecipeOf<'increase' | 'rate'>, context: 
 
 /** A quantile of the observations of a histogram over its window. */
 export function evaluateQuantile(recipe: RecipeOf<'quantile'>, context: MetricContext): Evaluation {
-  return overWindow(`${recipe.family}_bucket`, recipe.window, context, ({ pairs, seconds }) => {
+  return overWindow(bucketFamily(recipe.family), recipe.window, context, ({ pairs, seconds }) => {
     let buckets: BucketIncrease | undefined;
     for (const pair of pairs) {
       const seen = bucketIncreaseOf(pair, recipe.family, recipe.where);
@@ -92,8 +93,15 @@ export function evaluateQuantile(recipe: RecipeOf<'quantile'>, context: MetricCo
     }
     const read = quantileOf(buckets, recipe.q);
     if (!read) return unknown('no-observations');
-    const sum = sumOfPairs(pairs, (pair) => increaseOf(pair, `${recipe.family}_sum`, recipe.where));
-    return { ...read, buckets, sum, windowSeconds: seconds };
+    const sum = sumOfPairs(pairs, (pair) => increaseOf(pair, sumFamily(recipe.family), recipe.where));
+    return {
+      value: read.value,
+      observations: read.observations,
+      bucket: read.bucket,
+      buckets,
+      sum,
+      windowSeconds: seconds,
+    };
   });
 }
 
@@ -105,7 +113,7 @@ function overWindow(
 ): Evaluation {
   const { member, moment } = context;
   if (!member.metrics) return withoutPage(member);
-  if (seriesIndex(member.metrics.set.shape, family).length === 0) return unknown('not-exposed');
+  if (!member.metrics.set.shape.families.has(family)) return unknown('not-exposed');
   const span = context.pageSpan(window);
   return (span && read(span)) ?? collecting(moment.sample.intervalSeconds);
 }

@@ -1,6 +1,5 @@
 import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
-import type { Moment } from '../history/moment.ts';
-import type { MemberSample } from '../sample/sample.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { total } from '../sample/series-index.ts';
 
 /** Growth is not computed from less history than this. */
@@ -29,7 +28,7 @@ export type Growth = {
 type Forecast = { readonly seconds: number; readonly soonest: number; readonly latest: number };
 
 /** Seconds from now (negative), and bytes in use. */
-type Point = readonly [number, number];
+type Point = { readonly seconds: number; readonly bytes: number };
 
 /**
  * How a member's data grows, over at most four hours. It is computed from the bytes in use, because a file with free
@@ -53,7 +52,7 @@ function readGrowth(moment: Moment, id: string): Growth {
   const seen = sinceFall(all);
   const { slope, error } = fitLine(seen);
   // Data changes in steps, as with each compaction. A single step may be chance; in the middle of the history it changes the slope by 1.5 times its size.
-  const highestStep = Math.max(...seen.slice(1).map(([, bytes], at) => Math.abs((seen[at]?.[1] ?? bytes) - bytes)));
+  const highestStep = seen.reduce((highest, _, at) => Math.max(highest, Math.abs(riseAfter(seen, at))), 0);
   const unsure = 2 * error + (1.5 * highestStep) / spanOf(seen);
   const late = risePerSecond(pointsOf(moment, id, lateSeconds, latePoints));
   return { historySeconds, secondsLeft, perSecond: Math.min(slope, late), unsure };
@@ -72,16 +71,18 @@ export function forecastOf(growth: Growth, inUse: number, quota: number): Foreca
 function pointsOf(moment: Moment, id: string, seconds: number, count: number): readonly Point[] {
   const start = moment.since(seconds).sampleNumber;
   const step = Math.max(1, Math.floor((moment.sampleNumber - start) / count));
+  const inUse = moment.column(inUseColumn, id);
   const seen: Point[] = [];
   for (let sampleNumber = moment.sampleNumber; sampleNumber >= start; sampleNumber -= step) {
     const then = moment.earlier(sampleNumber);
-    const bytes = inUseOf(then?.member(id));
-    if (then && bytes) seen.push([-moment.secondsSince(then), bytes]);
+    const bytes = inUse.at(sampleNumber);
+    if (then && bytes) seen.push({ seconds: -moment.secondsSince(then), bytes });
   }
   return seen;
 }
 
-function inUseOf(member: MemberSample | undefined): number | undefined {
+const inUseColumn: ColumnDefinition = (moment, id) => {
+  const member = moment.member(id);
   const gauge = (family: string) => member?.metrics && total(member.metrics.set, family);
   return (
     member?.status?.dbInUseBytes ||
@@ -89,37 +90,40 @@ function inUseOf(member: MemberSample | undefined): number | undefined {
     member?.status?.dbSizeBytes ||
     gauge('etcd_mvcc_db_total_size_in_bytes')
   );
-}
+};
+
+/** How much the data grew from a point to the next newer one. */
+const riseAfter = (points: readonly Point[], at: number): number =>
+  at === 0 ? 0 : (points[at - 1]?.bytes ?? 0) - (points[at]?.bytes ?? 0);
 
 /** The points since the data last fell by half, if there are enough of them; else all. */
 function sinceFall(points: readonly Point[]): readonly Point[] {
-  const fall = points.findIndex(([, bytes], at) => bytes > 2 * (points[at - 1]?.[1] ?? bytes));
+  const fall = points.findIndex(({ bytes }, at) => at > 0 && bytes > 2 * (points[at - 1]?.bytes ?? bytes));
   const rest = fall < 0 ? points : points.slice(0, fall);
   return rest.length >= leastPoints && spanOf(rest) >= leastGrowthSeconds ? rest : points;
 }
 
 /** How fast the data grew, without what was deleted in between. */
 function risePerSecond(points: readonly Point[]): number {
-  const rises = points.slice(1).map(([, bytes], at) => Math.max(0, (points[at]?.[1] ?? bytes) - bytes));
   const seconds = spanOf(points);
-  return seconds > 0 ? rises.reduce((sum, rise) => sum + rise, 0) / seconds : 0;
+  return seconds > 0 ? points.reduce((sum, _, at) => sum + Math.max(0, riseAfter(points, at)), 0) / seconds : 0;
 }
 
-const spanOf = (points: readonly Point[]): number => -(points.at(-1)?.[0] ?? 0);
+const spanOf = (points: readonly Point[]): number => -(points.at(-1)?.seconds ?? 0);
 
 /** A straight line through points by least squares: its slope and the standard error of that; a slope of 0 without two different x. */
 function fitLine(points: readonly Point[]): { readonly slope: number; readonly error: number } {
   const count = points.length;
-  const meanX = points.reduce((sum, [x]) => sum + x, 0) / count;
-  const meanY = points.reduce((sum, [, y]) => sum + y, 0) / count;
+  const meanX = points.reduce((sum, { seconds }) => sum + seconds, 0) / count;
+  const meanY = points.reduce((sum, { bytes }) => sum + bytes, 0) / count;
   let over = 0;
   let under = 0;
-  for (const [x, y] of points) {
+  for (const { seconds: x, bytes: y } of points) {
     over += (x - meanX) * (y - meanY);
     under += (x - meanX) ** 2;
   }
   if (count < 2 || under === 0) return { slope: 0, error: 0 };
   const slope = over / under;
-  const left = points.reduce((sum, [x, y]) => sum + (y - meanY - slope * (x - meanX)) ** 2, 0);
+  const left = points.reduce((sum, { seconds: x, bytes: y }) => sum + (y - meanY - slope * (x - meanX)) ** 2, 0);
   return { slope, error: count > 2 ? Math.sqrt(left / (count - 2) / under) : 0 };
 }

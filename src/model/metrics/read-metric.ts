@@ -1,4 +1,4 @@
-import { hasNoQuota, type Reading } from '../basics/reading.ts';
+import { hasNoQuota, type Reading, type Unknown } from '../basics/reading.ts';
 import type { Level } from '../basics/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
 import { total } from '../sample/series-index.ts';
@@ -13,11 +13,12 @@ import { exceededBound } from './thresholds.ts';
 export function readMetric(recipe: Recipe, context: MetricContext, levels: Levels | undefined): Reading {
   const evaluation = evaluate(recipe, context);
   const reading = withLevel(evaluation, levels);
+  if (levels === undefined) return reading;
   const reached = reading.value === undefined ? 'unknown' : levelOf(evaluation.confirmedValue ?? reading.value, levels);
   // A number that is too small has no events after whose end it could be read anew.
-  if ((reached !== 'warning' && reached !== 'critical') || levels?.below) return reading;
+  if ((reached !== 'warning' && reached !== 'critical') || levels.below) return reading;
   const since = (bound: number) => sinceLast(bound, recipe, context, evaluation);
-  const warning = levels?.warning ?? levels?.critical ?? 0;
+  const warning = levels.warning ?? levels.critical ?? 0;
   const [low = 0] = evaluation.bucket ?? [];
   // When the bound lies inside the bucket of the quantile, the whole bucket counts as beyond it.
   const now = since(Math.min(warning, evaluation.bucket ? low : warning));
@@ -31,28 +32,33 @@ export function readMetric(recipe: Recipe, context: MetricContext, levels: Level
 
 /** A reading: the evaluation with its level. A number without bounds is ok, a missing number unknown. */
 export function withLevel(evaluation: Evaluation, levels: Levels | undefined): Reading {
-  // Most metrics have no thresholds, and the rest pattern below is slow.
-  const { value, windowSeconds } = evaluation;
-  if (
-    levels === undefined &&
-    value !== undefined &&
-    evaluation.observations === undefined &&
-    evaluation.bucket === undefined
-  )
-    return windowSeconds === undefined ? { value, level: 'ok' } : { value, windowSeconds, level: 'ok' };
-  const { buckets, events, sum, confirmedValue, unknown, ...read } = evaluation;
-  if (read.value === undefined) return { ...read, unknown, level: hasNoQuota({ unknown }) ? 'ok' : 'unknown' };
-  const few = events !== undefined && events < (levels?.least ?? 0);
-  const level = few ? 'ok' : levelOf(confirmedValue ?? read.value, levels);
+  const { value, buckets, events, confirmedValue, unknown } = evaluation;
+  if (value === undefined) return toReading(evaluation, hasNoQuota(evaluation) ? 'ok' : 'unknown', unknown);
+  if (levels === undefined) return toReading(evaluation, 'ok');
+  const few = events !== undefined && events < (levels.least ?? 0);
+  const level = few ? 'ok' : levelOf(confirmedValue ?? value, levels);
   // It was slow once, which nothing has confirmed yet.
-  if (confirmedValue !== undefined && level === 'ok' && levelOf(read.value, levels) !== 'ok')
-    return { ...read, unknown, level: 'unknown' };
-  if (!buckets || level === 'ok' || levels?.below) return { ...read, level };
-  const bounds = level === 'critical' ? [levels?.critical, levels?.warning] : [levels?.warning];
-  const confirmed = bounds.findIndex((bound) => bound !== undefined && isConfirmed(evaluation, bound, levels?.least));
-  if (confirmed < 0) return { ...read, level: 'unknown', slow: countSlow(buckets, levels) };
-  return { ...read, level: level === 'critical' && confirmed === 0 ? 'critical' : 'warning' };
+  if (confirmedValue !== undefined && level === 'ok' && levelOf(value, levels) !== 'ok')
+    return toReading(evaluation, 'unknown', unknown);
+  if (!buckets || level === 'ok' || levels.below) return toReading(evaluation, level);
+  const bounds = level === 'critical' ? [levels.critical, levels.warning] : [levels.warning];
+  const confirmed = bounds.findIndex((bound) => bound !== undefined && isConfirmed(evaluation, bound, levels.least));
+  if (confirmed < 0) return { ...toReading(evaluation, 'unknown'), slow: countSlow(buckets, levels) };
+  return toReading(evaluation, level === 'critical' && confirmed === 0 ? 'critical' : 'warning');
 }
+
+const toReading = (
+  { value, observations, bucket, windowSeconds }: Evaluation,
+  level: Level,
+  unknown?: Unknown,
+): Reading => ({
+  value,
+  observations,
+  bucket,
+  windowSeconds,
+  unknown,
+  level,
+});
 
 /** Fewer slow observations than this make no level, unless they are half of all observations. */
 const leastSlow = 5;
@@ -170,4 +176,4 @@ const countBeyond = ({ buckets, events }: Evaluation, bound: number): number | u
 const isWaiting = ({ member: { metrics } }: MetricContext): boolean =>
   metrics !== undefined && (total(metrics.set, 'etcd_server_proposals_pending') ?? 0) > 0;
 
-const levelOf = (value: number, levels: Levels = {}): Level => exceededBound(value, levels)?.severity ?? 'ok';
+const levelOf = (value: number, levels: Levels): Level => exceededBound(value, levels)?.severity ?? 'ok';

@@ -1,5 +1,5 @@
 import { rememberRecent } from '../basics/get-or-create.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { answered, isLearner, seesLeader, unstarted } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { minorOf, versionsOf } from '../sample/versions.ts';
@@ -55,7 +55,7 @@ function pairsOf(moment: Moment): readonly SilentPair[] {
   if (connected.length < 3 || members.length > mostMembers) return [];
   // The size of a heartbeat differs between minor releases.
   if (new Set(versionsOf(moment.sample).map(minorOf)).size !== 1) return [];
-  if (!haveAllAnswered(moment.past(2 * window.exactly), members.length)) return [];
+  if (!haveAllAnswered(moment, 2 * window.exactly)) return [];
   const contexts = connected.map((member) => metricContextAt(moment, member, 0));
   const peers = members.filter((member) => !unstarted(member)).length - 1;
   const received = contexts.flatMap((context) => receivedBy(context, contexts, peers) ?? []);
@@ -69,12 +69,16 @@ function pairsOf(moment: Moment): readonly SilentPair[] {
   });
 }
 
-/** Whether all members answered at all these moments: one that has just started has sent little. */
-const haveAllAnswered = (moments: readonly Moment[], size: number): boolean =>
-  moments.every(
-    ({ sample: { members } }) =>
-      members.length === size && members.every((member) => answered(member) || unstarted(member)),
-  );
+/** Whether all members responded throughout the last `seconds`. One that has just started has sent little. */
+function haveAllAnswered(moment: Moment, seconds: number): boolean {
+  const sizes = moment.column(completeSizeColumn);
+  const size = moment.sample.members.length;
+  return moment.first(({ sampleNumber }) => sizes.at(sampleNumber) !== size, seconds) === undefined;
+}
+
+/** The number of members, if all that were ever started responded. */
+const completeSizeColumn: ColumnDefinition = ({ sample: { members } }) =>
+  members.every((member) => answered(member) || unstarted(member)) ? members.length : undefined;
 
 function receivedBy(to: MetricContext, all: readonly MetricContext[], peers: number): Received | undefined {
   const { value, windowSeconds = 0 } = evaluateCounter(rateOf('received', 'From', '0'), to);
@@ -92,6 +96,11 @@ function receivedBy(to: MetricContext, all: readonly MetricContext[], peers: num
     : undefined;
 }
 
+const bytesFamilies = {
+  sent: 'etcd_network_peer_sent_bytes_total',
+  received: 'etcd_network_peer_received_bytes_total',
+};
+
 function rateOf(way: 'sent' | 'received', label: 'To' | 'From', id: string): RecipeOf<'rate'> {
-  return { kind: 'rate', family: `etcd_network_peer_${way}_bytes_total`, where: { [label]: id }, window };
+  return { kind: 'rate', family: bytesFamilies[way], where: { [label]: id }, window };
 }

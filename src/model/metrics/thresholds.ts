@@ -51,11 +51,12 @@ export const hasBounds = (levels: Levels | undefined): boolean =>
 
 /** The worst bound that a number is beyond, and its severity; undefined when it is within all. One that equals its bound is within it. */
 export function exceededBound(value: number, { warning, critical, below = false }: Levels) {
-  const isBeyond = (bound: number | undefined): bound is number =>
-    bound !== undefined && (below ? value < bound : value > bound);
-  if (isBeyond(critical)) return { severity: 'critical', threshold: critical } as const;
-  return isBeyond(warning) ? ({ severity: 'warning', threshold: warning } as const) : undefined;
+  if (isBeyond(value, critical, below)) return { severity: 'critical', threshold: critical } as const;
+  return isBeyond(value, warning, below) ? ({ severity: 'warning', threshold: warning } as const) : undefined;
 }
+
+const isBeyond = (value: number, bound: number | undefined, below: boolean): bound is number =>
+  bound !== undefined && (below ? value < bound : value > bound);
 
 /** The bounds of a metric by which a view was judged: those of the configuration, else the registry's. */
 export function boundsOf(

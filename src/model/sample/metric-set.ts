@@ -6,7 +6,7 @@ export type Shape = {
   readonly families: ReadonlyMap<string, readonly SeriesKey[]>;
 };
 
-type SeriesKey = {
+export type SeriesKey = {
   readonly index: number;
   readonly labels: Labels;
 };
@@ -48,11 +48,13 @@ export type Where = Readonly<Record<string, string | readonly string[] | { reado
 /** Whether the labels of a series are those asked for. */
 export function hasLabels(labels: Labels, where: Where | undefined): boolean {
   if (!where) return true;
-  return Object.entries(where).every(([label, wanted]) => {
-    const value = labels[label] ?? '';
-    if (typeof wanted === 'string') return value === wanted;
-    return 'not' in wanted ? !wanted.not.includes(value) : wanted.includes(value);
-  });
+  for (const label in where) if (!matches(labels[label] ?? '', where[label] ?? '')) return false;
+  return true;
+}
+
+function matches(value: string, wanted: Where[string]): boolean {
+  if (typeof wanted === 'string') return value === wanted;
+  return 'not' in wanted ? !wanted.not.includes(value) : wanted.includes(value);
 }
 
 function parseSeriesKey(key: string): { name: string; labels: Labels } {

@@ -1,5 +1,5 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
-import { hasLabels, type MetricSet, type Shape, type Where } from './metric-set.ts';
+import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
+import { hasLabels, type MetricSet, type SeriesKey, type Shape, type Where } from './metric-set.ts';
 
 /** The positions of a histogram's buckets in a set. */
 type HistogramIndex = {
@@ -9,23 +9,28 @@ type HistogramIndex = {
   readonly buckets: readonly Int32Array[];
 };
 
-/** The positions of the series of `family` that match `where`. They are remembered per shape, which stays the same for hours. */
-export function seriesIndex(shape: Shape, family: string, where?: Where): Int32Array {
-  const key = where === undefined ? family : `${family}${whereKey(where)}`;
-  // Thousands ask per refresh, nearly all for what is known: a function to make it would cost more than the answer.
-  return indexes.get(shape)?.get(key) ?? remembered(indexes, shape, key, () => findSeries(shape, family, where));
+const noSeries: readonly SeriesKey[] = [];
+
+/** Filtering a family with fewer series is cheaper than looking up the result. */
+const minCachedSeries = 8;
+
+/** The series of `family` that match `where`. */
+export function selectSeries(shape: Shape, family: string, where?: Where): readonly SeriesKey[] {
+  const series = shape.families.get(family) ?? noSeries;
+  return where === undefined ? series : filterSeries(series, where);
 }
 
-function findSeries(shape: Shape, family: string, where: Where | undefined): Int32Array {
-  const series = shape.families.get(family) ?? [];
-  return Int32Array.from(series.filter(({ labels }) => hasLabels(labels, where)).map(({ index }) => index));
+function filterSeries(series: readonly SeriesKey[], where: Where): readonly SeriesKey[] {
+  const select = () => series.filter(({ labels }) => hasLabels(labels, where));
+  return series.length < minCachedSeries ? select() : remembered(selections, series, whereKey(where), select);
 }
 
-/** As seriesIndex, for the buckets of a histogram; undefined when the page has none. */
+/** The positions of the buckets of a histogram; undefined when the page has none. */
 export function histogramIndex(shape: Shape, family: string, where?: Where): HistogramIndex | undefined {
-  return remembered(histograms, shape, `${family}${whereKey(where)}`, () => {
+  const series = selectSeries(shape, bucketFamily(family));
+  return remembered(histograms, series, whereKey(where), () => {
     const perBound = new Map<number, number[]>();
-    for (const { index, labels } of shape.families.get(`${family}_bucket`) ?? []) {
+    for (const { index, labels } of series) {
       if (labels.le === undefined || !hasLabels(labels, where)) continue;
       const bound = labels.le === '+Inf' ? Number.POSITIVE_INFINITY : Number(labels.le);
       getOrCreate(perBound, bound, () => []).push(index);
@@ -38,11 +43,11 @@ export function histogramIndex(shape: Shape, family: string, where?: Where): His
 
 /** The sum of a family's series in a set; undefined when it has none with a number. */
 export function total(set: MetricSet, family: string, where?: Where): number | undefined {
-  const series = seriesIndex(set.shape, family, where);
+  const series = selectSeries(set.shape, family, where);
   let sum: number | undefined;
   // No for...of here: an iterator creates an object per step.
   for (let at = 0; at < series.length; at += 1) {
-    const value = set.values[series[at] ?? -1];
+    const value = set.values[series[at]?.index ?? -1];
     if (value !== undefined && !Number.isNaN(value)) sum = (sum ?? 0) + value;
   }
   return sum;
@@ -53,28 +58,25 @@ export function keyIndex(shape: Shape, key: string): number | undefined {
   return getOrCreate(keys, shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
 }
 
-const indexes = new WeakMap<Shape, Map<string, Int32Array>>();
-const histograms = new WeakMap<Shape, Map<string, HistogramIndex | undefined>>();
-const keys = new WeakMap<Shape, Map<string, number>>();
-const listKeys = new WeakMap<object, string>();
+/** The name of a histogram's bucket series. It is cached, because a new string must be hashed for each lookup. */
+export const bucketFamily = rememberRecent((family: string) => `${family}_bucket`, 256);
+export const sumFamily = rememberRecent((family: string) => `${family}_sum`, 256);
 
-function remembered<T>(memory: WeakMap<Shape, Map<string, T>>, shape: Shape, key: string, make: () => T): T {
+/** Results by the series of a family and by `whereKey`. They live as long as the shape, which stays the same for hours. */
+type Cache<T> = WeakMap<readonly SeriesKey[], Map<string, T>>;
+
+const selections: Cache<readonly SeriesKey[]> = new WeakMap();
+const histograms: Cache<HistogramIndex | undefined> = new WeakMap();
+const keys = new WeakMap<Shape, Map<string, number>>();
+const whereKeys = new WeakMap<Where, string>();
+
+function remembered<T>(memory: Cache<T>, series: readonly SeriesKey[], key: string, make: () => T): T {
   return getOrCreate(
-    getOrCreate(memory, shape, () => new Map()),
+    getOrCreate(memory, series, () => new Map()),
     key,
     make,
   );
 }
 
-/** Lists stand in recipes and stay. A condition on one peer is made anew for each question: to remember it would cost more than the answer. */
-function whereKey(where: Where = {}): string {
-  let key = '';
-  for (const label in where) {
-    const wanted = where[label];
-    key +=
-      typeof wanted === 'object'
-        ? ` ${label} in ${getOrCreate(listKeys, wanted, () => JSON.stringify(wanted))}`
-        : ` ${label} ${wanted?.length} ${wanted}`;
-  }
-  return key;
-}
+const whereKey = (where: Where | undefined): string =>
+  where === undefined ? '' : getOrCreate(whereKeys, where, () => JSON.stringify(where));

@@ -1,3 +1,4 @@
+import { rememberRecent } from '../basics/get-or-create.ts';
 import type { Reading } from '../basics/reading.ts';
 import { isBeyondBound } from '../basics/severity.ts';
 import { hasStoredEntry, secondsSinceRestart } from '../history/member-history.ts';
@@ -198,10 +199,17 @@ function withoutOldWrites(readings: Readings): Readings {
   return { ...readings, walFsyncP99: none, backendCommitP99: none };
 }
 
+const planFor = rememberRecent((levelsOf: LevelsOf) =>
+  metricIds.map((metric) => ({ metric, recipe: registry[metric].recipe, levels: levelsOf(metric) })),
+);
+
+/** Copying an object is faster than adding its properties one by one. */
+const blankReadings = Object.fromEntries(metricIds.map((metric) => [metric, { level: 'unknown' } as const]));
+
 /** All metrics of the registry and of the config file for one member. */
 function readingsOf(context: MetricContext, levelsOf: LevelsOf, ownMetrics: OwnMetrics | undefined): Readings {
-  const readings: Record<string, Reading> = {};
-  for (const metric of metricIds) readings[metric] = readMetric(registry[metric].recipe, context, levelsOf(metric));
+  const readings: Record<string, Reading> = { ...blankReadings };
+  for (const { metric, recipe, levels } of planFor(levelsOf)) readings[metric] = readMetric(recipe, context, levels);
   for (const metric of ownMetricIds({ ownMetrics })) {
     const reading = readMetric(metricOf({ ownMetrics }, metric).recipe, context, levelsOf(metric));
     // A recording or the daemon of another host may have left the family out: the version of etcd need not be the reason.

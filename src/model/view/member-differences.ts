@@ -13,24 +13,29 @@ type Difference = {
 };
 
 /** Compares a member with the others by its flags, its version and every metric in the registry. */
-export function findDifferences(member: MemberView, members: readonly MemberView[]): readonly Difference[] {
+export function findDifferences(
+  member: MemberView,
+  members: readonly MemberView[],
+  withLoad = true,
+): readonly Difference[] {
   const others = members.filter((other) => other.id !== member.id && other.access !== 'down');
   if (others.length === 0) return [];
   const differences = compareFlags(member, others);
   const [version, ...moreVersions] = new Set(others.map((other) => other.version));
   if (member.version && version && moreVersions.length === 0 && version !== member.version)
     differences.push({ kind: 'version', text: `version ${member.version} (other members: ${version})` });
-  for (const metric of comparedMetrics) {
+  for (const metric of withLoad ? comparedMetrics : sizeMetrics) {
     const usual = findOutlierBaseline(member, others, metric);
     if (usual === undefined) continue;
     const { title, unit } = registry[metric];
     const text = `${title} ${formatValue(member.readings[metric].value ?? 0, unit)} (other members: ${formatValue(usual, unit)} at most)`;
-    differences.push({ kind: unit === 'bytes' || unit === 'count' ? 'size' : 'load', metric, text });
+    differences.push({ kind: sizeMetrics.includes(metric) ? 'size' : 'load', metric, text });
   }
   return differences;
 }
 
 const comparedMetrics = metricIds.filter((metric) => !registry[metric].isIncomparable && !registry[metric].below);
+const sizeMetrics = comparedMetrics.filter((metric) => ['bytes', 'count'].includes(registry[metric].unit));
 
 /** A factor of four spans two buckets of etcd's histograms, so it is not noise. */
 export const outlierFactor = 4;
@@ -54,7 +59,7 @@ export function findOutlierBaseline(
   metric: MetricId,
 ): number | undefined {
   const { value = 0 } = member.readings[metric];
-  if (value < minOutlier[registry[metric].unit]) return undefined;
+  if (value === 0 || value < minOutlier[registry[metric].unit]) return undefined;
   const values = others.flatMap((other) => (other === member ? [] : (other.readings[metric].value ?? [])));
   return values.length > 0 && value >= outlierFactor * Math.max(...values) ? Math.max(...values) : undefined;
 }

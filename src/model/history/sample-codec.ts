@@ -1,0 +1,232 @@
+import type { MetricSet } from '../sample/metric-set.ts';
+
+/**
+ * Values encoded as their differences from `base`. The encoding is lossless and follows the structure of the values,
+ * so a new sample field needs no change here.
+ */
+export type PackedBlock<T> = {
+  readonly base: T;
+  readonly bytes: Uint8Array;
+  /** Where each value starts in `bytes`. */
+  readonly offsets: Uint32Array;
+  /** What is not a number and differs from the base: strings, key lists and shapes. Each is stored once. */
+  readonly table: readonly unknown[];
+};
+
+const [same, integer, float, bigInteger, tableEntry, array, object, metricSet] = [0, 1, 2, 3, 4, 5, 6, 7];
+
+/** Differences between integers of this size are exact, also after zigzag encoding. */
+const maxInteger = 2 ** 50;
+
+const isSmallInteger = (value: number): boolean =>
+  Number.isInteger(value) && Math.abs(value) < maxInteger && !Object.is(value, -0);
+
+type Fields = Record<string, unknown>;
+
+const floatValue = new Float64Array(1);
+const floatBytes = new Uint8Array(floatValue.buffer);
+
+export function packBlock<T>(base: T, values: readonly T[]): PackedBlock<T> {
+  const encoder = new Encoder();
+  const offsets = Uint32Array.from(values, (value) => {
+    const offset = encoder.length;
+    encoder.value(value, base);
+    return offset;
+  });
+  return { base, offsets, bytes: encoder.bytes.slice(0, encoder.length), table: encoder.table };
+}
+
+/** Returns a copy of the value at `index`. Parts that equal the base are shared with it. */
+export const unpackValue = <T>(block: PackedBlock<T>, index: number): T =>
+  new Decoder(block, block.offsets[index] ?? 0).value(block.base) as T;
+
+class Encoder {
+  bytes = new Uint8Array(64 * 1024);
+  length = 0;
+  readonly table: unknown[] = [];
+  readonly #positions = new Map<unknown, number>();
+
+  /** Returns whether the value differs from the base. */
+  value(value: unknown, base: unknown): boolean {
+    const start = this.length;
+    if (!Object.is(value, base) && this.#difference(value, base)) return true;
+    this.length = start;
+    this.#unsigned(same);
+    return false;
+  }
+
+  #difference(value: unknown, base: unknown): boolean {
+    if (Array.isArray(value)) return this.#array(value, Array.isArray(base) ? base : undefined);
+    if (isFields(value)) {
+      if (isMetricSet(value)) this.#metricSet(value, baseValues(base, value.shape));
+      else return this.#object(value, isFields(base) ? base : undefined);
+    } else if (typeof value === 'number') this.#number(value, typeof base === 'number' ? base : 0);
+    else if (typeof value === 'bigint' && isSmallInteger(Number(value - baseBigInteger(base)))) {
+      this.#unsigned(bigInteger);
+      this.#signed(Number(value - baseBigInteger(base)));
+    } else {
+      this.#unsigned(tableEntry);
+      this.#reference(value, value);
+    }
+    return true;
+  }
+
+  #array(items: readonly unknown[], base: readonly unknown[] | undefined): boolean {
+    this.#unsigned(array);
+    this.#unsigned(items.length);
+    let differs = items.length !== base?.length;
+    for (let at = 0; at < items.length; at += 1) differs = this.value(items[at], base?.[at]) || differs;
+    return differs;
+  }
+
+  #object(fields: Fields, base: Fields | undefined): boolean {
+    const keys = Object.keys(fields);
+    const baseKeys = base && Object.keys(base);
+    let differs = keys.length !== baseKeys?.length || keys.some((key, at) => key !== baseKeys[at]);
+    this.#unsigned(object);
+    if (differs) this.#reference(`\0${JSON.stringify(keys)}`, keys);
+    else this.#reference(undefined, undefined);
+    for (const key of keys) differs = this.value(fields[key], base?.[key]) || differs;
+    return differs;
+  }
+
+  /** Most series do not change, so each changed one is stored with the number of unchanged ones before it. */
+  #metricSet({ shape, values }: MetricSet, base: Float64Array | undefined): void {
+    this.#unsigned(metricSet);
+    this.#reference(shape, shape);
+    this.#unsigned(values.length);
+    let next = 0;
+    for (let at = 0; at < values.length; at += 1) {
+      const value = values[at] ?? 0;
+      const before = base?.[at] ?? 0;
+      if (Object.is(value, before)) continue;
+      const isInteger = isSmallInteger(value) && isSmallInteger(before);
+      this.#unsigned(2 * (at - next) + Number(isInteger));
+      if (isInteger) this.#signed(value - before);
+      else this.#float(value);
+      next = at + 1;
+    }
+    this.#unsigned(2 * (values.length - next));
+  }
+
+  #number(value: number, base: number): void {
+    const isInteger = isSmallInteger(value) && isSmallInteger(base);
+    this.#unsigned(isInteger ? integer : float);
+    if (isInteger) this.#signed(value - base);
+    else this.#float(value);
+  }
+
+  #reference(key: unknown, entry: unknown): void {
+    let position = this.#positions.get(key);
+    if (position === undefined || typeof this.table[position] !== typeof entry) {
+      position = this.table.push(entry) - 1;
+      this.#positions.set(key, position);
+    }
+    this.#unsigned(position);
+  }
+
+  #float(value: number): void {
+    this.#reserve();
+    floatValue[0] = value;
+    for (let at = 0; at < 8; at += 1) this.bytes[this.length++] = floatBytes[at] ?? 0;
+  }
+
+  #signed(value: number): void {
+    this.#unsigned(value < 0 ? -2 * value - 1 : 2 * value);
+  }
+
+  #unsigned(value: number): void {
+    this.#reserve();
+    let rest = value;
+    for (; rest > 127; rest = Math.floor(rest / 128)) this.bytes[this.length++] = 128 + (rest % 128);
+    this.bytes[this.length++] = rest;
+  }
+
+  #reserve(): void {
+    if (this.length + 8 <= this.bytes.length) return;
+    const larger = new Uint8Array(2 * this.bytes.length);
+    larger.set(this.bytes);
+    this.bytes = larger;
+  }
+}
+
+class Decoder {
+  readonly #bytes: Uint8Array;
+  readonly #table: readonly unknown[];
+  #at: number;
+
+  constructor({ bytes, table }: PackedBlock<unknown>, offset: number) {
+    this.#bytes = bytes;
+    this.#table = table;
+    this.#at = offset;
+  }
+
+  value(base: unknown): unknown {
+    const tag = this.#unsigned();
+    if (tag === same) return base;
+    if (tag === integer) return (typeof base === 'number' ? base : 0) + this.#signed();
+    if (tag === float) return this.#float();
+    if (tag === bigInteger) return baseBigInteger(base) + BigInt(this.#signed());
+    if (tag === tableEntry) return this.#reference();
+    if (tag === array) return this.#array(Array.isArray(base) ? base : undefined);
+    return tag === object ? this.#object(isFields(base) ? base : undefined) : this.#metricSet(base);
+  }
+
+  #array(base: readonly unknown[] | undefined): unknown[] {
+    const items: unknown[] = [];
+    for (let at = 0, length = this.#unsigned(); at < length; at += 1) items.push(this.value(base?.[at]));
+    return items;
+  }
+
+  #object(base: Fields | undefined): Fields {
+    const keys = (this.#reference() as readonly string[] | undefined) ?? Object.keys(base ?? {});
+    const fields: Fields = {};
+    for (const key of keys) fields[key] = this.value(base?.[key]);
+    return fields;
+  }
+
+  #metricSet(base: unknown): MetricSet {
+    const shape = this.#reference() as MetricSet['shape'];
+    const values = new Float64Array(this.#unsigned());
+    values.set(baseValues(base, shape)?.subarray(0, values.length) ?? []);
+    for (let at = 0; ; at += 1) {
+      const header = this.#unsigned();
+      at += header >>> 1;
+      if (at >= values.length) return { shape, values };
+      values[at] = header & 1 ? (values[at] ?? 0) + this.#signed() : this.#float();
+    }
+  }
+
+  #reference(): unknown {
+    return this.#table[this.#unsigned()];
+  }
+
+  #float(): number {
+    for (let at = 0; at < 8; at += 1) floatBytes[at] = this.#bytes[this.#at++] ?? 0;
+    return floatValue[0] ?? 0;
+  }
+
+  #signed(): number {
+    const value = this.#unsigned();
+    return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+  }
+
+  #unsigned(): number {
+    let value = 0;
+    for (let scale = 1; ; scale *= 128) {
+      const byte = this.#bytes[this.#at++] ?? 0;
+      value += (byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+  }
+}
+
+const isFields = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+
+const isMetricSet = (value: Fields): value is MetricSet => value.values instanceof Float64Array;
+
+const baseValues = (base: unknown, shape: MetricSet['shape']): Float64Array | undefined =>
+  isFields(base) && isMetricSet(base) && base.shape === shape ? base.values : undefined;
+
+const baseBigInteger = (base: unknown): bigint => (typeof base === 'bigint' ? base : 0n);

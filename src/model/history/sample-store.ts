@@ -1,0 +1,67 @@
+import type { ClusterSample } from '../sample/sample.ts';
+import { type PackedBlock, packBlock, unpackValue } from './sample-codec.ts';
+
+/** A sample in the history. */
+export type StoredSample = {
+  /** Undefined while the sample exists only in packed form. */
+  sample: ClusterSample | undefined;
+  block: PackedBlock<ClusterSample> | undefined;
+  index: number;
+  /** How many samples had been added when this one was last read. */
+  readAt: number;
+};
+
+/** One sample of each block stays an object, as the base of the others. */
+const blockSize = 64;
+/** Most windows are a minute or two long, and never reach a packed sample. */
+const recentSamples = 64;
+/** An unpacked sample is released when nothing has read it during this many additions. */
+const idleSamples = 8;
+
+/**
+ * Keeps recent samples as objects and older ones in typed arrays, at a sixth of the size. An old sample is unpacked
+ * when it is read and stays unpacked while it is in use, so a search that repeats on each poll pays only once.
+ */
+export class SampleStore {
+  #added = 0;
+  readonly #recent: StoredSample[] = [];
+  #unpacked: StoredSample[] = [];
+
+  add(sample: ClusterSample): StoredSample {
+    this.#added += 1;
+    const stored: StoredSample = { sample, block: undefined, index: 0, readAt: this.#added };
+    this.#recent.push(stored);
+    if (this.#recent.length === recentSamples + blockSize) this.#pack(this.#recent.splice(0, blockSize));
+    if (this.#added % idleSamples === 0) this.#releaseIdle();
+    return stored;
+  }
+
+  read(stored: StoredSample): ClusterSample {
+    stored.readAt = this.#added;
+    return stored.sample ?? this.#unpack(stored);
+  }
+
+  #unpack(stored: StoredSample): ClusterSample {
+    stored.sample = unpackValue(stored.block as PackedBlock<ClusterSample>, stored.index);
+    this.#unpacked.push(stored);
+    return stored.sample;
+  }
+
+  #pack(entries: readonly StoredSample[]): void {
+    const samples = entries.map(({ sample }) => sample as ClusterSample);
+    // The differences from the middle are the smallest.
+    const block = packBlock(samples[blockSize / 2] as ClusterSample, samples);
+    entries.forEach((stored, index) => {
+      stored.block = block;
+      stored.index = index;
+    });
+    this.#unpacked.push(...entries);
+  }
+
+  #releaseIdle(): void {
+    this.#unpacked = this.#unpacked.filter((stored) => {
+      if (this.#added - stored.readAt > idleSamples) stored.sample = undefined;
+      return stored.sample !== undefined;
+    });
+  }
+}
