@@ -2,6 +2,9 @@ import * as z from 'zod';
 import { largestValue } from '../../model/sample/metric-set.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 
+// zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
+z.config({ jitless: true });
+
 /** A schema for each field of a type of the model, no more and no less: a field that is forgotten here does not compile. */
 export type FieldsOf<T> = Readonly<Record<keyof T, z.ZodType>>;
 

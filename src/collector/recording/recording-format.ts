@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { MetricSet } from '../../model/sample/metric-set.ts';
+import { largestValue, type MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
@@ -39,13 +39,34 @@ type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
   readonly values: readonly number[];
 };
 
+const eachValue = z.array(value.nullable());
+
+/** These are most of a recording, so a plain loop checks them. The schema runs only to describe an error. */
+const seriesValues = z.custom<readonly (number | null)[]>().transform((values, { issues }) => {
+  const numbers = toNumbers(values);
+  if (numbers === undefined) issues.push(...((eachValue.safeParse(values).error?.issues ?? []) as typeof issues));
+  return numbers ?? z.NEVER;
+});
+
+function toNumbers(values: unknown): Float64Array | undefined {
+  if (!Array.isArray(values)) return undefined;
+  const numbers = new Float64Array(values.length);
+  for (let at = 0; at < values.length; at += 1) {
+    const one: unknown = values[at];
+    if (one === null) numbers[at] = Number.NaN;
+    else if (typeof one === 'number' && Math.abs(one) <= largestValue) numbers[at] = one;
+    else return undefined;
+  }
+  return numbers;
+}
+
 const metrics = z.object({
   from: text,
   seconds,
   bytes,
   mono: time,
   shape,
-  values: z.array(value.nullable()),
+  values: seriesValues,
   clock: clock.optional(),
   relay: relay.optional(),
 } satisfies FieldsOf<RecordedMetrics>);
@@ -172,8 +193,8 @@ export const seriesKey = z.string().max(longestText);
 
 /** Each other line: the keys of a shape, once, before the first sample that names it; or a sample. */
 export const bodyLine = z.union([
-  z.object({ shape, keys: z.array(seriesKey).max(200_000) }),
   z.object({ sample: recordedSample }),
+  z.object({ shape, keys: z.array(seriesKey).max(200_000) }),
 ]);
 
 /** What is only read: also the lists in it. */
@@ -217,8 +238,7 @@ function fromRecordedMetrics(
   { shape, values, ...rest }: z.infer<typeof metrics>,
   setOf: Parameters<typeof fromRecorded>[1],
 ): samples.MetricsSample {
-  const numbers = Float64Array.from(values, (one) => one ?? Number.NaN);
-  return { ...rest, set: setOf(shape, numbers) };
+  return { ...rest, set: setOf(shape, values) };
 }
 
 function decimals({ term, raftIndex, appliedIndex, revision }: samples.StatusSample) {
