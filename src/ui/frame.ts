@@ -21,7 +21,7 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
   const { monitor } = host;
   const number = state.paused;
   const whole = number === undefined ? monitor.latest : monitor.viewAt(number);
-  const view = whole && host.replay?.seekingTo === undefined ? withShortNames(whole) : undefined;
+  const view = whole && host.replay?.seek?.hasPreview !== false ? withShortNames(whole) : undefined;
   const facts: FrameFacts = {
     mode: host.mode,
     paused: number !== undefined,

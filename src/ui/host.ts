@@ -50,10 +50,20 @@ export type Host = {
   hold?(still: boolean): void;
   /** Replay only: the requested speed, whether the recording has ended, and the time of `--at` until it is reached. */
   readonly replay?:
-    | { readonly speed: number; readonly ended: boolean; readonly seekingTo?: number | undefined }
+    | { readonly speed: number; readonly ended: boolean; readonly seek?: SeekProgress | undefined }
     | undefined;
   /** The config file that settings of the screen belong into, whether it has a `view:`, and what was said of colours and glyphs. */
   readonly config?:
     | { readonly file: string; readonly hasView: boolean; readonly color: ColorChoice; readonly glyphs: GlyphChoice }
     | undefined;
+};
+
+/** How far a replay has come on its way to `--at`. */
+export type SeekProgress = {
+  /** Wall ms. */
+  readonly target: number;
+  /** From 0 to 1. */
+  readonly share: number;
+  /** Whether the monitor already shows the target, with only the last minutes of history. */
+  readonly hasPreview: boolean;
 };

@@ -120,10 +120,15 @@ describe('before any member is known', () => {
 });
 
 test('a replay shows one progress line on its way to --at', () => {
-  const replay = { speed: 1, ended: false, seekingTo: at + 60_000 };
+  const replay = { speed: 1, ended: false, seek: { target: at + 60_000, share: 0.5, hasPreview: false } };
   const text = seen(healthy, { host: { mode: 'replay', replay } });
   expect(text).toMatch(/^etcdoc top {2}seeking to 14:03:11, now at 14:02:11\n/);
   expect(text).not.toContain('MEMBER');
+});
+
+test('a replay says that it is still loading history behind the preview', () => {
+  const replay = { speed: 1, ended: false, seek: { target: at, share: 0.4, hasPreview: true } };
+  expect(seen(healthy, { host: { mode: 'replay', replay } })).toMatch(/^ HEALTHY .* loading history 40%/);
 });
 
 test('a healthy cluster becomes UNKNOWN when samples stop', () => {

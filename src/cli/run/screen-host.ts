@@ -36,7 +36,8 @@ type ScreenHost = Host & { readonly tidiedUp: () => Promise<readonly string[]> }
 
 /** The functions of the program that the screen calls. */
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
-  const { session, monitor, mode, recording, connect, whyNoActions, seek = createSeek(undefined) } = options;
+  const { session, mode, recording, connect, whyNoActions, seek = createSeek(options.monitor, undefined) } = options;
+  const { monitor } = seek;
   let { intervalSeconds, speed } = options;
   let held = false;
   const writing = new Set<Promise<void>>();
@@ -91,7 +92,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     },
     get replay() {
       const ended = session.ended();
-      return mode === 'replay' ? { speed, ended, seekingTo: ended ? undefined : seek.target() } : undefined;
+      return mode === 'replay' ? { speed, ended, seek: seek.progress() } : undefined;
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
     writeSample: async (number, screen) => writeSample(monitor, number, screen),

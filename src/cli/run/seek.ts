@@ -1,37 +1,117 @@
+import { statSync } from 'node:fs';
 import type { Session } from '../../loop/session.ts';
+import type { Monitor } from '../../model/monitor.ts';
+import type { SeekProgress } from '../../ui/host.ts';
 
 /** Tracks a replay while it fast-forwards to `--at`. */
 export type Seek = {
-  /** The time to reach. It is undefined once it is reached. */
-  readonly target: () => number | undefined;
+  /** The monitor to show: the preview while there is one, and otherwise the one that gets every sample. */
+  readonly monitor: Monitor;
+  /** Undefined once the target is reached. */
+  readonly progress: () => SeekProgress | undefined;
+  /**
+   * Replays the last minutes before the target into `preview`. Alerts and the timeline depend on every earlier sample,
+   * so the screen shows the preview until the full replay has caught up.
+   */
+  readonly loadPreview: (path: string, preview: Monitor) => Promise<void>;
   readonly finish: () => void;
   /** Subscribes to the session. While seeking, the listener is called only often enough for a progress line. */
   readonly subscribe: (session: Session, listener: () => void) => () => void;
 };
 
 const progressMs = 250;
+/** The longest window of a check. */
+const previewMs = 15 * 60_000;
+/** With fewer earlier samples, the full replay is almost as fast as a preview. */
+const minSkipped = 200;
 
-export function createSeek(at: number | undefined): Seek {
+export function createSeek(full: Monitor, at: number | undefined): Seek {
   let target = at;
+  /** `offset` is the number of the preview's first sample in the full replay. */
+  let preview: { readonly monitor: Monitor; readonly offset: number; isReady: boolean } | undefined;
+  let startAt: number | undefined;
+  let notifiedAt = Number.NEGATIVE_INFINITY;
   const listeners = new Set<() => void>();
+  const notify = () => {
+    notifiedAt = performance.now();
+    for (const listener of listeners) listener();
+  };
+  const notifyIfDue = () => {
+    if (target === undefined || performance.now() - notifiedAt >= progressMs) notify();
+  };
+  const finish = () => {
+    target = undefined;
+    preview = undefined;
+    notify();
+  };
   return {
-    target: () => target,
-    finish() {
-      target = undefined;
-      for (const listener of listeners) listener();
+    monitor: switchMonitor(full, () => preview),
+    progress() {
+      if (target === undefined) return undefined;
+      const now = full.latest?.at;
+      const share = now === undefined || startAt === undefined ? 0 : (now - startAt) / (target - startAt);
+      return { target, share: Math.min(1, Math.max(0, share)), hasPreview: preview?.isReady === true };
     },
+    async loadPreview(path, monitor) {
+      const until = target;
+      try {
+        // A pipe can be read only once.
+        if (until === undefined || !statSync(path).isFile()) return;
+        const { readSamplesFrom } = await import('../../collector/recording/read-samples.ts');
+        for await (const { number, sample } of readSamplesFrom(path, until - previewMs)) {
+          if (sample.at >= until || number < minSkipped) break;
+          preview ??= { monitor, offset: number, isReady: false };
+          monitor.push(sample);
+          notifyIfDue();
+        }
+        if (preview) preview.isReady = true;
+      } catch {
+        // The full replay reports the error.
+        preview = undefined;
+      }
+      notify();
+    },
+    finish,
     subscribe(session, listener) {
-      let shownAt = Number.NEGATIVE_INFINITY;
       listeners.add(listener);
       const unsubscribe = session.subscribe(() => {
-        if (target !== undefined && !session.ended() && performance.now() - shownAt < progressMs) return;
-        shownAt = performance.now();
-        listener();
+        startAt ??= full.latest?.at;
+        if (session.ended()) finish();
+        else notifyIfDue();
       });
       return () => {
         listeners.delete(listener);
         unsubscribe();
       };
+    },
+  };
+}
+
+/** A sample has the same number in both monitors, so a paused screen keeps its moment when the preview ends. */
+function switchMonitor(
+  full: Monitor,
+  getPreview: () => { readonly monitor: Monitor; readonly offset: number } | undefined,
+): Monitor {
+  const shown = () => getPreview()?.monitor ?? full;
+  const offset = () => getPreview()?.offset ?? 0;
+  return {
+    push: full.push,
+    get latest() {
+      return shown().latest;
+    },
+    get oldest() {
+      return shown().oldest + offset();
+    },
+    get newest() {
+      return shown().newest + offset();
+    },
+    viewAt: (number) => shown().viewAt(number - offset()),
+    numberAt: (at) => shown().numberAt(at) + offset(),
+    trend: (request, number) => shown().trend(request, number === undefined ? undefined : number - offset()),
+    sampleAt: (number) => shown().sampleAt(number - offset()),
+    setWindow(seconds) {
+      full.setWindow(seconds);
+      getPreview()?.monitor.setWindow(seconds);
     },
   };
 }

@@ -69,13 +69,9 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
   const onScreen = use.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
   // What is printed for programs does not depend on how a person likes the screen.
   const { interval = usualInterval, window: windowSeconds = usualWindow } = onScreen ? view : flags;
-  const monitor = createMonitor({
-    windowSeconds,
-    thresholds,
-    rules: flags.rules,
-    distribution: plan.distribution,
-    reach: plan.reach,
-  });
+  const { distribution, reach } = plan;
+  const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, reach };
+  const monitor = createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
   // What happens to the files of a recording or a report is printed when the screen is closed.
   const messages: string[] = [];
@@ -101,10 +97,14 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
     quick
       ? quickLook(plan)
       : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1, enrich });
-  const seek = createSeek(replay === undefined ? undefined : flags.at);
+  const seek = createSeek(monitor, replay === undefined ? undefined : flags.at);
+  const replayed = (file: string) => async () => {
+    if (onScreen) await seek.loadPreview(file, createMonitor(monitorOptions));
+    return replayFeed(file, { at: flags.at, speed, onReached: seek.finish })();
+  };
   const session = createSession({
     monitor: report?.following(monitor, onMessage) ?? monitor,
-    open: replay === undefined ? live() : replayFeed(replay, { at: flags.at, speed, onReached: seek.finish }),
+    open: replay === undefined ? live() : replayed(replay),
     writer: () => recording,
   });
   try {

@@ -8,13 +8,34 @@ import { bodyLine, fromRecorded, type Header, headerLine, recordingFormat } from
 import { asArray, lineCure, NoRecording, type RecordedLine, recordedLines } from './recording-lines.ts';
 
 /** The samples of all files of a recording, without waiting. After a missing file every sample has a notice about it. */
-export async function* readSamples(path: string): AsyncGenerator<ClusterSample, void> {
+export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   let missing = 0;
   for await (const { content, missingBefore } of filesOf(path)) {
     missing += missingBefore;
     const notice = `${plural(missing, '# file')} of the recording ${plural(missing, 'is', 'are')} missing`;
-    for await (const sample of samplesIn(content)) yield missing === 0 ? sample : withNotice(sample, notice);
+    for await (const sample of samplesIn(content, skip)) yield missing === 0 ? sample : withNotice(sample, notice);
   }
+}
+
+type SkipLine = (text: string) => boolean;
+
+/**
+ * The samples from about `from` (ms since epoch), each with its position in the recording. Earlier samples are only
+ * counted, not parsed.
+ */
+export async function* readSamplesFrom(
+  path: string,
+  from: number,
+): AsyncGenerator<{ readonly number: number; readonly sample: ClusterSample }, void> {
+  let number = 0;
+  let hasStarted = false;
+  const skip: SkipLine = (text) => {
+    if (hasStarted || text.startsWith('{"shape"') || text.startsWith('{"etcdoc"')) return false;
+    hasStarted = !(Number(/^\{"sample":\{"at":(\d+),/.exec(text)?.[1]) < from);
+    if (!hasStarted) number += 1;
+    return !hasStarted;
+  };
+  for await (const sample of readSamples(path, skip)) yield { number: number++, sample };
 }
 
 const withNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
@@ -23,7 +44,7 @@ const withNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
 });
 
 /** Of a packed file each sample waits for the next, so that the last one can say that the file is cut off. */
-async function* samplesIn(content: Content): AsyncGenerator<ClusterSample, void> {
+async function* samplesIn(content: Content, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   const { name, packing } = content;
   let sampleOf: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
   let held: ClusterSample | undefined;
@@ -31,7 +52,7 @@ async function* samplesIn(content: Content): AsyncGenerator<ClusterSample, void>
   const onCut = () => {
     isCut = true;
   };
-  for await (const line of recordedLines(content, onCut)) {
+  for await (const line of recordedLines(content, onCut, skip)) {
     const sample = sampleOf?.(line);
     sampleOf ??= createReader(name, headerIn(name, line));
     if (sample === undefined) continue;
@@ -70,7 +91,7 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
     return { shape, values };
   };
   const read = (value: unknown): ClusterSample | undefined => {
-    const joined = headerLine.safeParse(value).data;
+    const joined = 'etcdoc' in Object(value) ? headerLine.safeParse(value).data : undefined;
     if (joined) {
       if (joined.run === header.run && (joined.part ?? 0) < (header.part ?? 0))
         throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');

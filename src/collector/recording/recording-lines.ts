@@ -14,10 +14,14 @@ const longestLine = 64 * 1024 * 1024;
 /** What people add by hand: empty lines, comments, the fence of Markdown. */
 const isRemark = /^\s*(?:$|#|\/\/|```)/;
 
-/** The lines of one file of a recording. A last line that is not whole is where the writer stopped. A packed file that is cut off ends with `onCut`. */
+/**
+ * The lines of one file of a recording. An incomplete last line is where the writer stopped. A truncated compressed file
+ * ends with `onCut`. Lines for which `skip` returns true are not parsed.
+ */
 export async function* recordedLines(
   { name, beginning, kind, bytes }: Content,
   onCut?: () => void,
+  skip?: (text: string) => boolean,
 ): AsyncGenerator<RecordedLine, void> {
   // After a loss of power a file may end in zeros.
   if (kind === undefined && !isText(beginning.subarray(0, 16)))
@@ -29,7 +33,7 @@ export async function* recordedLines(
         number += 1;
         if (text.length > longestLine)
           throw new NoRecording(`${name} line ${number}: longer than 64 MiB, so not a recording`);
-        if (isRemark.test(text)) continue;
+        if (isRemark.test(text) || (given > 0 && skip?.(text))) continue;
         const value = jsonIn(text);
         if (value !== undefined) yield { number, value };
         else if (given === 0) throw new NoRecording(`${name} line ${number}: ${whyNoHeader(text, beginning)}`);

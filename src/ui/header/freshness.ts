@@ -56,6 +56,7 @@ function stateOf(view: ClusterView, facts: FrameFacts): Span {
 /** What a recording shows is never the present. */
 function replayWord(replay: FrameFacts['replay']): string {
   if (replay?.ended) return 'replay ended';
+  if (replay?.seek) return `loading history ${Math.floor(100 * replay.seek.share)}%`;
   if (replay?.speed === 0) return 'replay paused';
   return replay === undefined || replay.speed === 1 ? 'replay' : `replay x${speedText(replay.speed)}`;
 }

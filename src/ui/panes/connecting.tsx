@@ -20,7 +20,7 @@ export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
 
 export function describeWait({ host: { mode, replay, monitor } }: Frame): string {
   if (mode === 'live') return 'connecting...';
-  const [at, target] = [monitor.latest?.at, replay?.seekingTo];
+  const [at, target] = [monitor.latest?.at, replay?.seek?.target];
   if (at === undefined || target === undefined) return 'reading the recording...';
   return `seeking to ${clockTime(target)}, now at ${clockTime(at)}`;
 }
