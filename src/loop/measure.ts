@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { errorLine, UsageError } from '../text/errors.ts';
+import { errorLine } from '../text/errors.ts';
 import type { Feed, OpenFeed } from './feed.ts';
 import { runLoop } from './loop.ts';
 
@@ -15,8 +15,6 @@ type MeasureOptions = MonitorOptions & {
   readonly limitMs: number | undefined;
   /** Whether waiting for the next sample is pointless. It is then taken early, to confirm this one. */
   readonly isFutile?: ((view: ClusterView) => boolean) | undefined;
-  /** For recordings: ignores samples after this time (ms since epoch). */
-  readonly until?: number | undefined;
   /** Called after each sample with the number of samples so far, and whether the cluster is watched for longer than planned. */
   readonly taken?: ((samples: number, watches: boolean) => void) | undefined;
 };
@@ -36,7 +34,6 @@ const confirmAfterMs = 500;
 
 /** Takes samples of a feed and returns the last view; undefined when none came in time. */
 export async function measure(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
-  const { until = Number.POSITIVE_INFINITY } = options;
   const monitor = createMonitor(options);
   const enough = new AbortController();
   const failed = (what: string, error: unknown) =>
@@ -44,7 +41,6 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
   let samples = 0;
   let wasFutile = false;
   let latest: ClusterView | undefined;
-  let tooLate: ClusterSample | undefined;
   let feed: Feed | undefined;
   const isMeasured = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
   const limit = async (ms: number) => {
@@ -52,11 +48,6 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
     if (isMeasured() && options.more !== undefined) await pause(options.more.ms, undefined, { ref: false });
   };
   const take = (sample: ClusterSample) => {
-    if (sample.at > until) {
-      tooLate = sample;
-      enough.abort();
-      return;
-    }
     const pushed = monitor.push(sample);
     const isFutile = options.isFutile?.(pushed) === true;
     // If the cluster responds after all, the window starts now.
@@ -85,11 +76,5 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
     enough.abort();
     feed?.close();
   }
-  if (samples === 0 && tooLate !== undefined)
-    throw new UsageError(
-      '--at',
-      `the recording starts at ${new Date(tooLate.at).toISOString()}`,
-      'choose a later time',
-    );
   return latest;
 }

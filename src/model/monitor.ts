@@ -57,11 +57,16 @@ export type Monitor = {
   sampleAt(number: number): ClusterSample | undefined;
 };
 
+type Appendable = {
+  /** Adds a sample to the history without deriving its view, so alerts, events and happenings do not see it. */
+  append(sample: ClusterSample): void;
+};
+
 /** How many lines of the event log are kept. */
 const keptEvents = 1000;
 
 /** A monitor without samples. It reads no clock: the time comes with the samples. */
-export function createMonitor(options: MonitorOptions): Monitor {
+export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const { thresholds } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
   // Checks can run on any moment. Rules must see every sample in order, so their results are kept.
@@ -116,13 +121,19 @@ export function createMonitor(options: MonitorOptions): Monitor {
 
   const clamp = (number: number) => Math.min(history.newest, Math.max(history.oldest, number));
 
+  function append(sample: ClusterSample): Moment {
+    const moment = history.push(sample);
+    if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
+    ruleResults.forgetBefore(history.oldest);
+    return moment;
+  }
+
   return {
+    append,
     push(sample) {
       const before = history.at(history.newest)?.sample;
-      const moment = history.push(sample);
+      const moment = append(sample);
       const number = moment.sampleNumber;
-      if (evaluateRules) ruleResults.record(moment, evaluateRules(moment.sample));
-      ruleResults.forgetBefore(history.oldest);
       const derived = viewOf(moment);
       const changes = alerts.update(derived, derived.findings, moment.mono, (one, usual) =>
         waitOf(one, derived, usual),

@@ -1,4 +1,4 @@
-import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
+import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
 
 const mostBytes = 16 << 20;
@@ -44,6 +44,15 @@ export function isWritable(path: string): boolean {
   try {
     accessSync(path, constants.W_OK);
     return true;
+  } catch {
+    return false;
+  }
+}
+
+/** A pipe can be read only once. This is also false for a path with an error, which its reader reports. */
+export function canReadTwice(path: string): boolean {
+  try {
+    return statSync(path).isFile();
   } catch {
     return false;
   }

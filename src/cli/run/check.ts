@@ -1,10 +1,11 @@
 import { hostname } from 'node:os';
-import { replayFeed, windowFeed } from '../../loop/feed.ts';
+import { windowFeed } from '../../loop/feed.ts';
 import { type More, measure } from '../../loop/measure.ts';
 import type { RulesOption } from '../../model/basics/rules-option.ts';
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
 import { withUpgradeAdvice } from '../../model/maintenance/upgrade-advice.ts';
 import { judgedWithinSeconds } from '../../model/metrics/evaluate-round-trip.ts';
+import type { MonitorOptions } from '../../model/monitor.ts';
 import { checksOff } from '../../model/rules/rule-sets.ts';
 import { hasConnectedPeer } from '../../model/sample/access.ts';
 import { type ExitCode, type FailOn, isTooSoon, judge } from '../../model/summary/verdict.ts';
@@ -23,9 +24,9 @@ import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
-import type { DrainFlags } from './can-drain.ts';
+import type { createDrainQuestion, DrainFlags } from './can-drain.ts';
 import { inColour } from './colour.ts';
-import { openCheckProgress } from './progress.ts';
+import { openCheckProgress, openProgress } from './progress.ts';
 import { quickLook } from './quick-look.ts';
 
 export type CheckFlags = ConnectionFlags &
@@ -40,6 +41,8 @@ export type CheckFlags = ConnectionFlags &
     readonly brief?: boolean | undefined;
     readonly color: ColorChoice;
   };
+
+type DrainQuestion = ReturnType<typeof createDrainQuestion>;
 
 type Watch = More & { readonly watched: string };
 
@@ -89,24 +92,19 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
     flags.canDrain === undefined
       ? undefined
       : (await import('./can-drain.ts')).createDrainQuestion(flags.canDrain, flags, plan);
-  const { open, progress, ...enough } = samplesFor(flags, plan, question?.more ?? elections);
-  const { windowSeconds } = enough;
-  let samples = 0;
-  const measured = await measure(open, {
-    ...enough,
+  const windowSeconds = flags.quick === true && flags.replay === undefined ? 0 : flags.window;
+  const settings: MonitorOptions = {
+    windowSeconds,
     thresholds,
     distribution: plan.distribution,
     reach: plan.reach,
     rules: flags.rules,
-    isFutile: (view) =>
-      flags.replay === undefined && (isRefusedEverywhere(view) || question?.isUnknownMember(view) === true),
     // Rules must be evaluated at both samples, and near the end of a recording.
     rulesStepSeconds: Math.min(windowSeconds, 30),
-    taken: (count, watches) => {
-      samples = count;
-      progress?.taken(count, watches);
-    },
-  }).finally(progress?.end);
+  };
+  const { view: measured, samples } = await (flags.replay === undefined
+    ? measureLive(flags, plan, settings, question)
+    : measureReplay(flags.replay, flags.at, settings));
   const from = originOf(plan, flags, samples);
   if (measured === undefined) {
     const nothing = { at: Date.now(), windowSeconds, from, once };
@@ -126,21 +124,41 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
   return judge(view, failOn).exitCode;
 }
 
-/** Where the samples come from, how many it takes, and what says meanwhile how far it is. */
+async function measureReplay(path: string, until: number | undefined, settings: MonitorOptions) {
+  const progress = openProgress();
+  progress.show('reading the recording ...');
+  const { measureRecording } = await import('../../loop/measure-recording.ts');
+  return measureRecording(path, { ...settings, until }).finally(progress.clear);
+}
+
+async function measureLive(
+  flags: CheckFlags,
+  plan: ConnectionPlan,
+  settings: MonitorOptions,
+  question?: DrainQuestion,
+) {
+  const { open, progress, ...enough } = samplesFor(flags, plan, question?.more ?? elections);
+  let samples = 0;
+  const view = await measure(open, {
+    ...settings,
+    ...enough,
+    isFutile: (one) => isRefusedEverywhere(one) || question?.isUnknownMember(one) === true,
+    taken: (count, watches) => {
+      samples = count;
+      progress?.taken(count, watches);
+    },
+  }).finally(progress?.end);
+  return { view, samples };
+}
+
+/** Where the samples come from, how many are needed, and what shows the progress. */
 function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: ConnectionPlan, more: Watch) {
-  const { replay, at: until } = flags;
-  if (replay !== undefined) {
-    const open = replayFeed(replay, { speed: Number.POSITIVE_INFINITY });
-    const progress = openCheckProgress(undefined, more.watched);
-    return { open, progress, windowSeconds, samples: undefined, limitMs: undefined, until };
-  }
-  if (flags.quick === true) return { open: quickLook(plan), windowSeconds: 0, samples: 1, limitMs: undefined };
+  if (flags.quick === true) return { open: quickLook(plan), samples: 1, limitMs: undefined };
   const samples = windowSeconds < judgedWithinSeconds ? 2 : 3;
   const enrich = flags.canDrain === undefined ? autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2)) : undefined;
   return {
     open: windowFeed(connectionOf(plan), windowSeconds / (samples - 1), plan.commandTimeoutMs, enrich),
     progress: flags.wait !== undefined ? undefined : openCheckProgress(windowSeconds, more.watched, samples),
-    windowSeconds,
     samples,
     more,
     limitMs: windowSeconds * 1000 + plan.commandTimeoutMs,

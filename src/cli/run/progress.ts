@@ -20,13 +20,9 @@ export function openProgress() {
   };
 }
 
-/** Counts the window down, then says what is `watched` for longer. Without a window a recording is read. */
-export function openCheckProgress(windowSeconds: number | undefined, watched: string, wanted = 2) {
+/** Counts the window down, then says what is `watched` for longer. */
+export function openCheckProgress(windowSeconds: number, watched: string, wanted = 2) {
   const { show, clear } = openProgress();
-  if (windowSeconds === undefined) {
-    show('reading the recording ...');
-    return { taken: () => {}, end: clear };
-  }
   const ends = performance.now() + windowSeconds * 1000;
   let samples = 0;
   let watches = false;

@@ -1,6 +1,6 @@
-import { statSync } from 'node:fs';
 import type { Session } from '../../loop/session.ts';
 import type { Monitor } from '../../model/monitor.ts';
+import { canReadTwice } from '../../system/regular-file.ts';
 import type { SeekProgress } from '../../ui/host.ts';
 
 /** Tracks a replay while it fast-forwards to `--at`. */
@@ -54,9 +54,8 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
     },
     async loadPreview(path, monitor) {
       const until = target;
+      if (until === undefined || !canReadTwice(path)) return;
       try {
-        // A pipe can be read only once.
-        if (until === undefined || !statSync(path).isFile()) return;
         const { readSamplesFrom } = await import('../../collector/recording/read-samples.ts');
         for await (const { number, sample } of readSamplesFrom(path, until - previewMs)) {
           if (sample.at >= until || number < minSkipped) break;

@@ -1,0 +1,82 @@
+import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
+import type { ClusterSample } from '../model/sample/sample.ts';
+import type { Finding } from '../model/view/finding.ts';
+import type { ClusterView } from '../model/view/view.ts';
+import { canReadTwice } from '../system/regular-file.ts';
+import { errorLine, UsageError } from '../text/errors.ts';
+import { replayFeed } from './feed.ts';
+
+type Options = MonitorOptions & {
+  /** Samples after this time (ms since epoch) are ignored. */
+  readonly until?: number | undefined;
+};
+
+type Measured = { readonly view: ClusterView | undefined; readonly samples: number };
+
+/** An alert without a finding ends within a minute, and can return as the same alert for another 30 seconds. */
+const settleMs = 120_000;
+/** A runaway writer is the only finding that depends on its own alert, and does so for 15 minutes. */
+const tailMs = 15 * 60_000 + settleMs;
+
+/**
+ * Returns the last view of a recording. Its events and timeline can be incomplete.
+ *
+ * Every sample enters the history, but earlier views matter only for when an alert began. The checks therefore run on
+ * the tail of the recording. They run on all of it if a current problem was already there when the tail began.
+ */
+export async function measureRecording(path: string, options: Options): Promise<Measured> {
+  const measured = await replay(path, options, canReadTwice(path) ? tailMs : undefined);
+  return measured.hasOlderProblem ? replay(path, options, undefined) : measured;
+}
+
+async function replay(path: string, options: Options, checkedMs: number | undefined) {
+  const monitor = createMonitor(options);
+  const tail: ClusterSample[] = [];
+  const add = (sample: ClusterSample, how: 'push' | 'append') => {
+    try {
+      monitor[how](sample);
+    } catch (error) {
+      process.stderr.write(errorLine(new Error(`derive: ${String(error)}`)));
+    }
+  };
+  let samples = 0;
+  for await (const sample of (await replayFeed(path, { speed: Number.POSITIVE_INFINITY })()).source) {
+    if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
+      if (samples > 0) break;
+      const start = new Date(sample.at).toISOString();
+      throw new UsageError('--at', `the recording starts at ${start}`, 'choose a later time');
+    }
+    samples += 1;
+    if (checkedMs === undefined) add(sample, 'push');
+    else {
+      tail.push(sample);
+      while (isLongEnough(tail, checkedMs)) add(tail.shift() as ClusterSample, 'append');
+    }
+  }
+  const early = new Set<string>();
+  const settledAt = (tail[0]?.at ?? 0) + settleMs;
+  const hasSkipped = tail.length < samples;
+  for (const sample of tail) {
+    add(sample, 'push');
+    if (hasSkipped && sample.at <= settledAt) for (const one of monitor.latest?.findings ?? []) early.add(keyOf(one));
+  }
+  const view = monitor.latest;
+  return { view, samples, hasOlderProblem: view !== undefined && datedProblems(view).some((key) => early.has(key)) };
+}
+
+/** Whether the tail covers `ms` without its first sample. Gaps and clock steps do not count. */
+function isLongEnough(tail: readonly ClusterSample[], ms: number): boolean {
+  const [second, last] = [tail[1], tail.at(-1)];
+  if (second === undefined || last === undefined) return false;
+  return last.at - second.at >= ms && (tail.length - 1) * last.intervalSeconds * 1000 >= ms;
+}
+
+/** The findings and alerts whose start a report can show. */
+function datedProblems({ findings, alerts, causes }: ClusterView): readonly string[] {
+  const supporting = new Set(causes.flatMap(({ because }) => because));
+  return [...findings, ...alerts.filter(({ clearedAt }) => clearedAt === undefined)]
+    .filter(({ check, severity }) => severity !== 'info' || supporting.has(check))
+    .map(keyOf);
+}
+
+const keyOf = ({ check, subject }: Pick<Finding, 'check' | 'subject'>): string => `${check} ${subject}`;
