@@ -1,5 +1,7 @@
 import { whyUnread } from '../system/input/input-error.ts';
 import { readSmallText } from '../system/input/small-file.ts';
+import { repeatEvery } from '../system/repeat.ts';
+import { fingerprints } from '../system/watched-files.ts';
 import { errorMessage } from '../text/errors.ts';
 import type { Assembly } from './assembly.ts';
 import { type Changes, type Configuration, changesBetween, daemonSettings, takenOver } from './configuration.ts';
@@ -74,19 +76,24 @@ export function oneAtATime(work: (why: string) => Promise<void>): (why: string) 
 /** Calls `changed` when the content of one of the files has changed, also behind a link; returns what ends that. */
 export function watchConfig(files: readonly string[], changed: () => void, everyMs = 1000): () => void {
   const read = () => files.map(contentOf).join('\0');
+  let lastPrint = fingerprints(files);
   let known = read();
   let seen = known;
-  const look = () => {
+  let isSteady = false;
+  return repeatEvery(everyMs, () => {
+    const print = fingerprints(files);
+    // Timestamps are coarse, so the files are read until two reads agree.
+    if (isSteady && print === lastPrint) return;
     const now = read();
     // A file that is half written, or missing while it is replaced, looks different the next time.
-    const steady = now === seen;
+    const isSame = now === seen;
+    isSteady = isSame && print === lastPrint;
+    lastPrint = print;
     seen = now;
-    if (!steady || now === known) return;
+    if (!isSame || now === known) return;
     known = now;
     changed();
-  };
-  const timer = setInterval(look, everyMs);
-  return () => clearInterval(timer);
+  });
 }
 
 function contentOf(file: string): string {

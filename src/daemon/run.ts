@@ -1,3 +1,4 @@
+import { repeatEvery } from '../system/repeat.ts';
 import { hostPort } from '../text/host.ts';
 import { type Assembly, assemble } from './assembly.ts';
 import type { Configuration } from './configuration.ts';
@@ -61,17 +62,14 @@ function logStart(version: string, { inForce, log }: Assembly, { address }: List
   log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${where} and monitoring ${asked}`, start);
 }
 
-const everyMs = 500;
-
-/** Looks twice a second whether the loop still takes samples, and logs new problems: outputs that fail, and files that cannot be used. Returns what ends it. */
+/** Checks each second that the loop still takes samples, and logs new problems with outputs and files. Returns a function that stops it. */
 export function startPeriodicChecks({ daemon, outputs, log, peers }: Assembly, listener: Listener): () => void {
   let known: readonly string[] = [];
-  const timer = setInterval(() => {
+  return repeatEvery(1000, () => {
     daemon.watch();
     for (const problem of outputs.newProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [peers.problem() ?? [], ...listener.problems(), ...(daemon.state.sample?.notices ?? [])].flat();
     for (const problem of problems) if (!known.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
     known = problems;
-  }, everyMs);
-  return () => clearInterval(timer);
+  });
 }

@@ -1,4 +1,4 @@
-import { realpathSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 
 /** A value made from files, and made again when they change. While the new files cannot be used, the last value stays. */
 export type WatchedFiles<T> = {
@@ -42,15 +42,15 @@ export function watchFiles<T>(paths: Paths, make: (isFirst: boolean) => T): Watc
 
 type Paths = readonly (string | undefined)[];
 
-const fingerprints = (paths: Paths): string =>
+/** Changes when one of the files changes. */
+export const fingerprints = (paths: Paths): string =>
   paths.map((path) => (path === undefined ? '' : fingerprint(path))).join('\n');
 
 /** Changes when the file is rewritten or replaced, also by a changed link on its path, as in mounted Kubernetes secrets. */
 function fingerprint(path: string): string {
   try {
-    const target = realpathSync(path);
-    const { ino, mtimeNs, size } = statSync(target, { bigint: true });
-    return `${target} ${ino} ${mtimeNs} ${size}`;
+    const stat = statSync(path, { bigint: true, throwIfNoEntry: false });
+    return stat === undefined ? 'absent' : `${stat.dev} ${stat.ino} ${stat.mtimeNs} ${stat.ctimeNs} ${stat.size}`;
   } catch {
     return 'unreadable';
   }

@@ -1,5 +1,6 @@
 import type { Server as HttpServer, IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { repeatEvery } from '../../system/repeat.ts';
 import type { Limits } from './limits.ts';
 import type { TrafficCount } from './traffic.ts';
 import type { Transport } from './transport.ts';
@@ -113,9 +114,7 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
     });
   });
   transport.server.once('listening', () => {
-    const timer = setInterval(endLate, Math.min(1000, limits.headersMs));
-    timer.unref();
-    transport.server.once('close', () => clearInterval(timer));
+    transport.server.once('close', repeatEvery(Math.min(1000, limits.headersMs), endLate));
   });
   return {
     /** Takes no more, and ends idle connections now, others when they have their answer, all after `deadlineMs`. */

@@ -1,6 +1,7 @@
 import { createServer, type Server as HttpServer } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { repeatEvery } from '../../system/repeat.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
 import { answerRequests } from './answer-requests.ts';
 import { boundConnections, refuseSocket } from './connections.ts';
@@ -66,8 +67,7 @@ export async function openListener(
     if (tls?.refresh()) transport.renewTls();
     token?.refresh();
   }
-  const timer = setInterval(refresh, refreshMs);
-  timer.unref();
+  const stopRefreshing = repeatEvery(refreshMs, refresh);
   return {
     /** With port 0 in the options the port is the one that the system chose. */
     address,
@@ -82,7 +82,7 @@ export async function openListener(
       }),
     /** Takes no more requests, gives answers under way `deadlineMs` to end, then closes every connection. */
     close: async (deadlineMs = 1000) => {
-      clearInterval(timer);
+      stopRefreshing();
       metrics.close();
       await connections.close(deadlineMs);
     },

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { counter, type Family, one } from '../../report/metrics/exposition-family.ts';
+import { repeatEvery } from '../../system/repeat.ts';
 
-/** The delay monitor's own resolution, which each of its numbers contains. */
-const resolutionMs = 20;
-const lagWindowMs = 60_000;
+/** The lag is that of a timer that runs each second. `monitorEventLoopDelay` wakes the process so often that it costs more than the polls. */
+const lagEveryMs = 1000;
+const lagSamples = 120;
 
 /**
  * Measures this process until closed. The names are those of prom-client's default metrics, which are not used themselves: their counters
@@ -13,21 +13,16 @@ const lagWindowMs = 60_000;
 export function watchProcess() {
   const startedAtSeconds = Date.now() / 1000 - process.uptime();
   const maxFds = fdLimit();
-  const delays = monitorEventLoopDelay({ resolution: resolutionMs });
-  delays.enable();
-  let before = { p99: 0, max: 0 };
-  const lag = () =>
-    delays.count === 0 ? { p99: 0, max: 0 } : { p99: late(delays.percentile(99)), max: late(delays.max) };
-  const turn = setInterval(() => {
-    before = lag();
-    delays.reset();
-  }, lagWindowMs);
-  turn.unref();
+  const lags: number[] = [];
+  const close = repeatEvery(lagEveryMs, (lateMs) => {
+    if (lags.push(lateMs / 1000) > lagSamples) lags.shift();
+  });
   return {
     families: (): readonly Family[] => {
       const { user, system } = process.cpuUsage();
       const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
-      const now = lag();
+      const sorted = lags.toSorted((a, b) => a - b);
+      const lagAt = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1] ?? 0;
       return [
         counter('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
         one('process_resident_memory_bytes', 'Resident memory of this process.', rss),
@@ -37,26 +32,13 @@ export function watchProcess() {
         one('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
         one('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
         one('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
-        one(
-          'nodejs_eventloop_lag_p99_seconds',
-          'Timer delay over the last one to two minutes, p99.',
-          Math.max(now.p99, before.p99),
-        ),
-        one(
-          'nodejs_eventloop_lag_max_seconds',
-          'Timer delay over the last one to two minutes, maximum.',
-          Math.max(now.max, before.max),
-        ),
+        one('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', lagAt(0.99)),
+        one('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', lagAt(1)),
       ];
     },
-    close: () => {
-      clearInterval(turn);
-      delays.disable();
-    },
+    close,
   };
 }
-
-const late = (nanoseconds: number) => Math.max(0, nanoseconds / 1e9 - resolutionMs / 1000);
 
 /** Undefined where there is no /proc. */
 function openFds(): number | undefined {
