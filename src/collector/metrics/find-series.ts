@@ -10,8 +10,6 @@ export type SeriesLine = {
   valueStart: number;
   end: number;
   cut: boolean;
-  /** Whether it is known to have the expected key. */
-  fits: boolean;
 };
 
 /** Whether the page ends within a line, as after a connection that closed early. */
@@ -19,23 +17,11 @@ export function isCut(page: Buffer): boolean {
   return page.at(-1) !== newline;
 }
 
-/** What the reader expects from the page before. Lines that fit are recognized at once, which saves most of the time. */
-export type Expectation = {
-  /** The key of the next series; the reader moves it on. */
-  key: string | undefined;
-  /** The family whose series are left out while they are 0. */
-  readonly zeros: string;
-};
-
 /**
  * The lines of the wanted families, in page order. Each yields the same object with new values. The lines of other families are skipped
  * unread, from their HELP or TYPE line to the next one.
  */
-export function* findSeries(
-  page: Buffer,
-  wanted: ReadonlySet<string>,
-  expected?: Expectation | undefined,
-): Generator<SeriesLine, void> {
+export function* findSeries(page: Buffer, wanted: ReadonlySet<string>): Generator<SeriesLine, void> {
   const line: SeriesLine = {
     family: '',
     start: 0,
@@ -44,7 +30,6 @@ export function* findSeries(
     valueStart: 0,
     end: 0,
     cut: false,
-    fits: false,
   };
   let named = '';
   let at = 0;
@@ -65,8 +50,7 @@ export function* findSeries(
     }
     const newlineAt = page.indexOf(newline, at);
     const stop = newlineAt < 0 ? page.length : newlineAt;
-    line.fits = isExpected(page, at, stop, expected?.key, line);
-    if (line.fits || isSeries(page, at, stop, line, wanted, expected)) {
+    if (findParts(page, at, stop, line) && (isOfFamily(page, line) || isWanted(page, wanted, line))) {
       line.cut = newlineAt < 0;
       yield line;
     }
@@ -107,7 +91,6 @@ function findSingle(
   const stop = before < 0 ? -1 : page.indexOf(newline, before + 1);
   if (stop < 0) return false;
   line.family = key;
-  line.fits = false;
   line.cut = false;
   return findParts(page, before + 1, stop, line);
 }
@@ -129,38 +112,6 @@ function findParts(page: Buffer, start: number, stop: number, line: SeriesLine):
   line.valueStart = valueStart;
   line.end = end;
   return true;
-}
-
-function isSeries(
-  page: Buffer,
-  start: number,
-  stop: number,
-  line: SeriesLine,
-  wanted: ReadonlySet<string>,
-  expected: Expectation | undefined,
-): boolean {
-  if (expected !== undefined && isZeroOf(page, start, stop, expected.zeros, line.family)) return false;
-  return findParts(page, start, stop, line) && (isOfFamily(page, line) || isWanted(page, wanted, line));
-}
-
-/** Whether the line is the expected key, one blank and a value. The key was wanted in the page before, so it is wanted now. */
-function isExpected(page: Buffer, start: number, stop: number, key: string | undefined, line: SeriesLine): boolean {
-  if (key === undefined) return false;
-  const keyEnd = start + key.length;
-  // Neighbours begin alike: their length tells them apart sooner than their text.
-  if (page[keyEnd] !== space || isBlank(page[keyEnd + 1]) || !hasTextAt(page, key, start)) return false;
-  if (isBlank(page[stop - 1]) || stop - start > maxLine) return false;
-  line.start = start;
-  line.keyEnd = keyEnd;
-  line.valueStart = keyEnd + 1;
-  line.end = stop;
-  return true;
-}
-
-/** Whether the line is a series of the family with labels and the value 0. There are hundreds, so a declared name is not compared. */
-function isZeroOf(page: Buffer, start: number, stop: number, family: string, declared: string): boolean {
-  if (page[start + family.length] !== brace || !hasTextAt(page, '} 0', stop - 3)) return false;
-  return declared === family || hasTextAt(page, family, start);
 }
 
 /** The offset after the brace that closes the labels. A brace within quotes does not count. */

@@ -1,7 +1,9 @@
-import { largestValue, type MetricSet, type Shape, shapeOf } from '../../model/sample/metric-set.ts';
+import { type MetricSet, type Shape, shapeOf } from '../../model/sample/metric-set.ts';
 import { longestText } from '../../text/shorten.ts';
 import { EtcdError } from '../wire/etcd-error.ts';
-import { type Expectation, findSeries, hasTextAt, isCut, type SeriesLine, textBetween } from './find-series.ts';
+import { findSeries, type SeriesLine, textBetween } from './find-series.ts';
+import { createTemplate, type PageTemplate, readValues } from './page-template.ts';
+import { parseValue } from './parse-value.ts';
 
 /**
  * The wanted families of a page in the Prometheus text format. `previous` is the shape of the member's last page. It is used again when
@@ -13,33 +15,37 @@ import { type Expectation, findSeries, hasTextAt, isCut, type SeriesLine, textBe
  * Throws an EtcdError when this is no metrics page of etcd, when it has no number, and when it has one series twice.
  */
 export function parseMetrics(page: Buffer, wanted: ReadonlySet<string>, previous?: Shape | undefined): MetricSet {
-  rejectOtherPages(page);
-  const set = (previous && readSameSeries(page, wanted, previous)) ?? readSeries(page, wanted, previous);
+  const set = (previous && readSamePage(page, wanted, previous)) ?? readNewPage(page, wanted, previous);
   if (set.values.every(Number.isNaN)) throw new EtcdError('parse', 'the etcd metrics page has no values');
   return set;
 }
 
-/** The series of `previous` with the numbers of this page; undefined when the page has other series. */
-function readSameSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape): MetricSet | undefined {
-  if (isCut(page)) return undefined;
-  const { keys } = previous;
-  const values = new Float64Array(keys.length);
-  let filled = 0;
-  const expected: Expectation = { key: keys[0], zeros: sparseFamily };
-  for (const line of findSeries(page, wanted, expected)) {
-    const { key } = expected;
-    if (line.fits || (line.keyEnd - line.start === key?.length && hasTextAt(page, key, line.start))) {
-      values[filled] = valueIn(page, line);
-      filled += 1;
-      expected.key = keys[filled];
-    } else if (!isZero(page, line) || !isSparse(line)) return undefined;
-  }
-  return filled === keys.length ? { shape: previous, values } : undefined;
+/** The template of each member's last page, by its shape. */
+const templates = new WeakMap<Shape, { readonly wanted: ReadonlySet<string>; readonly template: PageTemplate }>();
+
+function readSamePage(page: Buffer, wanted: ReadonlySet<string>, shape: Shape): MetricSet | undefined {
+  const last = templates.get(shape);
+  const values = last && isSameSet(last.wanted, wanted) ? readValues(page, last.template) : undefined;
+  return values && { shape, values };
 }
 
-function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape | undefined): MetricSet {
+const isSameSet = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
+  a === b || (a.size === b.size && [...a].every((family) => b.has(family)));
+
+function readNewPage(page: Buffer, wanted: ReadonlySet<string>, previous: Shape | undefined): MetricSet {
+  rejectOtherPages(page);
+  const { set, valueStarts } = readSeries(page, wanted, previous);
+  // The history keeps old shapes alive.
+  if (previous) templates.delete(previous);
+  const template = createTemplate(page, valueStarts, sparseFamily);
+  if (template) templates.set(set.shape, { wanted, template });
+  return set;
+}
+
+function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape | undefined) {
   const keys: string[] = [];
   const values: number[] = [];
+  const valueStarts: number[] = [];
   const seen = new Set<string>();
   const codes = new Set<string>();
   let cutFamily: string | undefined;
@@ -59,6 +65,7 @@ function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape |
     if (seen.has(key)) throw new EtcdError('parse', `the page has a duplicate series: ${shorten(key)}`);
     seen.add(key);
     keys.push(key);
+    valueStarts.push(line.valueStart);
     values.push(valueIn(page, line));
     if (keys.length > maxSeries) throw new EtcdError('too-large', `the page has more than ${maxSeries} series`);
   }
@@ -68,7 +75,8 @@ function readSeries(page: Buffer, wanted: ReadonlySet<string>, previous: Shape |
   if (!kept.keys.some((key) => key.startsWith('etcd_'))) {
     throw new EtcdError('parse', 'the page has metrics, but none from etcd');
   }
-  return { shape: shapeOfPage(kept.keys, previous), values: Float64Array.from(kept.values) };
+  const set: MetricSet = { shape: shapeOfPage(kept.keys, previous), values: Float64Array.from(kept.values) };
+  return { set, valueStarts };
 }
 
 /** The shape of these keys. When `before` has the same keys it is returned, so that the samples share it. Throws an EtcdError for malformed labels. */
@@ -106,34 +114,12 @@ function codeOf(key: string): string {
   return /grpc_code="([^"]*)"/.exec(key)?.[1] ?? '';
 }
 
-/** The number of a line, NaN when it is not finite. A timestamp or an exemplar after it is ignored. */
 function valueIn(page: Buffer, { valueStart, end, start }: SeriesLine): number {
-  const count = countIn(page, valueStart, end);
-  if (count !== undefined) return count;
-  const text = textBetween(page, valueStart, end);
-  const match = number.exec(text);
-  if (match === null) throw new EtcdError('parse', `not a metrics line: ${shorten(textBetween(page, start, end))}`);
-  const value = Number(match[1]);
-  return Math.abs(value) <= largestValue ? value : Number.NaN;
+  const value = parseValue(page, valueStart, end);
+  if (value === undefined)
+    throw new EtcdError('parse', `not a metrics line: ${shorten(textBetween(page, start, end))}`);
+  return value;
 }
-
-/** So many digits make a number that is exact. */
-const mostDigits = 15;
-
-/** Most values are digits alone, and need no text to be made of them. */
-function countIn(page: Buffer, start: number, end: number): number | undefined {
-  if (end <= start || end - start > mostDigits) return undefined;
-  let count = 0;
-  for (let at = start; at < end; at += 1) {
-    const digit = (page[at] ?? 0) - 48;
-    if (digit < 0 || digit > 9) return undefined;
-    count = count * 10 + digit;
-  }
-  return count;
-}
-
-const number =
-  /^([+-]?(?:\d+(?:\.\d*)?(?:[eE][+-]?\d+)?|\.\d+(?:[eE][+-]?\d+)?|Inf(?:inity)?|NaN))(?:[ \t]+-?\d+(?:\.\d+)?)?(?:[ \t]+#.*|[ \t]*)$/i;
 
 function withoutFamily(keys: readonly string[], values: readonly number[], family: string) {
   const kept = keys.flatMap((key, index) => (belongsTo(key, family) ? [] : [index]));

@@ -203,6 +203,35 @@ describe('the next page of a member', () => {
     expect(entries(second)).toEqual(entries(parse(page)));
   });
 
+  test('give the same result as a first read after any edit of the page (property)', () => {
+    const page = [
+      '# HELP etcd_a A.',
+      'etcd_a{b="1 2"} 1',
+      'etcd_a{b="3"} 2.5e+06 1700000000',
+      '# TYPE other gauge',
+      'other{b="x y"} 3',
+      '# TYPE grpc_server_handled_total counter',
+      'grpc_server_handled_total{grpc_code="A",grpc_method="1"} 0',
+      'grpc_server_handled_total{grpc_code="A",grpc_method="2"} 0',
+      '',
+    ].join('\n');
+    const outcome = (text: string, previous?: Shape) => {
+      try {
+        return entries(parse(text, previous));
+      } catch (error) {
+        return String(error);
+      }
+    };
+    const inserted = fc.constantFrom('', '7', ' ', '\n', '\r', 'x', '#', '\netcd_a 9\n');
+    fc.assert(
+      fc.property(fc.nat(page.length), fc.nat(2), inserted, (at, removed, text) => {
+        const edited = page.slice(0, at) + text + page.slice(at + removed);
+        expect(outcome(edited, parse(page).shape)).toEqual(outcome(edited));
+      }),
+      { numRuns: 1000 },
+    );
+  });
+
   test('say what a fresh reading says, for any pages (property)', () => {
     const page = fc
       .uniqueArray(fc.tuple(fc.integer({ min: 0, max: 12 }), fc.integer({ min: 0, max: 3 })), {
