@@ -4,6 +4,9 @@ import { createTerminalWriter, eraseRow, type TerminalWriter } from './terminal-
 const deleteCells = (count: number): string => `\u001b[${count === 1 ? '' : count}P`;
 const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : count}@`;
 
+/** The line that was last parsed for each row. It is the row's previous line in the next update. */
+const parsed: { readonly line: string; readonly cells: Cells | undefined }[] = [];
+
 /** What turns one frame on a terminal into the next, both as high as the terminal: only cells that changed are written. The cursor ends in the last row. */
 export function frameUpdate(before: readonly string[], after: readonly string[]): string {
   const writer = createTerminalWriter();
@@ -17,7 +20,8 @@ export function frameUpdate(before: readonly string[], after: readonly string[])
 
 function updateRow(writer: TerminalWriter, row: number, previous: string, line: string): void {
   const next = cellsOf(line);
-  let shown = cellsOf(previous);
+  let shown = parsed[row]?.line === previous ? parsed[row].cells : cellsOf(previous);
+  parsed[row] = { line, cells: next };
   if (!next || !shown) {
     writer.writeLine(row, line);
     return;

@@ -1,3 +1,5 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+
 /** What a terminal draws a character in: the SGR parameters that set it, '' for the terminal's own. Equal styles are equal texts. */
 export type Style = string;
 
@@ -35,8 +37,10 @@ function changed(style: Style, parameters: string): Style | undefined {
 
 /** What is seen of a style where there is no character: nothing, unless it fills the cell. */
 export function styleOfBlank(style: Style): Style {
-  return style.match(codes)?.some((code) => fills.test(code)) ? style : '';
+  return getOrCreate(blanks, style, () => (style.match(codes)?.some((code) => fills.test(code)) ? style : ''));
 }
+
+const blanks = new Map<Style, Style>();
 
 /** Inverse, and every background. */
 const fills = /^(7|4|10)/;
