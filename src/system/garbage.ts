@@ -1,21 +1,23 @@
-/** A collection takes some 20 ms: at this rhythm no one feels it, and little has come together. */
-const everyMs = 8000;
+/** A full collection costs about as much CPU as half a sample, so most collections cover only new objects. */
+const everyMs = { young: 8000, full: 120_000 };
 
 /**
- * Returns what is to be called whenever the program has done its work for the moment: now and then it collects the garbage. Bun waits until
- * there is as much of it as there is memory in use, code included, and a program that works for some milliseconds every two seconds gets there in
- * a minute. Node.js collects in time.
+ * Returns a function to call after each sample, which collects garbage now and then. Left alone, Bun keeps some 15 MB
+ * more resident. Node.js collects soon enough.
  */
 export function createGarbageCollection(collect = bunCollect(), clock = () => performance.now()): () => void {
   let last = clock();
+  let lastFull = last;
   return () => {
-    if (collect === undefined || clock() - last < everyMs) return;
-    collect();
-    last = clock();
+    const now = clock();
+    if (collect === undefined || now - last < everyMs.young) return;
+    const isFull = now - lastFull >= everyMs.full;
+    collect(isFull);
+    last = now;
+    if (isFull) lastFull = now;
   };
 }
 
-function bunCollect(): (() => void) | undefined {
-  const { Bun } = globalThis as { readonly Bun?: { readonly gc: (synchronous: boolean) => void } };
-  return Bun && (() => Bun.gc(true));
+function bunCollect(): ((isFull: boolean) => void) | undefined {
+  return (globalThis as { readonly Bun?: { readonly gc: (isFull: boolean) => void } }).Bun?.gc;
 }

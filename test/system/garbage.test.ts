@@ -12,6 +12,17 @@ test('garbage is collected now and then, not after each sample', () => {
   expect(collected).toEqual([8000, 16_000, 24_000]);
 });
 
+test('a full collection runs every two minutes', () => {
+  let now = 0;
+  const full: number[] = [];
+  const collect = createGarbageCollection(
+    (isFull) => isFull && full.push(now),
+    () => now,
+  );
+  for (; now <= 300_000; now += 15_000) collect();
+  expect(full).toEqual([120_000, 240_000]);
+});
+
 test('Node.js is left to itself', () => {
   let now = 0;
   const collect = createGarbageCollection(undefined, () => now);
