@@ -8,6 +8,7 @@ import {
   useSyncExternalStore,
 } from 'react';
 import { Dashboard } from './dashboard.tsx';
+import { msUntilStale } from './header/freshness.ts';
 import { keyNames } from './keys/key-names.ts';
 import { createPasteWatch } from './keys/paste.ts';
 import type { Screen } from './screen.ts';
@@ -24,7 +25,7 @@ export type AppProps = {
   readonly onRawMode?: (() => void) | undefined;
 };
 
-const watchMs = 1000;
+const watchMs = { min: 1000, max: 3_600_000 };
 
 /** The whole screen: one subscription, keys where there is somebody to press them, and a watchdog for samples that do not come. */
 export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): ReactElement {
@@ -46,14 +47,21 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
       stdout.off('resize', onResize);
     };
   }, [stdout, onResize]);
-  useEffect(() => {
-    const watchdog = setInterval(screen.watch, watchMs);
-    return () => clearInterval(watchdog);
-  }, [screen]);
+  const frame = screen.frame();
+  useLayoutEffect(() => {
+    // Each frame restarts the watchdog, so it never wakes the process while samples arrive.
+    const freshMs = frame.view ? msUntilStale(frame.view, frame.facts) : 0;
+    const watch = () => {
+      watchdog = setTimeout(watch, watchMs.min);
+      screen.watch();
+    };
+    let watchdog = setTimeout(watch, Math.min(Math.max(freshMs + 1, watchMs.min), watchMs.max));
+    return () => clearTimeout(watchdog);
+  }, [screen, frame]);
   return (
     <>
       {keys && <Keys screen={screen} onRawMode={onRawMode} />}
-      <Dashboard key={screen.paints()} frame={screen.frame()} />
+      <Dashboard key={screen.paints()} frame={frame} />
     </>
   );
 }

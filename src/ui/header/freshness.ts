@@ -67,7 +67,11 @@ export function speedText(speed: number): string {
 }
 
 /** No sample for more than three intervals, or samples in which nobody answered. The loop that brings samples may itself be stuck. */
-export function isStale(view: ClusterView, { mode, now, intervalSeconds, paused }: FrameFacts): boolean {
-  if (view.freshness.state === 'stale') return true;
-  return mode === 'live' && !paused && now - view.at > 3000 * Math.max(intervalSeconds, view.intervalSeconds);
+export const isStale = (view: ClusterView, facts: FrameFacts): boolean => msUntilStale(view, facts) < 0;
+
+/** How long the view stays fresh without another sample. It is negative once the view is stale. */
+export function msUntilStale(view: ClusterView, { mode, now, intervalSeconds, paused }: FrameFacts): number {
+  if (view.freshness.state === 'stale') return Number.NEGATIVE_INFINITY;
+  if (mode !== 'live' || paused) return Number.POSITIVE_INFINITY;
+  return view.at + 3000 * Math.max(intervalSeconds, view.intervalSeconds) - now;
 }
