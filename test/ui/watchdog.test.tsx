@@ -1,0 +1,20 @@
+import { render } from 'ink-testing-library';
+import { afterEach, expect, test, vi } from 'vitest';
+import { App } from '../../src/ui/app.tsx';
+import { at } from '../model/views.ts';
+import { screenOf } from './screen-of.ts';
+
+afterEach(() => vi.useRealTimers());
+
+test('the watchdog sleeps while the frame is fresh, and then redraws each second', () => {
+  vi.useFakeTimers({ now: at, toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+  const { screen } = screenOf({ now: () => Date.now() });
+  const watch = vi.spyOn(screen, 'watch');
+  const app = render(<App screen={screen} keys={false} onStart={() => {}} onResize={() => {}} />);
+  const version = screen.version();
+  vi.advanceTimersByTime(6000);
+  expect(watch).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(2001);
+  app.unmount();
+  expect(screen.version()).toBe(version + 3);
+});
