@@ -1,9 +1,14 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { removeAtExit } from '../../test/lab/children.ts';
 import { startCluster } from '../../test/lab/cluster.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { type Load, startLoad } from '../../test/lab/load.ts';
 import { step } from '../steps.ts';
 import type { Figure } from './figure.ts';
 
-export type MemberCount = 3 | 5 | 7;
+type MemberCount = 3 | 5 | 7;
 
 /** A part of the benchmark. */
 export type Section = (lab: BenchLab) => AsyncGenerator<Figure>;
@@ -24,11 +29,24 @@ export function openBenchLab(): BenchLab {
     cluster: async (members) => {
       if (present?.members.length === members) return present;
       await close();
-      present = await step(`  a cluster of ${members}`, () => startCluster({ members, version: '3.5', tls: 'mtls' }));
+      present = await startBenchCluster(members);
       return present;
     },
     close,
   };
+}
+
+export const startBenchCluster = (members: MemberCount): Promise<LabCluster> =>
+  step(`  a cluster of ${members}`, () => startCluster({ members, version: '3.5', tls: 'mtls' }));
+
+/** Starts about as many writes as a small Kubernetes cluster makes. */
+export const startLightLoad = (cluster: LabCluster): Load => startLoad(cluster, { putsPerSecond: 10, seconds: 3_600 });
+
+/** Creates a directory that is removed when the benchmark exits. */
+export function createScratchDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-bench-'));
+  removeAtExit(directory);
+  return directory;
 }
 
 /** The flags that lead `etcdoc top` to a cluster, as on the node of its first member. */

@@ -21,7 +21,7 @@ export function ratio(
   values: readonly number[],
   to: string,
   others: readonly number[],
-  budget?: number,
+  { budget, unit = 'ms' }: { readonly budget?: number; readonly unit?: string } = {},
 ): Figure {
   const other = rank(others, 0.5);
   return {
@@ -29,15 +29,15 @@ export function ratio(
     unit: 'to 1',
     values: values.map((value) => value / other),
     budget,
-    note: `${round(rank(values, 0.5))} : ${round(other)} ms`,
+    note: `${round(rank(values, 0.5))} : ${round(other)} ${unit}`,
   };
 }
 
-/** Whether a figure keeps its budget; '' where there is none. */
+/** Whether a figure was measured and keeps its budget. It is empty for a measured figure without a budget. */
 export function verdict({ values, budget, judged = 'median' }: Figure): string {
-  if (budget === undefined) return '';
   const value = rank(values, { median: 0.5, p95: 0.95, max: 1 }[judged]);
   if (Number.isNaN(value)) return 'not measured';
+  if (budget === undefined) return '';
   return value <= budget ? 'ok' : `over by ${round(value - budget)}`;
 }
 
@@ -49,8 +49,8 @@ export function figureTable(figures: readonly Figure[]): string {
     figure.unit,
     round(rank(figure.values, 0.5)),
     round(rank(figure.values, 0.95)),
-    String(figure.values.length),
-    figure.budget === undefined ? '' : `${figure.budget}`,
+    String(figure.values.filter((value) => !Number.isNaN(value)).length),
+    figure.budget === undefined ? '' : `${Number(figure.budget.toPrecision(3))}`,
     verdict(figure),
   ]);
   const table = [head, ...rows];

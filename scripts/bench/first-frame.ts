@@ -30,13 +30,9 @@ export async function* firstFrame(lab: BenchLab): AsyncGenerator<Figure> {
   for (let run = 0; run < runs; run += 1) answered.push(await framesAt(flags, /3\/3 members up/));
   yield { what: 'first frame, 3 members, mTLS', unit: 'ms', values: answered.map(({ frame }) => frame), budget: 250 };
   const data = answered.map((run) => run.data);
-  yield ratio(
-    'first sample on the screen, 3 members, mTLS',
-    data,
-    'an empty Node.js program',
-    await emptyNodeMs(),
-    5.7,
-  );
+  yield ratio('first sample on the screen, 3 members, mTLS', data, 'an empty Node.js program', await emptyNodeMs(), {
+    budget: 5.7,
+  });
 }
 
 async function framesAt(flags: readonly string[], wanted: RegExp): Promise<{ frame: number; data: number }> {

@@ -5,10 +5,10 @@ import type { Plugin } from 'esbuild';
 import { sleep } from '../../test/lab/wait.ts';
 import { buildExecutable, hostArchitecture } from '../executable.ts';
 import type { Figure } from './figure.ts';
+import { kubernetesRecording } from './long-recording.ts';
 import { openProbe } from './probe.ts';
 
 const root = join(import.meta.dirname, '../..');
-const recording = join(root, 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz');
 const recordedIntervalMs = 2000;
 const speed = 10;
 const refreshes = 75;
@@ -50,7 +50,7 @@ const restore = (paths: readonly string[]): Plugin => ({
 });
 
 async function* measure(file: string, name: string): AsyncGenerator<Figure> {
-  const open = () => openProbe(['top', '--replay', recording, '--speed', `${speed}`], { file });
+  const open = () => openProbe(['top', '--replay', kubernetesRecording, '--speed', `${speed}`], { file });
   const times: number[] = [];
   for (let run = 0; run < starts; run++) {
     const probe = open();

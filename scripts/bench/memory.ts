@@ -1,52 +1,82 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { startLoad } from '../../test/lab/load.ts';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { scrape } from '../../test/lab/scrape.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { step } from '../steps.ts';
-import { type BenchLab, flagsFor } from './bench-lab.ts';
-import type { Figure } from './figure.ts';
-import { takeSamples, writeHour } from './hour.ts';
-import { openProbe, type Probe } from './probe.ts';
+import { baseline, executablesToCompare } from './baseline.ts';
+import { type BenchLab, flagsFor, startBenchCluster, startLightLoad } from './bench-lab.ts';
+import { type Figure, ratio } from './figure.ts';
+import { openProbe } from './probe.ts';
+import { refreshSeconds, waitForMembers } from './usage.ts';
 
-/**
- * Resident memory: of the screen and of the daemon after a minute with three members, and of the screen after an hour's samples of seven
- * members went through it.
- */
-export async function* memory(lab: BenchLab): AsyncGenerator<Figure> {
-  const three = await lab.cluster(3);
-  const load = startLoad(three, { putsPerSecond: 100, rangesPerSecond: 100, seconds: 120 });
-  const top = openProbe(['top', ...flagsFor(three)]);
-  const serve = openProbe(['serve', '--listen', '127.0.0.1:0', ...flagsFor(three)]);
-  await step('  a minute of three members', () => sleep(60_000));
-  yield { what: 'RSS of top after 60 s, 3 members', unit: 'MB', values: [top.memory().resident], budget: 80 };
-  yield { what: 'RSS of serve after 60 s, 3 members', unit: 'MB', values: [serve.memory().resident], budget: 70 };
-  await Promise.all([top.close(), serve.close(), load.stop()]);
+/** RSS rises and falls with garbage collection, so each figure covers the samples from `from` to `to`. */
+const checkpoints = [
+  { name: 'at the start', from: 1, to: 10 },
+  { name: 'at minute 10', from: 240, to: 300 },
+  { name: 'after an hour', from: 1_740, to: 1_800 },
+] as const;
+const budgetMegabytes = 85;
+/** Growth up to this factor counts as flat. */
+const flatGrowth = 1.05;
+/** At the shortest interval of `top`, an hour's samples would take 15 minutes. The `r` key requests them faster. */
+const keyPressMs = 140;
 
-  const seven = await lab.cluster(7);
-  const samples = await step('  ten seconds of seven members', () => takeSamples(seven, 10));
+/** Measures the RSS of `top` and of the baseline over as many samples as an hour has, in a few minutes. */
+export const memory = (lab: BenchLab): AsyncGenerator<Figure> => compareMemory(lab, true);
+
+/** Measures the same over a real hour. */
+export const memoryHour = (lab: BenchLab): AsyncGenerator<Figure> => compareMemory(lab, false);
+
+async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGenerator<Figure> {
+  const files = await executablesToCompare();
   await lab.close();
-  const directory = mkdtempSync(join(tmpdir(), 'etcdoc-bench-'));
-  try {
-    const file = join(directory, 'hour.ndjson');
-    writeHour(samples, file);
-    const replay = openProbe(['top', '--replay', file, '--speed', '1000000']);
-    await replay.saw(/7\/7 members up/);
-    await step('  an hour of samples', () => untilIdle(replay));
-    const hour = replay.memory();
-    await replay.close();
-    yield { what: 'RSS after an hour of 7 members', unit: 'MB', values: [hour.resident] };
-    yield { what: 'most RSS while the hour was replayed at full speed', unit: 'MB', values: [hour.peak] };
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  await using stack = new AsyncDisposableStack();
+  // Each program has its own cluster, whose counters then show how many samples it took.
+  const start = async () => stack.adopt(await startBenchCluster(3), (cluster) => cluster.stop());
+  const [one, other] = [await start(), await start()];
+  const [current, old] = await step('  the samples of an hour', () =>
+    Promise.all([traceMemory(files.current, one, isAccelerated), traceMemory(files.old, other, isAccelerated)]),
+  );
+  const pace = isAccelerated ? `accelerated: one every ${keyPressMs} ms with the r key` : 'in real time';
+  for (const [index, { name, from, to }] of checkpoints.entries()) {
+    const [what, values] = [`top, RSS ${name}`, current[index] ?? []];
+    const note = `samples ${from} to ${to}${index === 0 ? '' : `, ${pace}`}`;
+    yield { what, unit: 'MB', values, budget: budgetMegabytes, note };
+    yield ratio(what, values, baseline.version, old[index] ?? [], { unit: 'MB' });
   }
+  const [, early = [], late = []] = current;
+  yield ratio('top, RSS after an hour', late, 'at minute 10', early, { unit: 'MB', budget: flatGrowth });
 }
 
-async function untilIdle(probe: Probe): Promise<void> {
-  for (let idle = 0, before = probe.cpuMs(); idle < 6; ) {
-    await sleep(1_000);
-    const now = probe.cpuMs();
-    idle = now - before < 100 ? idle + 1 : 0;
-    before = now;
+/** Returns the RSS readings of each checkpoint. The first checkpoint always runs at the normal pace. */
+async function traceMemory(file: string, cluster: LabCluster, isAccelerated: boolean): Promise<number[][]> {
+  await using stack = new AsyncDisposableStack();
+  stack.defer(startLightLoad(cluster).stop);
+  const before = await countStatusCalls(cluster);
+  const probe = stack.use(openProbe(['top', ...flagsFor(cluster)], { file }));
+  await waitForMembers(probe, 3);
+  const countSamples = async () => (await countStatusCalls(cluster)) - before;
+  const trace: number[][] = [];
+  for (const { from, to } of checkpoints) {
+    const readings: number[] = [];
+    const isFast = isAccelerated && trace.length > 0;
+    // A key press during a poll can be lost, so the count is corrected from etcd's counter.
+    for (let taken = Math.min(await countSamples(), to - 1); taken < to; taken = await countSamples()) {
+      for (let number = taken + 1; number <= to; number += 1) {
+        if (isFast) probe.send('r');
+        await sleep(isFast ? keyPressMs : refreshSeconds * 1000);
+        readings[Math.max(0, number - from)] = probe.memory().resident;
+      }
+    }
+    trace.push(readings);
   }
+  return trace;
+}
+
+/** `top` calls Status once per member and sample. */
+async function countStatusCalls(cluster: LabCluster): Promise<number> {
+  const member = cluster.members.at(-1);
+  const page = member === undefined ? '' : await scrape(cluster, member);
+  const count = /^grpc_server_handled_total\{grpc_code="OK",grpc_method="Status",.*\} (\S+)$/m.exec(page)?.[1];
+  if (count === undefined) throw new Error('etcd does not count its Status calls');
+  return Number(count);
 }

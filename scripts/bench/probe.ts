@@ -4,11 +4,11 @@ import pty from '@lydell/node-pty';
 import { executable } from './program.ts';
 
 /** The executable on a terminal, its output timed and counted but not drawn: an emulator would take CPU from what is measured. */
-export type Probe = {
+export type Probe = AsyncDisposable & {
   readonly pid: number;
   /** Bytes written to the terminal so far. */
   readonly bytes: () => number;
-  /** CPU of all its threads so far, in ms. */
+  /** CPU time of its threads and finished children so far, in ms. */
   readonly cpuMs: () => number;
   /** Memory in MB (10^6 bytes): resident now, and the most it ever was. */
   readonly memory: () => { readonly resident: number; readonly peak: number };
@@ -24,6 +24,8 @@ export type ProbeOptions = {
   readonly columns?: number | undefined;
   readonly rows?: number | undefined;
   readonly file?: string | undefined;
+  readonly env?: Readonly<Record<string, string>> | undefined;
+  readonly onOutput?: ((data: string) => void) | undefined;
 };
 
 /** Starts `etcdoc ARGS` (120x40). */
@@ -38,6 +40,7 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
     env: {
       ...(Object.fromEntries(inherited) as Record<string, string>),
       LANG: 'C.UTF-8',
+      ...options.env,
     },
   });
   let bytes = 0;
@@ -46,6 +49,7 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
   child.onData((data) => {
     bytes += Buffer.byteLength(data);
     if (early.length < 200_000) early += data;
+    options.onOutput?.(data);
     for (const listener of listeners) listener();
   });
   let running = true;
@@ -72,6 +76,11 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
       listeners.add(listener);
     });
 
+  const close = async () => {
+    if (running) child.kill('SIGKILL');
+    await exited;
+  };
+
   return {
     pid: child.pid,
     bytes: () => bytes,
@@ -86,10 +95,8 @@ export function openProbe(args: readonly string[], options: ProbeOptions = {}): 
       const from = performance.now();
       return (await onOutput(() => true, timeoutMs)) - from;
     },
-    close: async () => {
-      if (running) child.kill('SIGKILL');
-      await exited;
-    },
+    close,
+    [Symbol.asyncDispose]: close,
   };
 }
 
@@ -97,11 +104,12 @@ function visible(output: string): string {
   return stripVTControlCharacters(output);
 }
 
-/** CPU time of the process, that of threads which have ended included, in steps of 10 ms. */
+/** CPU time of the process and of the children that it has waited for, in steps of 10 ms. */
 export function cpuMs(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  const [user, system] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 14).map(Number);
-  return ((user ?? Number.NaN) + (system ?? Number.NaN)) * 10;
+  // The fields are utime, stime, cutime and cstime.
+  const ticks = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 16).map(Number);
+  return ticks.reduce((sum, count) => sum + count) * 10;
 }
 
 export function memoryOf(pid: number) {

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { executableIfOlder } from '../fresh-build.ts';
 
-/** What is measured. */
-export const executable = await executableIfOlder();
+/** The executable to measure. */
+export const executable = process.env.ETCDOC_TESTED_PROGRAM || (await executableIfOlder());
 
 /** Ms that a program takes from its start to its end, whatever it says. */
 export async function timeOf(

@@ -21,14 +21,14 @@ export async function* quick(lab: BenchLab): AsyncGenerator<Figure> {
   };
   const healthy = await inTurns(15, looks);
   yield { what: etcdctl, unit: 'ms', values: healthy.etcdctl };
-  yield ratio('etcdoc check --quick', healthy.check, etcdctl, healthy.etcdctl, 3);
-  yield ratio('etcdoc top --quick', healthy.line, etcdctl, healthy.etcdctl, 3);
+  yield ratio('etcdoc check --quick', healthy.check, etcdctl, healthy.etcdctl, { budget: 3 });
+  yield ratio('etcdoc top --quick', healthy.line, etcdctl, healthy.etcdctl, { budget: 3 });
 
   const frozen = await injectFault(faults.hang, cluster, cluster.members.at(-1));
   try {
     const sick = await inTurns(3, looks);
     yield { what: `${etcdctl}, one member frozen`, unit: 'ms', values: sick.etcdctl };
-    yield ratio('etcdoc check --quick, one member frozen', sick.check, etcdctl, sick.etcdctl, 0.5);
+    yield ratio('etcdoc check --quick, one member frozen', sick.check, etcdctl, sick.etcdctl, { budget: 0.5 });
   } finally {
     await frozen.recover();
   }

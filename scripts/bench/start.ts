@@ -9,6 +9,6 @@ export async function* start(): AsyncGenerator<Figure> {
     version: () => timeOf(executable, ['--version']),
     help: () => timeOf(executable, ['--help']),
   });
-  yield ratio('etcdoc --version', times.version, 'an empty Node.js program', empty, 1.5);
-  yield ratio('etcdoc --help', times.help, 'an empty Node.js program', empty, 1.5);
+  yield ratio('etcdoc --version', times.version, 'an empty Node.js program', empty, { budget: 1.5 });
+  yield ratio('etcdoc --help', times.help, 'an empty Node.js program', empty, { budget: 1.5 });
 }

@@ -1,29 +1,34 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { step } from '../steps.ts';
 import type { Figure } from './figure.ts';
 import { memoryOf } from './probe.ts';
 import { executable } from './program.ts';
 
-/** Runs the executable to its end, and gives its time and its most memory. Throws unless it prints so many lines. */
-export async function wholeRun(what: string, args: readonly string[], lines: number): Promise<Figure[]> {
+/** Returns the time and peak memory of one run of the executable. Throws unless it succeeds and prints that many lines. */
+export async function wholeRun(what: string, args: readonly string[], expectedLines: number): Promise<Figure[]> {
+  const { code, lines, seconds, peak } = await step(`  ${what}`, () => runToExit(executable, args));
+  if (code !== 0 || lines !== expectedLines)
+    throw new Error(`${what}: exit code ${code}, ${lines} lines of ${expectedLines}`);
+  return [
+    { what, unit: 's', values: [seconds] },
+    { what: 'its peak RSS', unit: 'MB', values: [peak] },
+  ];
+}
+
+/** Runs a program until it exits. `lines` counts its output, and `peak` is its peak RSS in MB. */
+export async function runToExit(file: string, args: readonly string[]) {
   const start = performance.now();
-  const child = spawn(executable, args, { stdio: ['ignore', 'pipe', 'ignore'], env: { HOME: '/nonexistent' } });
-  let [printed, peak] = [0, 0];
+  const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'ignore'], env: { HOME: '/nonexistent' } });
+  let [lines, peak] = [0, Number.NaN];
   child.stdout.on('data', (bytes: Buffer) => {
-    for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) printed += 1;
+    for (let at = bytes.indexOf('\n'); at >= 0; at = bytes.indexOf('\n', at + 1)) lines += 1;
   });
-  const looking = setInterval(() => {
-    // A process that has just ended tells no memory.
+  const timer = setInterval(() => {
+    // A process that has just exited reports no memory.
     if (child.exitCode === null && child.pid !== undefined) peak = memoryOf(child.pid).peak || peak;
   }, 20);
-  child.once('exit', () => clearInterval(looking));
-  const code = await step(
-    `  ${what}`,
-    () => new Promise((resolve, reject) => child.once('error', reject).once('close', resolve)),
-  );
-  if (code !== 0 || printed !== lines) throw new Error(`${what}: exit code ${code}, ${printed} lines of ${lines}`);
-  return [
-    { what, unit: 's', values: [(performance.now() - start) / 1000] },
-    { what: 'its most memory', unit: 'MB', values: [peak] },
-  ];
+  child.once('exit', () => clearInterval(timer));
+  const [code] = (await once(child, 'close')) as [number | null];
+  return { code, lines, seconds: (performance.now() - start) / 1000, peak };
 }

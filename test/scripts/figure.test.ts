@@ -33,7 +33,13 @@ test('the table has a line per figure with its numbers', () => {
 });
 
 test('a ratio compares with the median of the other, and tells both', () => {
-  const compared = ratio('a', [10, 20, 90], 'b', [9, 10, 50], 1.5);
+  const compared = ratio('a', [10, 20, 90], 'b', [9, 10, 50], { budget: 1.5 });
   expect(compared).toMatchObject({ what: 'a : b', unit: 'to 1', values: [1, 2, 9], note: '20 : 10 ms' });
   expect(verdict(compared)).toBe('over by 0.500');
+});
+
+test('a ratio to a program that is missing is not measured', () => {
+  const compared = ratio('a', [10], 'b', [], { unit: 'MB' });
+  expect(compared.note).toBe('10 : - MB');
+  expect(verdict(compared)).toBe('not measured');
 });

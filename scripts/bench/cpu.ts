@@ -1,0 +1,66 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import type { LabCluster } from '../../test/lab/lab-cluster.ts';
+import { say, step } from '../steps.ts';
+import { baseline, executablesToCompare } from './baseline.ts';
+import { type BenchLab, connectionFlags, createScratchDirectory, flagsFor, startLightLoad } from './bench-lab.ts';
+import { type Figure, ratio } from './figure.ts';
+import { openProbe, type Probe } from './probe.ts';
+import { measureTop, measureUsage, refreshSeconds, type Usage } from './usage.ts';
+
+/** The measured time is a multiple of both intervals: 2 s for `top` and 15 s for `serve`. */
+const period = { warmUpSeconds: 30, seconds: 90 };
+const watchName = 'watch etcdctl endpoint status';
+
+/** Compares the CPU time of `top` and `serve` with the baseline, btop and `watch etcdctl`. All run at the same time. */
+export async function* cpu(lab: BenchLab): AsyncGenerator<Figure> {
+  const { current, old } = await executablesToCompare();
+  const cluster = await lab.cluster(3);
+  await using stack = new AsyncDisposableStack();
+  stack.defer(startLightLoad(cluster).stop);
+  const open = (file: string, ...args: string[]) => stack.use(openProbe([...args, ...flagsFor(cluster)], { file }));
+  const measureServe = (file: string) => measureUsage(open(file, 'serve', '--listen', '127.0.0.1:0'), period);
+  const [top, oldTop, serve, oldServe, btop, watch] = await step('  six programs side by side', () =>
+    Promise.all([
+      measureTop(open(current, 'top'), 3, period),
+      measureTop(open(old, 'top'), 3, period),
+      measureServe(current),
+      measureServe(old),
+      measureUsage(stack.use(openBtop()), period),
+      measureUsage(stack.use(openWatch(cluster)), period),
+    ]),
+  );
+
+  const what = 'top, CPU per refresh';
+  yield { what, unit: 'ms', values: top.cpuMs, note: '3 members, mTLS, 120x40, 2 s' };
+  yield ratio(what, top.cpuMs, baseline.version, oldTop.cpuMs, { budget: 1 / 3 });
+  yield ratio(what, top.cpuMs, 'btop', btop.cpuMs);
+  yield ratio(what, top.cpuMs, watchName, watch.cpuMs);
+  yield ratio('top, bytes per refresh', top.bytes, baseline.version, oldTop.bytes, { unit: 'B' });
+  const daemon = 'serve at its default interval, CPU';
+  yield { what: daemon, unit: '% of a core', values: percentOfCore(serve), budget: 0.3 };
+  yield ratio(daemon, percentOfCore(serve), baseline.version, percentOfCore(oldServe), { unit: '%' });
+}
+
+const percentOfCore = ({ cpuMs }: Usage): number[] => cpuMs.map((ms) => (100 * ms) / (refreshSeconds * 1000));
+
+/** Without a config file, btop shows all its panes and refreshes every 2 s. */
+function openBtop(): Probe | undefined {
+  if (!isInstalled('btop')) return undefined;
+  return openProbe([], { file: 'btop', env: { XDG_CONFIG_HOME: createScratchDirectory() } });
+}
+
+function openWatch(cluster: LabCluster): Probe | undefined {
+  if (!isInstalled('watch') || !isInstalled('etcdctl')) return undefined;
+  const status = ['endpoint', 'status', ...connectionFlags(cluster, cluster.endpoints)];
+  const env = { ETCDCTL_API: '3' };
+  // `watch` would repeat a failing command, and the cost of that is no comparison.
+  execFileSync('etcdctl', status, { env: { PATH: process.env.PATH, ...env } });
+  const flags = ['--precise', '--interval', `${refreshSeconds}`, '--exec'];
+  return openProbe([...flags, 'etcdctl', ...status], { file: 'watch', env });
+}
+
+function isInstalled(program: string): boolean {
+  const isFound = spawnSync(program, ['--help']).error === undefined;
+  if (!isFound) say(`\n  ${program} is not installed, so it is not measured`);
+  return isFound;
+}

@@ -1,0 +1,25 @@
+import { step } from '../steps.ts';
+import { type BenchLab, flagsFor, startBenchCluster, startLightLoad } from './bench-lab.ts';
+import { type Figure, ratio } from './figure.ts';
+import { openProbe } from './probe.ts';
+import { measureTop } from './usage.ts';
+
+const counts = [3, 5, 7] as const;
+const period = { warmUpSeconds: 10, seconds: 40 };
+
+/** Shows how the CPU time of `top` grows with the cluster. All sizes run at the same time. The budget is linear growth. */
+export async function* members(lab: BenchLab): AsyncGenerator<Figure> {
+  await lab.close();
+  await using stack = new AsyncDisposableStack();
+  const clusters = [];
+  for (const count of counts) clusters.push(stack.adopt(await startBenchCluster(count), (cluster) => cluster.stop()));
+  const measurements = clusters.map((cluster) => {
+    stack.defer(startLightLoad(cluster).stop);
+    return measureTop(stack.use(openProbe(['top', ...flagsFor(cluster)])), cluster.members.length, period);
+  });
+  const [three, ...larger] = await step('  three clusters side by side', () => Promise.all(measurements));
+  for (const [index, count] of counts.slice(1).entries()) {
+    const what = `top, CPU per refresh, ${count} members`;
+    yield ratio(what, larger[index]?.cpuMs ?? [], '3 members', three?.cpuMs ?? [], { budget: count / 3 });
+  }
+}
