@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
-import { globSync, mkdirSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 
 const usage = `usage: npm run outputs -- DIR [--program FILE] [RECORDING...]
-Writes what each command prints of each recording into DIR. Do it before and after a change, and compare: diff -r BEFORE AFTER`;
+Writes what each command prints of each recording into DIR. Do it before and after a change, and compare: diff -r BEFORE AFTER
+FILE is an executable or a Node.js bundle (default: dist/etcdoc.js).`;
 
 /** ★ What is run on a recording. */
 const commands: readonly (readonly string[])[] = [
@@ -24,7 +25,12 @@ if (directory === undefined) {
   console.error(usage);
   process.exit(2);
 }
-const program = values.program ?? 'dist/etcdoc.js';
+const program = resolve(values.program ?? 'dist/etcdoc.js');
+if (!existsSync(program)) {
+  console.error(`${program} does not exist: build it first`);
+  process.exit(2);
+}
+const [launcher, ...launcherArgs] = /\.[cm]?js$/.test(program) ? [process.execPath, program] : [program];
 const recordings = given.length > 0 ? given : globSync('test/fixtures/{recordings,incidents,troubles}/*.ndjson.gz');
 const runs = recordings.flatMap((recording) => commands.map((words) => ({ recording, words })));
 await Promise.all([writeOutputs(directory), writeOutputs(directory)]);
@@ -41,9 +47,9 @@ async function writeOutputs(to: string): Promise<void> {
 
 /** All that a command prints, and its exit code, without the version. */
 function printed(words: readonly string[]): Promise<string> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [program, ...words], { maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
-      resolve(
+  return new Promise((done) => {
+    execFile(launcher, [...launcherArgs, ...words], { maxBuffer: 2 ** 29 }, (error, stdout, stderr) => {
+      done(
         `${stdout}${stderr}exit code ${error?.code ?? 0}\n`.replaceAll(
           /\b(etcdoc(?:": ")?) ?\d+\.\d+\.\d+(?:\+dev\.\w+)?/g,
           '$1',

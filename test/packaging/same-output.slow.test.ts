@@ -1,0 +1,26 @@
+import { spawnSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { programFile } from '../cli/program.ts';
+
+// Bun's ahead-of-time compiler is experimental, and the unit tests do not run its code. Node.js is the reference.
+
+test.each([
+  ['recordings/five-members', 'top -b -o ndjson'],
+  ['recordings/slow-disk', 'top -b -o csv'],
+  ['recordings/quorum-lost-and-regained', 'top -b'],
+  ['recordings/nospace', 'check -v'],
+  ['incidents/rolling-upgrade', 'check --can-drain all'],
+  ['troubles/defrag-by-cron', 'check -o json'],
+  ['kubernetes/node-maintenance', 'top -b -o line'],
+])('the executable and the Node.js bundle print the same for %s: %s', async (recording, command) => {
+  const args = [...command.split(' '), '--replay', `test/fixtures/${recording}.ndjson.gz`];
+  const expected = run(process.execPath, [await programFile('bundle.mjs'), ...args]);
+  expect(expected.stdout).not.toBe('');
+  expect(run(await programFile('executable'), args)).toEqual(expected);
+});
+
+function run(file: string, args: readonly string[]) {
+  const env = { HOME: '/nonexistent', TZ: 'UTC' };
+  const { status, stdout, stderr } = spawnSync(file, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+  return { status, stdout, stderr };
+}
