@@ -7,7 +7,8 @@
 ARG NODE_IMAGE=docker.io/library/node:24-trixie-slim
 ARG RUNTIME_IMAGE=gcr.io/distroless/base-nossl-debian13:nonroot
 
-# The build stage cross-compiles for every architecture.
+# The build stage runs without emulation. It compiles ahead of time for its own architecture, and cross-compiles for
+# another one, which gives an executable that uses more CPU and memory.
 FROM --platform=$BUILDPLATFORM $NODE_IMAGE AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc LICENSE ./

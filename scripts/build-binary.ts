@@ -1,5 +1,5 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
-import { type Architecture, architectures, buildExecutable, hostArchitecture } from './executable.ts';
+import { type Architecture, architectures, buildExecutable, describeBuild, hostArchitecture } from './executable.ts';
 import { embedVersion } from './program-options.ts';
 import { resolveBuildVersion } from './release/released-versions.ts';
 import { runtimeVersions } from './runtime-parts.ts';
@@ -23,5 +23,5 @@ for (const architecture of (chosen.length > 0 ? chosen : all) as Architecture[])
   const outfile = `dist/etcdoc-linux-${architecture}`;
   const metafile = await buildExecutable(outfile, architecture, [embedVersion(version)]);
   await writeFile('dist/THIRD-PARTY-NOTICES', executableNotices(metafile, await runtimeVersions()));
-  say(`${outfile}: ${((await stat(outfile)).size / 1e6).toFixed(0)} MB`);
+  say(`${outfile}: ${((await stat(outfile)).size / 1e6).toFixed(0)} MB, ${describeBuild(architecture)}`);
 }

@@ -50,7 +50,7 @@ export async function buildExecutable(
       `--outfile=${executable}`,
       './etcdoc.js',
     ];
-    // The bytecode depends on the path that the program is given by: from here it is the same for every checkout.
+    // The output depends on the entry point's path. A relative path is the same in every checkout.
     await run(await runtimeFor(hostArchitecture()), words, { cwd: parts, maxBuffer: 2 ** 24 });
     await rename(executable, outfile);
     return metafile;
@@ -71,6 +71,12 @@ async function compilerFlags(architecture: Architecture): Promise<readonly strin
     `--compile-executable-path=${await runtimeFor(architecture)}`,
   ];
 }
+
+/** Tells the user which kind of executable this machine builds for an architecture. */
+export const describeBuild = (architecture: Architecture): string =>
+  architecture === hostArchitecture()
+    ? 'compiled ahead of time'
+    : `cross-compiled (a build on an ${architecture} machine uses less CPU and memory)`;
 
 export function hostArchitecture(): Architecture {
   const { platform, arch } = process;

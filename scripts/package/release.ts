@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { type Architecture, buildExecutable } from '../executable.ts';
+import { type Architecture, buildExecutable, describeBuild } from '../executable.ts';
 import { runtimeParts, runtimeVersions } from '../runtime-parts.ts';
 import { step } from '../steps.ts';
 import { bundledPackages, executableNotices } from '../third-party-notices.ts';
@@ -30,7 +30,8 @@ export async function makeRelease(
   let [bill, notices] = ['', ''];
   for (const architecture of architectures) {
     const executable = join(directory, `etcdoc-linux-${architecture}`);
-    const metafile = await step(basename(executable), () => buildExecutable(executable, architecture));
+    const title = `${basename(executable)}, ${describeBuild(architecture)}`;
+    const metafile = await step(title, () => buildExecutable(executable, architecture));
     made.push(executable);
     const licences = [...runtimeParts, ...bundledPackages(metafile)].flatMap(({ licence }) => licence.split(' AND '));
     const licence = [...new Set(['Apache-2.0', ...licences])].join(' AND ');
