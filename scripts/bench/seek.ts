@@ -19,40 +19,45 @@ export async function* seek(): AsyncGenerator<Figure> {
   const files = await executablesToCompare();
   const recording = join(createScratchDirectory(), 'night.ndjson.gz');
   const start = await writeLongRecording(recording, hours);
-  const target = new Date(Math.floor((start + hours * hourMs) / minuteMs - 10) * minuteMs);
+  // The target is in the middle of a minute, so that the samples around it show the same minute.
+  const target = new Date((Math.floor((start + hours * hourMs) / minuteMs) - 9.5) * minuteMs);
   const current = await step('  seeking', () => timeSeek(files.current, recording, target, timeoutSeconds));
   const old = await step(`  the same with ${baseline.version}`, () =>
     timeSeek(files.old, recording, target, baselineTimeoutSeconds),
   );
 
   const what = `top --replay --at, late in ${hours} hours`;
-  const values = current.seconds === undefined ? [] : [current.seconds];
-  const note = current.seconds === undefined ? `stopped after ${timeoutSeconds} s` : undefined;
-  yield { what: `${what}, first frame`, unit: 's', values, budget: 3, note };
-  const name = old.seconds === undefined ? `${baseline.version}, stopped early, so an upper bound` : baseline.version;
-  yield ratio(`${what}, first frame`, values, name, [old.seconds ?? baselineTimeoutSeconds], { unit: 's' });
-  yield { what: `${what}, time without a progress line`, unit: 's', values: [current.silentSeconds], budget: 1 };
+  const listed = (seconds: number | undefined) => (seconds === undefined ? [] : [seconds]);
+  const values = listed(current.frame);
+  yield { what: `${what}, first frame`, unit: 's', values, budget: 3 };
+  const name = old.frame === undefined ? `${baseline.version}, stopped early, so an upper bound` : baseline.version;
+  yield ratio(`${what}, first frame`, values, name, [old.frame ?? baselineTimeoutSeconds], { unit: 's' });
+  const note = current.progress === undefined ? 'none was shown' : undefined;
+  yield { what: `${what}, progress line`, unit: 's', values: listed(current.progress), budget: 1, note };
+  yield { what: `${what}, whole history loaded`, unit: 's', values: listed(current.loaded) };
 }
 
-/**
- * Returns the time until the header shows the target, and the time until the first progress line (or the whole time, if
- * there is none). It needs a terminal emulator, because `top` redraws only the characters that change.
- */
-async function timeSeek(file: string, recording: string, target: Date, limitSeconds: number) {
+/** Seconds until the first progress line, the first frame of the target, and that frame without a progress line. */
+type SeekTimes = { progress?: number; frame?: number; loaded?: number };
+
+/** This needs a terminal emulator, because `top` redraws only the characters that change. */
+async function timeSeek(file: string, recording: string, target: Date, limitSeconds: number): Promise<SeekTimes> {
   const terminal = new xterm.Terminal({ cols: 120, rows: 40, allowProposedApi: true });
   const args = ['top', '--replay', recording, '--at', target.toISOString()];
   const start = performance.now();
   const elapsed = () => (performance.now() - start) / 1000;
   await using _probe = openProbe(args, { file, env: { TZ: 'UTC' }, onOutput: (data) => terminal.write(data) });
   const targetMinute = target.toISOString().slice(11, 17);
-  let progressSeconds: number | undefined;
-  while (elapsed() < limitSeconds) {
+  const times: SeekTimes = {};
+  while (times.loaded === undefined && elapsed() < limitSeconds) {
     await sleep(20);
     const lines = Array.from({ length: terminal.rows }, (_, row) => terminal.buffer.active.getLine(row));
     const texts = lines.map((line) => line?.translateToString() ?? '');
-    if (texts.some((text) => /seeking to/.test(text))) progressSeconds ??= elapsed();
-    else if (texts[0]?.includes(targetMinute) && texts.some((text) => text.includes('MEMBER')))
-      return { seconds: elapsed(), silentSeconds: progressSeconds ?? elapsed() };
+    const hasProgress = texts.some((text) => /seeking to|loading history/.test(text));
+    const hasFrame = texts[0]?.includes(targetMinute) && texts.some((text) => text.includes('MEMBER'));
+    if (hasProgress) times.progress ??= elapsed();
+    if (hasFrame) times.frame ??= elapsed();
+    if (hasFrame && !hasProgress) times.loaded = elapsed();
   }
-  return { seconds: undefined, silentSeconds: progressSeconds ?? limitSeconds };
+  return times;
 }
