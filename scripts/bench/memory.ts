@@ -67,7 +67,8 @@ async function traceMemory(file: string, cluster: LabCluster, isAccelerated: boo
         readings[Math.max(0, number - from)] = probe.memory().resident;
       }
     }
-    trace.push(readings);
+    // Samples that were taken before the first reading leave holes.
+    trace.push(readings.filter(Number.isFinite));
   }
   return trace;
 }
