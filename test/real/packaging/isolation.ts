@@ -4,11 +4,13 @@ import { spawnSync } from 'node:child_process';
 export const isolationRefused: string | undefined = refusal();
 
 function refusal(): string | undefined {
+  // Test files probe at the same time, and the shell's own PID is always 1 in its namespace.
+  const group = `/sys/fs/cgroup/etcdoc-${process.pid}`;
   const { status, stderr, error } = spawnSync(
     'unshare',
     [
       ...['--mount', '--pid', '--fork', '--uts', '--ipc', '--cgroup', '--mount-proc', 'sh', '-c'],
-      'mount -t tmpfs none /mnt && mkdir "/sys/fs/cgroup/etcdoc-$$" && rmdir "/sys/fs/cgroup/etcdoc-$$"',
+      `mount -t tmpfs none /mnt && mkdir ${group} && rmdir ${group}`,
     ],
     { encoding: 'utf8' },
   );
