@@ -19,3 +19,24 @@ export const counter = z
   .regex(/^-?\d{1,20}$/)
   .transform(BigInt);
 export const bytes = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
+
+const eachValue = z.array(value.nullable());
+
+/** These are most of a recording, so a plain loop checks them. The schema runs only to describe an error. */
+export const seriesValues = z.custom<readonly (number | null)[]>().transform((values, { issues }) => {
+  const numbers = toNumbers(values);
+  if (numbers === undefined) issues.push(...((eachValue.safeParse(values).error?.issues ?? []) as typeof issues));
+  return numbers ?? z.NEVER;
+});
+
+function toNumbers(values: unknown): Float64Array | undefined {
+  if (!Array.isArray(values)) return undefined;
+  const numbers = new Float64Array(values.length);
+  for (let at = 0; at < values.length; at += 1) {
+    const one: unknown = values[at];
+    if (one === null) numbers[at] = Number.NaN;
+    else if (typeof one === 'number' && Math.abs(one) <= largestValue) numbers[at] = one;
+    else return undefined;
+  }
+  return numbers;
+}

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { largestValue, type MetricSet } from '../../model/sample/metric-set.ts';
+import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
 import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
 import { autoDiagnostics } from './recorded-diagnostics.ts';
 import { recordedError as error } from './recorded-error.ts';
-import { bytes, counter, type FieldsOf, seconds, text, texts, time, value } from './recorded-fields.ts';
+import { bytes, counter, type FieldsOf, seconds, seriesValues, text, texts, time } from './recorded-fields.ts';
 import { peerPort, peerTls } from './recorded-peer-port.ts';
 import { controlPlane, host, memberNode, startFlags } from './recorded-surroundings.ts';
 
@@ -38,27 +38,6 @@ type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
   readonly shape: number;
   readonly values: readonly number[];
 };
-
-const eachValue = z.array(value.nullable());
-
-/** These are most of a recording, so a plain loop checks them. The schema runs only to describe an error. */
-const seriesValues = z.custom<readonly (number | null)[]>().transform((values, { issues }) => {
-  const numbers = toNumbers(values);
-  if (numbers === undefined) issues.push(...((eachValue.safeParse(values).error?.issues ?? []) as typeof issues));
-  return numbers ?? z.NEVER;
-});
-
-function toNumbers(values: unknown): Float64Array | undefined {
-  if (!Array.isArray(values)) return undefined;
-  const numbers = new Float64Array(values.length);
-  for (let at = 0; at < values.length; at += 1) {
-    const one: unknown = values[at];
-    if (one === null) numbers[at] = Number.NaN;
-    else if (typeof one === 'number' && Math.abs(one) <= largestValue) numbers[at] = one;
-    else return undefined;
-  }
-  return numbers;
-}
 
 const metrics = z.object({
   from: text,
