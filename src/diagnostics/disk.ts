@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
-import { type BlockDevice, deviceOf, layersOf, type Mount, mountAt, mountsOf } from '../collector/host/block-device.ts';
+import { type BlockDevice, deviceOf, layersOf, mountsOf } from '../collector/host/block-device.ts';
 import {
   activityOf,
   type DiskActivity,
@@ -14,6 +14,7 @@ import { formatRatio, formatSeconds, formatValue, plural } from '../model/basics
 import { withLevel } from '../model/metrics/read-metric.ts';
 import { boundsOf } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { type Mount, mountAt } from '../system/mount-table.ts';
 import { type Conclusion, type Diagnostic, type HostPlace, notKnown, progress } from './diagnostic.ts';
 import { apartNote, noDataDirectory, whyNotSeen } from './host/data-directory.ts';
 import { type DiskWriter, watchDiskWriters } from './host/disk-writers.ts';

@@ -1,9 +1,10 @@
 import { existsSync, lstatSync, readdirSync, realpathSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { HostNumbers } from '../../model/sample/host-sample.ts';
+import { mountAt } from '../../system/mount-table.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { type DataPlace, logDirectoryOf, logOwnerIn } from '../write-log/log-owner.ts';
-import { deviceOf, mountAt, mountsOf } from './block-device.ts';
+import { deviceOf, mountsOf } from './block-device.ts';
 import { readDisks } from './disk-statistics.ts';
 import { openFilesOf } from './member-process.ts';
 

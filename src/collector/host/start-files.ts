@@ -1,12 +1,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/start-files.ts';
+import { mountAt } from '../../system/mount-table.ts';
 import { readTrusted } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { environmentOf, fileSystemOf } from '../discovery/processes.ts';
-import { mountAt, mountsOf } from './block-device.ts';
+import { mountsOf } from './block-device.ts';
 import { ticksPerSecond } from './kernel-files.ts';
 import { openFilesOf } from './member-process.ts';
 import type { ProcessStat } from './process-numbers.ts';

@@ -1,5 +1,6 @@
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
-import { type BlockDevice, deviceOf, disksOf, type Mount, mountsOf } from '../../collector/host/block-device.ts';
+import { type BlockDevice, deviceOf, disksOf, mountsOf } from '../../collector/host/block-device.ts';
+import type { Mount } from '../../system/mount-table.ts';
 import { filesWritten, type ProcessWrites, watchProcessWrites } from './process-writes.ts';
 
 /** A process that writes, and whether it does so on the disk of etcd. */

@@ -3,14 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import {
-  deviceOf,
-  disksOf,
-  layersOf,
-  type Mount,
-  mountAt,
-  mountsOf,
-} from '../../../src/collector/host/block-device.ts';
+import { deviceOf, disksOf, layersOf, mountsOf } from '../../../src/collector/host/block-device.ts';
+import { type Mount, mountAt } from '../../../src/system/mount-table.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdoc-block-'));
 const host = openHost(root);
