@@ -6,6 +6,7 @@ import { type Ask, agreeTo, type Plan, type Question } from '../model/basics/con
 import type { DiagnosticEvent } from '../model/basics/diagnostic.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { closing } from '../system/closing.ts';
+import { canBlockOn, runBlockingReads } from '../system/guarded-fs/blocking-reads.ts';
 import { portOf } from '../text/host.ts';
 import {
   type Diagnostic,
@@ -88,7 +89,14 @@ async function placeOf(connection: ConnectionHere, clusterId: string | undefined
   if (why !== undefined && (one === undefined || others.length > 0)) return { root, clientPorts: [], why };
   const asked = endpoints.map(parseEndpoint).map(portOf);
   const clientPorts = one?.clientPorts ?? (asked.length === 0 ? [usualClientPort] : [...new Set(asked)]);
-  const isUnchecked = one !== undefined && connection.dataDir === undefined && logOwnerIn(placeIn(one)) === undefined;
+  const isUnchecked =
+    one !== undefined && connection.dataDir === undefined && (await logOwnerIn(placeIn(one))) === undefined;
+  // Diagnostics read these directories with blocking calls.
+  const hung = await runBlockingReads(() => [one?.dataDir, one?.walDir].find((path) => path && !canBlockOn(path)));
+  if (hung !== undefined) {
+    const why = `the file system of ${hung} is not responding`;
+    return { root, distribution, ...one, clientPorts, dataDir: undefined, walDir: undefined, why };
+  }
   return { root, distribution, ...one, clientPorts, isUnchecked };
 }
 

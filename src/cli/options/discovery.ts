@@ -1,5 +1,6 @@
 import type { Found } from '../../collector/discovery/candidate.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import { portOf } from '../../text/host.ts';
 import type { GivenConnection } from './read-settings.ts';
 import { checkedDirectory } from './readable-files.ts';
@@ -23,14 +24,16 @@ export async function discoverUnlessGiven(settings: GivenConnection): Promise<Di
   if ((endpoints !== undefined && !exported) || discoverySrv !== undefined) return undefined;
   const hostRoot = checkedHostRoot(settings);
   const { discover, whatToDo } = await import('../../collector/discovery/discover.ts');
+  const search = (options: Parameters<typeof discover>[0] = {}) =>
+    runBlockingReads(() => discover({ hostRoot, ...options }));
   if (exported) {
-    const { chosen } = discover({ hostRoot, isMeant: isExported(endpoints.value, cert.value) });
+    const { chosen } = await search({ isMeant: isExported(endpoints.value, cert.value) });
     if (chosen === undefined || chosen.found.owner?.trusted === false) return undefined;
     return { found: chosen.found, distribution: chosen.id, origin: endpoints.from };
   }
-  const named = settings.dataDir && discover({ hostRoot, dataDir: settings.dataDir.value });
+  const named = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
   // The directory that a person names may belong to an etcd that nothing on the host describes.
-  const { chosen, candidates } = named?.chosen ? named : discover({ hostRoot });
+  const { chosen, candidates } = named?.chosen ? named : await search();
   if (chosen === undefined)
     return { found: undefined, origin: `the default, because discovery found no etcd: ${whatToDo(candidates)}` };
   const { found, id: distribution, path } = chosen;

@@ -2,6 +2,7 @@ import type { ConnectionHere } from '../../collector/write-log/connection-here.t
 import { proxyIn } from '../../model/commands/proxy.ts';
 import { ownFamilies } from '../../model/metrics/own-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import { UsageError } from '../../text/errors.ts';
 import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
@@ -43,7 +44,7 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
   const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
   sayUnread(settings);
   const discovered = await discoverUnlessGiven(settings);
-  const planned = planConnection(settings, discovered, flags.config);
+  const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config));
   // `password: null` is no password, but a user who has none from elsewhere may have meant the word.
   const doubt = planned.user && planned.user.password === undefined && config?.doubtAt('etcd.password');
   if (doubt) throw new UsageError(config?.where('etcd.password'), doubt);

@@ -1,4 +1,5 @@
 import { accessSync, constants, statSync } from 'node:fs';
+import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { Given, GivenConnection } from './read-settings.ts';
 
@@ -30,6 +31,8 @@ export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, al
 
 /** A directory that was named; `what` is to be named instead when it is none. */
 export function checkedDirectory({ value, from }: Pick<Given, 'value' | 'from'>, what: string): string {
+  // A hung file system is no usage error: the samples report it.
+  if (!canBlockOn(value)) return value;
   try {
     if (statSync(value).isDirectory()) return value;
   } catch (error) {

@@ -1,5 +1,6 @@
 import type { LogPlace } from '../../model/commands/distribution.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import { portOf } from '../../text/host.ts';
 import type { Outcome } from './candidate.ts';
 import { lookAtProcesses } from './distributions/process.ts';
@@ -48,7 +49,17 @@ export type Asked = {
 };
 
 /** Looks for the etcd of this host that was asked: by its data directory where that is known, else by the endpoints. It never guesses. */
-export async function searchEtcdHere({ endpoints, hostRoot, dataDir, walDir, timeoutMs }: Asked): Promise<Search> {
+export async function searchEtcdHere(asked: Asked): Promise<Search> {
+  const urls = asked.dataDir === undefined ? asked.endpoints.map((endpoint) => new URL(endpoint)) : [];
+  const own = (await Promise.all(urls.map((url) => ownAddressesOf(url, asked.timeoutMs)))).flat();
+  return runBlockingReads(() => searchFiles(asked, urls, own));
+}
+
+function searchFiles(
+  { endpoints, hostRoot, dataDir, walDir }: Asked,
+  urls: readonly URL[],
+  own: readonly OwnAddress[],
+): Search {
   const host = openHost(hostRoot);
   const described = describedOn(host);
   const known = (one: Described) => hereBy(host, one, described.servers);
@@ -61,8 +72,6 @@ export async function searchEtcdHere({ endpoints, hostRoot, dataDir, walDir, tim
   }
   // Any user can start an etcd that claims what it likes, but not at a port that another one has.
   const trusted = described.servers.filter(({ isTrusted }) => isTrusted);
-  const urls = endpoints.map((endpoint) => new URL(endpoint));
-  const own = (await Promise.all(urls.map((url) => ownAddressesOf(url, timeoutMs)))).flat();
   const behind = [
     ...own.flatMap((address) => serversAt(described.servers, address)),
     ...trusted.filter(({ server }) => urls.some((url) => isAdvertised(server, url))),

@@ -11,6 +11,8 @@ import {
   statSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
+import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { decodeText } from '../../system/input/text.ts';
 
 export type Unread =
@@ -28,8 +30,13 @@ const mostBytes = 1 << 20;
 export function openHost(root = '/') {
   const path = (wanted: string) => (root === '/' ? wanted : pathUnder(root, wanted));
   // What the kernel writes is taken as it is: a command line of short words would look like UTF-16.
-  const readText = (wanted: string) =>
-    readBounded(path(wanted), /^\/(?:proc|sys)\//.test(wanted) ? String : decodeText);
+  const readText = (wanted: string): FileRead => {
+    if (isKernelFile(wanted)) return readBounded(path(wanted), String);
+    const file = path(wanted);
+    return canBlockOn(file) ? readBounded(file, decodeText) : hung;
+  };
+  /** Throws for a file on a hung file system, which then counts as absent. */
+  const guardedPath = (wanted: string, file = path(wanted)) => (isKernelFile(wanted) ? file : refuseHung(file));
   return {
     /** Where the `/` of the host is mounted. */
     root,
@@ -45,24 +52,33 @@ export function openHost(root = '/') {
     /** Whether we may read a file. It is not read: this is for keys. */
     check: (wanted: string) => {
       try {
-        accessSync(path(wanted), constants.R_OK);
+        accessSync(guardedPath(wanted), constants.R_OK);
         return 'readable';
       } catch (error) {
         return refusal(error).state === 'denied' ? 'denied' : 'absent';
       }
     },
     /** The names in a directory; none when it is absent or we may not read it. */
-    list: (wanted: string) => orUndefined(() => readdirSync(path(wanted))) ?? [],
+    list: (wanted: string) => orUndefined(() => readdirSync(guardedPath(wanted))) ?? [],
     /** Owner and mode of a file or directory; undefined when it is absent or we may not look. */
-    stat: (wanted: string): Pick<Stats, 'uid' | 'mode'> | undefined => orUndefined(() => statSync(path(wanted))),
+    stat: (wanted: string): Pick<Stats, 'uid' | 'mode'> | undefined => orUndefined(() => statSync(guardedPath(wanted))),
     /** The target of a link; undefined when it is no link or we may not read it. */
-    link: (wanted: string) => orUndefined(() => readlinkSync(join(root, wanted))),
+    link: (wanted: string) => orUndefined(() => readlinkSync(guardedPath(wanted, join(root, wanted)))),
   };
 }
 
 /** Whether a file or directory exists, readable or not. */
 export function isThere(host: HostFiles, path: string): boolean {
   return host.check(path) !== 'absent';
+}
+
+const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)\/(?!\d+\/root\/)/.test(path);
+
+const hung: Unread = { state: 'unusable', reason: 'is on a file system that is not responding' };
+
+function refuseHung(file: string): string {
+  if (!canBlockOn(file)) throw new HungError(file);
+  return file;
 }
 
 function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead {
@@ -117,13 +133,14 @@ function pathUnder(root: string, path: string): string {
       done.pop();
       continue;
     }
-    const target = orUndefined(() => readlinkSync(join(root, ...done, part)));
+    const file = join(root, ...done, part);
+    const target = isKernelFile(path) || canBlockOn(file) ? orUndefined(() => readlinkSync(file)) : undefined;
     if (target === undefined) {
       done.push(part);
       continue;
     }
     links += 1;
-    if (links > mostLinks) return join(root, ...done, part);
+    if (links > mostLinks) return file;
     if (target.startsWith('/')) done.length = 0;
     todo.push(...partsOf(target).reverse());
   }

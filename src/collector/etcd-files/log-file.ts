@@ -1,24 +1,11 @@
 import { closeSync, fstatSync, readdirSync, readSync } from 'node:fs';
 import { openRegular } from '../../system/regular-file.ts';
 import { readMessage, unsigned64 } from '../wire/grpc/answers.ts';
-import { crc32c } from './crc32c.ts';
 import { eachField, numberOf } from './fields.ts';
-
-/** ★ What the records of etcd's log are, by their type. */
-const recordTypes = { 1: 'metadata', 2: 'entry', 3: 'state', 4: 'crc', 5: 'snapshot' } as const;
-
-type RecordType = (typeof recordTypes)[keyof typeof recordTypes];
-
-/** One record. `data` is valid until the next one is read. */
-export type LogRecord = { readonly type: RecordType | 'unknown'; readonly data: Uint8Array; readonly at: number };
+import { chunkBytes, createRecordParser, type LogRecord } from './record-parser.ts';
 
 /** A file of etcd's write-ahead log, which may still be written. */
 export type LogFile = ReturnType<typeof openLogFile>;
-
-const head = 8;
-const chunkBytes = 256 * 1024;
-/** etcd refuses requests of more than 1.5 MiB unless it is told otherwise. A longer record is a broken one. */
-const longestRecord = 256 * 1024 * 1024;
 
 /** The files of a log in their order: `<number>-<first index>.wal`, 16 hex digits each. */
 export const logFilesIn = (directory: string): string[] => readdirSync(directory).filter(isLogFile).toSorted();
@@ -28,92 +15,36 @@ export const isLogFile = (name: string): boolean => /^[0-9a-f]{16}-[0-9a-f]{16}\
 /** The index with which a file of this name begins. */
 export const firstIndexOf = (name: string): number => Number.parseInt(name.slice(17, 33), 16);
 
-/** Opens a log file for reading. Throws when it cannot be opened. */
+/** Opens a WAL file for blocking reads, which only offline commands can afford. Throws when it cannot be opened. */
 export function openLogFile(path: string) {
   const { handle } = openRegular(path);
-  let buffer = Buffer.alloc(chunkBytes);
-  /** What of the file is in the buffer, and the place of the next record. */
-  let [from, held, at] = [0, 0, 0];
-  let crc = 0;
-  let partial = false;
+  const parser = createRecordParser();
 
-  /** The bytes at the next place, when the file has so many. What was read at the end of the file is read anew: it may have been written since. */
-  const peek = (length: number, anew: boolean): Buffer | undefined => {
-    if (anew || at < from || at + length > from + held) {
-      if (length > buffer.length) {
-        // A broken length may be any number.
-        if (at + length > fstatSync(handle).size) return undefined;
-        forget();
-        buffer = Buffer.alloc(length);
-      }
-      from = at;
-      held = readSync(handle, buffer, 0, buffer.length, at);
-    }
-    return at + length > from + held ? undefined : buffer.subarray(at - from, at - from + length);
-  };
-
-  const forget = () => {
-    // Beyond what is held, there may be more from before.
-    buffer.fill(0);
-    held = 0;
-  };
-
-  const readAt = (anew: boolean, verify: boolean): LogRecord | undefined => {
-    const start = peek(head, anew);
-    const high = start?.readUInt32LE(4) ?? 0;
-    const length = (start?.readUInt32LE(0) ?? 0) + (high & 0xffffff) * 2 ** 32;
-    if (length === 0) return undefined;
-    partial = true;
-    const frame = length > longestRecord ? undefined : peek(head + length, false);
-    const record = frame && readRecord(frame.subarray(head), at);
-    if (record === undefined || (verify && record.type !== 'crc' && crc32c(record.data, crc) !== record.crc))
-      return undefined;
-    partial = false;
-    crc = record.crc;
-    // The top byte has its highest bit set when so many bytes of padding follow.
-    const top = high >>> 24;
-    at += head + length + (top & 0x80 ? top & 7 : 0);
-    return record;
+  const load = () => {
+    // A damaged length can be any number.
+    const isPossible = parser.needed() > chunkBytes && parser.at() + parser.needed() <= fstatSync(handle).size;
+    const buffer = parser.reserve(isPossible ? parser.needed() : chunkBytes);
+    parser.filled(readSync(handle, buffer, 0, buffer.length, parser.at()));
   };
 
   return {
-    /**
-     * The next record; undefined where there is none yet. A record that is there in part, as while etcd writes it, is tried again the next time.
-     * Without `verify` its checksum is not computed.
-     */
-    next: (verify: boolean = true) => {
-      partial = false;
-      return readAt(false, verify) ?? readAt(true, verify);
+    /** The next record; undefined if there is no complete one yet. Without `verify`, its checksum is not computed. */
+    next: (verify: boolean = true): LogRecord | undefined => {
+      let record = parser.next(verify);
+      // The first read can reveal the length of a record that needs a larger buffer.
+      for (let reads = 0; record === undefined && reads < 2; reads += 1) {
+        load();
+        record = parser.next(verify);
+      }
+      return record;
     },
-    /** The place of the next record. */
-    at: () => at,
-    /** Whether something stands there that is no whole record: one that is being written, or a broken one. */
-    isPartial: () => partial,
-    /** Whether `path` still leads to this file. */
-    file: { inode: fstatSync(handle).ino, size: () => fstatSync(handle).size },
-    /** Overwrites what of the file is in memory: values of the cluster are in it. */
-    forget,
+    at: parser.at,
+    isPartial: parser.isPartial,
     close: () => {
-      forget();
+      parser.forget();
       closeSync(handle);
     },
   };
-}
-
-/** A record: type=1, crc=2, data=3. Undefined when these bytes are none. */
-function readRecord(bytes: Uint8Array, at: number): (LogRecord & { readonly crc: number }) | undefined {
-  let [type, crc] = [0, 0];
-  let data: Uint8Array = bytes.subarray(0, 0);
-  try {
-    eachField(bytes, (number, value) => {
-      if (typeof value !== 'number') data = value;
-      else if (number === 1) type = value;
-      else if (number === 2) crc = value;
-    });
-  } catch {
-    return undefined;
-  }
-  return { type: recordTypes[type as keyof typeof recordTypes] ?? 'unknown', data, crc, at };
 }
 
 /** A raft entry: Type=1 (0 for a request), Term=2, Index=3, Data=4. */

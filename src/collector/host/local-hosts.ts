@@ -5,13 +5,16 @@ import type { HostNumbers, HostSample } from '../../model/sample/host-sample.ts'
 import { isLate } from '../../model/sample/lateness.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { StartFiles } from '../../model/sample/start-files.ts';
+import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
+import { shorten } from '../../text/shorten.ts';
 import { type ConnectionHere, placeIn } from '../write-log/connection-here.ts';
 import { createDisksAtRest } from './disks-at-rest.ts';
 import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
-import { deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk, spaceNumbers } from './member-disk.ts';
+import { createSpaceReader, deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk } from './member-disk.ts';
 import { etcdProcesses, listensHere, type RunsHere, runsHere } from './member-process.ts';
 import { limitFileOf, type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
+import { createSlowValue, type SlowValue } from './slow-value.ts';
 import { watchStartFiles } from './start-files.ts';
 
 /** What is known of one run of a member, which its start tells from the others. */
@@ -20,13 +23,11 @@ type Run = {
   readonly startedAt: number | undefined;
   here: RunsHere | undefined;
   disk?: MemberDisk | undefined;
-  measured?: Measured;
+  space?: SlowValue<HostNumbers>;
+  limit?: { readonly mono: number; readonly file: string | undefined };
   readStartFiles?: () => Promise<StartFiles | undefined>;
   inspected?: { readonly mono: number; readonly files: StartFiles | undefined };
 };
-
-/** What changes slowly, and when it was looked at, monotonic ms. */
-type Measured = { readonly mono: number; readonly space: HostNumbers; readonly limitFile: string | undefined };
 
 const measureEverySeconds = 10;
 const inspectEverySeconds = 60;
@@ -55,13 +56,25 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     await Promise.all(looks);
   };
 
-  const measure = (run: Run, id: string, mono: number): Measured => {
-    const pid = run.here?.process?.pid;
-    run.disk ??= (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? diskOfPlace(placeIn(connection), id);
-    if (run.disk?.place !== undefined) disks.remember(id, run.disk.place);
-    const limitFile = pid === undefined ? undefined : limitFileOf(host, pid);
-    return { mono, space: run.disk ? spaceNumbers(run.disk) : {}, limitFile };
+  const watchSpace = (run: Run, id: string) => {
+    const readSpace = createSpaceReader();
+    return createSlowValue(measureEverySeconds, async () => {
+      const pid = run.here?.process?.pid;
+      run.disk ??=
+        (pid === undefined ? undefined : diskOfProcess(host, pid)) ?? (await diskOfPlace(placeIn(connection), id));
+      if (run.disk?.place !== undefined) disks.remember(id, run.disk.place);
+      return run.disk && readSpace(run.disk);
+    });
   };
+
+  const measureSpace = (sample: ClusterSample) =>
+    Promise.all(
+      [...runs].map(([id, run]) => {
+        if (run.here === undefined) return undefined;
+        run.space ??= watchSpace(run, id);
+        return run.space.refresh(sample);
+      }),
+    );
 
   const inspectStartFiles = async ({ mono, intervalSeconds }: ClusterSample) => {
     for (const run of runs.values()) {
@@ -82,17 +95,15 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
       run.here = undefined;
       return undefined;
     }
-    if (isDue(sample.mono, run.measured?.mono, measureEverySeconds, sample.intervalSeconds))
-      run.measured = measure(run, id, sample.mono);
-    // It may have got a CPU limit a moment ago.
-    else if (now && run.measured && isLate(member))
-      run.measured = { ...run.measured, limitFile: limitFileOf(host, now.pid) };
+    // A late member can have got a CPU limit a moment ago.
+    if (now && (isLate(member) || isDue(sample.mono, run.limit?.mono, measureEverySeconds, sample.intervalSeconds)))
+      run.limit = { mono: sample.mono, file: limitFileOf(host, now.pid) };
     const own = now && {
       etcdStartSeconds: now.startTicks / ticksPerSecond,
       ...(run.inspected?.files && { startFiles: run.inspected.files }),
-      ...processNumbers(host, now, { limitFile: run.measured?.limitFile, swapUsedBytes: machine.swapUsedBytes }),
+      ...processNumbers(host, now, { limitFile: run.limit?.file, swapUsedBytes: machine.swapUsedBytes }),
     };
-    return { ...machine, ...own, ...run.measured?.space, ...(run.disk && deviceNumbers(host, run.disk)) };
+    return { ...machine, ...own, ...run.space?.get(), ...(run.disk && deviceNumbers(host, run.disk)) };
   };
 
   const withRunning = async (sample: ClusterSample): Promise<ClusterSample> => {
@@ -100,6 +111,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     if (![...runs.values()].some(({ here }) => here)) return sample;
     // A quick check reads no metrics, and skips this too.
     if (!sample.members.every(metricsNotAsked)) await inspectStartFiles(sample);
+    await measureSpace(sample);
     devices ??= networkDevicesOf(host);
     const machine = machineNumbers(host, devices);
     if (machine === undefined) return sample;
@@ -110,5 +122,15 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     return { ...sample, members };
   };
 
-  return async (sample: ClusterSample): Promise<ClusterSample> => disks.add(await withRunning(sample));
+  return async (sample: ClusterSample): Promise<ClusterSample> => withHangs(await disks.add(await withRunning(sample)));
+}
+
+function withHangs(sample: ClusterSample): ClusterSample {
+  const hungFileSystems = listHangs().map(({ mountPoint, type, path, seconds }) => ({
+    mountPoint: shorten(mountPoint),
+    type: shorten(type),
+    path: shorten(path),
+    seconds,
+  }));
+  return hungFileSystems.length === 0 ? sample : { ...sample, hungFileSystems };
 }

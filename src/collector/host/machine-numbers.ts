@@ -4,10 +4,12 @@ import { countOf, divided, namedCount, sumOf, ticksPerSecond } from './kernel-fi
 
 /** Processors, memory and network of the host; undefined where `/proc` does not tell them. */
 export function machineNumbers(host: HostFiles, devices: readonly string[]): HostSample | undefined {
-  const upSeconds = countOf(host.text('/proc/uptime')?.split(' ')[0]);
+  const upSeconds = readUptime(host);
   if (upSeconds === undefined) return undefined;
   return { upSeconds, ...processors(host), ...memory(host), ...network(host, devices) };
 }
+
+export const readUptime = (host: HostFiles): number | undefined => countOf(host.text('/proc/uptime')?.split(' ')[0]);
 
 /** The network interfaces that are hardware. What passes a bridge, a bond or a tunnel passes one of them, too. */
 export const networkDevicesOf = (host: HostFiles): readonly string[] =>

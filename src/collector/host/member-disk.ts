@@ -1,6 +1,6 @@
-import { existsSync, lstatSync, readdirSync, realpathSync, statfsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { HostNumbers } from '../../model/sample/host-sample.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { mountAt } from '../../system/mount-table.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { type DataPlace, logDirectoryOf, logOwnerIn } from '../write-log/log-owner.ts';
@@ -38,12 +38,16 @@ export function diskOfProcess(host: HostFiles, pid: number): MemberDisk | undefi
 }
 
 /** By a directory that is known, if its log is that of this member. */
-export function diskOfPlace(place: DataPlace | undefined, memberId: string): MemberDisk | undefined {
-  if (place === undefined || logOwnerIn(place)?.memberId !== memberId) return undefined;
-  const logDirectory = logDirectoryOf(place);
-  const databaseDirectory = [join(place.dataDir, 'member', 'snap'), join(place.dataDir, 'snap')].find(existsSync);
-  const real = ifReadable(() => realpathSync(logDirectory));
-  return { logDirectory, databaseDirectory, device: real && deviceAt(openHost(), 'self', real) };
+export async function diskOfPlace(place: DataPlace | undefined, memberId: string): Promise<MemberDisk | undefined> {
+  if (place === undefined || (await logOwnerIn(place))?.memberId !== memberId) return undefined;
+  const logDirectory = await logDirectoryOf(place);
+  let databaseDirectory: string | undefined;
+  for (const path of [join(place.dataDir, 'member', 'snap'), join(place.dataDir, 'snap')])
+    databaseDirectory ??= (await guardedFs.exists(path)) ? path : undefined;
+  const real = await guardedFs.realpath(logDirectory).catch(() => undefined);
+  return real === undefined
+    ? undefined
+    : { logDirectory, databaseDirectory, device: deviceAt(openHost(), 'self', real) };
 }
 
 function deviceAt(host: HostFiles, pid: number | 'self', path: string): string | undefined {
@@ -63,35 +67,52 @@ export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumb
   };
 }
 
-/** What the files of the member take, and how full their file systems are. */
-export function spaceNumbers({ logDirectory, databaseDirectory }: MemberDisk): HostNumbers {
-  if (databaseDirectory === undefined) return {};
-  const space = ifReadable(() => statfsSync(databaseDirectory));
-  const ofLog = ifReadable(() => statfsSync(logDirectory));
-  const isLogApart = space && ofLog && ofLog.blocks > 0 && ofLog.blocks !== space.blocks;
-  const isLogFuller = isLogApart && ofLog.bavail * ofLog.bsize < space.bavail * space.bsize;
-  return {
-    ...(isLogFuller && { logDiskFreeBytes: ofLog.bavail * ofLog.bsize }),
-    diskUsedBytes: space && (space.blocks - space.bfree) * space.bsize,
-    diskBytes: space && (space.blocks - space.bfree + space.bavail) * space.bsize,
-    etcdDataBytes: ifReadable(() => bytesIn(databaseDirectory) + bytesIn(logDirectory)),
+/** Adding up the files takes a call for each one, so it is repeated only after this time, or when the disk usage has changed by this much. */
+const recount = { ms: 60_000, bytes: 16 * 1024 * 1024 };
+
+/** Returns a function that measures the size of a member's files and the usage of their file systems. What cannot be read is left out. */
+export function createSpaceReader() {
+  let counted: { readonly mono: number; readonly usedBytes: number; readonly bytes: number } | undefined;
+
+  const countBytes = async (directories: readonly string[], usedBytes: number) => {
+    const mono = performance.now();
+    if (counted && mono - counted.mono < recount.ms && Math.abs(usedBytes - counted.usedBytes) < recount.bytes)
+      return counted.bytes;
+    const bytes = await bytesIn(directories).catch(() => undefined);
+    counted = bytes === undefined ? undefined : { mono, usedBytes, bytes };
+    return bytes;
+  };
+
+  return async ({ logDirectory, databaseDirectory }: MemberDisk): Promise<HostNumbers> => {
+    if (databaseDirectory === undefined) return {};
+    const directories = [databaseDirectory, logDirectory];
+    // The files can belong to another user, or be gone with the process.
+    const [space, ofLog] = await Promise.all(directories.map((path) => guardedFs.statfs(path).catch(() => undefined)));
+    if (space === undefined) return {};
+    const isLogApart = ofLog && ofLog.blocks > 0 && ofLog.blocks !== space.blocks;
+    const isLogFuller = isLogApart && ofLog.bavail * ofLog.bsize < space.bavail * space.bsize;
+    const diskUsedBytes = (space.blocks - space.bfree) * space.bsize;
+    const logUsedBytes = isLogApart ? (ofLog.blocks - ofLog.bfree) * ofLog.bsize : 0;
+    return {
+      ...(isLogFuller && { logDiskFreeBytes: ofLog.bavail * ofLog.bsize }),
+      diskUsedBytes,
+      diskBytes: diskUsedBytes + space.bavail * space.bsize,
+      etcdDataBytes: ofLog && (await countBytes(directories, diskUsedBytes + logUsedBytes)),
+    };
   };
 }
 
 const blockBytes = 512;
 
 /** As `du` counts. */
-const bytesIn = (directory: string): number =>
-  readdirSync(directory).reduce(
-    (sum, name) => sum + (lstatSync(join(directory, name), { throwIfNoEntry: false })?.blocks ?? 0) * blockBytes,
-    0,
-  );
+async function bytesIn(directories: readonly string[]): Promise<number> {
+  let blocks = 0;
+  for (const directory of directories)
+    for (const name of await guardedFs.list(directory))
+      blocks += (await guardedFs.lstat(join(directory, name)).catch(ignoreRemoved))?.blocks ?? 0;
+  return blocks * blockBytes;
+}
 
-/** Its files may be those of another user, or gone with the process. */
-function ifReadable<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
-  }
+function ignoreRemoved(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
 }

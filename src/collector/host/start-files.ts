@@ -1,6 +1,8 @@
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/start-files.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { mountAt } from '../../system/mount-table.ts';
 import { readTrusted } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -23,18 +25,24 @@ export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Pr
     // Older WAL files are purged in normal operation.
     const newestWal = walFiles.toSorted().at(-1);
     if (newestWal === undefined) return undefined;
-    const [volatileData] = [...databases, newestWal].flatMap((file): VolatileData | [] => {
-      const storage = classifyStorage(host, process.pid, file);
-      return storage ? { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) } : [];
-    });
-    return { volatileData, caFiles: caReaders.flatMap((read) => read() ?? []) };
+    let volatileData: VolatileData | undefined;
+    for (const file of [...databases, newestWal]) {
+      const storage = await classifyStorage(host, process.pid, file);
+      volatileData ??= storage && { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) };
+    }
+    const readers = caReaders;
+    return { volatileData, caFiles: await runBlockingReads(() => readers.flatMap((read) => read() ?? [])) };
   };
 }
 
-function classifyStorage(host: HostFiles, pid: number, file: string): VolatileData['storage'] | undefined {
+async function classifyStorage(
+  host: HostFiles,
+  pid: number,
+  file: string,
+): Promise<VolatileData['storage'] | undefined> {
   const path = file.replace(/ \(deleted\)$/, '');
   // A snapshot from the leader replaces the open database, so the kernel's mark alone is no proof.
-  if (path !== file && !existsSync(join(host.root, `proc/${pid}/root`, path))) return 'deleted';
+  if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
   const mount = mountAt(mountsOf(host, pid), path);
   if (mount === undefined) return undefined;
   // If etcdoc or init runs on the same mount, this is a sandbox such as a CI job, or an appliance with a persistent overlay.
@@ -67,7 +75,7 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
   const configFile = readSetting('config-file');
   if (configFile) {
     const { readEtcdConfigFile } = await import('../discovery/evaluate-settings.ts');
-    const config = readEtcdConfigFile(files, toAbsolute(configFile));
+    const config = await runBlockingReads(() => readEtcdConfigFile(files, toAbsolute(configFile)));
     readSetting = (flag) => (config.state === 'settings' ? config.settings[flag] : undefined);
   }
   const ageSeconds = Number.parseFloat(host.text('/proc/uptime') ?? '') - startTicks / ticksPerSecond;

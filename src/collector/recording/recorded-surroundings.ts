@@ -5,7 +5,7 @@ import {
   componentKinds,
   type RoleNodes,
 } from '../../model/sample/control-plane-sample.ts';
-import { type HostSample, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
+import { type HostSample, type HungFileSystem, hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MemberNode } from '../../model/sample/member-node.ts';
 import {
   type CaFile,
@@ -18,6 +18,13 @@ import type { StartFlags } from '../../model/sample/start-flags.ts';
 import { bytes, type FieldsOf, seconds, text, time, value } from './recorded-fields.ts';
 
 // What stands beside etcd, as a recording has it.
+
+export const hungFileSystem = z.object({
+  mountPoint: text,
+  type: text,
+  path: text,
+  seconds,
+} satisfies FieldsOf<HungFileSystem>);
 
 export const memberNode = z.object({
   name: text,

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
-import * as written from '../../model/sample/writes-sample.ts';
 import { longestText } from '../../text/shorten.ts';
 import { autoDiagnostics } from './recorded-diagnostics.ts';
 import { recordedError as error } from './recorded-error.ts';
 import { bytes, counter, type FieldsOf, seconds, seriesValues, text, texts, time } from './recorded-fields.ts';
 import { peerPort, peerTls } from './recorded-peer-port.ts';
-import { controlPlane, host, memberNode, startFlags } from './recorded-surroundings.ts';
+import { controlPlane, host, hungFileSystem, memberNode, startFlags } from './recorded-surroundings.ts';
+import { writes } from './recorded-writes.ts';
 
 const shape = z.int().min(0).max(1e6);
 
@@ -93,32 +93,7 @@ const endpoint = z.object({
   peerPort: peerPort.optional(),
 } satisfies FieldsOf<samples.EndpointSample>);
 const certificate = z.object({ what: text, notAfter: time } satisfies FieldsOf<samples.CertificateSample>);
-const writeCount = { puts: bytes, deletes: bytes, bytes } satisfies FieldsOf<written.WriteCount>;
-const writtenKey = z.object({ key: text, writes: bytes, bytes } satisfies FieldsOf<written.WrittenKey>);
-const writer = z.object({
-  ...writeCount,
-  resource: text,
-  namespace: text.optional(),
-  writer: text.optional(),
-  owner: text.optional(),
-  objects: bytes,
-  keys: z.array(writtenKey).max(100).readonly(),
-} satisfies FieldsOf<written.WriterSample>);
-const node = z.object({
-  name: text,
-  state: z.enum(written.nodeStates),
-  cordonedAt: time.optional(),
-} satisfies FieldsOf<written.NodeSample>);
-const writes = z.object({
-  seconds,
-  memberId: text.optional(),
-  index: bytes.optional(),
-  writers: z.array(writer).max(1000).readonly(),
-  others: z.object(writeCount),
-  nodes: z.array(node).max(1000).readonly().optional(),
-  unread: z.object({ entries: bytes, bytes }).optional(),
-  problem: text.optional(),
-} satisfies FieldsOf<written.WritesSample>);
+
 const mark = z.object({ at: time, text } satisfies FieldsOf<samples.Mark>);
 
 const reservation = z.object({
@@ -148,6 +123,7 @@ export const recordedSample = z.object({
   given: texts.optional(),
   notices: texts.optional(),
   certificates: z.array(certificate).optional(),
+  hungFileSystems: z.array(hungFileSystem).optional(),
   writes: writes.optional(),
   controlPlane: controlPlane.optional(),
   diagnostics: autoDiagnostics.optional(),

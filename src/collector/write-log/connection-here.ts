@@ -40,7 +40,8 @@ export async function etcdBehind(connection: ConnectionHere, clusterId: string |
   const search: Search = (await connection.searchHere?.()) ?? { found: place === undefined ? [] : [place] };
   if (clusterId === undefined) return search;
   const { found, others = [], why, mayBeHere } = search;
-  const owners = new Map([...found, ...others].map((one) => [one, logOwnerIn(placeIn(one))?.clusterId]));
+  const readOwner = async (one: Search['found'][number]) => [one, (await logOwnerIn(placeIn(one)))?.clusterId] as const;
+  const owners = new Map(await Promise.all([...found, ...others].map(readOwner)));
   const left = found.filter((one) => (owners.get(one) ?? clusterId) === clusterId);
   if (left.length > 0) return { found: left, ...(left.length > 1 && { why, mayBeHere }) };
   const [proxied, ...more] = others.filter((one) => owners.get(one) === clusterId);

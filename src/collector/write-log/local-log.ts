@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
 import type { WritesSample } from '../../model/sample/writes-sample.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { type ConnectionHere, logBehind } from './connection-here.ts';
 import { logDirectoryOf } from './log-owner.ts';
@@ -12,15 +12,22 @@ const searchEveryMs = 60_000;
 /** Who writes, from the log of the etcd of this host that is asked. It is looked for until it is found. */
 export function createLocalLog(connection: ConnectionHere) {
   const { dataDir, walDir, withoutNodes } = connection;
-  const isKnown = dataDir !== undefined && (walDir !== undefined || existsSync(logDirectoryOf({ dataDir })));
   const isAlone = connection.searchHere === undefined;
-  let log =
-    dataDir !== undefined && (isKnown || isAlone) ? createWriteLog({ dataDir, walDir }, withoutNodes) : undefined;
+  let log: ReturnType<typeof createWriteLog> | undefined;
+  let isFirst = true;
   let problem: string | undefined;
   /** A container that has started again has its files elsewhere. */
   let hasFailed = false;
   let searchAt = isAlone ? Number.POSITIVE_INFINITY : 0;
   let isClosed = false;
+
+  const openKnown = async () => {
+    isFirst = false;
+    if (dataDir === undefined) return;
+    const isMissing =
+      !isAlone && walDir === undefined && (await guardedFs.exists(await logDirectoryOf({ dataDir }))) === false;
+    if (!isMissing && !isClosed) log = createWriteLog({ dataDir, walDir }, withoutNodes);
+  };
 
   const search = async (clusterId: string | undefined) => {
     const { place, why, mayBeHere } = await logBehind(connection, clusterId);
@@ -38,6 +45,7 @@ export function createLocalLog(connection: ConnectionHere) {
       clusterId: string | undefined,
       listener?: LogListener,
     ): Promise<WritesSample | undefined> => {
+      if (isFirst) await openKnown();
       if ((log === undefined || hasFailed) && clusterId !== undefined && performance.now() >= searchAt) {
         searchAt = performance.now() + searchEveryMs;
         await search(clusterId);

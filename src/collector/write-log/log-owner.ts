@@ -1,31 +1,31 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogOwner, logFilesIn, openLogFile, readLogOwner } from '../etcd-files/log-file.ts';
+import { closing } from '../../system/closing.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { type LogOwner, readLogOwner } from '../etcd-files/log-file.ts';
+import { listSegments, openSegment } from './wal-segment.ts';
 
 /** Where a member keeps its data, and its log when that is elsewhere. */
 export type DataPlace = { readonly dataDir: string; readonly walDir?: string | undefined };
 
 /** Where the log of a member is. Some name the directory `member` itself. */
-export function logDirectoryOf({ dataDir, walDir }: DataPlace): string {
+export async function logDirectoryOf({ dataDir, walDir }: DataPlace): Promise<string> {
   if (walDir !== undefined) return walDir;
   const inside = join(dataDir, 'wal');
-  return existsSync(inside) ? inside : join(dataDir, 'member', 'wal');
+  return (await guardedFs.exists(inside)) ? inside : join(dataDir, 'member', 'wal');
 }
 
-/** Whose log is there; undefined when there is none, or we may not read it. */
-export function logOwnerIn(place: DataPlace | undefined): LogOwner | undefined {
+/** Whose log is there; undefined when there is none, or it cannot be read. */
+export async function logOwnerIn(place: DataPlace | undefined): Promise<LogOwner | undefined> {
   if (place === undefined) return undefined;
-  let log: ReturnType<typeof openLogFile> | undefined;
   try {
-    const directory = logDirectoryOf(place);
-    log = openLogFile(join(directory, logFilesIn(directory).at(-1) ?? ''));
+    const directory = await logDirectoryOf(place);
+    using log = closing(await openSegment(directory, (await listSegments(directory)).at(-1) ?? ''));
+    await log.load();
     // It stands at the beginning of each file.
     for (let record = log.next(false); record !== undefined && record.type !== 'entry'; record = log.next(false))
       if (record.type === 'metadata') return readLogOwner(record.data);
     return undefined;
   } catch {
     return undefined;
-  } finally {
-    log?.close();
   }
 }

@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { WritesSample } from '../../model/sample/writes-sample.ts';
+import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readRequest } from '../etcd-files/requests.ts';
@@ -13,6 +14,10 @@ const mostOfCore = 0.1;
 const leastEntries = 64;
 /** Other work, such as taking the time of an answer, waits no longer than this. */
 const sliceMs = 5;
+/** A slow disk delays a sample by about this long at most. The next sample gets the remaining entries. */
+const maxWaitMs = 1000;
+/** Faster reads do not count as waiting, so that a large backlog on a healthy disk is read in full. */
+const slowLoadMs = 50;
 /** What is told while nothing can be. */
 export const withoutWrites: WritesSample = {
   seconds: 0,
@@ -20,37 +25,46 @@ export const withoutWrites: WritesSample = {
   others: { puts: 0, deletes: 0, bytes: 0 },
 };
 
+type Follower = ReturnType<typeof createLogFollower>;
+
 /** Who writes, from the log that a member keeps on the disk of this host. It is opened with the first call of `read`. */
 export function createWriteLog(place: DataPlace, withoutNodes = false) {
-  const directory = logDirectoryOf(place);
-  const follower = createLogFollower(directory);
+  let wal: { readonly directory: string; readonly follower: Follower } | undefined;
   const counter = createWriteCounter(withoutNodes);
   let readAt: number | undefined;
-  let sliceEnds = 0;
-  let closed = false;
+  let [isReading, closed] = [false, false];
 
-  const pause = async () => {
-    if (performance.now() < sliceEnds) return 0;
-    const from = performance.now();
-    await nextTurn();
-    sliceEnds = performance.now() + sliceMs;
-    return performance.now() - from;
-  };
+  const readNew = async (follower: Follower, budgetMs: number, listener?: LogListener) => {
+    const unread = { entries: 0, bytes: 0 };
+    let [count, leftMs, waitedMs] = [0, budgetMs, 0];
 
-  const readNew = async (budgetMs: number, listener?: LogListener): Promise<WritesSample['unread']> => {
-    let unread: WritesSample['unread'];
-    let endsAt = performance.now() + budgetMs;
-    sliceEnds = performance.now() + sliceMs;
-    for (let count = 0; ; count += 1) {
-      const hasBudget = count < leastEntries || performance.now() < endsAt;
-      const entry = follower.next(hasBudget);
-      if (entry === undefined) return unread;
-      // Elections and changes of the members are no requests.
-      if (entry.type !== 0 || entry.data.length === 0) continue;
-      if (hasBudget) addRequest(entry.data, listener);
-      else unread = { entries: (unread?.entries ?? 0) + 1, bytes: (unread?.bytes ?? 0) + entry.data.length };
-      endsAt += await pause();
+    /** Returns whether entries of the chunk are left. */
+    const readSlice = (): boolean => {
+      const start = performance.now();
+      let spentMs = 0;
+      for (; spentMs < sliceMs; spentMs = performance.now() - start) {
+        const hasBudget = count < leastEntries || spentMs < leftMs;
+        const entry = follower.next(hasBudget);
+        if (entry === undefined) break;
+        count += 1;
+        // Elections and changes of the members are no requests.
+        if (entry.type !== 0 || entry.data.length === 0) continue;
+        if (hasBudget) addRequest(entry.data, listener);
+        else [unread.entries, unread.bytes] = [unread.entries + 1, unread.bytes + entry.data.length];
+      }
+      leftMs -= spentMs;
+      return spentMs >= sliceMs;
+    };
+
+    let askedAt = performance.now();
+    for await (const _ of follower.loadNew()) {
+      const loadMs = performance.now() - askedAt;
+      if (loadMs > slowLoadMs) waitedMs += loadMs;
+      while (readSlice()) await nextTurn();
+      if (waitedMs > maxWaitMs) break;
+      askedAt = performance.now();
     }
+    return unread.entries > 0 ? unread : undefined;
   };
 
   const addRequest = (data: Uint8Array, listener?: LogListener) => {
@@ -61,6 +75,38 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
     }
   };
 
+  const openWal = async () => {
+    const directory = await logDirectoryOf(place);
+    return { directory, follower: createLogFollower(directory) };
+  };
+
+  const readSample = async (intervalSeconds: number, clusterId: string | undefined, listener?: LogListener) => {
+    const now = performance.now();
+    wal ??= await openWal();
+    const { directory, follower } = wal;
+    const isForeign = () => clusterId !== undefined && (follower.owner()?.clusterId ?? clusterId) !== clusterId;
+    const gaps = follower.gaps();
+    let unread: WritesSample['unread'];
+    if (isForeign()) for await (const _ of follower.loadNew()) follower.skipChunk();
+    else unread = await readNew(follower, intervalSeconds * 1000 * mostOfCore, listener);
+    const isNew = await follower.openAtEnd();
+    follower.forget();
+    const counts = counter.take();
+    const owner = follower.owner();
+    if (isForeign())
+      return { ...withoutWrites, problem: `${directory} belongs to another cluster (${owner?.clusterId})` };
+    if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
+    const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
+    readAt = now;
+    const from = { memberId: owner?.memberId, index: follower.index() || undefined };
+    return isNew ? { ...withoutWrites, ...from } : { seconds, ...from, ...counts, ...(unread && { unread }) };
+  };
+
+  const closeWal = () => {
+    wal?.follower.close();
+    wal = undefined;
+  };
+
   return {
     /** What was written since the last call; a problem is in the sample. The log of another cluster than this one is not read. */
     read: async (
@@ -68,38 +114,29 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
       clusterId: string | undefined,
       listener?: LogListener,
     ): Promise<WritesSample> => {
+      // A last sample may still be taken while the program ends.
+      if (closed) return withoutWrites;
+      isReading = true;
       try {
-        // A last sample may still be taken while the program ends.
-        if (closed) return withoutWrites;
-        const now = performance.now();
-        const isNew = follower.openAtEnd();
-        const owner = follower.owner();
-        if (clusterId !== undefined && owner !== undefined && owner.clusterId !== clusterId) {
-          follower.forget();
-          return { ...withoutWrites, problem: `${directory} belongs to another cluster (${owner.clusterId})` };
-        }
-        const gaps = follower.gaps();
-        const unread = isNew ? undefined : await readNew(intervalSeconds * 1000 * mostOfCore, listener);
-        if (isNew || unread !== undefined || follower.gaps() > gaps) listener?.onMissed();
-        follower.forget();
-        const seconds = isNew ? 0 : (now - (readAt ?? now)) / 1000;
-        readAt = now;
-        const from = { memberId: owner?.memberId, index: follower.index() || undefined };
-        return { seconds, ...from, ...counter.take(), ...(unread && { unread }) };
+        return await readSample(intervalSeconds, clusterId, listener);
       } catch (error) {
-        follower.close();
+        closeWal();
         counter.take();
         return { ...withoutWrites, problem: shorten(problemOf(error)) };
+      } finally {
+        isReading = false;
+        if (closed) closeWal();
       }
     },
     close: () => {
       closed = true;
-      follower.close();
+      if (!isReading) closeWal();
     },
   };
 }
 
 function problemOf(error: unknown): string {
+  if (error instanceof HungError) return 'the WAL cannot be read: its file system is not responding';
   const { code, path } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return `only root can read the WAL in ${path}`;
   if (code === 'ENOENT') return `there is no WAL in ${path}`;

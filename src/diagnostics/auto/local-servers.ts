@@ -33,8 +33,10 @@ export function createLocalServers(given: ConnectionHere) {
     const { found, others = [] } = latest;
     const described = [...found, ...others];
     const exited = [...seenRunning.values()].filter(({ dataDir }) => !described.some((one) => one.dataDir === dataDir));
-    return [...described, ...exited].flatMap((server) => {
-      const owner = logOwnerIn(placeIn(server));
+    const servers = [...described, ...exited];
+    const owners = await Promise.all(servers.map((server) => logOwnerIn(placeIn(server))));
+    return servers.flatMap((server, index) => {
+      const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
       const place = { root, distribution, ...server, clientPorts: server.clientPorts ?? [] };
       return isPolled ? { place, memberId: owner?.memberId } : [];

@@ -1,9 +1,10 @@
-import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { logFilesIn } from '../../collector/etcd-files/log-file.ts';
 import { logDirectoryOf } from '../../collector/write-log/log-owner.ts';
+import { listSegments } from '../../collector/write-log/wal-segment.ts';
 import { anyHost, distributionOf } from '../../model/commands/distributions.ts';
 import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { formatExitLine, joinError } from '../server-log/counted.ts';
@@ -32,12 +33,12 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
     runToEnd(readEvidence({ place, log: { since, tail: exitTail }, signal }));
   const whole = await readFrom();
   // A restore gives the member a new ID, so the lines from before it seem to be another member's.
-  const evidence = whole && !isOwnLog(server, whole.read) ? await readFrom({ at: readWalTime(place) }) : whole;
+  const evidence = whole && !isOwnLog(server, whole.read) ? await readFrom({ at: await readWalTime(place) }) : whole;
   const [life] = evidence?.members ?? [];
   if (evidence === undefined || life === undefined || !isOwnLog(server, evidence.read)) return undefined;
   const endings = life.endings.filter(isOwnExit);
   const last = endings.at(-1);
-  const at = last && dateExit(last, last === life.lastEnd && place.logs !== undefined);
+  const at = last && (await dateExit(last, last === life.lastEnd && place.logs !== undefined));
   if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
   const describe = (ending: Ending) => (ending.line ? formatExitLine(ending.line) : shorten(endingText(ending)));
   const isRepeat = (ending: Ending) =>
@@ -49,7 +50,7 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
     ...classifyExit(last),
     text: describe(last),
     count: endings.length - 1 - endings.findLastIndex((ending) => !isRepeat(ending)),
-    hasRestarted: life.lastEnd === undefined || readWalTime(place) > at + sameExitMs,
+    hasRestarted: life.lastEnd === undefined || (await readWalTime(place)) > at + sameExitMs,
     hitStartLimit: life.endings.at(-1)?.witnesses.some(({ kind }) => kind === endKinds.givenUp),
     dataDir: place.dataDir,
     walDir: place.walDir,
@@ -58,10 +59,12 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
 }
 
 /** Changes whenever the log files do. Undefined for a journal. */
-export function fingerprintLog({ place }: LocalServer): string | undefined {
-  const { sources } = findLog(logPlacesOf(place), place, sinceOnHost({}), { ...exitTail, bytes: Number.MAX_VALUE });
+export async function fingerprintLog({ place }: LocalServer): Promise<string | undefined> {
+  const { sources } = await runBlockingReads(() =>
+    findLog(logPlacesOf(place), place, sinceOnHost({}), { ...exitTail, bytes: Number.MAX_VALUE }),
+  );
   if (sources.some(({ bytes }) => bytes === undefined)) return undefined;
-  return JSON.stringify([readWalTime(place), sources.map(({ name, bytes }) => [name, bytes])]);
+  return JSON.stringify([await readWalTime(place), sources.map(({ name, bytes }) => [name, bytes])]);
 }
 
 /** The "slow fdatasync" lines from `since` (wall ms) on. */
@@ -125,17 +128,20 @@ export async function readUnfinishedStart(
   const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
   if (start === undefined || read === undefined || !isOwnLog(server, read)) return undefined;
   const { at, last } = start;
-  if (readWalTime(server.place) > (last.at ?? at) + sameExitMs) return undefined;
+  if ((await readWalTime(server.place)) > (last.at ?? at) + sameExitMs) return undefined;
   const pattern = patternOf(last);
   const known = pattern && pattern.severity !== 'info' && { title: pattern.title, advice: pattern.means };
   return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...known };
 }
 
 /** Go prints panics and flag errors without a time. At the end of etcd's own output file, the file's time applies. */
-function dateExit({ at, line, witnesses }: Ending, endsOwnFile: boolean): number | undefined {
+async function dateExit({ at, line, witnesses }: Ending, endsOwnFile: boolean): Promise<number | undefined> {
   const file = witnesses[0]?.log;
   if (!endsOwnFile || !file?.includes('/') || line === undefined || crashRank(line.message) === undefined) return at;
-  return statSync(file, { throwIfNoEntry: false })?.mtime.getTime() ?? at;
+  return guardedFs.stat(file).then(
+    ({ mtimeMs }) => Math.round(mtimeMs),
+    () => at,
+  );
 }
 
 /** A log whose location is a guess must name the member. Any other log must not name only other members. */
@@ -177,12 +183,12 @@ function classifyExit({ kind, line }: Ending): Pick<LoggedExit, 'kind' | 'subjec
 }
 
 /** When the WAL was last written; 0 if unknown. It reveals a later run that logged elsewhere, or not at all. */
-function readWalTime({ dataDir, walDir }: HostPlace): number {
+async function readWalTime({ dataDir, walDir }: HostPlace): Promise<number> {
   if (dataDir === undefined) return 0;
   try {
-    const directory = logDirectoryOf({ dataDir, walDir });
-    const newest = logFilesIn(directory).at(-1);
-    return newest === undefined ? 0 : statSync(join(directory, newest)).mtimeMs;
+    const directory = await logDirectoryOf({ dataDir, walDir });
+    const newest = (await listSegments(directory)).at(-1);
+    return newest === undefined ? 0 : (await guardedFs.stat(join(directory, newest))).mtimeMs;
   } catch {
     return 0;
   }

@@ -63,7 +63,7 @@ export function watchExits(findServers: FindServers): Watcher {
         const { fingerprintLog, readLastExit, readRepeatedWarning, readUnfinishedStart } = await import(
           './read-log-tail.ts'
         );
-        const fingerprint = fingerprintLog(server);
+        const fingerprint = await fingerprintLog(server);
         if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
         const exit = await readLastExit(server, signal);
         const isRunning = isSilent(server, sample);

@@ -4,7 +4,7 @@ import { formatBytes, formatSeconds } from '../../model/basics/format.ts';
 import { withLevel } from '../../model/metrics/read-metric.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { type Conclusion, type Diagnostic, type HostPlace, notKnown, progress, whileRunning } from '../diagnostic.ts';
+import { type Conclusion, type Diagnostic, notKnown, progress, whileRunning } from '../diagnostic.ts';
 import { apartNote } from '../host/data-directory.ts';
 import { quantile } from '../quantile.ts';
 import { findPlace } from './place.ts';
@@ -44,13 +44,11 @@ export const fsync: Diagnostic = {
     }
     const took = await probing;
     if (signal.aborted) return undefined;
-    const member = view?.members.find(({ id }) => id === ownerOf(place));
+    const owner = await logOwnerIn(placeIn(place));
+    const member = view?.members.find(({ id }) => id === owner?.memberId);
     return concludeFsync(took, { directory, view, member, note: apartNote(place) });
   },
 };
-
-/** The id of the member whose data these are. */
-const ownerOf = (place: HostPlace) => logOwnerIn(placeIn(place))?.memberId;
 
 type Around = {
   readonly directory: string;

@@ -1,7 +1,6 @@
 import { existsSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { neededByEtcd } from '../../collector/etcd-files/free-room.ts';
-import { logDirectoryOf } from '../../collector/write-log/log-owner.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import { isWritable } from '../../system/regular-file.ts';
 import type { HostPlace } from '../diagnostic.ts';
@@ -48,7 +47,7 @@ export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace,
 /** Where the log really is: `wal` may be a link to another disk. The data directory, while there is no log or we may not look. */
 function logIn(dataDir: string): string {
   try {
-    return realpathSync(logDirectoryOf({ dataDir }));
+    return realpathSync([join(dataDir, 'wal')].find(existsSync) ?? join(dataDir, 'member', 'wal'));
   } catch {
     return dataDir;
   }

@@ -4,9 +4,11 @@ import { matchingFiles } from '../../collector/discovery/matching-files.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import type { LogPlace } from '../../model/commands/distribution.ts';
 import { distributionOf } from '../../model/commands/distributions.ts';
+import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
+import { guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { contentsOf } from '../../system/input/contents.ts';
 import { shellWord } from '../../system/input/file-kinds.ts';
-import { bytesOf } from '../../system/input/open-file.ts';
+import { bytesOf, type OpenOptions } from '../../system/input/open-file.ts';
 import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { journalSource } from './journal.ts';
 import { type FoundLogs, fileSource, type LogSource } from './log-source.ts';
@@ -50,7 +52,11 @@ function logFiles(pattern: string, root: string, since: number, maxBytes = defau
     room -= bytes;
     // A rotated file would unpack to many times the size of a tail.
     if (left <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
-    return bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
+    const source = bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
+    return {
+      ...source,
+      open: (options: OpenOptions) => source.open({ ...options, guard: (read) => guardRead(path, read) }),
+    };
   });
   const all = shellWord(root === '/' ? pattern : root + pattern);
   const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - room)} were read. To read all of it: etcdoc diagnose logs --log-file ${all}`;
@@ -59,6 +65,7 @@ function logFiles(pattern: string, root: string, since: number, maxBytes = defau
 }
 
 function fileAt(path: string) {
+  if (!canBlockOn(path)) return undefined;
   try {
     const stat = statSync(path);
     return stat.isFile() ? { path, bytes: stat.size, changedAt: stat.mtimeMs } : undefined;

@@ -1,5 +1,6 @@
 import { dayMs } from '../../model/basics/clock.ts';
 import { stepText } from '../../model/basics/step.ts';
+import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import type { HostContext, LogChoice, Progress } from '../diagnostic.ts';
 import { mayBeTrace } from './api-trace.ts';
 import { createLastPart } from './last-part.ts';
@@ -76,7 +77,7 @@ export async function* readServerLog(
     sources,
     gaps = [],
     limit,
-  } = files === undefined ? findLog(places, place, since, log.tail) : namedLogs(files);
+  } = files === undefined ? await runBlockingReads(() => findLog(places, place, since, log.tail)) : namedLogs(files);
   const tally = createTally(listener, units);
   const [withLines, doubted] = [new Set<string>(), new Set<string>()];
   let older = 0;
@@ -174,7 +175,7 @@ export async function* readOtherLog(
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = sinceOnHost(log);
   const places = patterns.map((files) => ({ files }));
-  const { sources, limit } = findLog(places, place, since, log.tail);
+  const { sources, limit } = await runBlockingReads(() => findLog(places, place, since, log.tail));
   let hasOlder = false;
   const { names, failures } = yield* readSources(sources.length > 0 ? sources : instead, signal, () => (entry) => {
     if (entry.kind !== 'other') return;

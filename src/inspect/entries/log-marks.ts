@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type LogRecord, readEntry, readSnapshotIndex } from '../../collector/etcd-files/log-file.ts';
+import { readEntry, readSnapshotIndex } from '../../collector/etcd-files/log-file.ts';
+import type { LogRecord } from '../../collector/etcd-files/record-parser.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { readLogFiles } from '../log/read-log.ts';
 import { createEntryClock } from './entry-clock.ts';

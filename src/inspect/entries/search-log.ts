@@ -60,11 +60,21 @@ export function createLogSearch(log: LogFiles, filter: EntryFilter, progress: On
     yield found.splice(0);
   }
 
+  /** Collects the entries after index `read` from the chunk that the follower has loaded, and yields each full page. */
+  function* loadedEntries(follower: ReturnType<typeof createLogFollower>, read: number, earliest: number) {
+    for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
+      const one = entry.index > read ? wanted(singleEntry(entry, findAuthor)) : undefined;
+      const timed = one && { ...one, earliest, latest: Date.now() };
+      if (timed !== undefined && mayBeInTime(timed, filter)) found.push(timed);
+      if (found.length >= page.entries) yield found.splice(0);
+    }
+  }
+
   /** The entries from now on, after those of the past where the filter says where to begin. It ends where the filter does. */
   async function* coming(onGap: OnGap): AsyncGenerator<readonly SingleEntry[]> {
     using follower = closing(createLogFollower(directory));
     let earliest = Date.now();
-    follower.openAtEnd();
+    await follower.openAtEnd();
     const withPast = filter.from !== undefined || filter.fromIndex !== undefined;
     const files = logFilesIn(directory);
     // The newest file may have no entry yet.
@@ -75,13 +85,8 @@ export function createLogSearch(log: LogFiles, filter: EntryFilter, progress: On
     let read = entries.reach().last ?? 0;
     for (let gaps = follower.gaps(); ; gaps = follower.gaps()) {
       const look = Date.now();
-      if (follower.openAtEnd()) read = 0;
-      for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
-        const one = entry.index > read ? wanted(singleEntry(entry, findAuthor)) : undefined;
-        const timed = one && { ...one, earliest, latest: Date.now() };
-        if (timed !== undefined && mayBeInTime(timed, filter)) found.push(timed);
-        if (found.length >= page.entries) yield found.splice(0);
-      }
+      for await (const _ of follower.loadNew()) yield* loadedEntries(follower, read, earliest);
+      if (await follower.openAtEnd()) read = 0;
       yield found.splice(0);
       if (follower.gaps() > gaps) onGap();
       if (look > (filter.to ?? look) || follower.index() >= (filter.toIndex ?? Number.POSITIVE_INFINITY)) return;

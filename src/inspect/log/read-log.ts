@@ -2,13 +2,13 @@ import { join } from 'node:path';
 import {
   type LogFile,
   type LogOwner,
-  type LogRecord,
   openLogFile,
   readEntry,
   readLogOwner,
   readSnapshotIndex,
   readState,
 } from '../../collector/etcd-files/log-file.ts';
+import type { LogRecord } from '../../collector/etcd-files/record-parser.ts';
 import { cutOffAt } from '../../collector/etcd-files/torn-record.ts';
 import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
 import type { BrokenRecord, Log } from '../../model/files/log.ts';

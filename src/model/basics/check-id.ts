@@ -76,6 +76,7 @@ export const checkIds = [
   'past-trouble',
   'election-timeout',
   'force-new-cluster',
+  'file-system-hung',
 ] as const;
 
 /** The check of a limit that the configuration sets on a metric: `limit-watchers`. */

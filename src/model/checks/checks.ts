@@ -10,6 +10,7 @@ import { compactionCheck, fragmentationCheck, growthCheck } from './database-siz
 import { diskSpaceCheck } from './disk-space.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck } from './endpoints.ts';
 import { failuresRisingCheck } from './failures-rising.ts';
+import { fileSystemHungCheck } from './file-system-hung.ts';
 import { defragInFlightCheck, snapshotInFlightCheck } from './in-flight.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './known-limits.ts';
 import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './lag.ts';
@@ -59,6 +60,7 @@ export const checks: readonly Check[] = [
   nodesCordonedCheck,
   plannedRebootCheck,
   memberDownCheck,
+  fileSystemHungCheck,
   addressUnknownCheck,
   memberUnstartedCheck,
   memberRestartedCheck,

@@ -55,6 +55,14 @@ export type HostSample = HostNumbers & {
   readonly from?: string | undefined;
 };
 
+/** A file system on which etcdoc's read of `path` has been blocked for `seconds`. */
+export type HungFileSystem = {
+  readonly mountPoint: string;
+  readonly type: string;
+  readonly path: string;
+  readonly seconds: number;
+};
+
 /** What is free for the files of a member, on the fuller of its disks. */
 export function freeBytesOf(host: HostNumbers | undefined): number | undefined {
   const { diskBytes, diskUsedBytes, logDiskFreeBytes } = host ?? {};

@@ -1,6 +1,6 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { ControlPlaneSample } from './control-plane-sample.ts';
-import type { HostSample } from './host-sample.ts';
+import type { HostSample, HungFileSystem } from './host-sample.ts';
 import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample } from './peer-port-sample.ts';
@@ -213,6 +213,8 @@ export type ClusterSample = {
   readonly notices?: readonly string[] | undefined;
   /** Certificates in files: the client's own, and those that discovery found. */
   readonly certificates?: readonly CertificateSample[] | undefined;
+  /** The file systems of this host on which a read is blocked. */
+  readonly hungFileSystems?: readonly HungFileSystem[] | undefined;
   /** Who has written since the sample before; undefined where no log of a member is at hand. */
   readonly writes?: WritesSample | undefined;
   /** Undefined where etcd holds no Kubernetes, or it is not read. */

@@ -9,10 +9,16 @@ export type OpenOptions = {
   readonly signal?: AbortSignal | undefined;
   /** Is told how many bytes of the file itself were read so far: its size is the measure, also where it is packed. */
   readonly onRead?: ((bytes: number) => void) | undefined;
+  /** Wraps each read, for example in a deadline. */
+  readonly guard?: (<T>(read: () => Promise<T>) => Promise<T>) | undefined;
 };
 
 /** The bytes of a file, a pipe or standard input, as they lie there. Ends at once with the signal, also while a pipe waits for its writer. */
-export async function* bytesOf(path: string, { signal, onRead }: OpenOptions, start = 0): AsyncGenerator<Buffer, void> {
+export async function* bytesOf(
+  path: string,
+  { signal, onRead, guard }: OpenOptions,
+  start = 0,
+): AsyncGenerator<Buffer, void> {
   const stream: Readable =
     path === standardInput
       ? process.stdin
@@ -21,7 +27,8 @@ export async function* bytesOf(path: string, { signal, onRead }: OpenOptions, st
   let read = 0;
   try {
     for (;;) {
-      const next = await (signal === undefined ? pieces.next() : untilAborted(signal, pieces.next()));
+      const piece = guard?.(() => pieces.next()) ?? pieces.next();
+      const next = await (signal === undefined ? piece : untilAborted(signal, piece));
       if (next.done === true) return;
       read += next.value.length;
       onRead?.(read);
@@ -29,7 +36,7 @@ export async function* bytesOf(path: string, { signal, onRead }: OpenOptions, st
     }
   } finally {
     stream.destroy();
-    if (signal?.aborted && path !== standardInput) freePipe(path);
+    if (signal?.aborted && path !== standardInput && guard === undefined) freePipe(path);
   }
 }
 

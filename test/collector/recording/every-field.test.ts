@@ -54,6 +54,7 @@ const sample: EveryField<ClusterSample> = {
     isPermanent: true,
   },
   lockProblem: 'denied',
+  hungFileSystems: [{ mountPoint: '/data', type: 'nfs4', path: '/data/member/wal', seconds: 12 }],
   unasked: [{ id: 'a2', name: 'cp-2', learner: false }],
   members: [
     {

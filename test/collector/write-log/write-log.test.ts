@@ -203,3 +203,9 @@ test.each([
   });
   expect(missed).toBe(expected);
 });
+
+test('records that span several reads, or are larger than one, are all counted', async () => {
+  await read();
+  for (let index = 1; index <= 60; index += 1) etcd.put(index, '/a/a/1', 'x'.repeat(index === 30 ? 600_000 : 7001));
+  expect(puts(await read())).toEqual({ '/a/a/': 60 });
+});

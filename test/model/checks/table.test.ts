@@ -13,6 +13,7 @@ const withoutMetrics: readonly CheckId[] = [
   'went-back',
   'peer-certificate',
   'disk-space',
+  'file-system-hung',
   'same-name',
   'quorum-lost',
   'quorum-margin',

@@ -1,0 +1,25 @@
+import { formatDuration } from '../basics/format.ts';
+import type { Check } from './check.ts';
+
+export const fileSystemHungCheck: Check = {
+  id: 'file-system-hung',
+  title: 'hung file system',
+  reads:
+    "etcdoc's own reads of the data directory, the WAL and the server log on this host; one has not returned for 2 s",
+  clearSeconds: 10,
+  evaluate: (_, { moment }) =>
+    (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({
+      // Each daemon reports the files of its own host.
+      subjectType: 'file',
+      subject: mountPoint,
+      subjectName: mountPoint,
+      severity: 'warning',
+      value: seconds,
+      unit: 'seconds',
+      text: `file system (${type}) is not responding: a read of ${path} has been blocked for ${formatDuration(seconds)}`,
+      remedy: `Check the disk, server or FUSE daemon behind ${mountPoint}, and the kernel log (dmesg). Keep etcd's data on a local disk.`,
+      source: 'etcd stops at its next write to a hung file system',
+    })),
+  unmeasured: () => [],
+  cleared: (_, after) => `file system is responding again ${after}`,
+};

@@ -1,0 +1,69 @@
+/** The deadline of 2 s is counted in timer ticks, so that the time in which etcdoc is suspended or gets no CPU does not count. */
+const deadline = { tickMs: 250, ticks: 8 };
+
+/** A call that has missed its deadline and has not returned yet. */
+export type Hang = { readonly path: string; readonly startedMono: number };
+
+export class HungError extends Error {
+  constructor(path: string) {
+    super(`the file system of ${path} is not responding`);
+  }
+}
+
+type Job = {
+  readonly path: string;
+  readonly call: () => Promise<void>;
+  /** Undefined for a call that must run even after a hang. */
+  readonly reject?: (error: HungError) => void;
+};
+
+export type CallQueue = ReturnType<typeof createCallQueue>;
+
+/**
+ * Runs the calls to one file system one at a time, so that a hang blocks only one thread. When a call misses the deadline, it and all other
+ * calls fail with a HungError, without a wait, until it returns.
+ */
+export function createCallQueue() {
+  let waiting: Job[] = [];
+  let isRunning = false;
+  let hang: Hang | undefined;
+
+  const runJob = async (job: Job) => {
+    const startedMono = performance.now();
+    let ticks = 0;
+    const timer = setInterval(() => {
+      ticks += 1;
+      if (ticks < deadline.ticks) return;
+      clearInterval(timer);
+      hang = { path: job.path, startedMono };
+      for (const { path, reject } of [job, ...waiting]) reject?.(new HungError(path));
+      waiting = waiting.filter(({ reject }) => reject === undefined);
+    }, deadline.tickMs);
+    await job.call();
+    clearInterval(timer);
+    hang = undefined;
+  };
+
+  const enqueue = async (job: Job) => {
+    waiting.push(job);
+    if (isRunning) return;
+    isRunning = true;
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) await runJob(next);
+    isRunning = false;
+  };
+
+  return {
+    /** `onLate` gets a result that arrives after the deadline, such as a handle that must be closed. */
+    run: <T>(path: string, call: () => Promise<T>, onLate?: (result: T) => void): Promise<T> =>
+      new Promise((resolve, reject) => {
+        if (hang !== undefined) return reject(new HungError(path));
+        const settle = (result: T) => (hang === undefined ? resolve(result) : onLate?.(result));
+        void enqueue({ path, reject, call: () => Promise.resolve().then(call).then(settle, reject) });
+      }),
+    /** Makes a call whose result does not matter, as soon as the file system responds. */
+    cleanUp: (path: string, call: () => Promise<void>): void =>
+      void enqueue({ path, call: () => call().catch(() => {}) }),
+    hang: () => hang,
+    isBusy: () => isRunning,
+  };
+}

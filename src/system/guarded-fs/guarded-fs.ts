@@ -1,0 +1,99 @@
+import { closeSync } from 'node:fs';
+import { HungError } from './call-queue.ts';
+import { type FileCalls, threadCalls } from './file-calls.ts';
+import { type FileSystem, findFileSystem, listFileSystems, splitProcessRoot } from './file-systems.ts';
+
+/** Reads files off the main thread. A call fails with a HungError if its file system does not respond. */
+export const guardedFs = {
+  stat: (path: string) => guard(path, (calls) => calls.stat(path)),
+  lstat: (path: string) => guard(path, (calls) => calls.lstat(path)),
+  list: (path: string) => guard(path, (calls) => calls.list(path)),
+  realpath: (path: string) => guard(path, (calls) => calls.realpath(path)),
+  statfs: (path: string) => guard(path, (calls) => calls.statfs(path)),
+  /** Undefined if the file system does not respond. */
+  exists: (path: string): Promise<boolean | undefined> =>
+    guardedFs.stat(path).then(
+      () => true,
+      (error) => (error instanceof HungError ? undefined : false),
+    ),
+  open: openFile,
+};
+
+export type GuardedFile = Awaited<ReturnType<typeof openFile>>;
+
+/** Applies the queue and the deadline of a path to a read that the caller makes itself. */
+export const guardRead = <T>(path: string, read: () => Promise<T>): Promise<T> =>
+  findFileSystem(path).queue.run(path, read);
+
+/** The file systems that are not responding now. One that has been unmounted since is left out. */
+export function listHangs() {
+  return listFileSystems().flatMap((fileSystem) => {
+    const hang = fileSystem.queue.hang();
+    if (hang === undefined || findFileSystem(hang.path) !== fileSystem) return [];
+    const { mountPoint, type } = fileSystem;
+    const seconds = Math.round((performance.now() - hang.startedMono) / 1000);
+    return { mountPoint, type, path: splitProcessRoot(hang.path).inside, seconds };
+  });
+}
+
+async function guard<T>(path: string, call: (calls: FileCalls) => Promise<T>): Promise<T> {
+  const fileSystem = findFileSystem(path);
+  const calls = await callsFor(fileSystem);
+  return fileSystem.queue.run(path, () => call(calls));
+}
+
+/** Opens a regular file for reading. */
+async function openFile(path: string) {
+  const fileSystem = findFileSystem(path);
+  const { queue } = fileSystem;
+  const calls = await callsFor(fileSystem);
+  const closeHandle = (handle: number) => {
+    // Closing a local file that was only read never waits for the disk.
+    if (!fileSystem.isRemote && !queue.isBusy()) closeSync(handle);
+    else queue.cleanUp(path, () => calls.close(handle));
+  };
+  const handle = await queue.run(path, () => calls.open(path), closeHandle);
+  let isClosed = false;
+  // The number of a closed handle can already belong to another file.
+  const run = <T>(call: () => Promise<T>) =>
+    isClosed ? Promise.reject(new Error(`${path} is closed`)) : queue.run(path, call);
+  const stat = () => run(() => calls.fstat(handle));
+  const close = () => {
+    if (!isClosed) closeHandle(handle);
+    isClosed = true;
+  };
+  try {
+    const { isFile, ino } = await stat();
+    if (!isFile) throw new Error(`${path} is not a regular file`);
+    const read = (buffer: Buffer, position: number) => run(() => calls.read(handle, buffer, position));
+    return { inode: ino, stat, read, close };
+  } catch (error) {
+    close();
+    throw error;
+  }
+}
+
+const helpers = new Map<FileSystem, Promise<FileCalls>>();
+
+function callsFor(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
+  if (!fileSystem.isRemote) return threadCalls;
+  const calls =
+    helpers.get(fileSystem) ??
+    import('./helper-process.ts')
+      .then(({ startHelper }) => startHelper(() => helpers.delete(fileSystem)))
+      .catch(() => undefined)
+      .then((started) => started ?? threadCalls);
+  helpers.set(fileSystem, calls);
+  return calls;
+}
+
+/** Node.js joins its thread pool when it exits, which never ends while a thread is blocked. Replacing the process ends all its threads. */
+function exitWithoutJoin(code: number): void {
+  if (!listFileSystems().some(({ queue }) => queue.isBusy())) return;
+  const listeners = process.listeners('exit');
+  for (const listener of listeners.slice(listeners.indexOf(exitWithoutJoin) + 1)) listener(code);
+  const { execPath, env } = process;
+  process.execve?.(execPath, [execPath, '-e', `process.exit(${code})`], { ...env, NODE_OPTIONS: '' });
+}
+
+if (process.versions.bun === undefined) process.on('exit', exitWithoutJoin);
