@@ -1,6 +1,6 @@
-import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { rememberRecent } from '../../model/basics/get-or-create.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
+import { readKernelFile, readPolledFile } from './polled-files.ts';
 
 /** The files of the host whose `/proc` has its processes: a host root can be mounted without it. */
 export function hostWithProcesses(root: string): HostFiles {
@@ -8,31 +8,13 @@ export function hostWithProcesses(root: string): HostFiles {
   return host.list('/proc').includes('self') ? host : openHost();
 }
 
-/** The same for `/proc` and `/sys` alone, of which each poll reads dozens of small files: all through one buffer. */
-export function openKernelFiles(root = '/'): HostFiles {
+/** The same for `/proc` and `/sys` alone. `polled` is for the files that every poll reads, and keeps them open. */
+export function openKernelFiles(root = '/'): HostFiles & { readonly polled: HostFiles } {
   const host = hostWithProcesses(root);
   const below = host.root === '/' ? '' : host.root;
-  const buffer = Buffer.allocUnsafe(16 * 1024);
-  const text = (path: string): string | undefined => {
-    let file: number | undefined;
-    try {
-      file = openSync(below + path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY);
-      let read = '';
-      for (let count = readSync(file, buffer); count > 0; count = readSync(file, buffer)) {
-        read += buffer.toString('utf8', 0, count);
-        if (read.length > longestText) return undefined;
-      }
-      return read;
-    } catch {
-      return undefined;
-    } finally {
-      if (file !== undefined) closeSync(file);
-    }
-  };
-  return { ...host, text };
+  const polled = { ...host, text: (path: string) => readPolledFile(below + path) };
+  return { ...host, text: (path) => readKernelFile(below + path), polled };
 }
-
-const longestText = 4 << 20;
 
 /** The kernel gives times in hundredths of a second, whatever its own tick is. */
 export const ticksPerSecond = 100;

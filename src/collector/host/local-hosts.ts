@@ -13,7 +13,13 @@ import { openKernelFiles, ticksPerSecond } from './kernel-files.ts';
 import { machineNumbers, networkDevicesOf } from './machine-numbers.ts';
 import { createSpaceReader, deviceNumbers, diskOfPlace, diskOfProcess, type MemberDisk } from './member-disk.ts';
 import { etcdProcesses, listensHere, type RunsHere, runsHere } from './member-process.ts';
-import { limitFileOf, type ProcessStat, processNumbers, processStat } from './process-numbers.ts';
+import {
+  findProcessFiles,
+  type ProcessFiles,
+  type ProcessStat,
+  processNumbers,
+  processStat,
+} from './process-numbers.ts';
 import { createSlowValue, type SlowValue } from './slow-value.ts';
 import { watchStartFiles } from './start-files.ts';
 
@@ -24,12 +30,13 @@ type Run = {
   here: RunsHere | undefined;
   disk?: MemberDisk | undefined;
   space?: SlowValue<HostNumbers>;
-  limit?: { readonly mono: number; readonly file: string | undefined };
+  listed?: { readonly mono: number; readonly threads: number | undefined; readonly files: ProcessFiles };
   readStartFiles?: () => Promise<StartFiles | undefined>;
   inspected?: { readonly mono: number; readonly files: StartFiles | undefined };
 };
 
 const measureEverySeconds = 10;
+const listEverySeconds = 30;
 const inspectEverySeconds = 60;
 
 /** Adds this host to the members that run on it. Whether one does is looked up once for each start of it. */
@@ -38,6 +45,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
   const runs = new Map<string, Run>();
   const disks = createDisksAtRest(connection, host);
   let devices: readonly string[] | undefined;
+  let lastMachine: HostSample | undefined;
 
   const lookUpNew = async ({ members }: ClusterSample) => {
     for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
@@ -85,25 +93,34 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     }
   };
 
+  const listFiles = (run: Run, { pid, threads }: ProcessStat, member: MemberSample, sample: ClusterSample) => {
+    const { mono, intervalSeconds } = sample;
+    // A late member can have got a CPU limit a moment ago.
+    const isStale = isLate(member) || isDue(mono, run.listed?.mono, listEverySeconds, intervalSeconds);
+    if (run.listed === undefined || run.listed.threads !== threads || isStale)
+      run.listed = { mono, threads, files: findProcessFiles(host, pid) };
+    return run.listed.files;
+  };
+
   const hostOf = (member: MemberSample, sample: ClusterSample, machine: HostSample): HostSample | undefined => {
     const { id } = member;
     const run = runs.get(id);
     if (run?.here === undefined) return undefined;
     const known = run.here.process;
-    const now = known && processStat(host, known.pid);
+    const now = known && processStat(host.polled, known.pid);
     if (now?.startTicks !== known?.startTicks) {
       run.here = undefined;
       return undefined;
     }
-    // A late member can have got a CPU limit a moment ago.
-    if (now && (isLate(member) || isDue(sample.mono, run.limit?.mono, measureEverySeconds, sample.intervalSeconds)))
-      run.limit = { mono: sample.mono, file: limitFileOf(host, now.pid) };
     const own = now && {
       etcdStartSeconds: now.startTicks / ticksPerSecond,
       ...(run.inspected?.files && { startFiles: run.inspected.files }),
-      ...processNumbers(host, now, { limitFile: run.limit?.file, swapUsedBytes: machine.swapUsedBytes }),
+      ...processNumbers(host.polled, now, {
+        ...listFiles(run, now, member, sample),
+        swapUsedBytes: machine.swapUsedBytes,
+      }),
     };
-    return { ...machine, ...own, ...run.space?.get(), ...(run.disk && deviceNumbers(host, run.disk)) };
+    return { ...machine, ...own, ...run.space?.get(), ...(run.disk && deviceNumbers(host.polled, run.disk)) };
   };
 
   const withRunning = async (sample: ClusterSample): Promise<ClusterSample> => {
@@ -113,7 +130,8 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
     if (!sample.members.every(metricsNotAsked)) await inspectStartFiles(sample);
     await measureSpace(sample);
     devices ??= networkDevicesOf(host);
-    const machine = machineNumbers(host, devices);
+    const machine = machineNumbers(host.polled, devices, lastMachine);
+    lastMachine = machine;
     if (machine === undefined) return sample;
     const members = sample.members.map((member) => {
       const found = hostOf(member, sample, machine);

@@ -2,11 +2,11 @@ import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { countOf, divided, namedCount, sumOf, ticksPerSecond } from './kernel-files.ts';
 
-/** Processors, memory and network of the host; undefined where `/proc` does not tell them. */
-export function machineNumbers(host: HostFiles, devices: readonly string[]): HostSample | undefined {
+/** Processors, memory and network of the host; undefined where `/proc` does not tell them. `last` is the previous result. */
+export function machineNumbers(host: HostFiles, devices: readonly string[], last?: HostSample): HostSample | undefined {
   const upSeconds = readUptime(host);
   if (upSeconds === undefined) return undefined;
-  return { upSeconds, ...processors(host), ...memory(host), ...network(host, devices) };
+  return { upSeconds, ...processors(host), ...memory(host, last), ...network(host, devices) };
 }
 
 export const readUptime = (host: HostFiles): number | undefined => countOf(host.text('/proc/uptime')?.split(' ')[0]);
@@ -27,8 +27,8 @@ function processors(host: HostFiles) {
   };
 }
 
-function memory(host: HostFiles) {
-  const [info, events] = [host.text('/proc/meminfo'), host.text('/proc/vmstat')];
+function memory(host: HostFiles, last: HostSample | undefined) {
+  const info = host.text('/proc/meminfo');
   const used = (all: string, free: string): number | undefined => {
     const [whole, left] = [namedCount(info, all), namedCount(info, free)];
     return whole === undefined || left === undefined ? undefined : Math.max(0, whole - left);
@@ -37,8 +37,14 @@ function memory(host: HostFiles) {
     memoryBytes: namedCount(info, 'MemTotal'),
     memoryUsedBytes: used('MemTotal', 'MemAvailable'),
     swapUsedBytes: used('SwapTotal', 'SwapFree'),
-    swappedPages: sumOf([namedCount(events, 'pswpin'), namedCount(events, 'pswpout')]),
+    // Without swap the counter cannot move, and /proc/vmstat is the most expensive of these files.
+    swappedPages: (namedCount(info, 'SwapTotal') === 0 ? last?.swappedPages : undefined) ?? readSwappedPages(host),
   };
+}
+
+function readSwappedPages(host: HostFiles): number | undefined {
+  const events = host.text('/proc/vmstat');
+  return sumOf([namedCount(events, 'pswpin'), namedCount(events, 'pswpout')]);
 }
 
 function network(host: HostFiles, devices: readonly string[]) {

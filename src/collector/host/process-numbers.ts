@@ -1,6 +1,6 @@
 import type { HostNumbers } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
-import { countOf, divided, namedCount, sumOf } from './kernel-files.ts';
+import { countOf, namedCount } from './kernel-files.ts';
 
 /** What `/proc/PID/stat` says of a process. */
 export type ProcessStat = {
@@ -9,29 +9,34 @@ export type ProcessStat = {
   /** When it started, in ticks since the host did. With it the id tells one process from all others. */
   readonly startTicks: number;
   readonly majorFaults: number | undefined;
+  readonly threads?: number | undefined;
 };
 
 /** Undefined when the process has ended or is hidden. */
 export function processStat(host: HostFiles, pid: number): ProcessStat | undefined {
   // The name may hold spaces and brackets.
   const [, name, rest = ''] = /^\d+ \((.*)\) (.*)/s.exec(host.text(`/proc/${pid}/stat`) ?? '') ?? [];
-  const words = rest.split(' ');
+  const words = rest.split(' ', 20);
   const startTicks = countOf(words[19]);
   if (name === undefined || startTicks === undefined || words[0] === 'Z') return undefined;
-  return { pid, name, startTicks, majorFaults: countOf(words[9]) };
+  return { pid, name, startTicks, majorFaults: countOf(words[9]), threads: countOf(words[17]) };
 }
 
 /** What keeps a process from running: other processes, its CPU limit, and memory that has to be read from a disk. */
 export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessStat, around: Surroundings): HostNumbers {
-  const threads = host
-    .list(`/proc/${pid}/task`)
-    .flatMap((id) => host.text(`/proc/${pid}/task/${id}/schedstat`) ?? [])
-    .map((line) => line.trim().split(' '));
-  // A kernel that does not count this writes zeros.
-  const etcdTurns = sumOf(threads.map((words) => countOf(words[2]))) || undefined;
-  const waitedNs = etcdTurns && sumOf(threads.map((words) => countOf(words[1])));
+  let [waitedNs, turns] = [0, 0];
+  for (const file of around.threadFiles) {
+    const text = host.text(file);
+    // The thread has exited.
+    if (text === undefined) continue;
+    const [, waited, count] = /^\d+ (\d{1,20}) (\d{1,20})\s*$/.exec(text) ?? [];
+    waitedNs += Number(waited);
+    turns += Number(count);
+  }
+  // A kernel that does not count this writes zeros, and an unknown format gives NaN.
+  const etcdTurns = turns || undefined;
   return {
-    etcdWaitSeconds: divided(waitedNs, 1e9),
+    etcdWaitSeconds: etcdTurns && waitedNs / 1e9,
     etcdTurns,
     etcdThrottles: around.limitFile === undefined ? undefined : namedCount(host.text(around.limitFile), 'nr_throttled'),
     etcdMajorFaults: majorFaults,
@@ -40,7 +45,15 @@ export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessSta
 }
 
 /** What is known already, and spares reading. */
-type Surroundings = { readonly limitFile: string | undefined; readonly swapUsedBytes: number | undefined };
+type Surroundings = ProcessFiles & { readonly swapUsedBytes: number | undefined };
+
+export type ProcessFiles = { readonly limitFile: string | undefined; readonly threadFiles: readonly string[] };
+
+/** Finds the files that `processNumbers` reads. They change only with the threads and the CPU limit of the process. */
+export const findProcessFiles = (host: HostFiles, pid: number): ProcessFiles => ({
+  limitFile: limitFileOf(host, pid),
+  threadFiles: host.list(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/schedstat`),
+});
 
 /** The file that counts how often a process has reached its CPU limit: of its control group, or of one above it with a smaller limit. */
 export function limitFileOf(host: HostFiles, pid: number): string | undefined {

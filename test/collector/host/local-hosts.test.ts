@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
 import { machineNumbers } from '../../../src/collector/host/machine-numbers.ts';
-import { limitFileOf, processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
+import { findProcessFiles, processNumbers, processStat } from '../../../src/collector/host/process-numbers.ts';
 import { host as recordedHost } from '../../../src/collector/recording/recorded-surroundings.ts';
 import { sampleOf } from '../../model/samples.ts';
 
@@ -91,6 +91,15 @@ test('another process under its id is not taken for it', async () => {
   expect(await hostOf('a', 1_790_000_090)).toMatchObject({ etcdStartSeconds: 90 });
 });
 
+test('a new thread counts in the next sample', async () => {
+  const { root, hostOf } = hostWith();
+  expect(await hostOf('a', started)).toMatchObject({ etcdTurns: 400 });
+  mkdirSync(join(root, 'proc/70/task/72'));
+  writeFileSync(join(root, 'proc/70/task/72/schedstat'), '9 0 50\n');
+  writeFileSync(join(root, 'proc/70/stat'), statOf(70, 'etcd', 4012).replace(' 20 0 9 ', ' 20 0 10 '));
+  expect(await hostOf('a', started)).toMatchObject({ etcdTurns: 450 });
+});
+
 test('what a kernel does not count is unknown, not zero', async () => {
   const none = { 'proc/70/task/70/schedstat': '0 0 0\n', 'proc/70/task/71/schedstat': '0 0 0\n' };
   const host = await hostWith({ ...none, 'proc/70/cgroup': '0::/../other\n', 'proc/vmstat': '' }).hostOf('a', started);
@@ -116,7 +125,7 @@ test('whatever the files hold, the numbers can be recorded', () => {
     };
     const host = { ...openHost('/none'), text, list: () => ['70', '71'] };
     const stat = processStat(host, 70);
-    const around = { limitFile: limitFileOf(host, 70), swapUsedBytes: 1 };
+    const around = { ...findProcessFiles(host, 70), swapUsedBytes: 1 };
     const numbers = { ...machineNumbers(host, []), ...(stat && processNumbers(host, stat, around)) };
     expect(recordedHost.safeParse(numbers).error).toBeUndefined();
   });
