@@ -380,6 +380,11 @@ spec:
           annotations:
             summary: "etcd, {{ $labels.member }}: started with --force-new-cluster."
             description: Check the members that it names.
+        - alert: EtcdFileSystemHung
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="file-system-hung", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd, {{ $labels.member }}: hung file system."
+            description: Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

@@ -163,6 +163,8 @@ export const usualUnmeasured = ({ metric }: Check): NonNullable<Check['unmeasure
 /** What to do about a finding, for the check and for each rule set that has a rule for the same fault. */
 export const remedies = {
   'member-down': "Check the member's process, log and network. Do not stop another voter.",
+  'file-system-hung':
+    "Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd's data on a local disk.",
   'quorum-lost':
     'Start the missing voters first. Only if their data is permanently lost, take a snapshot of a remaining voter and restore from it.',
   'leader-changes':

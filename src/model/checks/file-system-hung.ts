@@ -1,5 +1,5 @@
 import { formatDuration } from '../basics/format.ts';
-import type { Check } from './check.ts';
+import { type Check, remedies } from './check.ts';
 
 export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
@@ -17,9 +17,13 @@ export const fileSystemHungCheck: Check = {
       value: seconds,
       unit: 'seconds',
       text: `file system (${type}) is not responding: a read of ${path} has been blocked for ${formatDuration(seconds)}`,
-      remedy: `Check the disk, server or FUSE daemon behind ${mountPoint}, and the kernel log (dmesg). Keep etcd's data on a local disk.`,
+      remedy: remedies['file-system-hung'],
       source: 'etcd stops at its next write to a hung file system',
     })),
   unmeasured: () => [],
+  notApplicable: (members) =>
+    members.some(({ sample: { host } }) => host?.diskBytes !== undefined && host.from === undefined)
+      ? undefined
+      : "needs access to a member's data directory",
   cleared: (_, after) => `file system is responding again ${after}`,
 };
