@@ -2,7 +2,7 @@
 const deadline = { tickMs: 250, ticks: 8 };
 
 /** A call that has missed its deadline and has not returned yet. */
-export type Hang = { readonly path: string; readonly startedMono: number };
+type Hang = { readonly path: string; readonly startedMono: number };
 
 export class HungError extends Error {
   constructor(path: string) {

@@ -19,8 +19,6 @@ export const guardedFs = {
   open: openFile,
 };
 
-export type GuardedFile = Awaited<ReturnType<typeof openFile>>;
-
 /** Applies the queue and the deadline of a path to a read that the caller makes itself. */
 export const guardRead = <T>(path: string, read: () => Promise<T>): Promise<T> =>
   findFileSystem(path).queue.run(path, read);
