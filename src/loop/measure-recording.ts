@@ -2,6 +2,7 @@ import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { Finding } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { createGarbageCollection } from '../system/garbage.ts';
 import { canReadTwice } from '../system/regular-file.ts';
 import { errorLine, UsageError } from '../text/errors.ts';
 import { replayFeed } from './feed.ts';
@@ -32,9 +33,11 @@ export async function measureRecording(path: string, options: Options): Promise<
 async function replay(path: string, options: Options, checkedMs: number | undefined) {
   const monitor = createMonitor(options);
   const tail: ClusterSample[] = [];
+  const collectGarbage = createGarbageCollection();
   const add = (sample: ClusterSample, how: 'push' | 'append') => {
     try {
       monitor[how](sample);
+      collectGarbage();
     } catch (error) {
       process.stderr.write(errorLine(new Error(`derive: ${String(error)}`)));
     }
@@ -53,15 +56,26 @@ async function replay(path: string, options: Options, checkedMs: number | undefi
       while (isLongEnough(tail, checkedMs)) add(tail.shift() as ClusterSample, 'append');
     }
   }
-  const early = new Set<string>();
-  const settledAt = (tail[0]?.at ?? 0) + settleMs;
-  const hasSkipped = tail.length < samples;
+  const older = trackOlderProblems(tail[0]?.at ?? 0);
   for (const sample of tail) {
     add(sample, 'push');
-    if (hasSkipped && sample.at <= settledAt) for (const one of monitor.latest?.findings ?? []) early.add(keyOf(one));
+    if (tail.length < samples && monitor.latest) older.update(monitor.latest);
   }
   const view = monitor.latest;
-  return { view, samples, hasOlderProblem: view !== undefined && datedProblems(view).some((key) => early.has(key)) };
+  return { view, samples, hasOlderProblem: view !== undefined && datedProblems(view).some(older.has) };
+}
+
+/** Tracks the problems that were there when the tail began, until they have been gone for good. */
+function trackOlderProblems(startAt: number) {
+  const lastSeenAt = new Map<string, number>();
+  return {
+    update(view: ClusterView): void {
+      for (const key of currentProblems(view).map(keyOf))
+        if (view.at <= startAt + settleMs || lastSeenAt.has(key)) lastSeenAt.set(key, view.at);
+      for (const [key, at] of lastSeenAt) if (view.at - at > settleMs) lastSeenAt.delete(key);
+    },
+    has: (key: string): boolean => lastSeenAt.has(key),
+  };
 }
 
 /** Whether the tail covers `ms` without its first sample. Gaps and clock steps do not count. */
@@ -72,11 +86,16 @@ function isLongEnough(tail: readonly ClusterSample[], ms: number): boolean {
 }
 
 /** The findings and alerts whose start a report can show. */
-function datedProblems({ findings, alerts, causes }: ClusterView): readonly string[] {
-  const supporting = new Set(causes.flatMap(({ because }) => because));
-  return [...findings, ...alerts.filter(({ clearedAt }) => clearedAt === undefined)]
+function datedProblems(view: ClusterView): readonly string[] {
+  const supporting = new Set(view.causes.flatMap(({ because }) => because));
+  return currentProblems(view)
     .filter(({ check, severity }) => severity !== 'info' || supporting.has(check))
     .map(keyOf);
 }
+
+const currentProblems = ({ findings, alerts }: ClusterView) => [
+  ...findings,
+  ...alerts.filter(({ clearedAt }) => clearedAt === undefined),
+];
 
 const keyOf = ({ check, subject }: Pick<Finding, 'check' | 'subject'>): string => `${check} ${subject}`;
