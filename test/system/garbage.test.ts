@@ -23,6 +23,20 @@ test('a full collection runs every two minutes', () => {
   expect(full).toEqual([120_000, 240_000]);
 });
 
+test.each([
+  [500, 60],
+  [1, 400],
+])('with a sample every %i ms, a full collection runs every %i samples', (ms, samples) => {
+  let now = 0;
+  const full: number[] = [];
+  const collect = createGarbageCollection(
+    (isFull) => isFull && full.push(now / ms),
+    () => now,
+  );
+  for (now = ms; now <= 2 * samples * ms; now += ms) collect();
+  expect(full).toEqual([samples, 2 * samples]);
+});
+
 test('Node.js is left to itself', () => {
   let now = 0;
   const collect = createGarbageCollection(undefined, () => now);
