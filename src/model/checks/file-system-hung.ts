@@ -24,6 +24,6 @@ export const fileSystemHungCheck: Check = {
   notApplicable: (members) =>
     members.some(({ sample: { host } }) => host?.diskBytes !== undefined && host.from === undefined)
       ? undefined
-      : "needs access to a member's data directory",
+      : 'no member runs on this host, or its files cannot be read',
   cleared: (_, after) => `file system is responding again ${after}`,
 };
