@@ -9,7 +9,7 @@ const words = process.argv.slice(2);
 // Scripts ask for the version often: it needs neither a command line nor streams, which take longer to load than all else.
 if (words.length === 1 && /^(-V|--version)$/.test(words[0] ?? '') && printNow(`${version}\n`)) process.exit();
 
-// This is no command: etcdoc starts itself with this flag to read a network or FUSE file system.
+// This flag is internal. etcdoc starts itself with it to read a network or FUSE file system.
 if (words.length === 1 && words[0] === '--file-helper')
   await (await import('../system/guarded-fs/helper-process.ts')).runHelper();
 

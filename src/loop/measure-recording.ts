@@ -65,7 +65,7 @@ async function replay(path: string, options: Options, checkedMs: number | undefi
   return { view, samples, hasOlderProblem: view !== undefined && datedProblems(view).some(older.has) };
 }
 
-/** Tracks the problems that were there when the tail began, until they have been gone for good. */
+/** Tracks the problems that were there when the tail began, until they have been absent for `settleMs`. */
 function trackOlderProblems(startAt: number) {
   const lastSeenAt = new Map<string, number>();
   return {

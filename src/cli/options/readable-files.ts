@@ -31,7 +31,7 @@ export function checkReadable({ value, from }: Pick<Given, 'value' | 'from'>, al
 
 /** A directory that was named; `what` is to be named instead when it is none. */
 export function checkedDirectory({ value, from }: Pick<Given, 'value' | 'from'>, what: string): string {
-  // A hung file system is no usage error: the samples report it.
+  // A hung file system is not a usage error. The samples report it.
   if (!canBlockOn(value)) return value;
   try {
     if (statSync(value).isDirectory()) return value;

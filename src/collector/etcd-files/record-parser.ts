@@ -1,7 +1,7 @@
 import { crc32c } from './crc32c.ts';
 import { eachField } from './fields.ts';
 
-/** ★ What the records of etcd's log are, by their type. */
+/** ★ The record types of etcd's WAL. */
 const recordTypes = { 1: 'metadata', 2: 'entry', 3: 'state', 4: 'crc', 5: 'snapshot' } as const;
 
 type RecordType = (typeof recordTypes)[keyof typeof recordTypes];
@@ -51,7 +51,7 @@ export function createRecordParser() {
         return undefined;
       partial = false;
       crc = record.crc;
-      // The top byte has its highest bit set when so many bytes of padding follow.
+      // If the highest bit is set, the top byte holds the length of the padding.
       const top = high >>> 24;
       at += head + length + (top & 0x80 ? top & 7 : 0);
       return record;
@@ -79,7 +79,7 @@ export function createRecordParser() {
   };
 }
 
-/** A record: type=1, crc=2, data=3. Undefined when these bytes are none. */
+/** A record: type=1, crc=2, data=3. Returns undefined if the bytes are not a valid record. */
 function readRecord(bytes: Uint8Array, at: number): (LogRecord & { readonly crc: number }) | undefined {
   let [type, crc] = [0, 0];
   let data: Uint8Array = bytes.subarray(0, 0);

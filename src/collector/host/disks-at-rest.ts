@@ -73,7 +73,7 @@ export function createDisksAtRest(
       if (!members.some(isMissing) || !isDue(mono, searchedMono, searchEverySeconds, intervalSeconds))
         return { ...sample, members };
       searchedMono = mono;
-      // Where it fails, the disk is not known.
+      // If this fails, the disk usage is unknown.
       await endsWithin(
         search().catch(() => {}),
         searchWaitMs,

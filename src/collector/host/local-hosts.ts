@@ -95,7 +95,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
 
   const listFiles = (run: Run, { pid, threads }: ProcessStat, member: MemberSample, sample: ClusterSample) => {
     const { mono, intervalSeconds } = sample;
-    // A late member can have got a CPU limit a moment ago.
+    // A CPU limit that was just set could explain a slow response.
     const isStale = isLate(member) || isDue(mono, run.listed?.mono, listEverySeconds, intervalSeconds);
     if (run.listed === undefined || run.listed.threads !== threads || isStale)
       run.listed = { mono, threads, files: findProcessFiles(host, pid) };

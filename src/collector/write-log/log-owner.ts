@@ -14,7 +14,7 @@ export async function logDirectoryOf({ dataDir, walDir }: DataPlace): Promise<st
   return (await guardedFs.exists(inside)) ? inside : join(dataDir, 'member', 'wal');
 }
 
-/** Whose log is there; undefined when there is none, or it cannot be read. */
+/** Returns the owner of the WAL, or undefined if the WAL is missing or unreadable. */
 export async function logOwnerIn(place: DataPlace | undefined): Promise<LogOwner | undefined> {
   if (place === undefined) return undefined;
   try {

@@ -47,7 +47,7 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
         const entry = follower.next(hasBudget);
         if (entry === undefined) break;
         count += 1;
-        // Elections and changes of the members are no requests.
+        // Elections and membership changes are not client requests.
         if (entry.type !== 0 || entry.data.length === 0) continue;
         if (hasBudget) addRequest(entry.data, listener);
         else [unread.entries, unread.bytes] = [unread.entries + 1, unread.bytes + entry.data.length];

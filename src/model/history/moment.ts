@@ -109,7 +109,7 @@ export class Moment {
     return this.earlier(low) ?? this;
   }
 
-  /** The first moment of the last `seconds` of which something is true. */
+  /** Returns the earliest moment in the last `seconds` that matches `isTrue`. */
   first(isTrue: (then: Moment) => boolean, seconds: number): Moment | undefined {
     for (let number = this.since(seconds).sampleNumber; number <= this.sampleNumber; number += 1) {
       const then = this.earlier(number);

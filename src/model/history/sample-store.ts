@@ -19,7 +19,7 @@ const recentSamples = 64;
 const idleSamples = 8;
 
 /**
- * Keeps recent samples as objects and older ones in typed arrays, at a sixth of the size. An old sample is unpacked
+ * Keeps recent samples as objects and packs older ones into typed arrays. An old sample is unpacked
  * when it is read and stays unpacked while it is in use, so a search that repeats on each poll pays only once.
  */
 export class SampleStore {
