@@ -1,6 +1,5 @@
-import { getOrCreate } from '../basics/get-or-create.ts';
 import type { Step } from '../basics/step.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 
 /** What a member lacks to do its work in time. */
 export type Shortage = {
@@ -25,17 +24,13 @@ const pauseSeconds = 8;
 /** So long etcd's own numbers still show it: round trips are smoothed, and late heartbeats are counted over a minute. */
 const shownSeconds = 90;
 
-/** Makes of a judgement of one moment the last one that found something, and since when it finds nothing. Each moment is judged once. */
+/** Returns a function that finds the latest recent result of `judge`, and how long ago it ended. */
 export function lastFound<T>(judge: (then: Moment, id: string) => T | undefined) {
-  const judged = new WeakMap<Moment, Map<string, T | undefined>>();
-  const at = (then: Moment, id: string): T | undefined => {
-    const members = getOrCreate(judged, then, () => new Map<string, T | undefined>());
-    if (!members.has(id)) members.set(id, judge(then, id));
-    return members.get(id);
-  };
+  const foundColumn: ColumnDefinition = (then, id) => Number(judge(then, id) !== undefined);
   return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
-    const last = moment.last((then) => at(then, id) !== undefined, shownSeconds);
-    const found = last && at(last, id);
+    const isFound = moment.column(foundColumn, id);
+    const last = moment.last(({ sampleNumber }) => isFound.at(sampleNumber) === 1, shownSeconds);
+    const found = last && judge(last, id);
     if (last === undefined || found === undefined) return undefined;
     const seconds = moment.secondsSince(last);
     return { found, endedSeconds: seconds > pauseSeconds ? seconds : undefined };
