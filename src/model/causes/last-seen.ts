@@ -1,9 +1,9 @@
 import { formatBytes, formatRatio } from '../basics/format.ts';
 import { onHost, type Step } from '../basics/step.ts';
 import { littleRoom } from '../checks/disk-space.ts';
-import { lastReading } from '../checks/files-used-up.ts';
 import { lastRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
+import { lastReading } from '../metrics/past-readings.ts';
 import { type MetricId, registry } from '../metrics/registry.ts';
 import { freeBytesOf } from '../sample/host-sample.ts';
 import type { MemberView } from '../view/view.ts';

@@ -1,9 +1,6 @@
 import { formatRatio } from '../basics/format.ts';
-import { getOrCreate } from '../basics/get-or-create.ts';
-import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { evaluate } from '../metrics/evaluate-recipe.ts';
-import { metricContextAt } from '../metrics/evaluation.ts';
-import { type MetricId, registry } from '../metrics/registry.ts';
+import { lastReading } from '../metrics/past-readings.ts';
+import { registry } from '../metrics/registry.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import type { Check } from './check.ts';
 
@@ -22,19 +19,3 @@ export const withFilesUsedUp = (check: Check): Check => ({
     return { severity: 'critical', value, unit: 'ratio', text, remedy, source };
   },
 });
-
-/** The last value that a number of one sample had in the last `seconds`. */
-export function lastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
-  const values = moment.column(readingColumn(metric), id);
-  const last = moment.last(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
-  return last && values.at(last.sampleNumber);
-}
-
-const readingColumns = new Map<MetricId, ColumnDefinition>();
-
-/** The column of a metric that needs no window. */
-export const readingColumn = (metric: MetricId): ColumnDefinition =>
-  getOrCreate(readingColumns, metric, () => (moment, id) => {
-    const member = moment.member(id);
-    return member && evaluate(registry[metric].recipe, metricContextAt(moment, member, 0)).value;
-  });

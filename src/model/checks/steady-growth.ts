@@ -1,6 +1,7 @@
 import { formatDuration, formatValue } from '../basics/format.ts';
 import { secondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
+import { readingColumn } from '../metrics/past-readings.ts';
 import type { LeakRule } from '../metrics/registry/entry.ts';
 import type { MetricId } from '../metrics/registry.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
@@ -8,7 +9,7 @@ import { findOutlierBaseline } from '../view/member-differences.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check } from './check.ts';
 import { unmeasuredCluster, withoutMetrics } from './check.ts';
-import { readingColumn } from './files-used-up.ts';
+
 /** Reports every gauge with a `leak` rule that grows without leveling off. */
 export const steadyGrowthCheck: Check = {
   id: 'steady-growth',

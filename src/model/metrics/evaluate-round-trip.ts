@@ -5,7 +5,7 @@ import { startedAt } from '../history/process-start.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
 import type { MetricSet, Where } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { total } from '../sample/series-index.ts';
+import { sumFamily, total } from '../sample/series-index.ts';
 import { collecting, type Evaluation, type MetricContext, unknown, withoutPage } from './evaluation.ts';
 import { silentPairs } from './silent-links.ts';
 
@@ -19,7 +19,6 @@ export const judgedWithinSeconds = 2 * everySeconds + 5;
 /** How many probers etcd has for each peer. A prober that gets no answer records its last value, or 0, every 5 seconds. */
 const probers = 2;
 const countFamily = `${roundTripFamily}_count`;
-const sumFamily = `${roundTripFamily}_sum`;
 const windowSeconds = 300;
 /** How much of one record is still in the next: each of the seven answers between them leaves seven eighths. */
 const carriedOver = (7 / 8) ** 7;
@@ -103,7 +102,7 @@ function findRecords(moment: Moment, id: string, where: Where, first: number): F
   const read = (then: Moment) => {
     const page = then.member(id)?.metrics;
     const count = page && total(page.set, countFamily, where);
-    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, sumFamily, where) ?? 0 };
+    return page && { mono: page.mono, count: count ?? 0, sum: total(page.set, sumFamily(roundTripFamily), where) ?? 0 };
   };
   let later = read(moment);
   let then = moment.before;
