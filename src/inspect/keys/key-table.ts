@@ -10,31 +10,43 @@ export type KeyTable = ReturnType<typeof createKeyTable>;
 /** Where each number stands in a row; `end` is the place at which its name ends. */
 const places = { size: 0, writes: 1, revision: 2, versions: 3, total: 4, end: 5 } as const;
 const rowLength = 6;
-const rowsInBlock = 4096;
+const blockBits = 12;
+const rowsInBlock = 1 << blockBits;
 const pageKeys = 1000;
+
+type Block = { readonly numbers: Float64Array; names: Buffer };
+
+const offsetOf = (row: number): number => (row & (rowsInBlock - 1)) * rowLength;
+const nameEnd = ({ numbers }: Block, row: number): number => (numbers[offsetOf(row) + places.end] ?? 0) | 0;
+const nameStart = (block: Block, row: number): number => (offsetOf(row) === 0 ? 0 : nameEnd(block, row - 1));
 
 /** Holds keys as bytes and numbers, in blocks: an object and a text for each would take several times the memory. */
 export function createKeyTable() {
-  const blocks: { readonly numbers: Float64Array; names: Buffer }[] = [];
+  const blocks: Block[] = [];
   let rows = 0;
 
-  const blockOf = (row: number) => blocks[Math.floor(row / rowsInBlock)] as (typeof blocks)[number];
-  const get = (row: number, place: number): number =>
-    blockOf(row).numbers[(row % rowsInBlock) * rowLength + place] ?? 0;
+  const blockOf = (row: number) => blocks[row >> blockBits] as Block;
+  const get = (row: number, place: number): number => blockOf(row).numbers[offsetOf(row) + place] ?? 0;
   const set = (row: number, place: number, value: number): void => {
-    blockOf(row).numbers[(row % rowsInBlock) * rowLength + place] = value;
+    blockOf(row).numbers[offsetOf(row) + place] = value;
   };
-  const startOf = (row: number): number => (row % rowsInBlock === 0 ? 0 : get(row - 1, places.end));
-  const nameOf = (row: number): Buffer => blockOf(row).names.subarray(startOf(row), get(row, places.end));
+  const nameOf = (row: number): Buffer =>
+    blockOf(row).names.subarray(nameStart(blockOf(row), row), get(row, places.end));
 
-  const byName = (one: number, other: number): number =>
-    blockOf(one).names.compare(
-      blockOf(other).names,
-      startOf(other),
-      get(other, places.end),
-      startOf(one),
-      get(one, places.end),
-    );
+  const byName = (one: number, other: number): number => {
+    const first = blockOf(one);
+    const second = blockOf(other);
+    const start = nameStart(first, one);
+    const otherStart = nameStart(second, other);
+    const length = nameEnd(first, one) - start;
+    const otherLength = nameEnd(second, other) - otherStart;
+    // For names of this length, a loop is faster than a call to Buffer.compare.
+    for (let at = 0; at < length && at < otherLength; at += 1) {
+      const difference = (first.names[start + at] ?? 0) - (second.names[otherStart + at] ?? 0);
+      if (difference !== 0) return difference;
+    }
+    return length - otherLength;
+  };
 
   return {
     /** Adds a key with zeros, and gives its row. */
@@ -44,7 +56,8 @@ export function createKeyTable() {
         const bytes = rows === 0 ? 0 : Math.ceil(get(rows - 1, places.end) * 1.1);
         blocks.push({ numbers: new Float64Array(rowsInBlock * rowLength), names: Buffer.alloc(bytes) });
       }
-      const [block, start] = [blockOf(rows), startOf(rows)];
+      const block = blockOf(rows);
+      const start = nameStart(block, rows);
       if (start + key.length > block.names.length) block.names = Buffer.concat([block.names], 2 * (start + key.length));
       block.names.set(key, start);
       set(rows, places.end, start + key.length);
