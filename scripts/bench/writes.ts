@@ -4,7 +4,7 @@ import type { LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { keepDataInMemory } from '../data-in-memory.ts';
 import { step } from '../steps.ts';
-import { connectionFlags, flagsFor } from './bench-lab.ts';
+import { connectionFlags, createScratchDirectory, flagsFor } from './bench-lab.ts';
 import { type Figure, rank } from './figure.ts';
 import { openProbe } from './probe.ts';
 
@@ -25,7 +25,8 @@ export async function* writes(): AsyncGenerator<Figure> {
   const without: Cost[] = [];
   const reading: Cost[] = [];
   const flags = flagsFor(cluster);
-  const withoutLog = connectionFlags(cluster);
+  // The daemon would otherwise find the local member and read its WAL.
+  const withoutLog = [...connectionFlags(cluster), '--host-root', createScratchDirectory()];
   try {
     await step('  warming up', () => writeFor(member, 5));
     for (let turn = 0; turn < turns; turn += 1) {
