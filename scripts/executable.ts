@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build, type Metafile, type Plugin } from 'esbuild';
@@ -40,6 +40,8 @@ export async function buildExecutable(
       outdir: parts,
       metafile: true,
     });
+    // Bun would otherwise read the checkout's tsconfig.json, which the image build does not have.
+    await writeFile(join(parts, 'tsconfig.json'), '{}');
     // The name is written into the file: it is the same for every place that the file goes to.
     const executable = join(directory, 'etcdoc');
     const words = [

@@ -71,7 +71,9 @@ describe('without a terminal', () => {
 
   test('the version is that of the package', async () => {
     const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
-    expect(await runProgram(['--version'])).toEqual({ code: 0, stdout: `${manifest.version}\n`, stderr: '' });
+    const { stdout, ...rest } = await runProgram(['--version']);
+    expect(rest).toEqual({ code: 0, stderr: '' });
+    expect(stdout.replace(/\+dev\.\w+/, '')).toBe(`${manifest.version}\n`);
   });
 
   test('top prints one block', async () => {

@@ -13,9 +13,10 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { buildExecutable } from '../../scripts/executable.ts';
-import { programOptions } from '../../scripts/program-options.ts';
+import { embedVersion, programOptions } from '../../scripts/program-options.ts';
+import { resolveBuildVersion } from '../../scripts/release/released-versions.ts';
 import { withLock } from '../lab/lock.ts';
 import { embedShortTimings, shortTimings } from './short-timings.ts';
 
@@ -26,9 +27,16 @@ const hour = 3_600_000;
 
 /** ★ The forms that the program comes in, each one file. */
 const forms = {
-  executable: (outfile: string) => buildExecutable(outfile),
-  'short-timings': (outfile: string) => buildExecutable(outfile, undefined, [embedShortTimings]),
-  'bundle.mjs': (outfile: string) => build({ ...programOptions, entryPoints: ['src/cli/main.ts'], outfile }),
+  executable: (outfile: string, version: Plugin) => buildExecutable(outfile, undefined, [version]),
+  'short-timings': (outfile: string, version: Plugin) =>
+    buildExecutable(outfile, undefined, [version, embedShortTimings]),
+  'bundle.mjs': (outfile: string, version: Plugin) =>
+    build({
+      ...programOptions,
+      plugins: [version, ...programOptions.plugins],
+      entryPoints: ['src/cli/main.ts'],
+      outfile,
+    }),
 } as const;
 
 const built: Partial<Record<keyof typeof forms, Promise<string>>> = {};
@@ -115,7 +123,7 @@ async function buildForm(form: keyof typeof forms): Promise<string> {
   // All workers ask at the start of a run, and one build is enough.
   await withLock(`${file}.lock`, async () => {
     if (existsSync(file)) return;
-    await forms[form](`${file}.partial`);
+    await forms[form](`${file}.partial`, embedVersion(await resolveBuildVersion()));
     renameSync(`${file}.partial`, file);
   });
   return file;
@@ -123,7 +131,7 @@ async function buildForm(form: keyof typeof forms): Promise<string> {
 
 function sourcesHash(): string {
   const hash = createHash('sha256').update(readFileSync(join(root, 'package-lock.json')));
-  hash.update(JSON.stringify(shortTimings));
+  hash.update(JSON.stringify(shortTimings)).update(readFileSync(join(root, 'scripts/release/released-versions.json')));
   for (const folder of ['src', 'scripts']) {
     for (const path of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort()) {
       if (/\.tsx?$/.test(path)) hash.update(path).update(readFileSync(join(root, folder, path)));

@@ -36,7 +36,7 @@ describe('0: healthy', () => {
     expect(stdout).not.toContain('NOT MEASURED');
     const verbose = await checkUntilVerdict('HEALTHY', '-v', ...reach);
     expect(verbose.stdout.replaceAll('\n', ' ')).toMatch(
-      /etcdoc \d+\.\d+\.\d+ on \S+: asked http:.*, \d+ samples, window 1 s $/,
+      /etcdoc \d+\.\d+\.\d+\S* on \S+: asked http:.*, \d+ samples, window 1 s $/,
     );
   });
 

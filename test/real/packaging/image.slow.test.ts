@@ -2,6 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { resolveBuildVersion } from '../../../scripts/release/released-versions.ts';
+import { programFile } from '../../cli/program.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { freePort } from '../../lab/ports.ts';
@@ -62,6 +63,13 @@ describe.skipIf(isolationRefused !== undefined)('the image', () => {
       '/usr/share/doc/etcdoc/LICENSE',
       '/usr/share/doc/etcdoc/THIRD-PARTY-NOTICES',
     ]);
+  });
+
+  test('has the same executable as a build in this checkout', async () => {
+    const { stdout: container } = await podman('create', image.name);
+    const copy = join(image.directory, 'etcdoc');
+    expect(await podman('cp', `${container.trim()}:/usr/local/bin/etcdoc`, copy)).toMatchObject({ code: 0 });
+    expect(readFileSync(copy).equals(readFileSync(await programFile()))).toBe(true);
   });
 
   describe('beside a real cluster with mutual TLS', () => {
