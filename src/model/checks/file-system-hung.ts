@@ -5,7 +5,7 @@ export const fileSystemHungCheck: Check = {
   id: 'file-system-hung',
   title: 'hung file system',
   reads:
-    "etcdoc's own reads of the data directory, the WAL and the server log on this host; one has not returned for 2 s",
+    "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
   clearSeconds: 10,
   evaluate: (_, { moment }) =>
     (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({
