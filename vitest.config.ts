@@ -24,7 +24,13 @@ const common: Options = {
   isolate: false,
   // Node.js imports the sources itself. Vite's module runner would add a transform, and a getter to every call between modules.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: ['--import', join(import.meta.dirname, 'test/setup/load-tsx.ts'), '--max-semi-space-size=64'],
+  // Little code runs often enough to repay V8's top-tier compiler.
+  execArgv: [
+    '--import',
+    join(import.meta.dirname, 'test/setup/load-tsx.ts'),
+    '--max-semi-space-size=64',
+    '--no-turbofan',
+  ],
   setupFiles: ['test/setup/each-file.ts'],
   // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
   testTimeout: 10 * minute,

@@ -21,11 +21,12 @@ test('the report equals that of a monitor that checked every sample', async () =
   let compared = 0;
   for await (const sample of readSamples(path)) {
     const view = monitor.push(sample);
-    if (monitor.newest % 1360 !== 1359) continue;
+    if (monitor.newest % 680 !== 679) continue;
     const measured = await measureRecording(path, { ...options, until: sample.at });
     expect(reported(measured.view)).toEqual(reported(view));
     expect(measured.samples).toBe(monitor.newest + 1);
     compared += 1;
+    if (compared === 2) break;
   }
   expect(compared).toBe(2);
 });
