@@ -64,6 +64,7 @@ async function* measure(file: string, name: string): AsyncGenerator<Figure> {
     await sleep((refreshes * recordedIntervalMs) / speed);
     yield { what: `CPU per refresh, ${name}`, unit: 'ms', values: [(probe.cpuMs() - cpuMs) / refreshes] };
     yield { what: `bytes per refresh, ${name}`, unit: 'B', values: [(probe.bytes() - bytes) / refreshes] };
+    yield { what: `RSS, ${name}`, unit: 'MB', values: [probe.memory().resident] };
   } finally {
     await probe.close();
   }

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { oneColumnEach, width } from '../../text/width.ts';
 
-/** Replaces the package `string-width` in the bundle. The package loads Unicode segmentation and emoji tables, which slow down the start and take memory. */
+/** Replaces the package `string-width` in the bundle. Ink then measures text in the same way as the code that fits it to the screen. */
 export default function stringWidth(text: string): number {
   const visible = text.includes('\u001b') || text.includes('\u009b') ? stripVTControlCharacters(text) : text;
   return width(oneColumnEach(visible) ? visible : visible.replace(zeroWidth, ''));
