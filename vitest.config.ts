@@ -24,7 +24,7 @@ const common: Options = {
   isolate: false,
   // Node.js imports the sources itself. Vite's module runner would add a transform, and a getter to every call between modules.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  // Little code runs often enough to repay V8's top-tier compiler.
+  // In short tests, V8's optimizing compiler costs more CPU time than it saves.
   execArgv: [
     '--import',
     join(import.meta.dirname, 'test/setup/load-tsx.ts'),

@@ -22,7 +22,7 @@ test('a thousand refreshes of the whole screen leave nothing on the heap', async
     const [early, late] = [held.slice(0, 3), held.slice(3)];
     expect((late[0]?.frames ?? 0) - (early[0]?.frames ?? 0)).toBeGreaterThan(700);
     // The engine keeps a megabyte of code and forgets it again as it likes: the least of three is what the screen holds.
-    // A view of this cluster alone is some 100 kB: one that stayed of every seventy refreshes would be seen.
+    // A view of this cluster takes about 100 kB, so the test detects one leaked view per 70 refreshes.
     const least = (of: typeof held) => Math.min(...of.map(({ bytes }) => bytes));
     expect((least(late) - least(early)) / 1e6).toBeLessThan(1.5);
   } finally {
