@@ -1,4 +1,4 @@
-/** Milliseconds of a duration as Go and etcdctl write it (`2s`, `500ms`, `1m30s`), or with days (`1d12h`); undefined when it is none. */
+/** Parses a Go duration (`500ms`, `1m30s`), optionally with days (`1d12h`), into ms. Returns undefined if invalid. */
 export function parseDuration(text: string): number | undefined {
   if (text === '0') return 0;
   let ms = 0;

@@ -1,6 +1,6 @@
 import { clean, cleanLines, type PrintableText } from './clean.ts';
 
-/** Wrong usage or configuration: what, where, what to do, in one line for stderr; the program ends with exit code 2. */
+/** Invalid usage or configuration, which exits with code 2. The parts (what, where, what to do) form one line. */
 export class UsageError extends Error {
   constructor(...parts: readonly (string | undefined)[]) {
     super(parts.filter((part) => part !== undefined && part !== '').join(': '));
@@ -8,7 +8,7 @@ export class UsageError extends Error {
   }
 }
 
-/** Opens something; what fails in that is wrong usage or configuration. */
+/** Calls `open` and rethrows any error as a UsageError. */
 export function asUsage<T>(open: () => T): T {
   try {
     return open();
@@ -17,7 +17,6 @@ export function asUsage<T>(open: () => T): T {
   }
 }
 
-/** What went wrong, in one line for stderr. */
 export function errorLine(error: unknown): PrintableText {
   const text = error instanceof Error ? error.message || error.name : String(error);
   return cleanLines(`etcdoc: ${clean(text.trim().replace(/\s*\n\s*/g, ' '))}\n`);
@@ -27,7 +26,7 @@ export function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-const words: Readonly<Record<string, string>> = {
+const writeErrorMessages: Readonly<Record<string, string>> = {
   EEXIST: 'the file already exists and will not be overwritten',
   ENOENT: 'its directory does not exist',
   EACCES: 'permission denied',
@@ -39,8 +38,7 @@ const words: Readonly<Record<string, string>> = {
   EFTYPE: 'it is not a regular file',
 };
 
-/** Why something could not be written, in words. */
 export function writeErrorText(error: unknown): string {
   const { code = '', message } = error as NodeJS.ErrnoException;
-  return words[code] ?? message;
+  return writeErrorMessages[code] ?? message;
 }

@@ -1,11 +1,11 @@
-const [narrowest, widest] = [40, 80];
+const [minColumns, maxColumns] = [40, 80];
 
-let columns = widest;
+let columns = maxColumns;
 
 /** The width at which text reports wrap. */
 export const reportWidth = (): number => columns;
 
 /** Narrows all reports of this process to the terminal. Wider terminals keep 80 columns, which is easier to read. */
 export function limitReportWidth(terminalColumns: number): void {
-  columns = Math.max(narrowest, Math.min(widest, terminalColumns));
+  columns = Math.max(minColumns, Math.min(maxColumns, terminalColumns));
 }

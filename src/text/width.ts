@@ -1,61 +1,61 @@
 import { eastAsianWidth } from 'get-east-asian-width';
 
-/** Columns that a cleaned text takes on a terminal. */
+/** Returns the number of terminal columns that sanitized text occupies. */
 export function width(text: string): number {
   if (oneColumnEach(text)) return text.length;
   let columns = 0;
-  for (const character of text) columns += characterWidth(character.codePointAt(0) ?? 0);
+  for (const character of text) columns += measureCharacter(character.codePointAt(0) ?? 0);
   return columns;
 }
 
-const singles = /^[ -~\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u205e\u2190-\u22ff\u2500-\u25fc\u2800-\u28ff]*$/;
+const singleWidthPattern =
+  /^[ -~\u00a1-\u00ac\u00ae-\u02ff\u2010-\u2027\u2030-\u205e\u2190-\u22ff\u2500-\u25fc\u2800-\u28ff]*$/;
 
-/** Whether a text has only characters that take one column, whatever stands beside them: Latin, dashes, arrows, lines, blocks, signs, braille. */
+/** Whether every character takes one column in any context: Latin, dashes, arrows, lines, blocks, symbols, braille. */
 export function oneColumnEach(text: string): boolean {
-  return singles.test(text);
+  return singleWidthPattern.test(text);
 }
 
-/** The text cut or padded to exactly `columns`; what is cut ends in `mark` (`~` on ASCII terminals, `…` elsewhere, '' for none). */
+/** Truncates or pads text to exactly `columns`. Truncated text ends in `mark`: `~` for ASCII, `…`, or '' for none. */
 export function fit(text: string, columns: number, align: 'left' | 'right' = 'left', mark = '~'): string {
   if (columns <= 0) return '';
-  const taken = width(text);
-  if (taken === columns) return text;
-  if (taken > columns) return cut(text, columns, mark);
-  const padding = ' '.repeat(columns - taken);
+  const used = width(text);
+  if (used === columns) return text;
+  if (used > columns) return truncate(text, columns, mark);
+  const padding = ' '.repeat(columns - used);
   return align === 'left' ? text + padding : padding + text;
 }
 
-function cut(text: string, columns: number, mark: string): string {
-  const room = columns - width(mark);
-  if (room < 0) return ' '.repeat(columns);
+function truncate(text: string, columns: number, mark: string): string {
+  const available = columns - width(mark);
+  if (available < 0) return ' '.repeat(columns);
   let kept = '';
-  let taken = 0;
+  let used = 0;
   for (const character of text) {
-    const next = characterWidth(character.codePointAt(0) ?? 0);
-    if (taken + next > room) break;
+    const next = measureCharacter(character.codePointAt(0) ?? 0);
+    if (used + next > available) break;
     kept += character;
-    taken += next;
+    used += next;
   }
-  return kept + mark + ' '.repeat(room - taken);
+  return kept + mark + ' '.repeat(available - used);
 }
 
-function characterWidth(code: number): number {
+function measureCharacter(code: number): number {
   if (code < 0x7f) return 1;
   if ((code >= 0x2500 && code <= 0x259f) || (code >= 0x2800 && code <= 0x28ff)) return 1;
   return eastAsianWidth(code);
 }
 
-/** A piece of text that is never broken; `ending` is added where the line is broken after it. */
+/** Unbreakable text. `ending` is appended if the line breaks after it. */
 export type Piece = { readonly text: string; readonly ending: string };
 
-/** The words of a text, for `fillLines`. */
 export const wordsOf = (text: string): Piece[] =>
   text
     .split(/[ \n]+/)
     .filter(Boolean)
     .map((word) => ({ text: word, ending: '' }));
 
-/** Pieces in lines of at most `columns` cells, their endings counted; a piece that is longer has a line of its own. */
+/** Fills lines of at most `columns` cells, including endings. A longer piece gets a line of its own. */
 export function fillLines(pieces: readonly Piece[], columns: number): Piece[] {
   const lines: Piece[] = [];
   for (const piece of pieces) {
@@ -67,9 +67,9 @@ export function fillLines(pieces: readonly Piece[], columns: number): Piece[] {
   return lines;
 }
 
-/** A cleaned text in lines of at most `columns` cells, broken at spaces; a word longer than a line stays whole. */
+/** Wraps sanitized text at spaces. A word that is longer than a line is not broken. */
 export const wrapText = (text: string, columns: number): string[] =>
   fillLines(wordsOf(text), columns).map((line) => line.text);
 
-/** The sentences of a text, each with the blanks after it. A dot inside a word, as in 3.5.16, ends none. */
+/** Each sentence keeps its trailing whitespace. A dot inside a word, as in 3.5.16, does not end a sentence. */
 export const sentencesOf = (text: string): string[] => text.match(/[^.]+(?:\.(?!\s|$)[^.]*)*\.?\s*/g) ?? [text];

@@ -1,4 +1,4 @@
-import type { ActionId } from '../basics/action-id.ts';
+import type { ActionId } from '../basics/screen-options.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { planDefragmentation } from './defrag.ts';
 import { planDisarm } from './disarm.ts';
@@ -8,20 +8,20 @@ import { planRescue } from './rescue.ts';
 import type { DiskHere } from './room.ts';
 import { planCompaction, planMoveLeader } from './single.ts';
 
-/** An action as it is listed and planned without any flags. */
+/** An entry of the screen's action menu. It is planned with default options. */
 export type ActionEntry = {
   readonly id: ActionId;
   readonly title: string;
-  /** Whether it is about a member: without one there is nothing to plan, or the fittest is taken. */
+  /** Whether the action needs a selected member (`member`) or falls back to the healthiest one (`any member`). */
   readonly about?: 'member' | 'any member' | undefined;
   readonly plan: (view: ClusterView, member: MemberView | undefined, disk?: DiskHere) => ActionPlan | NoPlan;
 };
 
-const usualDefrag = { compaction: true, moveLeader: false, wholeCluster: true };
-/** Others that have just started count as sound after a minute. */
-const readySeconds = 300;
+const defaultDefragRequest = { compaction: true, moveLeader: false, wholeCluster: true };
+/** Must exceed the minute of uptime that a restarted voter needs to count as healthy. */
+const drainTimeoutSeconds = 300;
 
-/** ★ What can be done from the screen. A snapshot wants a place for its file, and is a command alone. */
+/** `snapshot` needs a file path, so it is available only as a command. */
 export const actions: readonly ActionEntry[] = [
   {
     id: 'rescue',
@@ -31,7 +31,7 @@ export const actions: readonly ActionEntry[] = [
   {
     id: 'defrag',
     title: 'defragment all members, the leader last',
-    plan: (view, _, disk) => planDefragmentation(view, usualDefrag, disk),
+    plan: (view, _, disk) => planDefragmentation(view, defaultDefragRequest, disk),
   },
   { id: 'compact', title: 'compact old revisions', plan: (view) => planCompaction(view, undefined) },
   { id: 'disarm', title: 'disarm the NOSPACE alarm once there is space', plan: (view) => planDisarm(view) },
@@ -48,6 +48,6 @@ export const actions: readonly ActionEntry[] = [
     plan: (view, member) =>
       member === undefined
         ? { kind: 'refused', because: 'no member is selected', first: 'select one in the table with Up and Down' }
-        : planDrainReady(view, member, readySeconds),
+        : planDrainReady(view, member, drainTimeoutSeconds),
   },
 ];

@@ -1,10 +1,6 @@
-import { parse } from './defrag-rule/parse.ts';
-import { RuleError } from './defrag-rule/tokens.ts';
+import { parse, RuleError } from './defrag-rule/parse.ts';
 
-/**
- * What a rule can name of one member: sizes in bytes, and the part of the quota that its database takes. All are floats, as in etcd-defrag
- * since February 2025; before, a size divided by a size was a whole number there.
- */
+/** Sizes are in bytes. All values are floats, as in etcd-defrag since February 2025 (sizes were integers before). */
 export type RuleVariables = {
   readonly dbSize: number;
   readonly dbSizeInUse: number;
@@ -13,18 +9,18 @@ export type RuleVariables = {
   readonly dbQuotaUsage: number;
 };
 
-/** The condition under which a member is defragmented. A text of nothing but white space is none: callers take it as "always". */
+/** The condition for defragmenting a member. Callers treat blank text as "always" and do not parse it. */
 export type DefragRule = { readonly holds: (variables: RuleVariables) => boolean };
 
-/** Why a text is no rule: what is wrong, what to write, and the index in the text where it is. */
+/** A syntax or type error. `at` is its offset in the rule text. */
 export type RuleProblem = { readonly message: string; readonly at: number };
 
-/** Keeps the depth of a rule, too, within what can be read and evaluated. */
-const longest = 1000;
+/** Also bounds the recursion depth of parsing and evaluation. */
+const maxRuleLength = 1000;
 
-const names = Object.keys(ruleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));
+const variableNames = Object.keys(ruleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));
 
-/** The variables of a member. All sizes have to be known: a size of 0 would be taken as measured. */
+/** All sizes must be known, because 0 is treated as a measured value. */
 export function ruleVariables(sizes: {
   readonly sizeBytes: number;
   readonly inUseBytes: number;
@@ -40,12 +36,12 @@ export function ruleVariables(sizes: {
   };
 }
 
-/** Reads a rule in the language of etcd-defrag. What can go wrong goes wrong here: a rule that was read can always be evaluated. */
+/** Parses a rule in etcd-defrag's syntax. All errors surface here, so evaluating a parsed rule cannot fail. */
 export function parseDefragRule(text: string): DefragRule | RuleProblem {
-  if (text.length > longest)
-    return { message: `the rule has ${text.length} characters, but the limit is ${longest}`, at: longest };
+  if (text.length > maxRuleLength)
+    return { message: `the rule has ${text.length} characters, but the limit is ${maxRuleLength}`, at: maxRuleLength };
   try {
-    const term = parse(text, names);
+    const term = parse(text, variableNames);
     if (term.kind === 'condition') return { holds: term.value };
     return { message: 'the rule is a number: compare it, as in dbSize > 100', at: text.search(/\S/) };
   } catch (error) {

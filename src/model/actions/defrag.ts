@@ -1,9 +1,12 @@
+import { formatBytes, formatDuration, namesOf, plural } from '../basics/format.ts';
 import { isLoopback } from '../basics/loopback.ts';
+import { faultsOfDefrag } from '../checks/advisories.ts';
+import { type Conditions, conditionsOf } from '../checks/conditions.ts';
+import { toldFault } from '../checks/fault.ts';
 import { hostIn } from '../commands/endpoint.ts';
 import { isOn } from '../view/alarms.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { cautionsFor, defragSeconds } from './defrag-cautions.ts';
 import { named, whyNotNow } from './members.ts';
 import {
   type ActionPlan,
@@ -16,7 +19,7 @@ import {
   type PlanStep,
   refused,
 } from './plan.ts';
-import { type DiskHere, isDue, missingHere } from './room.ts';
+import { type DiskHere, isDue, isHere, missingHere } from './room.ts';
 import { stepVerdict } from './steps.ts';
 
 export type DefragRequest = {
@@ -24,52 +27,52 @@ export type DefragRequest = {
   readonly members?: ChosenMembers | undefined;
   readonly due?: DefragDue | undefined;
   readonly compaction: boolean;
-  /** Whether the leader hands over before its turn: it alone renews the leases of all clients. */
+  /** Moves the leader away before defragmenting it, because only the leader renews client leases. */
   readonly moveLeader: boolean;
-  /** Whether to stop at a member whose data alone fills its quota. */
+  /** Stops at a member whose live data fills its quota. */
   readonly needsRoom?: boolean | undefined;
-  /** Ends the alarm NOSPACE at the end; undefined leaves it. */
+  /** If set, the NOSPACE alarm is disarmed at the end. */
   readonly disarm?: Omit<DisarmStep, 'kind' | 'alarms'> | undefined;
-  /** Of all members, leaves out those that name a loopback address only. */
+  /** Skips members that advertise only loopback addresses. Ignored if `members` is set. */
   readonly excludeLocalhost?: boolean | undefined;
-  /** Whether all members are looked at, and not only the chosen ones. */
+  /** Whether the view covers all members rather than only the selected ones. */
   readonly wholeCluster: boolean;
 };
 
-/** The members at the endpoints that a person gave, and the endpoints that do not answer, with the reason. */
+/** The members at the user's endpoints, and an error for each unreachable endpoint. */
 export type ChosenMembers = { readonly ids: readonly string[]; readonly problems: readonly string[] };
 
-/** One member after the other, the leader last. */
+/** Defragments one member at a time, the leader last. */
 export function planDefragmentation(view: ClusterView, request: DefragRequest, disk?: DiskHere): ActionPlan | NoPlan {
-  const unfit = whyNotNow(view);
-  if (unfit !== undefined) return unfit;
+  const blocker = whyNotNow(view);
+  if (blocker !== undefined) return blocker;
   if (request.members?.problems.length) return refused(request.members.problems.join('; '));
   const chosen = view.members.filter(({ id }) => request.members?.ids.includes(id) ?? true);
-  const skipped = chosen.flatMap((member) => whyLeftOut(member, request) ?? []);
-  const able = chosen.filter((member) => whyLeftOut(member, request) === undefined);
-  const [only, ...others] = able;
-  if (only === undefined) return refused(skipped.join('; ') || 'no member is selected');
-  const isOne = others.length === 0;
+  const skipped = chosen.flatMap((member) => findSkipReason(member, request) ?? []);
+  const targets = chosen.filter((member) => findSkipReason(member, request) === undefined);
+  const [first, ...others] = targets;
+  if (first === undefined) return refused(skipped.join('; ') || 'no member is selected');
+  const isSingle = others.length === 0;
   // A compaction can make the copy small enough.
-  const noRoom = isOne && !request.compaction ? missingHere(only, view, disk) : undefined;
-  if (noRoom !== undefined) return refused(noRoom, 'free disk space first');
+  const shortage = isSingle && !request.compaction ? missingHere(first, view, disk) : undefined;
+  if (shortage !== undefined) return refused(shortage, 'free disk space first');
   const steps: PlanStep[] = [
     ...(request.compaction ? [{ kind: 'compact' } as const] : []),
-    ...able.map((member) => stepFor(member, view, request)),
+    ...targets.map((member) => toDefragStep(member, view, request)),
     ...(request.disarm === undefined
       ? []
       : ([{ kind: 'disarm', alarms: ['NOSPACE'], ...request.disarm }, { kind: 'try-write' }] as const)),
   ];
   return {
     action: 'defrag',
-    title: isOne ? `defragment ${only.label}` : `defragment ${able.length} members, one at a time`,
-    steps: leaderLast(steps, view),
+    title: isSingle ? `defragment ${first.label}` : `defragment ${targets.length} members, one at a time`,
+    steps: orderLeaderLast(steps, view),
     skipped,
-    cautions: cautionsFor(view, able, request, disk),
-    confirm: isOne ? confirmMember(only) : confirmCluster(view),
-    adapt: inTurn,
-    next: (now, isDone) =>
-      isDone && isOn(now, 'NOSPACE')
+    cautions: cautionsFor(view, targets, request, disk),
+    confirm: isSingle ? confirmMember(first) : confirmCluster(view),
+    adapt: adaptToLeader,
+    next: (current, isDone) =>
+      isDone && isOn(current, 'NOSPACE')
         ? {
             where: 'the NOSPACE alarm is still active and blocks writes until it is disarmed',
             command: 'etcdoc disarm',
@@ -78,14 +81,18 @@ export function planDefragmentation(view: ClusterView, request: DefragRequest, d
   };
 }
 
-function whyLeftOut(member: MemberView, { members, excludeLocalhost }: DefragRequest): string | undefined {
+function findSkipReason(member: MemberView, { members, excludeLocalhost }: DefragRequest): string | undefined {
   if (!isVoter(member)) return `${member.label} is skipped: learners reject defragmentation`;
   const isLocal = member.sample.clientUrls.every((url) => isLoopback(hostIn(url) ?? ''));
   if (members !== undefined || excludeLocalhost !== true || !isLocal) return undefined;
   return `${member.label} is skipped: it advertises only a loopback address`;
 }
 
-function stepFor(member: MemberView, view: ClusterView, { due, moveLeader, needsRoom }: DefragRequest): DefragmentStep {
+function toDefragStep(
+  member: MemberView,
+  view: ClusterView,
+  { due, moveLeader, needsRoom }: DefragRequest,
+): DefragmentStep {
   const { dbSizeBytes, dbInUseBytes } = member.readings;
   return {
     kind: 'defragment',
@@ -100,18 +107,106 @@ function stepFor(member: MemberView, view: ClusterView, { due, moveLeader, needs
   };
 }
 
-/** What comes next, now that the cluster is as it is: when it is the turn of the leader, it hands over before if it is to. */
-function inTurn(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
-  const [next, ...rest] = leaderLast(steps, view);
-  const hasTurn = next?.kind === 'defragment' && next.handsOver && next.member.id === view.leader.id;
-  if (!hasTurn || stepVerdict(next, view).go !== 'on') return next === undefined ? [] : [next, ...rest];
+/** Reorders the remaining steps for the current leader, and inserts a requested leader transfer before its step. */
+function adaptToLeader(steps: readonly PlanStep[], view: ClusterView): readonly PlanStep[] {
+  const [next, ...rest] = orderLeaderLast(steps, view);
+  const needsTransfer = next?.kind === 'defragment' && next.handsOver && next.member.id === view.leader.id;
+  if (!needsTransfer || stepVerdict(next, view).go !== 'on') return next === undefined ? [] : [next, ...rest];
   return [{ kind: 'move-leader', from: next.member }, { ...next, handsOver: false }, ...rest];
 }
 
-/** The member that leads now comes after the others. */
-function leaderLast(steps: readonly PlanStep[], { leader }: Pick<ClusterView, 'leader'>): readonly PlanStep[] {
-  const leads = (step: PlanStep) => step.kind === 'defragment' && step.member.id === leader.id;
+function orderLeaderLast(steps: readonly PlanStep[], { leader }: Pick<ClusterView, 'leader'>): readonly PlanStep[] {
+  const isLeaderStep = (step: PlanStep) => step.kind === 'defragment' && step.member.id === leader.id;
   const last = steps.findLastIndex(({ kind }) => kind === 'defragment');
-  const [own, others] = [steps.filter(leads), steps.filter((step) => !leads(step))];
-  return others.toSpliced(last + 1 - own.length, 0, ...own);
+  const [leaderSteps, others] = [steps.filter(isLeaderStep), steps.filter((step) => !isLeaderStep(step))];
+  return others.toSpliced(last + 1 - leaderSteps.length, 0, ...leaderSteps);
+}
+
+export function cautionsFor(
+  view: ClusterView,
+  targets: readonly MemberView[],
+  { moveLeader, compaction, wholeCluster }: DefragRequest,
+  disk: DiskHere | undefined,
+): string[] {
+  const maxSeconds = Math.max(...targets.map((member) => defragSeconds(member) ?? 0));
+  const pause = maxSeconds > 0 ? `, for about ${formatDuration(Math.max(1, maxSeconds))}` : '';
+  const leader = targets.find(({ role }) => role === 'leader');
+  const isOnlyVoter = wholeCluster && view.quorum.voters === 1;
+  return [
+    ...listBugCautions(targets, conditionsOf(view)),
+    ...listDiskCautions(targets, view, compaction, disk),
+    // Measured with 3.4 and 3.5: a member keeps participating in raft while it defragments.
+    isOnlyVoter
+      ? `All clients are blocked meanwhile${pause}, because there is no other member.`
+      : "A member's clients are blocked while it is defragmented. Other members keep serving.",
+    ...(wholeCluster && !isOnlyVoter
+      ? [`The member keeps voting, so the cluster still tolerates ${plural(view.quorum.canLose, '# failure')}.`]
+      : []),
+    ...(!isOnlyVoter && leader !== undefined && !moveLeader
+      ? [`Leases cannot be renewed while the leader ${leader.label} is defragmented${pause}.`]
+      : []),
+    ...(compaction ? ['Clients that read or watch an older revision get an error and must start over.'] : []),
+  ];
+}
+
+/** Returns one line per known defragmentation bug: "m1 and m2 run 3.5.16: ...". */
+function listBugCautions(targets: readonly MemberView[], conditions: Conditions): string[] {
+  const versions = new Set(targets.flatMap(({ version }) => version ?? []));
+  return [...versions].flatMap((version) => {
+    const running = targets.filter((member) => member.version === version);
+    const subject = `${namesOf(running)} ${plural(running, 'runs', 'run')} ${version}`;
+    return faultsOfDefrag(version, conditions).map((bug) => `${subject}: ${toldFault(bug)}.`);
+  });
+}
+
+/** etcd copies the data in use to a file next to the database. Only the local disk can be checked. */
+function listDiskCautions(
+  targets: readonly MemberView[],
+  view: ClusterView,
+  compaction: boolean,
+  disk: DiskHere | undefined,
+): string[] {
+  const local = targets.find((member) => disk !== undefined && isHere(member, view));
+  const shortage = local && missingHere(local, view, disk);
+  const others = targets.filter((member) => member !== local);
+  const copyBytes = Math.max(0, ...others.map(({ readings }) => readings.dbInUseBytes.value ?? 0));
+  const size = copyBytes > 0 ? `, ${formatBytes(copyBytes)} at most` : '';
+  return [
+    ...(shortage === undefined
+      ? []
+      : [
+          `${shortage}. Free disk space first${compaction ? ', unless the compaction makes the copy small enough' : ''}.`,
+        ]),
+    ...(others.length === 0
+      ? []
+      : [
+          `${namesOf(others)} ${plural(others, 'needs', 'need')} disk space for a copy of the data${size}. Check df first.`,
+        ]),
+  ];
+}
+
+/** Returns the cleanup that a member needs after a failed defragmentation, before its next write. */
+export function afterFailure(label: string, version: string | undefined, problem: string): string {
+  const leftover = 'member/snap/db.tmp.* in its data directory';
+  if (!/no space left|quota exceeded/i.test(problem))
+    return `check that ${label} is running and has disk space: ${leftover} can be left over`;
+  const willCrash = faultsOfDefrag(version ?? '').some(({ defragmenting }) => defragmenting === 'without room');
+  return willCrash
+    ? `${label} runs ${version} and will crash on the next write: free disk space, remove ${leftover} and restart it`
+    : `free disk space and remove ${leftover}`;
+}
+
+/** etcd's copy speed when the disk is not the bottleneck. See docs/measurements.md. */
+const copyBytesPerSecond = 70 * 2 ** 20;
+/** etcd commits the copy in batches, and each commit takes several fsyncs. */
+const keysPerCommit = 10_000;
+const syncsPerCommit = 5;
+
+/** etcd copies only the data in use, so the file size is just a fallback. Returns undefined if both are unknown. */
+export function defragSeconds({ readings }: Pick<MemberView, 'readings'>): number | undefined {
+  const { dbInUseBytes, dbSizeBytes, walFsyncP99, keys } = readings;
+  const bytes = dbInUseBytes.value ?? dbSizeBytes.value;
+  if (bytes === undefined) return undefined;
+  const commits = Math.ceil((keys.value ?? 0) / keysPerCommit) + 1;
+  return bytes / copyBytesPerSecond + commits * syncsPerCommit * (walFsyncP99.value ?? 0);
 }

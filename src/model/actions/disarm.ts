@@ -1,4 +1,4 @@
-import { capitalised } from '../basics/capitalised.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import { alarmsNamed, alarmText, disarmCorruptWords, isOn, keepsAlarmsApart } from '../view/alarms.ts';
@@ -8,28 +8,28 @@ import { whyNotDisarm, whyNotNow, withoutAlarms } from './members.ts';
 import { type ActionPlan, confirmCluster, type NoPlan, nothingToDo, refused } from './plan.ts';
 import { stillFull } from './room.ts';
 
-/** Ends the alarms that are named, and no other one: NOSPACE once there is room, CORRUPT once all voters hold the same data. */
-export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['NOSPACE']): ActionPlan | NoPlan {
-  const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((type) => named.includes(type) && isOn(view, type));
-  if (alarms.length === 0) return whyNotNow(withoutAlarms(view, 'CORRUPT')) ?? noneToEnd(view);
-  const compares = alarms.includes('CORRUPT');
-  const unfit = whyNotDisarm(view, alarms) ?? (compares ? undefined : whyNoRoom(view));
-  if (unfit !== undefined) return unfit;
-  const [staying] = withoutAlarms(view, ...alarms).alarms;
+/** Disarms only the requested alarms: NOSPACE once there is space, CORRUPT once all voters hold the same data. */
+export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] = ['NOSPACE']): ActionPlan | NoPlan {
+  const alarms = (['CORRUPT', 'NOSPACE'] as const).filter((type) => requested.includes(type) && isOn(view, type));
+  if (alarms.length === 0) return whyNotNow(withoutAlarms(view, 'CORRUPT')) ?? reportNoMatchingAlarm(view);
+  const needsComparison = alarms.includes('CORRUPT');
+  const blocker = whyNotDisarm(view, alarms) ?? (needsComparison ? undefined : refuseIfFull(view));
+  if (blocker !== undefined) return blocker;
+  const [remaining] = withoutAlarms(view, ...alarms).alarms;
   return {
     action: 'disarm',
     title: `disarm ${alarmsNamed(alarms)}`,
     steps: [
-      ...(compares ? ([{ kind: 'compare' }] as const) : []),
+      ...(needsComparison ? ([{ kind: 'compare' }] as const) : []),
       { kind: 'disarm', alarms, below: fullRatio },
-      // It would only be refused.
-      ...(staying === undefined ? ([{ kind: 'try-write' }] as const) : []),
+      // While another alarm stays active, etcd would reject the test write.
+      ...(remaining === undefined ? ([{ kind: 'try-write' }] as const) : []),
     ],
     cautions: [
-      ...(alarms.includes('NOSPACE') ? cautionsOfRoom(view) : []),
-      ...(staying === undefined
+      ...(alarms.includes('NOSPACE') ? listQuotaCautions(view) : []),
+      ...(remaining === undefined
         ? []
-        : [`${capitalised(alarmText(staying))} stays active, so etcd keeps rejecting writes.`]),
+        : [`${capitalised(alarmText(remaining))} stays active, so etcd keeps rejecting writes.`]),
       ...(alarms.length > 1 && new Set(view.members.map(keepsAlarmsApart)).size > 1
         ? ['Stop the clients first: members older than etcd 3.6 accept writes a moment before the others.']
         : []),
@@ -37,14 +37,14 @@ export function planDisarm(view: ClusterView, named: readonly KnownAlarm[] = ['N
     confirm: confirmCluster(view),
     endsAtFailure: true,
     next: (now) =>
-      compares && isOn(now, 'NOSPACE') && !isOn(now, 'CORRUPT')
+      needsComparison && isOn(now, 'NOSPACE') && !isOn(now, 'CORRUPT')
         ? { where: 'free space before you restart a member', command: 'etcdoc rescue nospace' }
         : undefined,
   };
 }
 
-/** Success would read as "writes work" while an alarm is on that was not named. */
-function noneToEnd(view: ClusterView): NoPlan {
+/** Refuses if another alarm is active, because success would suggest that writes work. */
+function reportNoMatchingAlarm(view: ClusterView): NoPlan {
   if (isOn(view, 'CORRUPT'))
     return refused('the CORRUPT alarm is active but was not named: the members hold different data', {
       where: 'to disarm it, only if all members agree',
@@ -55,7 +55,7 @@ function noneToEnd(view: ClusterView): NoPlan {
   return nothingToDo('no alarm is active');
 }
 
-function whyNoRoom(view: ClusterView): NoPlan | undefined {
+function refuseIfFull(view: ClusterView): NoPlan | undefined {
   const full = stillFull(view, { below: fullRatio });
   if (full.length === 0) return undefined;
   return refused(`${full.join('; ')}: the alarm would come back`, {
@@ -64,8 +64,8 @@ function whyNoRoom(view: ClusterView): NoPlan | undefined {
   });
 }
 
-/** No room can be made while CORRUPT is on: NOSPACE that ends with it may end too early. */
-function cautionsOfRoom(view: ClusterView): string[] {
+/** Space cannot be freed while CORRUPT is active, so NOSPACE can return if both are disarmed together. */
+function listQuotaCautions(view: ClusterView): string[] {
   const full = stillFull(view, { below: fullRatio });
   if (full.length > 0) return [`${full.join('; ')}: the NOSPACE alarm will come back with the next write.`];
   const isUnknown = view.members.some(

@@ -10,75 +10,75 @@ import { type NamedMember, type NoPlan, refused } from './plan.ts';
 
 export const named = ({ id, label }: NamedMember): NamedMember => ({ id, label });
 
-/** The cluster as it is for the other members. Its quorum stays that of all voters, and its alarms those of all members. */
-export function withoutMembers(view: ClusterView, without: readonly NamedMember[]): ClusterView {
-  if (without.length === 0) return view;
-  return { ...view, members: view.members.filter(({ id }) => !without.some((one) => one.id === id)) };
+/** Removes members from a view. The quorum and the alarms still cover all members. */
+export function withoutMembers(view: ClusterView, omitted: readonly NamedMember[]): ClusterView {
+  if (omitted.length === 0) return view;
+  return { ...view, members: view.members.filter(({ id }) => !omitted.some((member) => member.id === id)) };
 }
 
-/** The same view, as if these alarms had ended. */
-export function withoutAlarms(view: ClusterView, ...ended: readonly Alarm['type'][]): ClusterView {
-  const isLeft = ({ type }: Alarm) => !ended.includes(type);
+/** Returns the view as it would be with these alarms disarmed. */
+export function withoutAlarms(view: ClusterView, ...types: readonly Alarm['type'][]): ClusterView {
+  const isKept = ({ type }: Alarm) => !types.includes(type);
   const members = view.members.map((member) => ({
     ...member,
-    alarms: member.alarms.filter(isLeft),
-    state: ended.includes('CORRUPT') ? withoutIssue(member.state, 'corrupt') : member.state,
+    alarms: member.alarms.filter(isKept),
+    state: types.includes('CORRUPT') ? withoutIssue(member.state, 'corrupt') : member.state,
   }));
-  return { ...view, members, alarms: view.alarms.filter(isLeft) };
+  return { ...view, members, alarms: view.alarms.filter(isKept) };
 }
 
-/** Why these alarms may not be ended now, whatever has raised them; undefined when they may. */
-export function whyNotDisarm(view: ClusterView, ended: readonly Alarm['type'][]): NoPlan | undefined {
-  const unfit = whyNotNow(withoutAlarms(view, 'CORRUPT'));
-  const [staying] = withoutAlarms(view, ...ended).alarms;
-  if (unfit !== undefined || staying === undefined || view.members.every(keepsAlarmsApart)) return unfit;
-  return refused(`${alarmText(staying)} is also active, and etcd before 3.6 would accept writes despite it`, {
+/** Returns why disarming these alarms is unsafe now, regardless of what raised them. */
+export function whyNotDisarm(view: ClusterView, types: readonly Alarm['type'][]): NoPlan | undefined {
+  const blocker = whyNotNow(withoutAlarms(view, 'CORRUPT'));
+  const [remaining] = withoutAlarms(view, ...types).alarms;
+  if (blocker !== undefined || remaining === undefined || view.members.every(keepsAlarmsApart)) return blocker;
+  return refused(`${alarmText(remaining)} is also active, and etcd before 3.6 would accept writes despite it`, {
     where: 'to disarm both, only if all members agree',
     command: `etcdoc ${disarmCorruptWords(view)}`,
   });
 }
 
-/** Why nothing may be changed now; undefined when it may. `but` is left out: it is the member that is treated. */
-export function whyNotNow(view: ClusterView, but?: NamedMember): NoPlan | undefined {
-  const why = view.members.length === 0 ? whyRefused(view) : alarmsRefused(view)?.why;
-  if (why !== undefined) return { kind: 'unknown', because: refusedText(why) };
-  if (view.members.every(({ access }) => access === 'down')) return { kind: 'unknown', because: noAnswer(view) };
+/** Returns why changing the cluster is unsafe now. The health of the `except` member is ignored. */
+export function whyNotNow(view: ClusterView, except?: NamedMember): NoPlan | undefined {
+  const reason = view.members.length === 0 ? whyRefused(view) : alarmsRefused(view)?.why;
+  if (reason !== undefined) return { kind: 'unknown', because: refusedText(reason) };
+  if (view.members.every(({ access }) => access === 'down'))
+    return { kind: 'unknown', because: describeUnreachable(view) };
   if (view.quorum.state === 'lost') return refused('there is no quorum', 'bring voters back (see etcdoc check)');
-  // A full database is no hindrance: to compact, to defragment and to move the leader before its turn is how NOSPACE is ended. No member is
-  // taken down meanwhile all the same: `canDrain` says no.
+  // NOSPACE is not a blocker, because compaction, defragmentation and a leader transfer are its cure. The drain check
+  // still refuses to take a member down.
   const [alarm] = otherAlarms(view);
   if (alarm?.type === 'CORRUPT')
     return refused('the CORRUPT alarm is active: the members hold different data', 'run etcdoc diagnose hashkv');
   if (alarm !== undefined) return refused(unknownAlarmText(alarm), 'run etcdoc check');
-  const unfit = view.members
-    .filter((member) => isVoter(member) && member.id !== but?.id)
-    .flatMap((one) => whyUnfit(one) ?? []);
-  if (unfit.length > 0) return refused(unfit.join('; '), 'run etcdoc check');
+  const problems = view.members
+    .filter((member) => isVoter(member) && member.id !== except?.id)
+    .flatMap((member) => whyUnfit(member) ?? []);
+  if (problems.length > 0) return refused(problems.join('; '), 'run etcdoc check');
   if (view.leader.id === undefined) return refused('no leader is known', 'try again in a few seconds');
   return undefined;
 }
 
-/** For a question that no member answers: as etcd refuses us, or as nobody is there. */
+/** The result when no member responds, because all are unreachable or etcd rejects our user. */
 export function nobodyTells(view: ClusterView): NoPlan {
-  const why = whyRefused(view);
-  return { kind: 'unknown', because: why === undefined ? 'all members are unreachable' : refusedText(why) };
+  const reason = whyRefused(view);
+  return { kind: 'unknown', because: reason === undefined ? 'all members are unreachable' : refusedText(reason) };
 }
 
-function noAnswer({ endpoints }: ClusterView): string {
-  const why = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-  return why === '' ? 'all members are unreachable' : `all members are unreachable: ${why}`;
+function describeUnreachable({ endpoints }: ClusterView): string {
+  const reason = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
+  return reason === '' ? 'all members are unreachable' : `all members are unreachable: ${reason}`;
 }
 
-/** Why a member cannot take the leadership; undefined when it can. */
+/** Returns why a member cannot become the leader, or undefined if it can. */
 export function whyNotLeader(member: MemberView, view: ClusterView): string | undefined {
   if (!isVoter(member)) return `${member.label} is a learner and cannot become the leader`;
-  const why = whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
-  if (why !== undefined) return why;
+  const reason = whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
+  if (reason !== undefined) return reason;
   const followers = countFollowers(member, view);
   if (followers >= view.quorum.needed) return undefined;
   return `${member.label} reaches only ${followers} of ${view.quorum.voters} voters, including itself, but a leader needs ${view.quorum.needed}`;
 }
 
-/** "m2 and m3 are more than 1,000 entries behind". */
 export const behindText = (members: readonly NamedMember[]): string =>
   `${namesOf(members)} ${plural(members, 'lags', 'lag')} by more than ${formatInteger(inStepEntries)} entries`;

@@ -1,28 +1,28 @@
 import { formatBytes, formatSeconds, plural } from '../basics/format.ts';
 import { type Step, stepText } from '../basics/step.ts';
+import type { StatusSample } from '../sample/sample.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { ActionPlan, NoPlan, PlanStep } from './plan.ts';
 import { changesCluster, isOptional, lostEffect, stepName } from './steps.ts';
 
-/** How a step ended. `stopped`: it was not begun, because the cluster was not as it has to be, or a person ended it before its effect was there. */
+/** `stopped` means that a safety check prevented the step, or that the user canceled it before it took effect. */
 export type StepOutcome = {
   readonly step: PlanStep;
   readonly how: 'done' | 'skipped' | 'failed' | 'stopped';
-  /** Whether nothing may come after it: etcd itself has failed in what it was told. */
+  /** etcd itself failed the request, so no further step may run. */
   readonly ends?: boolean | undefined;
-  /** Whether it is done, but a person did not wait for all that comes of it. */
+  /** The step is done, but the user did not wait for its full effect. */
   readonly cutShort?: boolean | undefined;
-  /** One sentence without its full stop. */
+  /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
   /** The size of the member's database, for a defragmentation. */
   readonly bytes?: { readonly before: number; readonly after: number } | undefined;
 };
 
-/** What a run says while it goes on, and at its end. */
 export type ActionEvent =
   | { readonly kind: 'planned'; readonly planned: ActionPlan | NoPlan }
-  /** `waitsFor`: who keeps this run waiting, which may take long. */
+  /** `waitsFor` names who is blocking this run, possibly for a long time. */
   | { readonly kind: 'progress'; readonly text: string; readonly waitsFor?: string | undefined }
   | { readonly kind: 'step'; readonly outcome: StepOutcome }
   | { readonly kind: 'result'; readonly result: ActionResult };
@@ -31,50 +31,50 @@ export type ActionResult = {
   readonly plan: ActionPlan;
   readonly how: 'done' | 'failed' | 'stopped' | 'cancelled' | 'unknown';
   readonly summary: string;
-  /** What a person does next. */
   readonly next?: Step | undefined;
   readonly outcomes: readonly StepOutcome[];
-  /** What was planned and not begun. */
+  /** The steps that were never started. */
   readonly left: readonly PlanStep[];
 };
 
-type Ended = {
+type FinishedRun = {
   readonly outcomes: readonly StepOutcome[];
   readonly left: readonly PlanStep[];
-  /** Whether a person has asked for the end. */
   readonly cancelled: boolean;
-  /** The cluster after the last step: what is there no more by then was not reached. */
+  /** The view after the last step. A step whose effect is gone by then counts as failed. */
   readonly now?: ClusterView | undefined;
 };
 
-/** What a run has come to. */
-export function concludeAction(plan: ActionPlan, { outcomes, left, cancelled: isAsked, now }: Ended): ActionResult {
-  const cancelled = isAsked && (left.length > 0 || outcomes.some(({ cutShort }) => cutShort));
-  const bad = outcomes.filter(
+export function concludeAction(
+  plan: ActionPlan,
+  { outcomes, left, cancelled: isCancelRequested, now }: FinishedRun,
+): ActionResult {
+  const cancelled = isCancelRequested && (left.length > 0 || outcomes.some(({ cutShort }) => cutShort));
+  const failures = outcomes.filter(
     ({ step, how, ends }) => (how === 'failed' || how === 'stopped') && (ends === true || !isOptional(step)),
   );
   const lost = lostEffects(outcomes, now);
-  const wrong = [...new Set([...bad.map(({ text }) => text), ...lost.values()])];
-  const how = cancelled ? 'cancelled' : (bad.at(-1)?.how ?? (lost.size > 0 ? 'failed' : 'done'));
-  // That a member is away by now does not make its database larger.
+  const problems = [...new Set([...failures.map(({ text }) => text), ...lost.values()])];
+  const how = cancelled ? 'cancelled' : (failures.at(-1)?.how ?? (lost.size > 0 ? 'failed' : 'done'));
+  // Freed space still counts if the member has gone down since.
   const kept = outcomes.filter((outcome) => outcome.bytes !== undefined || !lost.has(outcome));
-  const reached = returnedText(kept) ?? (cancelled || wrong.length > 0 ? changedText(kept) : undefined);
+  const achieved = describeFreedSpace(kept) ?? (cancelled || problems.length > 0 ? describeChanges(kept) : undefined);
   const parts = [
     ...(cancelled ? ['cancelled'] : []),
-    ...wrong,
-    ...(reached === undefined ? [] : [reached]),
+    ...problems,
+    ...(achieved === undefined ? [] : [achieved]),
     ...(left.length === 0 ? [] : [`not done: ${left.map(stepName).join(', ')}`]),
   ];
-  const told = parts.length > 0 ? parts.join('; ') : calmText(outcomes);
+  const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
   const next = now && plan.next?.(now, how === 'done');
-  return { plan, how: how === 'skipped' ? 'done' : how, summary: told, next, outcomes, left };
+  return { plan, how: how === 'skipped' ? 'done' : how, summary, next, outcomes, left };
 }
 
-/** The summary, and what a person does next, in one line. */
+/** Joins the summary and the user's next step into one line. */
 export const wholeSummary = ({ summary, next }: Pick<ActionResult, 'summary' | 'next'>): string =>
   next === undefined ? summary : `${summary}; ${stepText(next)}`;
 
-/** Steps whose effect is there no more, each with the reason. */
+/** Returns the completed steps whose effect has been undone, each with the reason. */
 export function lostEffects(
   outcomes: readonly StepOutcome[],
   now: ClusterView | undefined,
@@ -82,36 +82,35 @@ export function lostEffects(
   const done = now === undefined ? [] : outcomes.filter(({ how }) => how === 'done');
   return new Map(
     done.flatMap((outcome) => {
-      const why = now && lostEffect(outcome.step, now);
-      return why === undefined ? [] : [[outcome, why] as const];
+      const reason = now && lostEffect(outcome.step, now);
+      return reason === undefined ? [] : [[outcome, reason] as const];
     }),
   );
 }
 
-function calmText(outcomes: readonly StepOutcome[]): string {
+function describeSuccess(outcomes: readonly StepOutcome[]): string {
   if (outcomes.some(({ step }) => step.kind === 'defragment')) return 'no member needed defragmentation';
   const done = outcomes.filter(({ how }) => how === 'done');
   const changes = done.filter(({ step }) => changesCluster(step));
-  // What was waited for at the end is what the person wants to know.
-  const last = done.filter((one) => one === done.at(-1) && !changes.includes(one));
-  const told = done.length > 0 ? [...last, ...changes] : outcomes;
-  return told.length > 0 ? told.map(({ text }) => text).join('; ') : 'there was nothing to do';
+  // The result of a final wait matters most to the user, so it comes first.
+  const last = done.filter((outcome) => outcome === done.at(-1) && !changes.includes(outcome));
+  const reported = done.length > 0 ? [...last, ...changes] : outcomes;
+  return reported.length > 0 ? reported.map(({ text }) => text).join('; ') : 'there was nothing to do';
 }
 
-/** What was changed; undefined when nothing was. */
-function changedText(outcomes: readonly StepOutcome[]): string | undefined {
+function describeChanges(outcomes: readonly StepOutcome[]): string | undefined {
   const changes = outcomes.filter(({ step, how }) => how === 'done' && changesCluster(step));
   return changes.length === 0 ? undefined : changes.map(({ text }) => text).join('; ');
 }
 
-/** What the members gave back, and what was done after that. */
-function returnedText(outcomes: readonly StepOutcome[]): string | undefined {
-  const treated = outcomes.filter(({ bytes }) => bytes !== undefined);
-  if (treated.length === 0) return undefined;
-  const sum = (of: (outcome: StepOutcome) => number | undefined) =>
-    treated.reduce((total, outcome) => total + (of(outcome) ?? 0), 0);
+/** Describes the space that defragmentation freed, and the steps after it. */
+function describeFreedSpace(outcomes: readonly StepOutcome[]): string | undefined {
+  const defragmented = outcomes.filter(({ bytes }) => bytes !== undefined);
+  if (defragmented.length === 0) return undefined;
+  const sum = (select: (outcome: StepOutcome) => number | undefined) =>
+    defragmented.reduce((total, outcome) => total + (select(outcome) ?? 0), 0);
   const [before, after] = [sum(({ bytes }) => bytes?.before), sum(({ bytes }) => bytes?.after)];
-  const members = plural(treated, '# member');
+  const members = plural(defragmented, '# member');
   const time = formatSeconds(sum(({ seconds }) => seconds));
   const later = outcomes.slice(outcomes.findLastIndex(({ bytes }) => bytes !== undefined) + 1);
   return [
@@ -119,3 +118,32 @@ function returnedText(outcomes: readonly StepOutcome[]): string | undefined {
     ...later.filter(({ how }) => how === 'done').map(({ text }) => text),
   ].join('; ');
 }
+
+/** Explains why --continue-on-error did not continue. Returns undefined if no member was left or the user canceled. */
+export function whyNotContinued({ how, outcomes, left }: ActionResult, continueOnError: boolean): string | undefined {
+  const last = outcomes.at(-1);
+  if (how === 'cancelled' || last === undefined || !left.some(({ kind }) => kind === 'defragment')) return undefined;
+  if (last.how === 'failed' && last.ends !== true)
+    return '--continue-on-error=false stops the run at the first failure';
+  if (!continueOnError) return undefined;
+  return last.how === 'stopped'
+    ? '--continue-on-error applies only while all voters are healthy and no other run is in progress'
+    : '--continue-on-error does not apply after etcd failed or rejected a step, because the next member could fail too';
+}
+
+/** A member's health, as printed in the log of a run. */
+export type MemberHealth = {
+  readonly id: string;
+  readonly label: string;
+  /** `unknown` means that etcd rejects our user, which says nothing about the member's health. */
+  readonly health: 'healthy' | 'unhealthy' | 'unknown';
+  readonly problem?: string | undefined;
+  /** The latency of the health read, which is linearizable except on a learner. */
+  readonly seconds?: number | undefined;
+  readonly status?: StatusSample | undefined;
+  /** The name of the leader according to this member. */
+  readonly leader?: string | undefined;
+};
+
+/** The members before the first step of a run, and after the last. */
+export type MemberStates = { readonly [When in 'before' | 'after']?: readonly MemberHealth[] | undefined };

@@ -1,5 +1,5 @@
-import type { ActionId } from '../basics/action-id.ts';
 import type { Confirmation } from '../basics/consent.ts';
+import type { ActionId } from '../basics/screen-options.ts';
 import type { Step } from '../basics/step.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -7,7 +7,7 @@ import type { DefragRule } from './defrag-rule.ts';
 
 export type NamedMember = { readonly id: string; readonly label: string };
 
-/** ★ One thing that is done, with all that is needed to say it in words; see steps.ts. */
+/** One step of an action, with all the data needed to describe it. See steps.ts. */
 export type PlanStep =
   | CompactStep
   | DefragmentStep
@@ -24,7 +24,7 @@ export type PlanStep =
 
 export type CompactStep = {
   readonly kind: 'compact';
-  /** Undefined for the revision that is the latest then. */
+  /** Defaults to the latest revision when the step runs. */
   readonly revision?: bigint | undefined;
 };
 
@@ -33,28 +33,28 @@ export type DefragmentStep = {
   readonly member: NamedMember;
   readonly sizeBytes?: number | undefined;
   readonly inUseBytes?: number | undefined;
-  /** How long it will probably take. */
+  /** The estimated duration. */
   readonly seconds?: number | undefined;
-  /** Whether it leads now, and whether it hands over before if it leads then. */
+  /** Whether the member is the leader at planning time. `movesLeader` applies if it is the leader at run time. */
   readonly leads: boolean;
   readonly handsOver: boolean;
-  /** Whether to stop when its data alone fills the quota. */
+  /** Stops the run if the member's live data fills its quota. */
   readonly needsRoom?: boolean | undefined;
-  /** Undefined defragments whatever the sizes are. */
+  /** If omitted, the member is always defragmented. `now` is the rule's result at planning time. */
   readonly due?: (DefragDue & { readonly now: boolean }) | undefined;
 };
 
-/** When a defragmentation is due. It is looked at when the member's turn comes, because a compaction changes the sizes. */
+/** Evaluated right before each member's step, because a compaction changes the sizes. */
 export type DefragDue = {
   readonly rule: DefragRule;
-  /** The quota that a person gave; undefined takes that of the member. */
+  /** Overrides the member's quota. */
   readonly quotaBytes?: number | undefined;
 };
 
 export type MoveLeaderStep = {
   readonly kind: 'move-leader';
   readonly from: NamedMember;
-  /** Undefined for the voter that is the fittest then. */
+  /** Defaults to the healthiest follower when the step runs. */
   readonly to?: NamedMember | undefined;
 };
 
@@ -64,40 +64,40 @@ export type CompareStep = { readonly kind: 'compare' };
 export type DisarmStep = {
   readonly kind: 'disarm';
   readonly alarms: readonly KnownAlarm[];
-  /** The share of its quota up to which a member is not full any more. */
+  /** The share of its quota above which a member still counts as full. */
   readonly below: number;
-  /** The quota that a person gave; undefined takes that of each member. */
+  /** Overrides each member's quota. */
   readonly quotaBytes?: number | undefined;
 };
 
-/** Puts a key with a lease, which ends at once. */
+/** Puts a key with a lease, and revokes the lease immediately. */
 export type TryWriteStep = { readonly kind: 'try-write' };
 
-/** Counts what is in the database, by resource. */
+/** Counts the keys by resource. */
 export type ContentsStep = { readonly kind: 'contents' };
 
 /** Watches how fast the data grows, and who writes it. */
 export type GrowthStep = { readonly kind: 'growth'; readonly seconds: number };
 
-/** Waits until a member can be taken down; `seconds` at most. */
+/** Waits up to `seconds` until a member is safe to stop. */
 export type ReadyStep = {
   readonly kind: 'ready';
   readonly member: NamedMember;
   readonly seconds: number;
-  /** Whether it may still lead then, because the leader is moved after this step. */
+  /** The member is allowed to be the leader, because a leader transfer follows this step. */
   readonly mayLead: boolean;
 };
 
-/** Waits until a member has been away and is back in step; `seconds` at most. */
+/** Waits up to `seconds` until a member has restarted and caught up. */
 export type BackStep = {
   readonly kind: 'back';
   readonly member: NamedMember;
   readonly seconds: number;
-  /** Its process counts as restarted when it started after this, wall ms; undefined for the beginning of the step. */
+  /** A process start after this time (wall ms) counts as the restart. Defaults to the start of the step. */
   readonly since?: number | undefined;
 };
 
-/** Lets others be treated again, because the member is not taken down. */
+/** Releases the maintenance lock, because the member stays up. */
 export type ReleaseStep = { readonly kind: 'release'; readonly member: NamedMember };
 
 export type SnapshotStep = {
@@ -105,47 +105,46 @@ export type SnapshotStep = {
   readonly member: NamedMember;
   /** Undefined for standard output. */
   readonly file?: string | undefined;
-  /** Whether a file of this name may be replaced. */
+  /** Overwrites an existing file. */
   readonly replace: boolean;
-  /** The size of its database now. */
+  /** The database size at planning time. */
   readonly bytes?: number | undefined;
 };
 
-/** What will be done, to whom and in which order. It is shown before a person agrees to it. */
+/** The steps of an action, which the user sees before confirming. */
 export type ActionPlan = {
   readonly action: ActionId;
-  /** What is done, as it stands behind "to": "defragment 3 members, one after the other". */
+  /** A verb phrase: "defragment 3 members, one at a time". */
   readonly title: string;
   readonly steps: readonly PlanStep[];
-  /** Members that are left out, each with the reason. */
+  /** One reason for each skipped member. */
   readonly skipped?: readonly string[] | undefined;
-  /** What clients and the cluster can lose meanwhile. */
+  /** Risks for clients and the cluster during the run. */
   readonly cautions: readonly string[];
-  /** What a person types to agree; undefined when nothing in the cluster is changed. */
+  /** Undefined if the plan does not change the cluster. */
   readonly confirm?: Confirmation | undefined;
-  /** Whether each step needs the one before it: then a failure ends the run, whatever a person said of errors. */
+  /** Each step depends on the previous one, so a failure stops the run despite --continue-on-error. */
   readonly endsAtFailure?: boolean | undefined;
-  /** Members that are away, and that a person does without: the run does not look at them. */
+  /** Down members that the user excluded with --without. The run ignores them. */
   readonly without?: readonly NamedMember[] | undefined;
-  /** What a person does next, seen by the cluster as it is after the run. */
+  /** Suggests the user's next step, given the view after the run. */
   readonly next?: ((now: ClusterView, isDone: boolean) => Step | undefined) | undefined;
-  /** The steps that are left, in the order that is right for the cluster as it is by now. */
-  readonly adapt?: ((left: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
+  /** Reorders the remaining steps for the current state of the cluster. */
+  readonly adapt?: ((remaining: readonly PlanStep[], view: ClusterView) => readonly PlanStep[]) | undefined;
 };
 
-/** Why there is no plan: it would do harm, there is nothing to do, or nothing is known of the cluster. */
+/** The action is unsafe (`refused`) or unnecessary (`nothing`), or the state of the cluster is `unknown`. */
 export type NoPlan = {
   readonly kind: 'refused' | 'nothing' | 'unknown';
   readonly because: string;
-  /** What to do first. */
   readonly first?: Step | undefined;
 };
 
-export const refused = (because: string, first?: Step): NoPlan => ({ kind: 'refused', because, first });
-export const nothingToDo = (because: string): NoPlan => ({ kind: 'nothing', because });
+export const refused = (reason: string, advice?: Step): NoPlan => ({ kind: 'refused', because: reason, first: advice });
+export const nothingToDo = (reason: string): NoPlan => ({ kind: 'nothing', because: reason });
 export const isPlan = (planned: ActionPlan | NoPlan): planned is ActionPlan => 'steps' in planned;
 
-/** The cluster is named by the first digits of its id: names of members are often the same in several clusters. */
+/** Asks for the first digits of the cluster id, because several clusters often use the same member names. */
 export function confirmCluster({ clusterId = '' }: Pick<ClusterView, 'clusterId'>): Confirmation {
   return { word: clusterId.slice(0, 4), what: `the first digits of the cluster id ${clusterId}` };
 }

@@ -1,4 +1,4 @@
-import { capitalised } from '../basics/capitalised.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
 import { formatRatio, namesOf, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { shellWord } from '../commands/command-line.ts';
@@ -13,23 +13,28 @@ import { named, withoutMembers } from './members.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, nothingToDo, refused } from './plan.ts';
 import type { DiskHere } from './room.ts';
 
-/** Below this share of the quota nobody needs help. */
-const worthRatio = 0.8;
+/** Below this share of the quota, a rescue is unnecessary. */
+const minUsedRatio = 0.8;
 
 export type RescueRequest = {
-  /** Members that are away, and that a person does without. */
+  /** Down members that the user excluded with --without. */
   readonly without?: readonly NamedMember[] | undefined;
-  /** The command that was given, to which more flags can be added. */
+  /** The command line that the user typed, for suggestions that add flags to it. */
   readonly command?: string | undefined;
 };
 
-/** The way out of a full database: find what fills it, make room, end the alarm, see that writes work, and when it will be full again. */
-export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueRequest = {}): ActionPlan | NoPlan {
+/** Finds what fills the database, frees space, disarms the alarm, verifies writes and forecasts when it will refill. */
+export function planRescue(fullView: ClusterView, disk?: DiskHere, request: RescueRequest = {}): ActionPlan | NoPlan {
   const { without = [] } = request;
-  const here = whole.members.filter((member) => without.some(({ id }) => id === member.id) && !isUnavailable(member));
-  if (here.length > 0)
-    return refused(`${namesOf(here)} ${plural(here, 'is', 'are')} reachable`, 'list only members that are down');
-  const view = withoutMembers(whole, without);
+  const reachable = fullView.members.filter(
+    (member) => without.some(({ id }) => id === member.id) && !isUnavailable(member),
+  );
+  if (reachable.length > 0)
+    return refused(
+      `${namesOf(reachable)} ${plural(reachable, 'is', 'are')} reachable`,
+      'list only members that are down',
+    );
+  const view = withoutMembers(fullView, without);
   if (without.length > 0 && mayStillFail(view) < 0)
     return refused(`there is no quorum without ${namesOf(without)}`, 'bring voters back (see etcdoc check)');
   const hasAlarm = isOn(view, 'NOSPACE');
@@ -46,51 +51,51 @@ export function planRescue(whole: ClusterView, disk?: DiskHere, request: RescueR
     { compaction: true, moveLeader: true, needsRoom: true, disarm, wholeCluster: true },
     disk,
   );
-  if (!isPlan(plan)) return orWithoutMore(plan, whole, request);
-  if (!hasAlarm && used < worthRatio)
+  if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
+  if (!hasAlarm && used < minUsedRatio)
     return nothingToDo(
       `the NOSPACE alarm is not active, and ${used === 0 ? 'no member is known to be full' : `at most ${formatRatio(used)} of the quota is used`}`,
     );
-  const left = whole.members.filter((member) => !view.members.includes(member));
+  const excluded = fullView.members.filter((member) => !view.members.includes(member));
   return {
     ...plan,
     action: 'rescue',
     title: 'free space in a full database',
     steps: [{ kind: 'contents' }, ...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
-    skipped: [...left.flatMap((member) => `${whyUnfit(member)} and is skipped`), ...(plan.skipped ?? [])],
-    cautions: left.length === 0 ? plan.cautions : [...cautionsWithout(view, left), ...plan.cautions],
+    skipped: [...excluded.flatMap((member) => `${whyUnfit(member)} and is skipped`), ...(plan.skipped ?? [])],
+    cautions: excluded.length === 0 ? plan.cautions : [...listExclusionCautions(view, excluded), ...plan.cautions],
     without,
     next: (now, isDone) => {
-      if (isDone) return left.length === 0 ? undefined : whenBack(left);
-      const again = planRescue(now, undefined, request);
-      return isPlan(again) ? undefined : again.first;
+      if (isDone) return excluded.length === 0 ? undefined : describeReturnRisk(excluded);
+      const retry = planRescue(now, undefined, request);
+      return isPlan(retry) ? undefined : retry.first;
     },
   };
 }
 
-/** Says with which command it can be done, when a quorum is left without the members that are away. */
-function orWithoutMore(plan: NoPlan, whole: ClusterView, request: RescueRequest): NoPlan {
+/** Suggests --without if the cluster has quorum without the members that are down. */
+function suggestWithoutFlag(plan: NoPlan, fullView: ClusterView, request: RescueRequest): NoPlan {
   const { without = [], command = 'etcdoc rescue nospace' } = request;
-  const more = awayVoters(withoutMembers(whole, without));
-  const all = [...without, ...more.map(named)];
-  if (more.length === 0 || !isPlan(planRescue(whole, undefined, { without: all }))) return plan;
-  const names = all.map(({ label }) => shellWord(label)).join();
+  const down = awayVoters(withoutMembers(fullView, without));
+  const excluded = [...without, ...down.map(named)];
+  if (down.length === 0 || !isPlan(planRescue(fullView, undefined, { without: excluded }))) return plan;
+  const names = excluded.map(({ label }) => shellWord(label)).join();
   return refused(plan.because, {
-    where: `the other members have quorum, so you can run it without ${namesOf(all)}`,
+    where: `the other members have quorum, so you can run it without ${namesOf(excluded)}`,
     command: `${command} --without ${names}`,
   });
 }
 
-function cautionsWithout(view: ClusterView, left: readonly NamedMember[]): string[] {
-  const spare = mayStillFail(view);
+function listExclusionCautions(view: ClusterView, excluded: readonly NamedMember[]): string[] {
+  const tolerance = mayStillFail(view);
   return [
-    spare === 0
+    tolerance === 0
       ? 'All remaining members are needed. If one more fails, quorum is lost and reads and writes stop.'
-      : `The remaining members tolerate ${plural(spare, '# failure')}.`,
-    `${capitalised(whenBack(left))}.`,
+      : `The remaining members tolerate ${plural(tolerance, '# failure')}.`,
+    `${capitalised(describeReturnRisk(excluded))}.`,
   ];
 }
 
-/** Each member raises the alarm by itself when it stores a write in a file that is larger than its quota. */
-const whenBack = (left: readonly NamedMember[]): string =>
-  `when ${namesOf(left)} ${plural(left, 'is', 'are')} back, the next write can raise the alarm again; if so, run etcdoc rescue nospace again`;
+/** A member raises the alarm whenever it stores a write while its own file exceeds its quota. */
+const describeReturnRisk = (excluded: readonly NamedMember[]): string =>
+  `when ${namesOf(excluded)} ${plural(excluded, 'is', 'are')} back, the next write can raise the alarm again; if so, run etcdoc rescue nospace again`;

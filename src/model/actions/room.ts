@@ -1,4 +1,4 @@
-import { formatBytes, formatRatio } from '../basics/format.ts';
+import { formatBytes, formatDuration, formatRatio } from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import { isOn } from '../view/alarms.ts';
 import { fullRatio } from '../view/quota-room.ts';
@@ -6,10 +6,9 @@ import type { ClusterView, MemberView } from '../view/view.ts';
 import { ruleVariables } from './defrag-rule.ts';
 import type { DefragDue, DisarmStep } from './plan.ts';
 
-/** What etcd takes when nobody sets a quota. */
-const usualQuotaBytes = 2 * 2 ** 30;
+const defaultQuotaBytes = 2 * 2 ** 30;
 
-/** Members whose database has hardly any room left, each with how full it is. */
+/** Returns one line for each member that uses more than the share `below` of its quota. */
 export function stillFull(
   { members }: Pick<ClusterView, 'members'>,
   { below, quotaBytes }: Omit<DisarmStep, 'kind' | 'alarms'>,
@@ -22,12 +21,11 @@ export function stillFull(
   });
 }
 
-/** Whether the data of a member alone fills its quota: then there is nothing that a defragmentation could give back. */
 export function isFullOfData({ readings: { dbInUseBytes, quotaBytes } }: MemberView): boolean {
   return (dbInUseBytes.value ?? 0) > (quotaBytes.value ?? Number.POSITIVE_INFINITY) * fullRatio;
 }
 
-/** Whether a rule is true for a member now; undefined when its sizes are not known. A quota that nobody knows is taken to be that of etcd. */
+/** Evaluates a defrag rule for a member. Returns undefined if its sizes are unknown. */
 export function isDue(
   { readings }: MemberView,
   { rule, quotaBytes }: DefragDue,
@@ -35,29 +33,51 @@ export function isDue(
 ): boolean | undefined {
   const [size, inUse] = [readings.dbSizeBytes.value, readings.dbInUseBytes.value];
   if (size === undefined || inUse === undefined) return undefined;
-  const ownQuota = hasNoQuota(readings.quotaBytes) ? Number.POSITIVE_INFINITY : readings.quotaBytes.value;
-  const quota = quotaBytes ?? ownQuota ?? usualQuotaBytes;
-  const holdsWith = (inUseBytes: number) =>
+  const memberQuota = hasNoQuota(readings.quotaBytes) ? Number.POSITIVE_INFINITY : readings.quotaBytes.value;
+  const quota = quotaBytes ?? memberQuota ?? defaultQuotaBytes;
+  const matchesWith = (inUseBytes: number) =>
     rule.holds(ruleVariables({ sizeBytes: size, inUseBytes, quotaBytes: quota }));
-  // etcd counts what a compaction has freed at the next change that it stores. A full database may take none: so far all may be free.
-  return holdsWith(inUse) || (isOn({ alarms }, 'NOSPACE') && holdsWith(0));
+  // etcd accounts for compacted space only at its next write. NOSPACE blocks writes, so everything could be free.
+  return matchesWith(inUse) || (isOn({ alarms }, 'NOSPACE') && matchesWith(0));
 }
 
-/** What may be taken of the disk of the etcd on this host. */
 export type DiskHere = { readonly freeBytes: number };
 
-/** Whether it is the member on this host, whose log is read. */
+/** The local member is the one whose WAL etcdoc reads. */
 export const isHere = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterView): boolean => writes?.memberId === id;
 
-/** That the copy of its data has no room beside it, for the member on this host; undefined when it has, and for all others. */
+/** Returns a message if this is the local member and its disk has no space for a copy of its data. */
 export function missingHere(member: MemberView, view: ClusterView, disk: DiskHere | undefined): string | undefined {
   const copy = member.readings.dbInUseBytes.value;
   if (disk === undefined || copy === undefined || !isHere(member, view) || copy <= disk.freeBytes) return undefined;
   return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copy)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
 }
 
-/** "900M, 300M in use". */
 export function sizesText(sizeBytes: number | undefined, inUseBytes: number | undefined): string {
   const inUse = inUseBytes === undefined ? '' : `, ${formatBytes(inUseBytes)} in use`;
   return sizeBytes === undefined ? '' : `${formatBytes(sizeBytes)}${inUse}`;
+}
+
+/** A few writes can change the size in use by this much, especially after a defragmentation. */
+const minGrowthBytes = 512 * 1024;
+
+/** Describes how fast the data grew between two views, and when it will fill the quota at that rate. */
+export function growthText(first: ClusterView, last: ClusterView): string {
+  if (first.revision !== undefined && first.revision === last.revision) return 'the data is not growing';
+  const seconds = (last.at - first.at) / 1000;
+  const before = new Map(first.members.map(({ id, readings }) => [id, readings.dbInUseBytes.value]));
+  const increases = last.members.flatMap(({ id, readings: { dbInUseBytes, quotaBytes } }) => {
+    const from = before.get(id);
+    if (from === undefined || dbInUseBytes.value === undefined) return [];
+    return [{ bytes: dbInUseBytes.value - from, left: (quotaBytes.value ?? Number.NaN) - dbInUseBytes.value }];
+  });
+  const largest = increases.toSorted((a, b) => b.bytes - a.bytes)[0];
+  if (largest === undefined || seconds <= 0) return 'the growth rate is unknown, because no member reports its size';
+  if (largest.bytes < minGrowthBytes)
+    return `the data grows by less than ${formatBytes((minGrowthBytes / seconds) * 60)}/min`;
+  const rate = largest.bytes / seconds;
+  const forecast = Number.isNaN(largest.left)
+    ? ''
+    : `: without compaction it will be full again in ${formatDuration(largest.left / rate)}`;
+  return `the data grows by ${formatBytes(rate * 60)}/min${forecast}`;
 }

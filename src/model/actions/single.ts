@@ -10,11 +10,11 @@ import type { ClusterView, MemberView } from '../view/view.ts';
 import { named, nobodyTells, whyNotLeader, whyNotNow } from './members.ts';
 import { type ActionPlan, confirmCluster, confirmMember, type NoPlan, nothingToDo, refused } from './plan.ts';
 
-/** Moves the leadership to a member, or to the fittest voter. */
+/** Moves the leader to `target`, which defaults to the healthiest follower. */
 export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
-  // A target that is unfit is said to be so, and not only that somebody is.
-  const unfit = whyNotNow(view, target);
-  if (unfit !== undefined) return unfit;
+  // The target is checked separately below, for a more specific message.
+  const blocker = whyNotNow(view, target);
+  if (blocker !== undefined) return blocker;
   if (isOn(view, 'NOSPACE'))
     return refused('the NOSPACE alarm is active, and moving the leader does not clear it', {
       where: 'to clear it (this moves the leader if needed)',
@@ -26,35 +26,34 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
   if (target?.id === leader.id) return nothingToDo(`${leader.label} is already the leader`);
   const to = target ?? pickSuccessor(view);
   if (to === undefined) return refused('no other voter is caught up', 'run etcdoc check');
-  const unable = whyNotLeader(to, view);
-  if (unable !== undefined)
-    return refused(unable, 'name another voter, or omit the name to use the healthiest follower');
+  const problem = whyNotLeader(to, view);
+  if (problem !== undefined)
+    return refused(problem, 'name another voter, or omit the name to use the healthiest follower');
   return {
     action: 'move-leader',
     title: `move the leader from ${leader.label} to ${to.label}`,
     steps: [{ kind: 'move-leader', from: named(leader), to: named(to) }],
     cautions: [
       'Writes pause for a few milliseconds, and in-flight writes can fail.',
-      ...withoutLeader(to, view),
+      ...listPartitionCautions(to, view),
       ...(hasIssue(to, 'slow') ? [`${to.label} has a slow disk and would slow down every write as the leader.`] : []),
     ],
     confirm: confirmMember(to),
   };
 }
 
-/** Voters that would not hear of a leader that they have no connection with. */
-function withoutLeader(to: MemberView, view: ClusterView): string[] {
+function listPartitionCautions(to: MemberView, view: ClusterView): string[] {
   const voters = view.members.filter(isVoter);
   const reached = reachedBy(to, voters, view);
   return voters
-    .filter((one) => !reached.includes(one))
+    .filter((voter) => !reached.includes(voter))
     .map(({ label }) => `${label} and ${to.label} cannot reach each other, so ${label} would have no leader.`);
 }
 
-/** Removes old revisions; `revision` is the first that stays, the latest unless given. */
+/** `revision` is the oldest revision to keep, and defaults to the latest. */
 export function planCompaction(view: ClusterView, revision: bigint | undefined): ActionPlan | NoPlan {
-  const unfit = whyNotNow(view);
-  if (unfit !== undefined) return unfit;
+  const blocker = whyNotNow(view);
+  if (blocker !== undefined) return blocker;
   const { revision: latest = 0n, compactRevision = 0 } = view;
   if (revision !== undefined && revision > latest)
     return refused(`revision ${formatInteger(revision)} does not exist yet: the latest is ${formatInteger(latest)}`);
@@ -72,28 +71,28 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
   };
 }
 
-/** Reads the database of one member into a file, or to standard output without one: of a follower that is in step, if there is one. It works without a quorum, too. */
+/** Prefers a healthy, caught-up follower, and works without quorum. Writes to standard output if there is no `file`. */
 export function planSnapshot(view: ClusterView, file: string | undefined, replace: boolean): ActionPlan | NoPlan {
-  const able = view.members.filter(
+  const candidates = view.members.filter(
     ({ access, role }) => access !== 'down' && (role === 'follower' || role === 'leader'),
   );
   const rank = (member: MemberView) =>
     (whyUnfit(member) === undefined ? 0 : 4) + (isInStep(member) ? 0 : 2) + (member.role === 'leader' ? 1 : 0);
-  const [from] = able.toSorted((a, b) => rank(a) - rank(b));
+  const [from] = candidates.toSorted((a, b) => rank(a) - rank(b));
   if (from === undefined) {
     if (whyRefused(view) === undefined && view.members.some(({ access }) => access !== 'down'))
       return refused('only learners are reachable, and they do not serve snapshots');
     return nobodyTells(view);
   }
   const { healthy, needed } = view.quorum;
-  const unfit =
+  const problem =
     whyUnfit(from) ?? (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined);
   return {
     action: 'snapshot',
     title: `take a snapshot of ${from.label}`,
     steps: [{ kind: 'snapshot', member: named(from), file, replace, bytes: from.readings.dbSizeBytes.value }],
     cautions: [
-      ...(unfit === undefined ? [] : [`It is possibly not the latest state: ${unfit}.`]),
+      ...(problem === undefined ? [] : [`It is possibly not the latest state: ${problem}.`]),
       ...(isOn(view, 'CORRUPT')
         ? ["The CORRUPT alarm is active: the members hold different data, and this is one member's copy."]
         : []),

@@ -1,4 +1,4 @@
-/** ★ The ids of the checks. Other tools depend on them, so they never change. */
+/** Other tools depend on these ids, so they never change. */
 export const checkIds = [
   'member-down',
   'member-unstarted',
@@ -79,7 +79,7 @@ export const checkIds = [
   'file-system-hung',
 ] as const;
 
-/** The check of a limit that the configuration sets on a metric: `limit-watchers`. */
+/** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */
 export type LimitId = `limit-${string}`;
 
 export type CheckId = (typeof checkIds)[number] | LimitId;

@@ -1,27 +1,37 @@
 export const dayMs = 86_400_000;
 
-/** Time of day as HH:MM:SS, UTC like etcd's own log; wall ms. */
+/** Formats wall ms as HH:MM:SS in UTC, like etcd's server log. */
 export function clockTime(at: number): string {
-  return valid(at) ? new Date(at).toISOString().slice(11, 19) : '--:--:--';
+  return isValidTime(at) ? new Date(at).toISOString().slice(11, 19) : '--:--:--';
 }
 
-/** Day and minute, for what may lie days back. */
+/** Formats wall ms as YYYY-MM-DD HH:MM in UTC. */
 export function dayTime(at: number): string {
-  return valid(at) ? new Date(at).toISOString().slice(0, 16).replace('T', ' ') : '-';
+  return isValidTime(at) ? new Date(at).toISOString().slice(0, 16).replace('T', ' ') : '-';
 }
 
-/** The ms since midnight that `14:01` or `14:01:30` means; undefined for anything else. */
+/** Parses `14:01` or `14:01:30` into ms since midnight. Returns undefined for any other text. */
 export function timeOfDay(text: string): number | undefined {
   const [, hours, minutes, seconds = 0] = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/.exec(text) ?? [];
   return hours === undefined ? undefined : ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;
 }
 
-/** The last moment up to `at` at which the clock showed that time of day; wall ms. */
+/** Returns the latest time at or before `at` with the given time of day, in wall ms. */
 export function lastShown(msOfDay: number, at: number): number {
   const sameDay = Math.floor(at / dayMs) * dayMs + msOfDay;
   return sameDay > at ? sameDay - dayMs : sameDay;
 }
 
-function valid(at: number): boolean {
+function isValidTime(at: number): boolean {
   return Math.abs(at) <= 8.64e15;
+}
+
+/** Whether a periodic task is due, in monotonic ms. It can run half a poll early, so it is never a whole poll late. */
+export function isDue(
+  mono: number,
+  lastMono: number | undefined,
+  everySeconds: number,
+  intervalSeconds: number,
+): boolean {
+  return lastMono === undefined || mono - lastMono >= everySeconds * 1000 - intervalSeconds * 500;
 }

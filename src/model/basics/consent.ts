@@ -1,26 +1,22 @@
-/** What a person has to agree to. */
 export type Question = {
   readonly text: string;
-  /** What has to be typed, so that nobody agrees by habit or in the wrong cluster; y or Enter is enough without it. */
+  /** A word to type, so that nobody confirms by habit or in the wrong cluster. Without it, y or Enter is enough. */
   readonly confirm?: Confirmation | undefined;
 };
 
 export type Confirmation = {
   readonly word: string;
-  /** What the word is: "the name of the member". */
+  /** Describes the word: "the name of the member". */
   readonly what: string;
 };
 
-/** Asks a person; resolves to whether they agree. Rejects where nobody can answer. */
+/** Resolves to whether the user agrees. Rejects if there is nobody to prompt. */
 export type Ask = (question: Question) => Promise<boolean>;
 
-/** Something to do, and what a person has to agree to before; undefined when there is nothing to agree to. */
+/** An operation and the prompt that guards it. The prompt is undefined if no confirmation is needed. */
 export type Plan<Run> = { readonly question: Question | undefined; readonly run: Run };
 
-/**
- * ★ The one gate before all that a person has to agree to: diagnostics, and commands that change the cluster. Whoever hands out `run` only
- * through it cannot forget to ask. Undefined when the person does not agree.
- */
+/** Returns `run` unless the user declines. All confirmations go through here, so no caller can forget to prompt. */
 export async function agreeTo<Run>({ question, run }: Plan<Run>, ask: Ask): Promise<Run | undefined> {
   return question === undefined || (await ask(question)) ? run : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Level } from './severity.ts';
 import type { CommandStep } from './step.ts';
 
-/** ★ The ids of the diagnostics, in the order in which they are listed. Apart, so that help does not load what runs them. */
+/** In display order. The ids are separate from the implementations so that --help does not load those. */
 export const diagnosticIds = [
   'health',
   'writers',
@@ -20,35 +20,35 @@ export const diagnosticIds = [
 
 export type DiagnosticId = (typeof diagnosticIds)[number];
 
-/** ★ What a diagnostic has to be told, as help names it. On the command line it stands after the id. */
+/** The positional argument that follows a diagnostic's id, as shown in help. */
 export const diagnosticArguments: Readonly<Partial<Record<DiagnosticId, string>>> = { object: 'KEY' };
 
-/** The loads of `perf`, the names being those of `etcdctl check perf`. */
+/** The load sizes of `perf`, named as in `etcdctl check perf`. */
 export const loadSizes = ['s', 'm', 'l', 'xl'] as const;
 export type LoadSize = (typeof loadSizes)[number];
 
-/** What the API server stores an object as. */
+/** The storage encodings of the Kubernetes API server. */
 export const objectEncodings = ['protobuf', 'json', 'cbor'] as const;
 export type ObjectEncoding = (typeof objectEncodings)[number];
 
-/** A diagnostic as it is listed and explained; src/diagnostics runs it. */
+/** The metadata of a diagnostic. The implementation is in src/diagnostics. */
 export type DiagnosticEntry = {
   readonly id: string;
   readonly title: string;
   readonly effect: 'read' | 'write';
-  /** What it works from: members that answer, files of the host, also while etcd is down, or only what it is given. */
+  /** `members` must be reachable. `host` reads local files, even while etcd is down. `nothing` uses only its input. */
   readonly needs: 'members' | 'host' | 'nothing';
-  /** What has to be said after its id; see `diagnosticArguments`. */
+  /** See `diagnosticArguments`. */
   readonly argument?: string | undefined;
-  /** One sentence: what it asks of etcd and what that costs. */
+  /** One sentence on the requests that the diagnostic sends, and their cost. */
   readonly help: string;
 };
 
-/** A diagnostic as it is written on the command line: `object KEY`. */
+/** For example, `object KEY`. */
 export const usageOf = ({ id, argument }: Pick<DiagnosticEntry, 'id' | 'argument'>): string =>
   argument === undefined ? id : `${id} ${argument}`;
 
-/** What a diagnostic yields while it runs: progress any number of times, then one result. */
+/** A running diagnostic yields any number of progress events, then one result. */
 export type DiagnosticEvent =
   | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
   | { readonly kind: 'result'; readonly result: DiagnosticResult };
@@ -61,10 +61,10 @@ export type DiagnosticResult = {
   readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | undefined;
   /** Further lines of evidence or advice. */
   readonly notes: readonly string[];
-  /** The notes that have a command, in their parts: a report breaks these so that they can still be pasted. */
+  /** The notes that contain a command, in structured form, so that reports can wrap them and keep them pasteable. */
   readonly commands?: readonly CommandStep[] | undefined;
-  /** YAML that is printed as it is; the rest then stands around it as comments. */
+  /** YAML that is printed verbatim. The rest of the result then becomes comments around it. */
   readonly document?: string | undefined;
-  /** The same as numbers, for -o json. */
+  /** The machine-readable result, for -o json. */
   readonly data: unknown;
 };

@@ -1,23 +1,23 @@
-/** The candidate most similar to `word`; undefined when none is similar enough. */
+/** Returns the candidate most similar to `word`, or undefined if none is similar enough. */
 export function nearest(word: string, candidates: readonly string[]): string | undefined {
-  const begun = word.length >= 3 ? candidates.filter((candidate) => candidate.startsWith(word)) : [];
-  if (begun.length === 1) return begun[0];
+  const completions = word.length >= 3 ? candidates.filter((candidate) => candidate.startsWith(word)) : [];
+  if (completions.length === 1) return completions[0];
   let best: string | undefined;
-  let least = Math.max(2, Math.ceil(word.length / 3)) + 1;
+  let minDistance = Math.max(2, Math.ceil(word.length / 3)) + 1;
   for (const candidate of candidates) {
-    const steps = editDistance(word.toLowerCase(), candidate.toLowerCase());
-    if (steps < least) [best, least] = [candidate, steps];
+    const distance = computeEditDistance(word.toLowerCase(), candidate.toLowerCase());
+    if (distance < minDistance) [best, minDistance] = [candidate, distance];
   }
   return best;
 }
 
-/** The ending of an error: which word was meant, or which ones exist. */
+/** Returns the end of an error message: "did you mean ...?", or the list of valid values. */
 export function suggestion(word: string, candidates: readonly string[]): string {
-  const meant = nearest(word, candidates);
-  return meant === undefined ? `valid values are ${candidates.join(', ')}` : `did you mean ${meant}?`;
+  const closest = nearest(word, candidates);
+  return closest === undefined ? `valid values are ${candidates.join(', ')}` : `did you mean ${closest}?`;
 }
 
-function editDistance(from: string, to: string): number {
+function computeEditDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let i = 1; i <= from.length; i += 1) {
     const next = [i];
@@ -28,4 +28,18 @@ function editDistance(from: string, to: string): number {
     row = next;
   }
   return row[to.length] ?? 0;
+}
+
+/** Uppercases the first letter, unless the text begins with one of `names`. */
+export function capitalised(text: string, names: readonly string[] = []): string {
+  const isName = names.some((name) => name !== '' && text.startsWith(name) && !isWordChar(text.charAt(name.length)));
+  return isName ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+const isWordChar = (letter: string): boolean => /[\p{L}\p{N}_-]/u.test(letter);
+
+/** Joins the first `max` texts and counts the rest: "a, b and 3 more". */
+export function firstFew(texts: readonly string[], max: number, separator = ', '): string {
+  const rest = texts.length - max;
+  return `${texts.slice(0, max).join(separator)}${rest > 0 ? ` and ${rest} more` : ''}`;
 }

@@ -1,5 +1,2 @@
-/** The first `most` of these texts, and how many there are besides: "a, b and 3 more". */
-export function firstFew(texts: readonly string[], most: number, joint = ', '): string {
-  const rest = texts.length - most;
-  return `${texts.slice(0, most).join(joint)}${rest > 0 ? ` and ${rest} more` : ''}`;
-}
+// Merged into src/model/basics/did-you-mean.ts
+export * from './did-you-mean.ts';

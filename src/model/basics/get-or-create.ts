@@ -4,7 +4,7 @@ type Store<Key, Value> = {
   set(key: Key, value: Value): unknown;
 };
 
-/** The value of a key in a Map or WeakMap. When there is none yet, `create` makes it, and it is kept. */
+/** Returns the value for a key in a Map or WeakMap, after creating and storing it if it is missing. */
 export function getOrCreate<Key, Value>(store: Store<Key, Value>, key: Key, create: () => Value): Value {
   const found = store.get(key);
   if (found !== undefined || store.has(key)) return found as Value;
@@ -14,18 +14,21 @@ export function getOrCreate<Key, Value>(store: Store<Key, Value>, key: Key, crea
 }
 
 /**
- * The function, with a memory of what it made of the last `most` things. What is asked for again only about the newest samples does not belong
- * into a WeakMap: that keeps it as long as the history keeps the samples.
+ * Memoizes a function for its last `maxSize` distinct arguments. Prefer it to a WeakMap if only recent keys are looked
+ * up again but old ones stay alive, as samples do in the history.
  */
-export function rememberRecent<Of, Made>(make: (of: Of) => Made, most = 2): (of: Of) => Made {
-  const made = new Map<Of, Made>();
-  return (of) => {
-    const known = made.get(of);
-    if (known !== undefined || made.has(of)) return known as Made;
-    const found = make(of);
-    made.set(of, found);
-    const [oldest] = made.size > most ? made.keys() : [];
-    if (oldest !== undefined) made.delete(oldest);
-    return found;
+export function rememberRecent<Key, Value>(compute: (key: Key) => Value, maxSize = 2): (key: Key) => Value {
+  const cache = new Map<Key, Value>();
+  return (key) => {
+    const cached = cache.get(key);
+    if (cached !== undefined || cache.has(key)) return cached as Value;
+    const value = compute(key);
+    cache.set(key, value);
+    const [oldest] = cache.size > maxSize ? cache.keys() : [];
+    if (oldest !== undefined) cache.delete(oldest);
+    return value;
   };
 }
+
+/** Unlike `[value].flat()`, this does not copy a list. */
+export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);

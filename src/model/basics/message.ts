@@ -5,8 +5,8 @@ export type Message = { readonly text: string; readonly shorter?: readonly strin
 
 /** Builds "main: first, second". The shorter forms drop details from the end, down to `main` alone. */
 export function withDetails(main: string, details: readonly Optional<string>[]): Required<Message> {
-  const given = details.filter(isGiven);
-  const forms = given.map((_, index) => `${main}: ${given.slice(0, given.length - index).join(', ')}`);
+  const present = details.filter(isGiven);
+  const forms = present.map((_, index) => `${main}: ${present.slice(0, present.length - index).join(', ')}`);
   const [text = main, ...shorter] = [...forms, main];
   return { text, shorter };
 }

@@ -1,6 +1,6 @@
 import type { Level } from './severity.ts';
 
-/** ★ Why a number is missing, in a sentence (`text`) and in a few words (`short`); `time` is how much more history it needs. */
+/** The long and short text for each reason why a value is missing. */
 export const unknownReasons = {
   down: { text: 'the member is unreachable', short: 'down' },
   'no-metrics': { text: 'its metrics cannot be read', short: 'no metrics' },
@@ -18,24 +18,24 @@ export const unknownReasons = {
   'no-quota': { text: 'no quota is set', short: 'no quota is set' },
 } as const;
 
-/** Why a number is missing; said on screen and in reports instead of a pass. */
+/** Why a value is missing. The screen and reports show the reason instead of a pass. */
 export type Unknown =
   | { readonly reason: Exclude<keyof typeof unknownReasons, 'collecting'> }
   | { readonly reason: 'collecting'; readonly secondsLeft: number };
 
-/** Whether a number is missing because the member has no quota (--quota-backend-bytes=-1): nothing is unknown then. */
+/** Whether the value is missing because of --quota-backend-bytes=-1, which does not count as unknown. */
 export const hasNoQuota = ({ unknown }: Pick<Reading, 'unknown'>): boolean => unknown?.reason === 'no-quota';
 
-/** One metric of one member at one moment: the number in the unit of the registry, its level, and how it was computed. */
+/** One metric of one member at one moment, in the unit of its registry entry. */
 export type Reading = {
   readonly value?: number | undefined;
   readonly level: Level;
   readonly unknown?: Unknown | undefined;
-  /** For quantiles: how many observations the window has, and the bucket (low, high] of the quantile. */
+  /** For quantiles: the number of observations in the window, and the bucket (low, high] of the quantile. */
   readonly observations?: number | undefined;
   readonly bucket?: readonly [number, number] | undefined;
-  /** For a quantile over its threshold without a level: how many observations are known to be over it, and how many a warning needs. */
+  /** For an unconfirmed quantile: how many observations are above the threshold, and how many a warning needs. */
   readonly slow?: { readonly count: number; readonly needed: number; readonly isExact: boolean } | undefined;
-  /** Over how many seconds it was computed: less than the window while there is not enough history. */
+  /** The time actually covered, which is less than the window while the history is short. */
   readonly windowSeconds?: number | undefined;
 };

@@ -1,35 +1,35 @@
-import type { ActionId } from './action-id.ts';
+import type { ActionId } from './screen-options.ts';
 
-/** One thing to do: in words, or a command. */
+/** One piece of advice: plain text or a command. */
 export type Step = string | CommandStep;
 
 export type CommandStep = {
-  /** Where the command runs: `on cp-1`. Anywhere unless given. */
+  /** Where or when to run the command: `on cp-1`. If omitted, it runs anywhere. */
   readonly where?: string | undefined;
-  /** Whether it needs a shell there. */
+  /** Whether the command needs a shell on that host. */
   readonly needsShell?: boolean | undefined;
-  /** What a shell runs. It needs nothing but what it names. */
+  /** A self-contained shell command. */
   readonly command: string;
-  /** The same for who is on this host, where that is shorter. */
+  /** A shorter equivalent for a user on the local host. */
   readonly short?: string | undefined;
   /** Whether the short command needs the exports of `etcdoc env`. */
   readonly needsExports?: boolean | undefined;
   readonly remark?: string | undefined;
-  /** The action of etcdoc that does it. */
+  /** The etcdoc action that performs this step. */
   readonly action?: OwnAction | undefined;
-  /** How it is done without etcdoc. */
+  /** The equivalent commands without etcdoc. */
   readonly byHand?: readonly CommandStep[] | undefined;
 };
 
-/** An action of etcdoc, and the id of the member that it is about. */
+/** An etcdoc action and the id of its target member. */
 export type OwnAction = { readonly id: ActionId; readonly member?: string | undefined };
 
-/** A step or text that stands behind a condition: `false` or undefined is none. */
+/** The result of `condition && value`. */
 export type Optional<T> = T | false | undefined;
 
-export const isGiven = <T>(one: Optional<T>): one is T => one !== false && one !== undefined;
+export const isGiven = <T>(value: Optional<T>): value is T => value !== false && value !== undefined;
 
-/** A command in a shell on the host of a member, or on several, which are named in words: `from the other members`. */
+/** A shell command on a member's host, or at a location in free text such as `from the other members`. */
 export const onHost = (host: string | { readonly label: string }, command: string, remark?: string): CommandStep => ({
   where: typeof host === 'string' ? host : `on ${host.label}`,
   needsShell: true,
@@ -37,52 +37,50 @@ export const onHost = (host: string | { readonly label: string }, command: strin
   remark,
 });
 
-/** A command with one more remark behind it. */
 export const remarked = (step: CommandStep, remark: string): CommandStep => ({
   ...step,
   remark: step.remark === undefined ? remark : `${step.remark}; ${remark}`,
 });
 
-/** A step in one line, as JSON and the log have it: `on cp-1: iostat -x 1 (await and %util)`. */
+/** Formats a step on one line, for JSON and logs: `on cp-1: iostat -x 1 (await and %util)`. */
 export function stepText(step: Step): string {
   if (typeof step === 'string') return step;
   const { where, command, remark } = step;
   return `${where === undefined ? '' : `${where}: `}${command}${remark === undefined ? '' : ` (${remark})`}`;
 }
 
-/** All that can be done: behind each step of etcdoc its way by hand. */
+/** Inserts the manual equivalent after each step that uses etcdoc. */
 export const withWaysByHand = (steps: readonly Step[]): readonly Step[] =>
-  steps.flatMap((step) => [step, ...(typeof step === 'string' ? [] : (step.byHand ?? []).map(markedByHand))]);
+  steps.flatMap((step) => [step, ...(typeof step === 'string' ? [] : (step.byHand ?? []).map(markAsManual))]);
 
-const markedByHand = (step: CommandStep): CommandStep => saidBefore('by hand', step, ', ');
+const markAsManual = (step: CommandStep): CommandStep => saidBefore('by hand', step, ', ');
 
-/** A command with words before it, which stand before its place. */
-export const saidBefore = (words: string, step: CommandStep, joint = ': '): CommandStep => ({
+/** Puts text in front of the step's `where`. */
+export const saidBefore = (prefix: string, step: CommandStep, separator = ': '): CommandStep => ({
   ...step,
-  where: step.where === undefined ? words : words + joint + step.where,
+  where: step.where === undefined ? prefix : prefix + separator + step.where,
 });
 
-/** The step as it is typed here, after the exports. */
+/** Switches to the short command, which is for the local host and can rely on `etcdoc env`. */
 export const shortStep = (step: Step): Step =>
   typeof step === 'string' ? step : { ...step, command: step.short ?? step.command };
 
-/** What etcdoc can do of these steps: the first action among them. */
 export const ownActionOf = (steps: readonly Step[]): OwnAction | undefined =>
   steps.flatMap((step) => (typeof step === 'string' ? [] : (step.action ?? [])))[0];
 
-/** A step with its words changed, and its commands, where that is given. */
+/** Transforms the prose of a step, and optionally its commands. */
 export function changedStep(
   step: Step,
-  words: (text: string) => string,
-  command: (text: string) => string = (text) => text,
+  mapText: (text: string) => string,
+  mapCommand: (text: string) => string = (text) => text,
 ): Step {
-  if (typeof step === 'string') return words(step);
+  if (typeof step === 'string') return mapText(step);
   const { where, remark, short } = step;
   return {
     ...step,
-    where: where === undefined ? undefined : words(where),
-    command: command(step.command),
-    short: short === undefined ? undefined : command(short),
-    remark: remark === undefined ? undefined : words(remark),
+    where: where === undefined ? undefined : mapText(where),
+    command: mapCommand(step.command),
+    short: short === undefined ? undefined : mapCommand(short),
+    remark: remark === undefined ? undefined : mapText(remark),
   };
 }

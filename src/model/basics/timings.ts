@@ -1,4 +1,4 @@
-/** How long etcd, hosts and maintenance steps take, in seconds. Member states, the drain gate and actions all use this table. */
+/** How long etcd, hosts and maintenance steps take. Member states, the drain gate and actions all use this table. */
 export const timings = {
   /** The longest normal election. A member without a leader for longer is cut off. */
   electionSeconds: 4,

@@ -1,2 +1,2 @@
-/** Unlike `[value].flat()`, this does not copy a list. */
-export const toList = <T>(value: T | readonly T[]): readonly T[] => (Array.isArray(value) ? value : [value as T]);
+// Merged into src/model/basics/get-or-create.ts
+export * from './get-or-create.ts';

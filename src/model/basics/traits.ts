@@ -1,5 +1,5 @@
 import type { DiagnosticId } from './diagnostic.ts';
-/** The traits that checks and causes have in common. Each record declares its own, so no other list of ids exists. */
+/** The traits that checks and causes share. Each definition declares its own, so no other list of ids exists. */
 export type ProblemTraits = {
   /** The chart that shows the problem over time. The default is the load chart. */
   readonly chart?: ChartId | undefined;
@@ -7,7 +7,7 @@ export type ProblemTraits = {
   readonly diagnostic?: DiagnosticId | undefined;
   /** The cluster states that the problem explains. In these states it takes the headline, whatever its severity. */
   readonly states?: readonly ClusterStateId[] | undefined;
-  /** The problem reports missing members. These problems turn into each other, so the headline and the timeline group them. */
+  /** The problem reports missing members. Such problems turn into each other, so headline and timeline group them. */
   readonly isAbsence?: true | undefined;
 };
 
@@ -39,7 +39,6 @@ export type CheckTag =
   | 'load' // Too many requests cause the finding.
   | 'slow-leader'; // A slow leader causes the finding on all members.
 
-/** ★ The charts that can show a problem over time. */
 export const chartIds = [
   'load',
   'fsync',

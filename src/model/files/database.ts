@@ -1,47 +1,44 @@
-import type { FileLock } from './lock.ts';
-
-/** What the keys of one resource in one namespace take in a database. */
+/** The database usage of one resource in one namespace. */
 export type PlaceUse = {
   readonly resource: string;
   readonly namespace?: string | undefined;
-  /** Keys that exist; undefined where there are too many to tell them apart. */
+  /** Live keys. Undefined if there are too many to track. */
   readonly keys: number | undefined;
-  /** Revisions kept, deletions included. */
+  /** Stored revisions, including deletions. */
   readonly revisions: number;
-  /** Bytes of all revisions kept, and of the newest of each key that exists. */
+  /** The size of all stored revisions. `newestBytes` counts only the latest revision of each live key. */
   readonly bytes: number;
   readonly newestBytes: number;
 };
 
-/** A key and a number that belongs to it. */
 export type KeyFigure = { readonly key: string; readonly value: number };
 
-/** What is wrong with the pages of a database: all faults are counted, the first ones told. */
-type Faults = {
+/** The number of corrupt pages, and details of the first few. */
+type PageErrors = {
   readonly count: number;
   readonly first: readonly { readonly page: number; readonly text: string }[];
 };
 
-/** The SHA-256 at the end of a snapshot that was taken through the API. What is copied from a disk has none. */
+/** The state of the SHA-256 that ends a snapshot from the API. A file copied from disk has none. */
 export type Checksum = 'right' | 'wrong' | 'none';
 
-/** What the first pages of a database and its length tell, and its checksum: all that is known of one that was only streamed. */
+/** The facts from the meta pages, length and checksum, which are all that streaming a database reveals. */
 export type Outline = Pick<Database, 'fileBytes' | 'neededBytes' | 'pageBytes' | 'checksum' | 'metas'>;
 
-/** All that a database, or a snapshot of one, tells of itself. Values of keys are not in it. */
+/** Describes a database or snapshot, without any values. The field names are part of `inspect -o json`. */
 export type Database = {
   readonly fileBytes: number;
-  /** What the database needs to be whole; less than it where the file was cut. */
+  /** The expected file size. A smaller file is truncated. */
   readonly neededBytes: number;
   readonly pageBytes: number;
-  /** Bytes of pages in use; the others can be given back by a defragmentation. */
+  /** The size of the pages in use. Defragmentation frees the others. */
   readonly usedBytes: number;
   readonly checksum: Checksum;
-  /** How many of the two first pages are valid. etcd needs one. */
+  /** How many of the two meta pages are valid. etcd needs one. */
   readonly metas: number;
-  readonly faults: Faults;
+  readonly faults: PageErrors;
   readonly lock?: FileLock | undefined;
-  /** Whether something was written while it was read: then what was read does not belong together. */
+  /** The file changed while it was read, so the other fields can be inconsistent. */
   readonly changed: boolean;
   /** The newest revision; 0 when there is no key. */
   readonly revision: number;
@@ -53,15 +50,21 @@ export type Database = {
   readonly clusterVersion?: string | undefined;
   readonly members: readonly { readonly id: string; readonly name: string; readonly learner: boolean }[];
   readonly alarms: readonly string[];
-  /** Keys that exist: the TOTAL KEYS of `etcdutl snapshot status` since 3.6. Undefined where there are too many to tell them apart. */
+  /** Live keys (TOTAL KEYS in `etcdutl snapshot status` since 3.6). Undefined if there are too many to track. */
   readonly keys: number | undefined;
   readonly revisions: number;
-  /** Entries of all buckets: the TOTAL KEYS up to 3.5. */
+  /** The entries of all buckets (TOTAL KEYS up to 3.5). */
   readonly entries: number;
-  /** Over the entries of all buckets: the HASH of every release. */
+  /** The hash over the entries of all buckets (HASH in every release). */
   readonly hash: number;
-  /** By resource and namespace, most bytes first. */
+  /** Usage by resource and namespace, largest first. */
   readonly places: readonly PlaceUse[];
   readonly mostRevised: readonly KeyFigure[];
   readonly largest: readonly KeyFigure[];
 };
+
+/** A running etcd has the file open for writing. Only the database lock reveals the process id. */
+export type FileLock = { readonly process?: number | undefined };
+
+export const lockText = ({ process }: FileLock): string =>
+  `${process === undefined ? 'A process' : `Process ${process}`} has it open and can write to it.`;

@@ -2,26 +2,30 @@ import { formatBytes, formatInteger, plural } from '../basics/format.ts';
 import { worstFirst } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
 import type { Database, Outline } from './database.ts';
+import { lockText } from './database.ts';
 import { type FileJudgement, type FileNote, type FileRule, levelOf, notesOf } from './judgement.ts';
-import { lockText } from './lock.ts';
 import { otherSnapshot } from './remedies.ts';
 
-/** Whether a database or a snapshot is whole, and what else its reader should know. `around`: what is to be said of the file that it is packed in. */
-export function judgeDatabase(database: Database, around: readonly FileNote[] = []): FileJudgement {
-  const notes = worstFirst([...around, ...notesOf(rules, database)]);
+/** Assesses whether a database or snapshot is intact. `archiveNotes` concern the file that contains it. */
+export function judgeDatabase(database: Database, archiveNotes: readonly FileNote[] = []): FileJudgement {
+  const notes = worstFirst([...archiveNotes, ...notesOf(rules, database)]);
   const level = levelOf(notes);
   const isSnapshot = database.checksum !== 'none';
-  const what = isSnapshot ? 'snapshot' : 'database';
+  const noun = isSnapshot ? 'snapshot' : 'database';
   if (level === 'critical')
-    return { level, headline: `This ${what} is damaged. ${contentOf(database)} can still be read.`, notes };
-  const content = `${contentOf(database)} at revision ${formatInteger(database.revision)}`;
+    return { level, headline: `This ${noun} is damaged. ${describeContent(database)} can still be read.`, notes };
+  const content = `${describeContent(database)} at revision ${formatInteger(database.revision)}`;
   if (database.changed) return { level: 'unknown', headline: `This database is in use: about ${content}.`, notes };
   const checksum = isSnapshot ? ', checksum verified' : '';
-  return { level, headline: `This ${what} is intact: ${content}${checksum}.`, notes };
+  return { level, headline: `This ${noun} is intact: ${content}${checksum}.`, notes };
 }
 
-/** The same of one that was only streamed. `unpack`: the command that makes a plain file of it. */
-export function judgeOutline(outline: Outline, around: readonly FileNote[], unpack: string | undefined): FileJudgement {
+/** Assesses a database that was only streamed. `unpack` is the command that extracts it to a plain file. */
+export function judgeOutline(
+  outline: Outline,
+  archiveNotes: readonly FileNote[],
+  unpack: string | undefined,
+): FileJudgement {
   const unread: FileNote = {
     severity: 'info',
     text: 'Its pages and keys were not read, because it is too large to hold in memory.',
@@ -31,7 +35,7 @@ export function judgeOutline(outline: Outline, around: readonly FileNote[], unpa
         : { where: `to read them, unpack it (${formatBytes(outline.neededBytes)}) and inspect that`, command: unpack },
     ],
   };
-  const notes = worstFirst([...around, ...notesOf([...outlineRules, oneMeta], outline), unread]);
+  const notes = worstFirst([...archiveNotes, ...notesOf([...outlineRules, metaPageRule], outline), unread]);
   const level = levelOf(notes);
   if (level === 'critical') return { level, headline: 'This snapshot is damaged.', notes };
   return outline.checksum === 'right'
@@ -43,10 +47,10 @@ export function judgeOutline(outline: Outline, around: readonly FileNote[], unpa
       };
 }
 
-const contentOf = ({ keys, revisions }: Database): string =>
+const describeContent = ({ keys, revisions }: Database): string =>
   keys === undefined ? `${formatInteger(revisions)} revisions` : `${formatInteger(keys)} keys`;
 
-const readSnapshot: readonly Step[] = [{ where: 'read a snapshot instead', command: 'etcdoc snapshot FILE' }];
+const snapshotAdvice: readonly Step[] = [{ where: 'read a snapshot instead', command: 'etcdoc snapshot FILE' }];
 
 const outlineRules: readonly FileRule<Outline>[] = [
   ({ fileBytes, neededBytes }) =>
@@ -63,18 +67,17 @@ const outlineRules: readonly FileRule<Outline>[] = [
     },
 ];
 
-const oneMeta: FileRule<Outline> = ({ metas }) =>
+const metaPageRule: FileRule<Outline> = ({ metas }) =>
   metas !== 2 && {
     severity: 'warning',
     text: 'One of its two meta pages is corrupt. etcd starts from the other one, which can lack the last writes.',
   };
 
-/** ★ What can be the matter with a database. */
 const rules: readonly FileRule<Database>[] = [
   ...outlineRules,
   ({ faults, changed }) => {
     const [first] = faults.first;
-    // etcd uses pages again while it runs.
+    // A running etcd reuses pages, which looks like corruption.
     if (first === undefined || changed) return undefined;
 
     return {
@@ -88,18 +91,18 @@ const rules: readonly FileRule<Database>[] = [
       return {
         severity: 'warning',
         text: 'It changed while it was read, so the numbers are approximate and damage cannot be detected.',
-        steps: readSnapshot,
+        steps: snapshotAdvice,
       };
-    return lock && { severity: 'info', text: lockText(lock), steps: readSnapshot };
+    return lock && { severity: 'info', text: lockText(lock), steps: snapshotAdvice };
   },
-  oneMeta,
+  metaPageRule,
   ({ alarms }) => {
     const names = [...new Set(alarms)];
     if (names.length === 0) return undefined;
-    const [what, which] = names.length === 1 ? ['an alarm', 'the alarm is'] : ['alarms', 'all of them are'];
+    const [noun, subject] = names.length === 1 ? ['an alarm', 'the alarm is'] : ['alarms', 'all of them are'];
     return {
       severity: 'warning',
-      text: `It contains ${what}: ${names.join(', ')}. A member that starts from it rejects writes until ${which} disarmed.`,
+      text: `It contains ${noun}: ${names.join(', ')}. A member that starts from it rejects writes until ${subject} disarmed.`,
       steps: [
         ...(names.includes('NOSPACE') ? [{ where: 'after it has started', command: 'etcdoc disarm' }] : []),
         ...(names.includes('CORRUPT')

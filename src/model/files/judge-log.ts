@@ -1,17 +1,16 @@
 import { formatInteger, plural } from '../basics/format.ts';
+import { lockText } from './database.ts';
 import { type FileJudgement, type FileRule, levelOf, notesOf, withSteps } from './judgement.ts';
-import { lockText } from './lock.ts';
 import type { BrokenRecord, Log } from './log.ts';
 import { recoverMember } from './remedies.ts';
 
-/** Whether a write-ahead log is whole, and what else its reader should know. */
-export function judgeLog(log: Log): FileJudgement {
-  const notes = notesOf(rules, log).map(withSteps(recoverMember(log)));
+export function judgeLog(wal: Log): FileJudgement {
+  const notes = notesOf(rules, wal).map(withSteps(recoverMember(wal)));
   const level = levelOf(notes);
-  if (losesWrites(log))
+  if (losesWrites(wal))
     return { level, headline: 'This WAL is damaged. Do not start etcd from it: it would lose writes.', notes };
   if (level === 'critical') return { level, headline: 'This WAL is damaged. etcd does not start from it.', notes };
-  const { entries, committed, term } = log;
+  const { entries, committed, term } = wal;
   if (entries === 0) return { level, headline: 'This WAL is intact and has no entries yet.', notes };
   const count = plural(entries, '# entry', '# entries');
   return {
@@ -21,11 +20,11 @@ export function judgeLog(log: Log): FileJudgement {
   };
 }
 
-/** The first record that etcd stumbles over: it repairs a torn one by itself. */
+/** Skips torn records, which etcd repairs by itself. */
 export const brokenRecord = ({ first }: Log['broken']): BrokenRecord | undefined =>
   first.find(({ kind }) => kind !== 'torn');
 
-/** Whether etcd would start and leave out what stands behind the damage. Before 3.5 it does not start. */
+/** Whether etcd would start and drop the records after the damage. Before 3.5, it fails to start instead. */
 export const losesWrites = ({ broken }: Log): boolean => brokenRecord(broken)?.kind === 'length';
 
 const reasons: Readonly<Record<BrokenRecord['kind'], string>> = {
@@ -35,7 +34,6 @@ const reasons: Readonly<Record<BrokenRecord['kind'], string>> = {
   length: 'its length is corrupt, and etcd would truncate the intact records after it',
 };
 
-/** ★ What can be the matter with a log. */
 const rules: readonly FileRule<Log>[] = [
   ({ broken }) => {
     const first = brokenRecord(broken);
@@ -47,14 +45,14 @@ const rules: readonly FileRule<Log>[] = [
     };
   },
   ({ gaps, snapshots, broken }) => {
-    // What a snapshot covers is not needed: a member that was behind has got it from the leader.
+    // A gap that a snapshot covers is harmless: the member lagged and received that snapshot from the leader.
     const gap = gaps.find(({ to }) => to > Math.max(0, ...snapshots));
     if (gap === undefined || brokenRecord(broken) !== undefined) return undefined;
-    const which =
+    const problem =
       gap.from === gap.to
         ? `Entry ${formatInteger(gap.from)} is missing`
         : `Entries are missing: ${formatInteger(gap.from)} to ${formatInteger(gap.to)}`;
-    return { severity: 'critical', text: `${which}. A WAL file was possibly deleted.` };
+    return { severity: 'critical', text: `${problem}. A WAL file was possibly deleted.` };
   },
   ({ broken }) => {
     const torn = broken.first.find(({ kind }) => kind === 'torn');

@@ -3,40 +3,40 @@ import type { Outline } from './database.ts';
 import type { FileNote } from './judgement.ts';
 import { otherSnapshot } from './remedies.ts';
 
-/** How a snapshot lies in a compressed file or an archive, and what lies beside it. */
+/** The compressed file or archive that contains a snapshot. */
 export type Packed = {
-  /** What it was packed with, the outermost first. */
+  /** The compression and archive formats, outermost first. */
   readonly packing: readonly string[];
-  /** Its name in the archive. */
+  /** The snapshot's name in the archive. */
   readonly entry: string | undefined;
-  /** The command that writes it to a plain file; undefined for what came through a pipe. */
+  /** The command that extracts the snapshot. Undefined for piped input. */
   readonly unpack: string | undefined;
-  /** Why the file cannot be unpacked to its end. */
+  /** Why the file cannot be fully unpacked. */
   readonly fault: string | undefined;
-  /** The other snapshots in the archive, and the files in it that could not be opened. */
+  /** The other snapshots in the archive. `closed` lists the files that could not be opened. */
   readonly others: readonly string[];
   readonly closed: readonly string[];
-  /** How many files of etcd's log are in the archive. */
+  /** The number of WAL files in the archive. */
   readonly logFiles: number;
 };
 
-const mostNamed = 3;
+const maxListedNames = 3;
 
 /** "a, b, c and 12 more". */
 export function someOf(names: readonly string[]): string {
-  const more = names.length - mostNamed;
-  return joinNames(more > 1 ? [...names.slice(0, mostNamed), `${formatInteger(more)} more`] : names);
+  const more = names.length - maxListedNames;
+  return joinNames(more > 1 ? [...names.slice(0, maxListedNames), `${formatInteger(more)} more`] : names);
 }
 
-/** What is wrong with the file around a snapshot, and what in it was not looked at. */
-export function packedNotes(packed: Packed | undefined, snapshot?: Outline): FileNote[] {
-  if (packed === undefined) return [];
-  const { entry, fault, others, closed, logFiles } = packed;
+/** Reports damage to the archive, and the parts of it that were not verified. */
+export function packedNotes(archive: Packed | undefined, snapshot?: Outline): FileNote[] {
+  if (archive === undefined) return [];
+  const { entry, fault, others, closed, logFiles } = archive;
   const steps = ['to check the rest, unpack the archive and inspect its files'];
   const info = (text: string): FileNote => ({ severity: 'info', text, steps });
   const notes: (FileNote | false)[] = [
     fault !== undefined && {
-      // The checksum shows that the fault lies behind the snapshot.
+      // A correct checksum proves that the damage comes after the snapshot.
       severity: snapshot?.checksum === 'right' ? 'warning' : 'critical',
       text: `The file cannot be fully unpacked: ${fault}.`,
       steps: otherSnapshot,

@@ -4,26 +4,26 @@ import { shellWord } from '../commands/command-line.ts';
 import type { Database } from './database.ts';
 import type { Log } from './log.ts';
 
-/** What to do with a member whose files cannot be used. */
-export const recoverMember = (log: Log | undefined, database?: Database): readonly Step[] => [
+/** Returns the recovery steps for a member whose files are unusable. */
+export const recoverMember = (wal: Log | undefined, database?: Database): readonly Step[] => [
   'copy these files before you do anything else',
-  ...(isOnlyVoter(log, database) ? restoreOnlyMember(database) : replaceMember(log?.memberId)),
+  ...(isOnlyVoter(wal, database) ? adviseRestore(database) : adviseReplacement(wal?.memberId)),
 ];
 
-export function isOnlyVoter(log: Log | undefined, database: Database | undefined): boolean {
-  const changes = log?.kinds.find(({ kind }) => kind === 'member change')?.entries ?? 0;
+export function isOnlyVoter(wal: Log | undefined, database: Database | undefined): boolean {
+  const changes = wal?.kinds.find(({ kind }) => kind === 'member change')?.entries ?? 0;
   // The first entry of a cluster adds its first member.
-  const laterChanges = log?.first === 1 ? changes - 1 : changes;
+  const laterChanges = wal?.first === 1 ? changes - 1 : changes;
   const voters = database?.members.filter(({ learner }) => !learner) ?? [];
   if (database === undefined || voters.length === 0 || database.faults.count > 0)
-    return log?.first === 1 && laterChanges === 0 && log.gaps.length === 0 && log.broken.count === 0;
+    return wal?.first === 1 && laterChanges === 0 && wal.gaps.length === 0 && wal.broken.count === 0;
   // The member list of an old database can be outdated.
-  const isBehind = (database.index ?? 0) < (log?.committed ?? 0);
-  if (isBehind && (laterChanges > 0 || log?.gaps.length)) return false;
-  return voters.length === 1 && (log?.memberId === undefined || voters[0]?.id === log.memberId);
+  const isBehind = (database.index ?? 0) < (wal?.committed ?? 0);
+  if (isBehind && (laterChanges > 0 || wal?.gaps.length)) return false;
+  return voters.length === 1 && (wal?.memberId === undefined || voters[0]?.id === wal.memberId);
 }
 
-function restoreOnlyMember(database: Database | undefined): readonly Step[] {
+function adviseRestore(database: Database | undefined): readonly Step[] {
   const isIntact = database?.faults.count === 0 && database.fileBytes >= database.neededBytes;
   return [
     { where: 'these files list no other voter, so find the newest backup', command: 'etcdoc diagnose backup' },
@@ -40,7 +40,7 @@ function restoreOnlyMember(database: Database | undefined): readonly Step[] {
   ];
 }
 
-const replaceMember = (id = 'ID'): readonly Step[] => [
+const adviseReplacement = (id = 'ID'): readonly Step[] => [
   {
     where: 'if the other members have quorum',
     command: `etcdctl member remove ${shellWord(id)}`,
@@ -49,7 +49,6 @@ const replaceMember = (id = 'ID'): readonly Step[] => [
   'without quorum, start the members whose files are intact; restore a snapshot only if too few remain, and first take a new one from a member that still responds',
 ];
 
-/** What to do about a snapshot that cannot be trusted. */
 export const otherSnapshot: readonly Step[] = [
   'use another snapshot, or copy this one again from its source',
   { where: 'if a member is running, take a new one', command: 'etcdoc snapshot FILE' },

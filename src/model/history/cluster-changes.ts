@@ -2,31 +2,27 @@ import { type Access, accessOf, answered, tellsNothing, unstarted, votersOf } fr
 import { type ReportedLeader, reportedLeader, sameLeader } from '../sample/reported-leader.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, createCordonedNodes } from './cordoned-nodes.ts';
-import { createResetDetector } from './counter-resets.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
-import { createCommitWatch } from './log-progress.ts';
 import { createNodeSteps, type NodeSteps } from './node-steps.ts';
-import { createRestartDetector } from './restart-detector.ts';
+import { createResetDetector, createRestartDetector } from './restart-detector.ts';
 import { createValueChanges, type ValueChanges, type When } from './value-changes.ts';
 import { createWentBackWatch, type WentBack } from './went-back.ts';
-import { type WritesState, writesStateIn } from './writes-pause.ts';
+import { createCommitWatch, type WritesState, writesStateIn } from './writes-pause.ts';
 
-/** What can only be seen over several samples, and is kept as changes. */
+/** Cluster state that is derived across samples and stored as a list of changes. */
 export type ClusterValues = {
   readonly leader: ReportedLeader;
-  /** Whether a quorum of the voters sees a leader. */
   readonly quorumSeesLeader: boolean;
-  /** Since when (wall ms) the leader has proposals in hand and commits nothing; undefined while it commits. */
+  /** Since when (wall ms) the leader has had pending proposals without a commit. Undefined while it commits. */
   readonly commitsNothing: number | undefined;
   readonly writes: WritesState;
-  /** What the cluster has lost lately of what it held. */
+  /** A recent loss of data or voters. */
   readonly wentBack: WentBack | undefined;
-  /** Whether every member that was ever started answered. */
+  /** Whether every member that was ever started responded. */
   readonly allAnswered: boolean;
   readonly anyAnswered: boolean;
-  /** The nodes of Kubernetes that are known to be cordoned. */
   readonly cordoned: readonly CordonedNode[];
-  /** Each maintenance of the node of a member, oldest first. */
+  /** Each maintenance of a member's node, oldest first. */
   readonly nodeSteps: readonly NodeSteps[];
 };
 
@@ -36,24 +32,24 @@ export type MemberValues = {
   /** When the last restart was noticed, in wall ms. Unlike `run`, this includes restarts that are only likely. */
   readonly restartedAt: number | undefined;
   readonly divergence: Divergence | undefined;
-  /** Changes with the first metrics page after each restart. The value is the number of the sample with the page before. */
+  /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
 };
 
-/** One run of a member's process, from its start to its end; `run` counts those that were seen, from 0. */
+/** One run of a member's process, from start to exit. `run` counts the observed runs from 0. */
 export type ProcessRun = { readonly run: number; readonly version?: string | undefined };
 
-type ChangesOf<Values> = { readonly [What in keyof Values]: ValueChanges<Values[What]> };
+type ChangeLists<Values> = { readonly [Key in keyof Values]: ValueChanges<Values[Key]> };
 
 export type ClusterChanges = {
-  /** `gapFrom` is the wall ms of the sample before, where samples are missing since. */
-  record(when: When, sample: ClusterSample, gapFrom?: number): void;
-  readonly cluster: ChangesOf<ClusterValues>;
-  member(id: string): ChangesOf<MemberValues> | undefined;
+  /** If samples are missing before this one, `gapFrom` is the wall ms of the last sample before the gap. */
+  record(time: When, sample: ClusterSample, gapFrom?: number): void;
+  readonly cluster: ChangeLists<ClusterValues>;
+  member(id: string): ChangeLists<MemberValues> | undefined;
 };
 
 export function createClusterChanges(): ClusterChanges {
-  const cluster: ChangesOf<ClusterValues> = {
+  const cluster: ChangeLists<ClusterValues> = {
     leader: createValueChanges(sameLeader),
     quorumSeesLeader: createValueChanges(),
     commitsNothing: createValueChanges(),
@@ -64,40 +60,40 @@ export function createClusterChanges(): ClusterChanges {
     cordoned: createValueChanges(),
     nodeSteps: createValueChanges(),
   };
-  const commitsNothingSince = createCommitWatch();
-  const wentBackIn = createWentBackWatch();
-  const cordonedAfter = createCordonedNodes();
+  const detectCommitStall = createCommitWatch();
+  const detectRollback = createWentBackWatch();
+  const trackCordons = createCordonedNodes();
   const detectDivergence = createDivergenceDetector();
-  const stepsAfter = createNodeSteps();
+  const trackMaintenance = createNodeSteps();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
   return {
     cluster,
     member: (id) => members.get(id),
-    record(when, sample, gapFrom) {
-      cluster.leader.record(when, reportedLeader(sample));
+    record(time, sample, gapFrom) {
+      cluster.leader.record(time, reportedLeader(sample));
       const voters = votersOf(sample);
-      cluster.quorumSeesLeader.record(when, voters.healthy >= voters.needed);
-      const stuckSince = commitsNothingSince(sample);
-      cluster.commitsNothing.record(when, stuckSince);
+      cluster.quorumSeesLeader.record(time, voters.healthy >= voters.needed);
+      const stuckSince = detectCommitStall(sample);
+      cluster.commitsNothing.record(time, stuckSince);
       if (gapFrom !== undefined)
-        cluster.writes.record({ sampleNumber: when.sampleNumber, mono: when.mono, at: gapFrom }, 'unknown');
-      cluster.writes.record(when, writesStateIn(sample, stuckSince !== undefined));
-      cluster.wentBack.record(when, wentBackIn(sample));
+        cluster.writes.record({ sampleNumber: time.sampleNumber, mono: time.mono, at: gapFrom }, 'unknown');
+      cluster.writes.record(time, writesStateIn(sample, stuckSince !== undefined));
+      cluster.wentBack.record(time, detectRollback(sample));
       const started = sample.members.filter((member) => !unstarted(member));
-      cluster.allAnswered.record(when, started.length > 0 && !started.some(tellsNothing));
-      cluster.anyAnswered.record(when, sample.members.some(answered));
-      const cordoned = cordonedAfter(sample);
-      cluster.cordoned.record(when, cordoned);
+      cluster.allAnswered.record(time, started.length > 0 && !started.some(tellsNothing));
+      cluster.anyAnswered.record(time, sample.members.some(answered));
+      const cordoned = trackCordons(sample);
+      cluster.cordoned.record(time, cordoned);
       const restarted = new Set<string>();
       const divergence = detectDivergence(sample);
       for (const member of sample.members) {
         const changes = members.get(member.id) ?? createMemberChanges();
         members.delete(member.id);
         members.set(member.id, changes);
-        changes.divergence.record(when, divergence.get(member.id));
-        if (changes.record(when, sample, member)) restarted.add(member.id);
+        changes.divergence.record(time, divergence.get(member.id));
+        if (changes.record(time, sample, member)) restarted.add(member.id);
       }
-      cluster.nodeSteps.record(when, stepsAfter(sample, { cordoned, restarted }));
+      cluster.nodeSteps.record(time, trackMaintenance(sample, { cordoned, restarted }));
       for (const id of members.keys()) {
         if (members.size <= Math.max(64, 2 * sample.members.length)) break;
         members.delete(id);
@@ -122,15 +118,15 @@ function createMemberChanges() {
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
     /** Returns whether the member has provably restarted since its last response. */
-    record(when: When, sample: ClusterSample, member: MemberSample): boolean {
-      access.record(when, accessOf(member));
+    record(time: When, sample: ClusterSample, member: MemberSample): boolean {
+      access.record(time, accessOf(member));
       version = member.status?.version ?? version;
-      const lastBeforeReset = detectReset(when.sampleNumber, sample, member);
-      if (lastBeforeReset !== undefined) reset.record(when, lastBeforeReset);
+      const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
+      if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset);
       const evidence = detectRestart(sample, member);
-      if (evidence !== undefined) restartedAt.record(when, when.at);
+      if (evidence !== undefined) restartedAt.record(time, time.at);
       if (evidence === 'proven') run += 1;
-      if (answered(member)) runs.record(when, { run, version });
+      if (answered(member)) runs.record(time, { run, version });
       return evidence === 'proven';
     },
   };

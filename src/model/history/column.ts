@@ -2,10 +2,7 @@ import { getOrCreate } from '../basics/get-or-create.ts';
 
 const initialCapacity = 64;
 
-/**
- * A ring buffer with one number per sample. Each number is computed when it is first read, and the buffer grows until
- * it covers the oldest sample that is read.
- */
+/** A ring buffer with one lazily computed number per sample. It grows to cover the oldest sample that is read. */
 export class Column {
   #values = new Float64Array(initialCapacity);
   /** The number of the sample in each slot, plus 1. */
@@ -49,7 +46,7 @@ export class Column {
 export class Columns<Definition> {
   readonly #byMember = new Map<string, Map<Definition, Column>>();
 
-  /** The columns of a member. Those of the cluster have the id ''. */
+  /** Returns the columns of a member, or those of the cluster for the id ''. */
   of(id: string): Map<Definition, Column> {
     return this.#byMember.get(id) ?? getOrCreate(this.#byMember, id, () => new Map());
   }

@@ -1,36 +1,82 @@
-import { type MemberNode, nodeNamesOf } from '../sample/member-node.ts';
+import { answered, isHidden } from '../sample/access.ts';
+import { type MemberNode, nodeNamesOf } from '../sample/control-plane-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import { localStartTime } from './process-start.ts';
 
-/** A node that is cordoned. `since`, in wall ms, is not known of one that was so before anything was read of it. */
+/** `since` is in wall ms. It is undefined if the node was already cordoned when it was first seen. */
 export type CordonedNode = { readonly name: string; readonly since?: number | undefined };
 
-/** A node that was read of for the first time was cordoned just now when its object says so. */
-const justNowMs = 60_000;
-/** Kubernetes is made for 5,000 nodes. */
-const mostSeen = 20_000;
+/** The cordon of a node that is seen for the first time counts as new if its timestamp is this recent. */
+const recentCordonMs = 60_000;
+/** Kubernetes supports up to 5,000 nodes. */
+const maxTrackedNodes = 20_000;
 
-/** Takes the samples one after the other, and tells the cordoned nodes after each, by name; the same list when nothing changed. */
+/** Tracks the cordoned nodes across samples, sorted by name. The list keeps its identity until it changes. */
 export function createCordonedNodes(): (sample: ClusterSample) => readonly CordonedNode[] {
   const seen = new Set<string>();
-  let now: readonly CordonedNode[] = [];
+  let cordoned: readonly CordonedNode[] = [];
   return ({ at, writes }) => {
     for (const { name, state, cordonedAt } of writes?.nodes ?? []) {
-      const others = now.filter((one) => one.name !== name);
-      const isNew = state === 'cordoned' && others.length === now.length;
-      const witnessed = seen.has(name) || (cordonedAt !== undefined && Math.abs(at - cordonedAt) <= justNowMs);
-      if (isNew) now = [...now, { name, since: witnessed ? at : undefined }].sort(byName);
-      else if (state !== 'cordoned' && others.length < now.length) now = others;
-      if (seen.size < mostSeen) seen.add(name);
+      const others = cordoned.filter((node) => node.name !== name);
+      const isNew = state === 'cordoned' && others.length === cordoned.length;
+      const witnessed = seen.has(name) || (cordonedAt !== undefined && Math.abs(at - cordonedAt) <= recentCordonMs);
+      if (isNew) cordoned = [...cordoned, { name, since: witnessed ? at : undefined }].sort(byName);
+      else if (state !== 'cordoned' && others.length < cordoned.length) cordoned = others;
+      if (seen.size < maxTrackedNodes) seen.add(name);
     }
-    return now;
+    return cordoned;
   };
 }
 
 const byName = (a: CordonedNode, b: CordonedNode) => a.name.localeCompare(b.name);
 
-/** The node of a member. Recordings of earlier releases have only the cordons that the log showed. */
+/** Falls back to the cordons seen in the WAL, because older recordings have no `member.node`. */
 export function nodeOf(member: MemberSample, cordoned: readonly CordonedNode[]): MemberNode | undefined {
   if (member.node !== undefined || cordoned.length === 0) return member.node;
-  const [found] = nodeNamesOf(member.name).flatMap((name) => cordoned.filter((one) => one.name === name));
+  const [found] = nodeNamesOf(member.name).flatMap((name) => cordoned.filter((node) => node.name === name));
   return found && { name: found.name, cordoned: true, cordonedAt: found.since };
+}
+
+/** Some clusters keep their control plane cordoned permanently, so an older cordon does not count as maintenance. */
+export const standingSeconds = 12 * 3600;
+
+/** A kubelet renews its lease every 10 seconds, and the lease expires after 40. */
+const leaseRenewalMs = 10_000;
+const leaseExpiryMs = 40_000;
+
+/** The longest plausible drain and reboot of one node. */
+const maxRebootMs = 30 * 60_000;
+
+/** A subset of `NodeMaintenance`. */
+type InferredMaintenance = Readonly<
+  Partial<Record<'cordonedAt' | 'downAt' | 'backAt', number | undefined> & Record<'foundDown' | 'unplanned', boolean>>
+>;
+
+/** Infers the progress of a maintenance that predates the history. Returns undefined for a permanent cordon. */
+export function foundCordoned(
+  sample: ClusterSample,
+  member: MemberSample,
+  node: MemberNode,
+): InferredMaintenance | undefined {
+  const { at, members } = sample;
+  const { cordonedAt } = node;
+  if (cordonedAt === undefined && members.length > 1 && members.every((other) => other.node?.cordoned))
+    return undefined;
+  if (answered(member) || isHidden(member)) {
+    const started = localStartTime(member.metrics);
+    const isBack = started !== undefined && cordonedAt !== undefined && started > cordonedAt;
+    return { cordonedAt, backAt: isBack ? started : undefined };
+  }
+  const downAt = findKubeletStopTime(sample, node);
+  if (downAt === undefined)
+    return { cordonedAt, downAt: at, foundDown: true, unplanned: at - (cordonedAt ?? at) > maxRebootMs };
+  return { cordonedAt, downAt, foundDown: true, unplanned: downAt + leaseRenewalMs < (cordonedAt ?? downAt) };
+}
+
+/** Returns when the kubelet missed a renewal. If no other kubelet renews, the API server or a clock is at fault. */
+function findKubeletStopTime({ at, members }: ClusterSample, { kubeletAt }: MemberNode): number | undefined {
+  const othersRenew = members.some(({ node }) => Math.abs(at - (node?.kubeletAt ?? 0)) < leaseExpiryMs);
+  return othersRenew && kubeletAt !== undefined && at - kubeletAt > 2 * leaseRenewalMs
+    ? kubeletAt + leaseRenewalMs
+    : undefined;
 }

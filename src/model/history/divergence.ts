@@ -6,33 +6,35 @@ export type Divergence = 'suspected' | 'confirmed';
 
 type Mismatch = { readonly level: Divergence; readonly sign: number; readonly seenMono: number };
 
-/**
- * Returns a function that takes samples in order and reports the members whose revision contradicts their position in
- * the raft log. Members that applied the same entries have the same revision, so a gap of any size means different data.
- */
+/** Members that applied the same entries have the same revision, so a gap of any size means different data. */
 export function createDivergenceDetector(): (sample: ClusterSample) => ReadonlyMap<string, Divergence> {
   const mismatches = new Map<string, Mismatch>();
   return ({ members, mono }) => {
     const statuses = members.flatMap(({ id, status }) => (status ? [{ id, status }] : []));
-    for (const { id, status } of statuses) {
-      const witnesses = statuses.filter((other) => other.id !== id && mismatches.get(other.id)?.level !== 'confirmed');
-      // If every other member has diverged, they are compared with each other.
-      const others = witnesses.length > 0 || !mismatches.has(id) ? witnesses : statuses.filter((one) => one.id !== id);
-      const signs = others.map((other) => compareRevisions(status, other.status)).filter((sign) => sign !== undefined);
-      const contradictions = signs.filter((sign) => sign !== 0);
-      const [sign] = contradictions;
-      const before = mismatches.get(id);
-      if (sign !== undefined && contradictions.length > others.length / 2)
-        mismatches.set(id, { level: before?.sign === sign ? 'confirmed' : 'suspected', sign, seenMono: mono });
-      else if (signs.includes(0) || (before && mono - before.seenMono > timings.divergenceSeconds * 1000))
-        mismatches.delete(id);
-    }
+    for (const member of statuses) updateMismatch(mismatches, member, statuses, mono);
     for (const id of mismatches.keys()) if (!members.some((member) => member.id === id)) mismatches.delete(id);
     return mismatches.size === 0 ? none : new Map([...mismatches].map(([id, { level }]) => [id, level]));
   };
 }
 
 const none: ReadonlyMap<string, Divergence> = new Map();
+
+type Responder = { readonly id: string; readonly status: StatusSample };
+
+function updateMismatch(mismatches: Map<string, Mismatch>, member: Responder, statuses: Responder[], mono: number) {
+  const { id, status } = member;
+  const witnesses = statuses.filter((other) => other.id !== id && mismatches.get(other.id)?.level !== 'confirmed');
+  // If every other member has diverged, they are compared with each other.
+  const others = witnesses.length > 0 || !mismatches.has(id) ? witnesses : statuses.filter((other) => other.id !== id);
+  const signs = others.map((other) => compareRevisions(status, other.status)).filter((sign) => sign !== undefined);
+  const contradictions = signs.filter((sign) => sign !== 0);
+  const [sign] = contradictions;
+  const before = mismatches.get(id);
+  if (sign !== undefined && contradictions.length > others.length / 2)
+    mismatches.set(id, { level: before?.sign === sign ? 'confirmed' : 'suspected', sign, seenMono: mono });
+  else if (signs.includes(0) || (before && mono - before.seenMono > timings.divergenceSeconds * 1000))
+    mismatches.delete(id);
+}
 
 /**
  * Returns 1 or -1 if `one` is further ahead or behind than unapplied entries can explain, 0 if both provably agree, and

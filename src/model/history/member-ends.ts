@@ -7,204 +7,231 @@ import { restartsOf } from './member-history.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 import { localStartTime, startedAt } from './process-start.ts';
 
-/** Ends of the process of a member that have followed each other closely. */
+/** A series of closely spaced exits of a member's process. */
 export type Ends = {
-  /** Those that were seen while we looked; none where it is well. */
+  /** The observed exits. Empty for a healthy member. */
   readonly seen: readonly End[];
-  /** Those of them that ended a new start. */
+  /** The exits that followed a restart. */
   readonly again: readonly End[];
-  /** Whether they are so many that it does not recover by itself. */
+  /** Whether there are so many exits that the member is unlikely to recover by itself. */
   readonly areMany: boolean;
-  /** Whether the next one is to be expected: it has neither run nor stayed away for much longer than before. */
+  /** Whether another exit is expected: the member has been neither up nor down for much longer than before. */
   readonly goOn: boolean;
 };
 
 export type End = {
   /** Monotonic ms. */
   readonly mono: number;
-  /** What has shown that it ran: its answers, the connections of its peers, or only that its address stopped refusing for a moment. */
+  /** The evidence that the process ran: its responses, its peers' connections, or a port that was briefly open. */
   readonly by: 'answers' | 'peers' | 'address';
   readonly ranSeconds: number;
 };
 
-/** Kubelet waits five minutes at most before the next start. */
-const longestPauseSeconds = 330;
-const shortestPatienceSeconds = 30;
-/** Each pause of kubelet is twice as long as the one before. */
-const pauseGrowth = 2.5;
-/** A process that has run for this long has recovered: its end is the first one. */
+/** The kubelet's restart backoff is capped at five minutes. */
+const maxBackoffSeconds = 330;
+const minWaitSeconds = 30;
+/** The kubelet doubles its backoff each time. This adds a margin. */
+const backoffFactor = 2.5;
+/** A process that has run this long has recovered, so its exit starts a new series. */
 const recoverySeconds = 100;
-/** The end of a longer run may have been meant, and counts half. */
+/** An exit after a longer run may be intentional, and counts half. */
 const shortRunSeconds = 20;
 /** Two restarts in a row are part of many upgrades. */
-const manyEnds = 3;
+const crashLoopExits = 3;
 
-const none: Ends = { seen: [], again: [], areMany: false, goOn: false };
-const known = rememberRecent<Moment, Map<string, Ends>>(() => new Map());
+const noExits: Ends = { seen: [], again: [], areMany: false, goOn: false };
+const getCache = rememberRecent<Moment, Map<string, Ends>>(() => new Map());
 
-/** How the process of a member has ended lately, also where no sample has met it while it ran. */
+/** Returns a member's recent exits, including those of runs that fell between two samples. */
 export function endsOf(moment: Moment, id: string): Ends {
   // This fills the column while the sample is unpacked.
   moment.column(startColumn, id);
   const access = moment.memberChanges(id, 'access').at(-1);
   const changes = [access, moment.memberChanges(id, 'run').at(-1)];
-  const isSettled = changes.every((one) => !one?.sampleNumber || moment.secondsSince(one) > recoverySeconds);
-  if (access?.value !== 'down' && isSettled && !isYoung(moment, id, recoverySeconds)) return none;
-  return getOrCreate(known(moment), id, () => judged(moment, id));
+  const isSettled = changes.every((change) => !change?.sampleNumber || moment.secondsSince(change) > recoverySeconds);
+  if (access?.value !== 'down' && isSettled && !hasStartedWithin(moment, id, recoverySeconds)) return noExits;
+  return getOrCreate(getCache(moment), id, () => assessExits(moment, id));
 }
 
-/** Whether the process of a member ends soon after each start. */
 export function keepsRestarting(moment: Moment, id: string): boolean {
-  const { areMany, goOn } = endsOf(moment, id);
-  return areMany && goOn;
+  const { areMany: isLoop, goOn: isOngoing } = endsOf(moment, id);
+  return isLoop && isOngoing;
 }
 
-/** The peer that has lost a member most often since its own start, where that is much more often than it has lost any other. */
+/** Returns the peer with the most disconnects from this member, if it has far fewer from every other member. */
 export function lostOftenBy({ at, sample: { members } }: Moment, id: string) {
   const counts = members.flatMap((peer) => {
-    const others = members.flatMap((other) => (other.id === id ? [] : (lossesOf(peer, other.id) ?? 0)));
-    const times = peer.id === id ? 0 : (lossesOf(peer, id) ?? 0);
-    return times - Math.max(...others) >= manyEnds
-      ? [{ peer, times, everySeconds: (uptimeOf(at, peer) ?? Number.POSITIVE_INFINITY) / times }]
+    const others = members.flatMap((other) => (other.id === id ? [] : (countDisconnects(peer, other.id) ?? 0)));
+    const times = peer.id === id ? 0 : (countDisconnects(peer, id) ?? 0);
+    return times - Math.max(...others) >= crashLoopExits
+      ? [{ peer, times, everySeconds: (getUptime(at, peer) ?? Number.POSITIVE_INFINITY) / times }]
       : [];
   });
   return counts.toSorted((a, b) => b.times - a.times)[0];
 }
 
-function judged(moment: Moment, id: string): Ends {
-  const { seen, run, found } = followed(moment, id);
+function assessExits(moment: Moment, id: string): Ends {
+  const { seen, run, initial } = scanHistory(moment, id);
   const last = seen.at(-1);
-  const wasFoundEnded = found?.isGone === true;
-  const again = wasFoundEnded ? seen : seen.slice(1);
-  const weights = again.map(({ by, ranSeconds }) => (by === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1));
-  // The counters of its peers tell of the time before we looked.
-  const lost = found && lostOftenBy(moment, id);
-  const hasEndedBefore = wasFoundEnded && last?.by === 'peers' && lost !== undefined;
-  const isFoundInLoop =
-    found !== undefined &&
-    (lostOftenBy(found.at, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
-    (wasFoundEnded ? last !== undefined || run?.by === 'answers' : isYoung(found.at, id, timings.startSeconds));
-  const areMany = isFoundInLoop || weights.reduce((sum, one) => sum + one, hasEndedBefore ? 2 : 1) >= manyEnds;
+  const wasInitiallyDown = initial?.isGone === true;
+  const repeated = wasInitiallyDown ? seen : seen.slice(1);
+  const weights = repeated.map(({ by, ranSeconds }) => (by === 'address' || ranSeconds >= shortRunSeconds ? 0.5 : 1));
+  // The peers' counters also cover the time before the first sample.
+  const disconnects = initial && lostOftenBy(moment, id);
+  const hasEarlierExits = wasInitiallyDown && last?.by === 'peers' && disconnects !== undefined;
+  const wasInitiallyLooping =
+    initial !== undefined &&
+    (lostOftenBy(initial.at, id)?.everySeconds ?? Number.POSITIVE_INFINITY) < recoverySeconds &&
+    (wasInitiallyDown
+      ? last !== undefined || run?.by === 'answers'
+      : hasStartedWithin(initial.at, id, timings.startSeconds));
+  const isLoop =
+    wasInitiallyLooping || weights.reduce((sum, weight) => sum + weight, hasEarlierExits ? 2 : 1) >= crashLoopExits;
   if (run !== undefined) {
-    const usual = Math.max(timings.startSeconds, ...again.map(({ ranSeconds }) => 2 * ranSeconds));
-    return { seen, again, areMany, goOn: moment.secondsSince(run.from) < Math.min(usual, recoverySeconds) };
+    const expectedSeconds = Math.max(timings.startSeconds, ...repeated.map(({ ranSeconds }) => 2 * ranSeconds));
+    return {
+      seen,
+      again: repeated,
+      areMany: isLoop,
+      goOn: moment.secondsSince(run.from) < Math.min(expectedSeconds, recoverySeconds),
+    };
   }
-  if (last === undefined) return none;
+  if (last === undefined) return noExits;
   const before = seen.findLast(({ mono }) => mono < last.mono);
-  const pause = before === undefined ? longestPauseSeconds : (last.mono - before.mono) / 1000;
-  const patience = Math.min(Math.max(shortestPatienceSeconds, pause * pauseGrowth), longestPauseSeconds);
-  return { seen, again, areMany, goOn: moment.secondsSince(last) < patience + moment.sample.intervalSeconds };
+  const backoff = before === undefined ? maxBackoffSeconds : (last.mono - before.mono) / 1000;
+  const waitSeconds = Math.min(Math.max(minWaitSeconds, backoff * backoffFactor), maxBackoffSeconds);
+  return {
+    seen,
+    again: repeated,
+    areMany: isLoop,
+    goOn: moment.secondsSince(last) < waitSeconds + moment.sample.intervalSeconds,
+  };
 }
 
 type Run = { readonly by: End['by']; readonly from: Moment; to: Moment };
 
-/** Goes through the samples: the ends since it last ran for long, the run that goes on, and how we found it, if it has not run for long since. */
-function followed(moment: Moment, id: string) {
-  const moments = moment.past(manyEnds * longestPauseSeconds);
+type Scan = {
+  seen: End[];
+  /** The run that is still in progress. */
+  run?: Run | undefined;
+  /** The state at the start of the scan. A long run clears it. */
+  initial?: { readonly at: Moment; readonly isGone: boolean } | undefined;
+  previous?: Observation | undefined;
+  lastStart?: number | undefined;
+};
+
+/** Finds the exits since the member's last long run. */
+function scanHistory(moment: Moment, id: string): Scan {
   const restarts = new Set(restartsOf(moment, id).map(({ sampleNumber }) => sampleNumber));
-  let seen: End[] = [];
-  let run: Run | undefined;
-  let found: { readonly at: Moment; readonly isGone: boolean } | undefined;
-  let before: Sign | undefined;
-  let lastStart: number | undefined;
   const starts = moment.column(startColumn, id);
-  for (const then of moments) {
-    const { sampleNumber } = then;
+  const scan: Scan = { seen: [] };
+  for (const past of moment.past(crashLoopExits * maxBackoffSeconds)) {
+    const { sampleNumber } = past;
+    const hasRestarted = restarts.has(sampleNumber);
     // Most samples only extend the current run, and need not be unpacked.
-    if (run?.by === 'answers' && before?.by === 'answers' && !restarts.has(sampleNumber)) {
+    if (scan.run?.by === 'answers' && scan.previous?.by === 'answers' && !hasRestarted) {
       const start = starts.at(sampleNumber);
       if (start !== undefined && start === starts.at(sampleNumber - 1)) {
-        run.to = then;
+        scan.run.to = past;
         continue;
       }
     }
-    const sign = signAt(then, id);
-    // The same process as before: it was the way to it that had ended.
-    if (run === undefined && sign.startedAt !== undefined && sign.startedAt === lastStart) seen = [];
-    lastStart = sign.startedAt ?? lastStart;
-    // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
-    if (sign.by === 'answers') seen = seen.filter(({ by }) => by !== 'address');
-    const isGone = sign.by === undefined && (sign.port === 'refuses' || sign.port === 'resets');
-    const isReplaced = run?.by === 'answers' && restarts.has(sampleNumber);
-    const unseen = isGone && before?.by === undefined ? lossesBetween(before, sign) : 0;
-    // An address that was silent for long was that of a host that was off.
-    const isDoubtful =
-      run?.by === 'address' &&
-      (unseen > 0 || sign.port === 'unreachable' || run.to.secondsSince(run.from) > timings.startSeconds);
-    if (isDoubtful) run = undefined;
-    if (run !== undefined && (isReplaced || (isGone && (run.by !== 'address' || sign.port === 'refuses')))) {
-      const ranSeconds = run.to.secondsSince(run.from);
-      if (ranSeconds >= recoverySeconds) [seen, found] = [[], undefined];
-      // The last page of a process that ends may look like the first of a new one.
-      const isSameEnd = isGone && ranSeconds === 0 && seen.at(-1)?.mono === run.from.mono;
-      if (!isSameEnd) seen.push({ mono: then.mono, by: run.by, ranSeconds });
-      run = undefined;
-    }
-    for (let count = 0; count < unseen; count++) seen.push({ mono: then.mono, by: 'peers', ranSeconds: 0 });
-    if (before === undefined) found = { at: then, isGone };
-    const by =
-      sign.by ??
-      (before?.port === 'refuses' && (sign.port === 'silent' || sign.port === 'resets') ? 'address' : undefined);
-    if (run !== undefined) run = { by: run.by === 'answers' ? run.by : (sign.by ?? run.by), from: run.from, to: then };
-    else if (by !== undefined) run = { by, from: then, to: then };
-    before = sign;
+    advanceScan(scan, past, observeProcess(past, id), hasRestarted);
   }
-  return { seen, run, found };
+  return scan;
 }
 
-/** When a member's process started, 0 if that is not known, and undefined if the member did not respond. */
+function advanceScan(scan: Scan, moment: Moment, now: Observation, hasRestarted: boolean): void {
+  const { previous, run } = scan;
+  // The same process is back, so only the network path to it had failed.
+  if (run === undefined && now.startedAt !== undefined && now.startedAt === scan.lastStart) scan.seen = [];
+  scan.lastStart = now.startedAt ?? scan.lastStart;
+  // Earlier releases recorded "no route" as a closed port, so a host that was off looks like a port that flaps.
+  if (now.by === 'answers') scan.seen = scan.seen.filter(({ by }) => by !== 'address');
+  const isGone = now.by === undefined && (now.port === 'refuses' || now.port === 'resets');
+  const unseen = isGone && previous?.by === undefined ? countUnseenExits(previous, now) : 0;
+  const hasExited = isGone && (run?.by !== 'address' || now.port === 'refuses');
+  if (run?.by === 'address' && (unseen > 0 || wasHostOff(run, now))) scan.run = undefined;
+  else if (run && (hasExited || (hasRestarted && run.by === 'answers'))) recordExit(scan, run, moment, isGone);
+  for (let count = 0; count < unseen; count++) scan.seen.push({ mono: moment.mono, by: 'peers', ranSeconds: 0 });
+  if (previous === undefined) scan.initial = { at: moment, isGone };
+  scan.run = startOrExtendRun(scan, moment, now);
+  scan.previous = now;
+}
+
+/** A port that stays silent for longer than a start takes belongs to a host that is off. */
+const wasHostOff = (run: Run, now: Observation): boolean =>
+  now.port === 'unreachable' || run.to.secondsSince(run.from) > timings.startSeconds;
+
+function recordExit(scan: Scan, run: Run, { mono }: Moment, isGone: boolean): void {
+  const ranSeconds = run.to.secondsSince(run.from);
+  if (ranSeconds >= recoverySeconds) [scan.seen, scan.initial] = [[], undefined];
+  // The last page of an exiting process can look like the first page of a new one.
+  const isSameExit = isGone && ranSeconds === 0 && scan.seen.at(-1)?.mono === run.from.mono;
+  if (!isSameExit) scan.seen.push({ mono, by: run.by, ranSeconds });
+  scan.run = undefined;
+}
+
+function startOrExtendRun({ run, previous }: Scan, moment: Moment, now: Observation): Run | undefined {
+  if (run !== undefined) return { by: run.by === 'answers' ? run.by : (now.by ?? run.by), from: run.from, to: moment };
+  const hasPortOpened = previous?.port === 'refuses' && (now.port === 'silent' || now.port === 'resets');
+  const by = now.by ?? (hasPortOpened ? 'address' : undefined);
+  return by && { by, from: moment, to: moment };
+}
+
+/** When a member's process started: 0 if unknown, and undefined if the member did not respond. */
 const startColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
   return member && answered(member) ? ((member.metrics && startedAt(member.metrics.set)) ?? 0) : undefined;
 };
 
-/** What one sample shows of a process. */
-type Sign = {
+/** The evidence about a process in one sample. */
+type Observation = {
   readonly by: 'answers' | 'peers' | undefined;
   readonly port: 'refuses' | 'resets' | 'silent' | 'unreachable';
   readonly startedAt?: number | undefined;
-  /** How often each of the others has lost it, by their ids. */
+  /** The disconnect count of each peer, by peer id. */
   readonly losses: ReadonlyMap<string, number>;
 };
 
-const answers: Sign = { by: 'answers', port: 'silent', losses: new Map() };
+const responding: Observation = { by: 'answers', port: 'silent', losses: new Map() };
 
-function signAt({ sample: { members } }: Moment, id: string): Sign {
-  const member = members.find((one) => one.id === id);
+function observeProcess({ sample: { members } }: Moment, id: string): Observation {
+  const member = members.find((candidate) => candidate.id === id);
   if (member !== undefined && answered(member))
-    return { ...answers, startedAt: member.metrics && startedAt(member.metrics.set) };
+    return { ...responding, startedAt: member.metrics && startedAt(member.metrics.set) };
   const peers = members.filter((peer) => peer.id !== id && peer.metrics !== undefined);
   return {
     by: hasConnectedPeer(members, id) ? 'peers' : undefined,
     port: classifyPort(member?.statusError),
-    losses: new Map(peers.map((peer) => [peer.id, lossesOf(peer, id) ?? 0])),
+    losses: new Map(peers.map((peer) => [peer.id, countDisconnects(peer, id) ?? 0])),
   };
 }
 
-function classifyPort(error: SampleError | undefined): Sign['port'] {
+function classifyPort(error: SampleError | undefined): Observation['port'] {
   if (error?.kind === 'reset') return 'resets';
   if (error?.code === 'port-closed') return 'refuses';
   return isHostUnreachable(error) ? 'unreachable' : 'silent';
 }
 
-/** The counter comes from outside. */
-const mostBetweenSamples = 100;
+/** Bounds the work, because the counter is external input. */
+const maxUnseenExits = 100;
 
-/** Nobody was connected to it at either moment: each loss between them is a start and an end. Not every peer sees a short run. */
-function lossesBetween(before: Sign | undefined, now: Sign): number {
-  const grown = [...now.losses].map(([peer, count]) => count - (before?.losses.get(peer) ?? count));
-  return Math.min(mostBetweenSamples, Math.max(0, ...grown));
+/** No peer was connected in either sample, so each disconnect is one short run. Not every peer sees each run. */
+function countUnseenExits(before: Observation | undefined, now: Observation): number {
+  const increases = [...now.losses].map(([peer, count]) => count - (before?.losses.get(peer) ?? count));
+  return Math.min(maxUnseenExits, Math.max(0, ...increases));
 }
 
-function isYoung(moment: Moment, id: string, seconds: number): boolean {
-  const uptime = uptimeOf(moment.at, moment.member(id));
+function hasStartedWithin(moment: Moment, id: string, seconds: number): boolean {
+  const uptime = getUptime(moment.at, moment.member(id));
   return uptime !== undefined && uptime < seconds;
 }
 
-function uptimeOf(at: number, member: MemberSample | undefined): number | undefined {
+function getUptime(at: number, member: MemberSample | undefined): number | undefined {
   const start = localStartTime(member?.metrics);
   return start === undefined || start > at ? undefined : (at - start) / 1000;
 }
 
-const lossesOf = ({ metrics }: MemberSample, id: string): number | undefined =>
+const countDisconnects = ({ metrics }: MemberSample, id: string): number | undefined =>
   metrics && total(metrics.set, 'etcd_network_disconnected_peers_total', { Remote: id });

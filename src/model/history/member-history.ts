@@ -1,55 +1,57 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
 import { answered, seesLeader, unstarted } from '../sample/access.ts';
+import { furthestStatus } from '../sample/reported-leader.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { ProcessRun } from './cluster-changes.ts';
-import { committedIndex } from './log-progress.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
+import { startedAt } from './process-start.ts';
 import type { Change, When } from './value-changes.ts';
+import { committedIndex } from './writes-pause.ts';
 
-/** For how many seconds something has been true of a member, looking little further back than `most`; undefined when it is not true now. */
+/** Returns for how many seconds (up to about `maxSeconds`) a member has matched, or undefined if it does not now. */
 export function trueForSeconds(
   moment: Moment,
   id: string,
   isTrue: (member: MemberSample) => boolean,
-  most = 900,
+  maxSeconds = 900,
 ): number | undefined {
-  const wasTrue = (then: Moment) => {
-    const member = then.member(id);
+  const wasTrue = (past: Moment) => {
+    const member = past.member(id);
     return member !== undefined && isTrue(member);
   };
-  return wasTrue(moment) ? moment.secondsWhile(wasTrue, most) : undefined;
+  return wasTrue(moment) ? moment.secondsWhile(wasTrue, maxSeconds) : undefined;
 }
 
-/** For how many seconds a member that answers has seen no leader while others saw one; undefined while that may be an election or its start. */
+/** The seconds for which a member has not seen the cluster's leader. Undefined during an election or a start. */
 export function secondsWithoutLeader(moment: Moment, id: string): number | undefined {
   const unseen = trueForSeconds(moment, id, (member) => seesLeader(member) === false);
   const leader = moment.changes('leader').at(-1);
   if (unseen === undefined || leader?.value.state !== 'leader') return undefined;
-  // Members are polled one after the other: those that answered before the end of an election have not seen the new leader yet.
+  // Members are not polled at the same instant, so one that responded during the election lacks the new leader.
   const seconds = Math.min(unseen, moment.secondsSince(leader));
   return seconds < timings.electionSeconds || secondsSinceRestart(moment, id) < timings.startSeconds
     ? undefined
     : seconds;
 }
 
-/** Whether a member that does not answer was added or started for the first time a moment ago: then it is not hung, it joins. */
+/** Whether an unresponsive member was just added or first started, and is therefore joining rather than hung. */
 export function isJoining(moment: Moment, id: string): boolean {
   for (
-    let then: Moment | undefined = moment;
-    then && moment.secondsSince(then) <= timings.joinSeconds;
-    then = then.before
+    let past: Moment | undefined = moment;
+    past && moment.secondsSince(past) <= timings.joinSeconds;
+    past = past.before
   ) {
-    const member = then.member(id);
-    if (!member || unstarted(member)) return then !== moment;
+    const member = past.member(id);
+    if (!member || unstarted(member)) return past !== moment;
     if (answered(member)) return false;
   }
   return false;
 }
 
 /**
- * For how many seconds a member has taken no entry although others had more, however few these are; undefined when it does not answer. A member
- * whose disk hangs, or that only small messages reach, is seldom far behind, but it stands still.
+ * Returns the seconds for which a member has stored no entry although others had more, or undefined if it does not
+ * respond. A member with a hung disk, or one that only small packets reach, stalls without lagging far behind.
  */
 export function standstillSeconds(moment: Moment, id: string): number | undefined {
   const indexes = moment.column(indexColumn, id);
@@ -57,8 +59,8 @@ export function standstillSeconds(moment: Moment, id: string): number | undefine
   const index = indexes.at(moment.sampleNumber);
   if (index === undefined) return undefined;
   return moment.secondsWhile(({ sampleNumber }) => {
-    const own = indexes.at(sampleNumber);
-    return own === undefined ? undefined : own === index && (furthest.at(sampleNumber) ?? 0) > own;
+    const pastIndex = indexes.at(sampleNumber);
+    return pastIndex === undefined ? undefined : pastIndex === index && (furthest.at(sampleNumber) ?? 0) > pastIndex;
   });
 }
 
@@ -70,8 +72,8 @@ export function hasStoredEntry(moment: Moment, id: string): boolean {
   const indexes = moment.column(indexColumn, id);
   let rises = 0;
   let last: number | undefined;
-  for (const then of moment.past(Math.max(timings.writeEvidenceSeconds, 3 * moment.sample.intervalSeconds))) {
-    const index = indexes.at(then.sampleNumber);
+  for (const past of moment.past(Math.max(timings.writeEvidenceSeconds, 3 * moment.sample.intervalSeconds))) {
+    const index = indexes.at(past.sampleNumber);
     if (index === undefined) continue;
     if (last !== undefined && index > last) rises += 1;
     last = index;
@@ -87,30 +89,30 @@ const indexColumn: ColumnDefinition = (moment, id) => {
 const furthestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
   members.reduce((furthest, member) => Math.max(furthest, committedIndex(member) ?? 0), 0);
 
-/** A restart of a member that answered before it and after it. */
+/** A restart of a member that responded both before and after it. */
 export type Restart = When & {
-  /** The version before it and the one since, where they differ. */
+  /** The old and the new version, if they differ. */
   readonly versions?: readonly [string, string] | undefined;
-  /** When it last answered before, wall ms. */
+  /** The last response before the restart, in wall ms. */
   readonly lastAt: number;
-  /** From the first to the last answer of the process before it, times without an answer included. */
+  /** From the first to the last response of the previous process, including any unresponsive periods. */
   readonly ranSeconds: number;
 };
 
-/** The restarts of a member, oldest first. */
+/** Returns a member's restarts, oldest first. */
 export function restartsOf(moment: Moment, id: string): readonly Restart[] {
   const runs = moment.memberChanges(id, 'run');
   const last = runs[runs.length - 1];
-  return last === undefined ? [] : getOrCreate(restartsUpTo, last, () => listRestarts(runs));
+  return last === undefined ? [] : getOrCreate(restartCache, last, () => extractRestarts(runs));
 }
 
-const restartsUpTo = new WeakMap<Change<ProcessRun>, readonly Restart[]>();
+const restartCache = new WeakMap<Change<ProcessRun>, readonly Restart[]>();
 
-function listRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[] {
+function extractRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[] {
   const restarts: Restart[] = [];
   let first = runs[0];
-  for (let at = 1; at < runs.length; at++) {
-    const [before, now] = [runs[at - 1], runs[at]];
+  for (let index = 1; index < runs.length; index++) {
+    const [before, now] = [runs[index - 1], runs[index]];
     if (!first || !before || !now || now.value.run === before.value.run) continue;
     const lastAt = now.previousAt ?? now.at;
     const [from, to] = [before.value.version, now.value.version];
@@ -127,25 +129,48 @@ function listRestarts(runs: readonly Change<ProcessRun>[]): readonly Restart[] {
   return restarts;
 }
 
-/** For how many seconds a member had answered without a pause before a restart; what answered before a pause may have been another process. */
+/** Returns the seconds of uninterrupted responses before a restart. Earlier ones may be from another process. */
 export function answeredSecondsBefore(
   moment: Moment,
   id: string,
   { sampleNumber, lastAt, ranSeconds }: Restart,
 ): number {
   const changes = moment.memberChanges(id, 'access');
-  const back = changes.findLast(
+  const recovery = changes.findLast(
     (change, index) =>
       change.sampleNumber <= sampleNumber && change.at <= lastAt && changes[index - 1]?.value === 'down',
   );
-  return back === undefined ? ranSeconds : Math.min(ranSeconds, (lastAt - back.at) / 1000);
+  return recovery === undefined ? ranSeconds : Math.min(ranSeconds, (lastAt - recovery.at) / 1000);
 }
 
-/** The last restart of a member. */
 export const lastRestart = (moment: Moment, id: string): Restart | undefined => restartsOf(moment, id).at(-1);
 
-/** How long ago a member was restarted last; infinite when it was not while it was watched. */
+/** Returns Infinity if no restart was observed. */
 export function secondsSinceRestart(moment: Moment, id: string): number {
   const restart = lastRestart(moment, id);
   return restart === undefined ? Number.POSITIVE_INFINITY : (moment.at - restart.at) / 1000;
+}
+
+/** A learner that is at most this many entries behind has caught up. */
+export const caughtUpEntries = 100;
+
+/** How long a learner has awaited promotion. `isLowerBound` means that the wait began at an unknown earlier time. */
+export type LearnerWait = { readonly seconds: number; readonly mayBeLonger: boolean };
+
+/** Looks back about `maxSeconds`. A wait that began before the history counts from the learner's process start. */
+export function learnerWait(moment: Moment, id: string, maxSeconds: number): LearnerWait {
+  if (!hasCaughtUp(moment, id)) return { seconds: 0, mayBeLonger: false };
+  const seconds = moment.secondsWhile((past) => hasCaughtUp(past, id), maxSeconds);
+  if (seconds < moment.historySeconds(maxSeconds)) return { seconds, mayBeLonger: false };
+  const page = moment.member(id)?.metrics;
+  const started = page && startedAt(page.set);
+  if (started === undefined) return { seconds, mayBeLonger: true };
+  return { seconds: Math.max(seconds, (moment.at - started) / 1000), mayBeLonger: false };
+}
+
+function hasCaughtUp(moment: Moment, id: string): boolean {
+  const { learner, status } = moment.member(id) ?? {};
+  const furthest = furthestStatus(moment.sample, 'raftIndex');
+  if (learner !== true || !status || !furthest) return false;
+  return furthest.raftIndex - status.raftIndex <= caughtUpEntries;
 }

@@ -1,46 +1,42 @@
 import { isHidden, refusesStatus, seesLeader } from '../sample/access.ts';
-import type { MemberNode } from '../sample/member-node.ts';
+import type { MemberNode } from '../sample/control-plane-sample.ts';
 import type { ClusterSample, ErrorKind, MemberSample } from '../sample/sample.ts';
-import { type CordonedNode, nodeOf } from './cordoned-nodes.ts';
-import { foundCordoned, standingSeconds } from './found-cordoned.ts';
+import { type CordonedNode, foundCordoned, nodeOf, standingSeconds } from './cordoned-nodes.ts';
 
-/** One maintenance of the node of one member: when each step was seen, in wall ms. A step without a time has not come, or was not seen. */
+/** One maintenance of a member's node. Times are wall ms, and undefined if the step is pending or was not observed. */
 export type NodeSteps = {
   readonly memberId: string;
   readonly node: string;
-  /** The first sample with the cordon. With `memberId` it tells one maintenance from another. */
+  /** The first sample with the cordon. Together with `memberId`, it identifies the maintenance. */
   readonly seenAt: number;
   readonly cordonedAt?: number | undefined;
   readonly drainedAt?: number | undefined;
   readonly downAt?: number | undefined;
-  /** The member was down at the first look, and may have been so for long before `downAt`. */
+  /** The member was already down in the first sample, possibly since long before `downAt`. */
   readonly foundDown?: boolean | undefined;
-  /** The member did not go down for this maintenance, as far as can be told: it had failed before. */
+  /** The member appears to have failed before the maintenance, rather than been stopped for it. */
   readonly unplanned?: boolean | undefined;
-  /** Whether the member led when it went down. */
+  /** Whether the member was the leader when it went down. */
   readonly led?: boolean | undefined;
   readonly backAt?: number | undefined;
   readonly uncordonedAt?: number | undefined;
   /** The kubelet version at the cordon. */
   readonly kubeletVersion?: string | undefined;
-  /** The node was cordoned for an upgrade, which may neither drain it nor restart etcd. */
+  /** The node was cordoned for an upgrade, which does not always drain it or restart etcd. */
   readonly isUpgrade?: boolean | undefined;
 };
 
 export const isDown = ({ downAt, backAt }: NodeSteps): boolean => downAt !== undefined && backAt === undefined;
 
-/** Whether the node is still cordoned, or its member still down. */
-export const goesOn = (steps: NodeSteps): boolean => steps.uncordonedAt === undefined || isDown(steps);
+export const goesOn = (record: NodeSteps): boolean => record.uncordonedAt === undefined || isDown(record);
 
-/** For how long the member was away; undefined unless both its going and its return were seen. */
+/** Returns undefined unless both the shutdown and the return were observed. */
 export const awaySeconds = ({ downAt, backAt, foundDown }: NodeSteps): number | undefined =>
   downAt === undefined || backAt === undefined || foundDown ? undefined : Math.max(0, backAt - downAt) / 1000;
 
-/** What a sample brings beside itself. */
-type News = { readonly cordoned: readonly CordonedNode[]; readonly restarted: ReadonlySet<string> };
+type DerivedState = { readonly cordoned: readonly CordonedNode[]; readonly restarted: ReadonlySet<string> };
 
-/** What the last sample said of a member. */
-type Last = {
+type Observation = {
   readonly at: number;
   readonly cordoned: boolean | undefined;
   readonly awaySince: number | undefined;
@@ -48,57 +44,75 @@ type Last = {
   readonly led: boolean;
 };
 
-const mostKept = 100;
+const maxRecords = 100;
 
-/** Takes the samples one after the other, and tells each maintenance of a member's node so far, oldest first; the same list when nothing changed. */
-export function createNodeSteps(): (sample: ClusterSample, news: News) => readonly NodeSteps[] {
-  let all: readonly NodeSteps[] = [];
-  let last = new Map<string, Last>();
+/** Tracks node maintenances across samples, oldest first. The list keeps its identity until it changes. */
+export function createNodeSteps(): (sample: ClusterSample, derived: DerivedState) => readonly NodeSteps[] {
+  let records: readonly NodeSteps[] = [];
+  let last = new Map<string, Observation>();
+
+  function update(sample: ClusterSample, member: MemberSample, node: MemberNode | undefined, restarted: boolean) {
+    const before = last.get(member.id);
+    const now = observeMember(sample, member, node, before);
+    const open = records.findLast((item) => item.memberId === member.id && goesOn(item));
+    const record =
+      open ?? (node?.cordoned && !before?.cordoned ? startMaintenance(sample, member, node, before) : undefined);
+    const next = record && advanceMaintenance(record, { member, node, now, before, restarted });
+    if (next && !open) records = [...records, next].slice(-maxRecords);
+    else if (next && next !== open) records = records.map((item) => (item === open ? next : item));
+    return now;
+  }
+
   return (sample, { cordoned, restarted }) => {
-    if (sample.clusterId === undefined) return all;
-    const seen = new Map<string, Last>();
+    if (sample.clusterId === undefined) return records;
+    const seen = new Map<string, Observation>();
     for (const member of sample.members) {
-      const [node, before] = [nodeOf(member, cordoned), last.get(member.id)];
+      const node = nodeOf(member, cordoned);
       if (node === undefined && member.nodeProblem !== undefined) continue;
-      const now = lookAt(sample, member, node, before);
-      const open = all.findLast((one) => one.memberId === member.id && goesOn(one));
-      const steps = open ?? (node?.cordoned && !before?.cordoned ? begun(sample, member, node, before) : undefined);
-      const next = steps && advanced(steps, { member, node, now, before, restarted: restarted.has(member.id) });
-      if (next && !open) all = [...all, next].slice(-mostKept);
-      else if (next && next !== open) all = all.map((one) => (one === open ? next : one));
-      seen.set(member.id, now);
+      seen.set(member.id, update(sample, member, node, restarted.has(member.id)));
     }
     last = seen;
-    // No maintenance is told of a member that was removed, a node that is no longer known, and one that stays cordoned for good.
-    const holds = (one: NodeSteps) =>
-      !goesOn(one) || (seen.has(one.memberId) && sample.at - (one.cordonedAt ?? one.seenAt) < standingSeconds * 1000);
-    if (!all.every(holds)) all = all.filter(holds);
-    return all;
+    // Drop open maintenances of removed members, unknown nodes and permanently cordoned nodes.
+    const shouldKeep = (item: NodeSteps) =>
+      !goesOn(item) ||
+      (seen.has(item.memberId) && sample.at - (item.cordonedAt ?? item.seenAt) < standingSeconds * 1000);
+    if (!records.every(shouldKeep)) records = records.filter(shouldKeep);
+    return records;
   };
 }
 
-/** Whether a member is there, and is set up wrongly: no reboot explains that. */
-export const isSetUpWrongly = ({ statusError }: MemberSample): boolean => wrongSetUps.has(statusError?.kind);
+/** A reboot cannot explain these errors. */
+export const isSetUpWrongly = ({ statusError }: MemberSample): boolean => configErrors.has(statusError?.kind);
 
-const wrongSetUps: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted'] as const);
+const configErrors: ReadonlySet<ErrorKind | undefined> = new Set(['tls', 'cluster-mismatch', 'unstarted'] as const);
 
-function lookAt({ at }: ClusterSample, member: MemberSample, node?: MemberNode, before?: Last): Last {
+function observeMember(
+  { at }: ClusterSample,
+  member: MemberSample,
+  node?: MemberNode,
+  before?: Observation,
+): Observation {
   const { status, statusError, metrics } = member;
   const hadStatus = status !== undefined || before?.hadStatus === true;
   const isSilent = statusError !== undefined && !isSetUpWrongly(member) && !refusesStatus(member) && !isHidden(member);
-  // While etcd stops or starts, its metrics page answers and its API does not.
-  const isAway = isSilent && (metrics === undefined || hadStatus);
-  const awaySince = isAway ? (before?.awaySince ?? at) : undefined;
+  // While etcd stops or starts, it serves metrics but not its API.
+  const isOffline = isSilent && (metrics === undefined || hadStatus);
+  const downSince = isOffline ? (before?.awaySince ?? at) : undefined;
   const led = status ? status.leaderId === member.id : before?.led === true;
-  return { at, cordoned: node?.cordoned, awaySince, hadStatus, led };
+  return { at, cordoned: node?.cordoned, awaySince: downSince, hadStatus, led };
 }
 
-/** The news of a cordon can come this much later than the end of the member. */
-const lateNewsMs = 5000;
+/** A cordon can be reported this long after the member went down. */
+const maxCordonDelayMs = 5000;
 
-function begun(sample: ClusterSample, member: MemberSample, node: MemberNode, before?: Last): NodeSteps | undefined {
+function startMaintenance(
+  sample: ClusterSample,
+  member: MemberSample,
+  node: MemberNode,
+  before?: Observation,
+): NodeSteps | undefined {
   const { at } = sample;
-  const steps = {
+  const record = {
     memberId: member.id,
     node: node.name,
     seenAt: at,
@@ -106,51 +120,51 @@ function begun(sample: ClusterSample, member: MemberSample, node: MemberNode, be
   };
   const isWitnessed = before?.cordoned === false || node.cordonedAt === at;
   if (!isWitnessed) {
-    const found = foundCordoned(sample, member, node);
-    return found && { ...steps, ...found };
+    const inferred = foundCordoned(sample, member, node);
+    return inferred && { ...record, ...inferred };
   }
   const downAt = before?.awaySince;
-  return { ...steps, cordonedAt: at, downAt, unplanned: downAt !== undefined && at - downAt > lateNewsMs };
+  return { ...record, cordonedAt: at, downAt, unplanned: downAt !== undefined && at - downAt > maxCordonDelayMs };
 }
 
-type Look = {
+type Transition = {
   readonly member: MemberSample;
   readonly node: MemberNode | undefined;
-  readonly now: Last;
-  readonly before: Last | undefined;
+  readonly now: Observation;
+  readonly before: Observation | undefined;
   readonly restarted: boolean;
 };
 
-/** The steps after one more look; the same object when nothing changed. */
-function advanced(steps: NodeSteps, look: Look): NodeSteps {
-  const uncordonedAt = look.node?.cordoned ? undefined : (steps.uncordonedAt ?? look.now.at);
-  const { isUpgrading, kubeletVersion = steps.kubeletVersion } = look.node ?? {};
-  const isUpgrade = isUpgrading || (steps.kubeletVersion !== undefined && kubeletVersion !== steps.kubeletVersion);
+/** Returns the same object if nothing changed. */
+function advanceMaintenance(record: NodeSteps, transition: Transition): NodeSteps {
+  const uncordonedAt = transition.node?.cordoned ? undefined : (record.uncordonedAt ?? transition.now.at);
+  const { isUpgrading, kubeletVersion = record.kubeletVersion } = transition.node ?? {};
+  const isUpgrade = isUpgrading || (record.kubeletVersion !== undefined && kubeletVersion !== record.kubeletVersion);
   const changed = {
-    drainedAt: drainedAt(steps, look),
-    ...absence(steps, look),
+    drainedAt: findDrainTime(record, transition),
+    ...updateDowntime(record, transition),
     uncordonedAt,
     ...(isUpgrade && { isUpgrade }),
   };
-  const isSame = Object.entries(changed).every(([name, value]) => steps[name as keyof NodeSteps] === value);
-  return isSame ? steps : { ...steps, ...changed };
+  const isSame = Object.entries(changed).every(([name, value]) => record[name as keyof NodeSteps] === value);
+  return isSame ? record : { ...record, ...changed };
 }
 
 /** A node is drained only when all its pods are known, and all are gone. */
-function drainedAt(steps: NodeSteps, { node, now }: Look): number | undefined {
-  const isDrained = steps.downAt === undefined && node?.hasAllPods && node.podsLeft === 0;
-  return steps.drainedAt ?? (isDrained ? (node.evictedAt ?? now.at) : undefined);
+function findDrainTime(record: NodeSteps, { node, now }: Transition): number | undefined {
+  const isDrained = record.downAt === undefined && node?.hasAllPods && node.podsLeft === 0;
+  return record.drainedAt ?? (isDrained ? (node.evictedAt ?? now.at) : undefined);
 }
 
-/** A member that ends again so soon was not really back: one that keeps ending becomes late like one that stays down. */
+/** A shorter run is not a recovery, so a crash-looping member becomes overdue like one that stays down. */
 const shortRunMs = 60_000;
 
-function absence(steps: NodeSteps, { member, now, before, restarted }: Look): Partial<NodeSteps> {
-  const { downAt, backAt } = steps;
-  if (isDown(steps)) return now.awaySince === undefined && seesLeader(member) ? { backAt: now.at } : {};
+function updateDowntime(record: NodeSteps, { member, now, before, restarted }: Transition): Partial<NodeSteps> {
+  const { downAt, backAt } = record;
+  if (isDown(record)) return now.awaySince === undefined && seesLeader(member) ? { backAt: now.at } : {};
   const wasShort = downAt !== undefined && backAt !== undefined && now.at - backAt < shortRunMs;
   const gone = { foundDown: false, unplanned: false, led: before?.led };
   if (now.awaySince !== undefined) return { ...(!wasShort && { ...gone, downAt: now.at }), backAt: undefined };
-  // It went and came back between two samples.
+  // The member restarted between two samples.
   return restarted && backAt === undefined ? { ...gone, downAt: before?.at, backAt: now.at } : {};
 }

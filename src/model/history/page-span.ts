@@ -2,41 +2,38 @@ import type { PagePair } from './increase.ts';
 import type { Moment } from './moment.ts';
 import { startedAt } from './process-start.ts';
 
-/** The metrics pages of a member over some time, as pairs to compare: the first and the last, and those around each restart between them. Never empty. */
+/** A member's metrics pages over a window, as one or more pairs to compare. The window is split at each restart. */
 export type PageSpan = {
   readonly pairs: readonly PagePair[];
   /** Monotonic seconds from the first page to the last. */
   readonly seconds: number;
 };
 
-/**
- * A member's pages of the last `seconds`; undefined when there are no two to compare, which never lie on both sides of a gap. When that time is
- * shorter than the interval, the page before it is taken.
- */
+/** Covers the last `seconds`, and at least the previous page. Returns undefined without two pages since a gap. */
 export function pageSpanOf(moment: Moment, id: string, seconds: number): PageSpan | undefined {
   if (!moment.member(id)?.metrics) return undefined;
-  const hasPage = (then: Moment) => then.member(id)?.metrics !== undefined;
+  const hasPage = (past: Moment) => past.member(id)?.metrics !== undefined;
   const first = moment.first(hasPage, seconds + moment.sample.intervalSeconds / 2);
   const start = first === moment ? moment.before?.last(hasPage) : first;
   return start && pageSpanBetween(olderPage(start, moment, id), moment, id);
 }
 
-/** The member's pages from one moment to another; undefined unless both have one and the second is newer. */
+/** Returns undefined unless both moments have a page and the second page is newer. */
 export function pageSpanBetween(start: Moment, end: Moment, id: string): PageSpan | undefined {
   const first = start.member(id)?.metrics;
   const last = end.member(id)?.metrics;
   if (!first || !last || last.mono <= first.mono) return undefined;
-  return { pairs: pairsBetween(start, end, id), seconds: (last.mono - first.mono) / 1000 };
+  return { pairs: listPairs(start, end, id), seconds: (last.mono - first.mono) / 1000 };
 }
 
-/** The last moment up to `start` whose page is older than that of `end`: a page that another daemon passed on stands in several samples. */
+/** Returns the last moment up to `start` with an older page than `end`. A relayed page appears in several samples. */
 export function olderPage(start: Moment, end: Moment, id: string): Moment {
   const last = end.member(id)?.metrics;
-  return (last?.relay && start.last((then) => (then.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
+  return (last?.relay && start.last((past) => (past.member(id)?.metrics?.mono ?? last.mono) < last.mono)) || start;
 }
 
 /** The first and the last page are enough, except around each restart. */
-function pairsBetween(start: Moment, end: Moment, id: string): PagePair[] {
+function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
   const pairs: PagePair[] = [];
   let from = start;
   const extendTo = (to: Moment | undefined, restarted: boolean) => {

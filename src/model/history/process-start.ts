@@ -2,7 +2,7 @@ import type { MetricSet } from '../sample/metric-set.ts';
 import type { ClusterSample, MetricsSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 
-/** Counters that every member has and that start again at 0 with the process. */
+/** Counters that every member exposes and that a restart resets to 0. */
 const resetCounters = [
   'process_cpu_seconds_total',
   'etcd_network_client_grpc_received_bytes_total',
@@ -10,13 +10,13 @@ const resetCounters = [
   'etcd_disk_backend_commit_duration_seconds_count',
 ];
 
-/** When the member's process started, wall ms by the member's clock; undefined where the page does not say. */
+/** When the member's process started, in wall ms on the member's clock. */
 export function startedAt(set: MetricSet): number | undefined {
   const seconds = total(set, 'process_start_time_seconds');
   return seconds ? seconds * 1000 : undefined;
 }
 
-/** How far the member's clock is known to be ahead of ours, in ms. An offset within the measurement error counts as 0. */
+/** How far the member's clock is ahead of ours. An offset within the measurement error counts as 0. */
 export function clockOffsetMs({ clock }: MetricsSample): number {
   if (clock === undefined) return 0;
   return Math.sign(clock.offsetSeconds) * Math.max(0, Math.abs(clock.offsetSeconds) - clock.errorSeconds) * 1000;
@@ -28,18 +28,17 @@ export function localStartTime(page: MetricsSample | undefined): number | undefi
   return page && start && start - clockOffsetMs(page);
 }
 
-/** When a page was read, wall ms: one that another daemon passed on is older than the sample it stands in. */
+/** When a page was scraped, in wall ms. A relayed page is older than its sample. */
 export function readAt(sample: ClusterSample, page: MetricsSample): number {
   return sample.at + Math.min(0, page.mono - sample.mono);
 }
 
-/** The kernel counts the start of a process from its own, of which it gives the second alone: so much too early it may seem. */
+/** A start time can be this much too early, because it is based on the boot time in whole seconds. */
 const startErrorMs = 1000;
 
 /**
- * Whether the process restarted between two pages, the first of which was read at wall ms `fromAt`. Another start time alone is no proof: the
- * kernel computes it from the wall clock, so it changes a little, or a lot when that clock is set. A counter that fell, or a start after the
- * first page, is proof.
+ * `fromAt` is the wall ms of the first page. A changed start time alone is no proof, because the kernel derives it from
+ * the wall clock, which drifts and can be set. A counter that fell, or a start after the first page, is proof.
  */
 export function restartedBetween(from: MetricSet, to: MetricSet, fromAt: number): boolean {
   const before = startedAt(from);

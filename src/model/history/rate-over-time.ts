@@ -6,15 +6,14 @@ import type { ClusterSample } from '../sample/sample.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
 
 /**
- * A rate is measured over blocks of this many seconds, or of one interval when that is longer. The latest block is
- * compared with the median of those before it, or before the burst that it belongs to, of which there must be at least `leastBlocks`. While nobody
- * could write nothing was usual.
+ * Rates are measured in blocks of this length, or of one poll interval if that is longer. The baseline is the median of
+ * at least `minBlocks` blocks before the latest one or its burst, excluding those in which writes were impossible.
  */
-const shortestBlock = 10;
-const leastBlocks = 2;
-const mostBlocks = 90;
+const minBlockSeconds = 10;
+const minBlocks = 2;
+const maxBlocks = 90;
 
-/** How fast a counter grows now, how fast it usually grows, and the rate of each block. */
+/** The current and the baseline rate of a counter, per second. */
 export type RateOverTime = {
   readonly now: number;
   readonly usual: number;
@@ -24,48 +23,46 @@ export type RateOverTime = {
   readonly blockSeconds: number;
 };
 
-/**
- * The growth of a counter over time; undefined with too little history. The median keeps a short burst from becoming
- * the usual rate.
- */
+/** Returns undefined if the history is too short. The median keeps a short burst from becoming the baseline. */
 export const rateOverTime = (moment: Moment, counter: Counter): RateOverTime | undefined =>
-  getOrCreate(rates(moment), counter, () => measureRate(moment, counter));
+  getOrCreate(getCache(moment), counter, () => measureRate(moment, counter));
 
 type Counter = (sample: ClusterSample) => number | bigint | undefined;
 
-/** Several checks and causes ask for the same rate of the same moment. */
-const rates = rememberRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
+/** Several checks and causes request the same rate at the same moment. */
+const getCache = rememberRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
 
-const blockSecondsOf = ({ sample }: Moment): number => Math.max(shortestBlock, sample.intervalSeconds);
+const getBlockSeconds = ({ sample }: Moment): number => Math.max(minBlockSeconds, sample.intervalSeconds);
 
 const counterColumns = new WeakMap<Counter, ColumnDefinition>();
 
-const columnOf = (counter: Counter): ColumnDefinition =>
+const getCounterColumn = (counter: Counter): ColumnDefinition =>
   getOrCreate(counterColumns, counter, () => (moment) => Number(counter(moment.sample)));
 
 const writableColumn: ColumnDefinition = ({ sample }) => Number(takesWrites(sample));
 
 /** The first moment of each block, newest first. */
-const blockStarts = rememberRecent((moment: Moment): readonly Moment[] => {
-  const blockSeconds = blockSecondsOf(moment);
+const listBlockStarts = rememberRecent((moment: Moment): readonly Moment[] => {
+  const blockSeconds = getBlockSeconds(moment);
   const starts: Moment[] = [];
-  for (let block = 1; block <= mostBlocks; block += 1) starts.push(moment.since(block * blockSeconds));
+  for (let block = 1; block <= maxBlocks; block += 1) starts.push(moment.since(block * blockSeconds));
   return starts;
 });
 
 function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined {
-  const blockSeconds = blockSecondsOf(moment);
+  const blockSeconds = getBlockSeconds(moment);
   const blocks: Block[] = [];
   const pauses = moment.changes('writes').filter(({ value }) => value !== 'work');
-  const back = moment.changes('anyAnswered').at(-1);
-  // A restore may have raised the revision while nobody answered.
-  if (back?.previousAt !== undefined && back.sampleNumber > moment.since(blockSeconds).sampleNumber) return undefined;
-  const counts = moment.column(columnOf(counter));
+  const recovery = moment.changes('anyAnswered').at(-1);
+  // A restore may have raised the revision while all members were down.
+  if (recovery?.previousAt !== undefined && recovery.sampleNumber > moment.since(blockSeconds).sampleNumber)
+    return undefined;
+  const counts = moment.column(getCounterColumn(counter));
   const writable = moment.column(writableColumn);
   let later = moment;
-  for (const earlier of blockStarts(moment)) {
+  for (const earlier of listBlockStarts(moment)) {
     const [from, to] = [earlier.sampleNumber, later.sampleNumber];
-    const rate = rateBetween(counts.at(from), counts.at(to), later.secondsSince(earlier));
+    const rate = computeRate(counts.at(from), counts.at(to), later.secondsSince(earlier));
     if (rate === undefined) break;
     const hasPause = pauses.some(({ sampleNumber }) => sampleNumber > from && sampleNumber < to);
     blocks.push({ rate, counts: !hasPause && writable.at(from) === 1 && writable.at(to) === 1 });
@@ -73,8 +70,8 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   }
   const [latest, ...others] = blocks;
   if (latest === undefined) return undefined;
-  const before = beforeBurst(blocks, latest.rate) ?? ratesOf(others);
-  if (before.length < leastBlocks) return undefined;
+  const before = listRatesBeforeBurst(blocks, latest.rate) ?? listWritableRates(others);
+  if (before.length < minBlocks) return undefined;
   return {
     now: latest.rate,
     usual: median(before),
@@ -84,27 +81,27 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
   };
 }
 
-/** `counts`: whether its rate can be a usual one. */
+/** Only blocks in which the cluster accepted writes count toward the baseline. */
 type Block = { readonly rate: number; readonly counts: boolean };
 
-const ratesOf = (blocks: readonly Block[]): readonly number[] =>
+const listWritableRates = (blocks: readonly Block[]): readonly number[] =>
   blocks.filter(({ counts }) => counts).map(({ rate }) => rate);
 
-/** What was before the rate went up to what it is now: however long that lasts, it is not the usual rate. Undefined when it did not, or too early. */
-function beforeBurst(blocks: readonly Block[], now: number): readonly number[] | undefined {
+/** Returns the rates before the current burst, however long it has lasted. Undefined if there are too few. */
+function listRatesBeforeBurst(blocks: readonly Block[], now: number): readonly number[] | undefined {
   const end = blocks.findIndex(({ rate, counts }) => counts && rate < now / 2);
-  const before = end < 0 ? [] : ratesOf(blocks.slice(end));
-  return before.length < leastBlocks ? undefined : before;
+  const before = end < 0 ? [] : listWritableRates(blocks.slice(end));
+  return before.length < minBlocks ? undefined : before;
 }
 
-function rateBetween(from: number | undefined, to: number | undefined, seconds: number): number | undefined {
-  if (from === undefined || to === undefined || from > to || seconds < shortestBlock / 2) return undefined;
+function computeRate(from: number | undefined, to: number | undefined, seconds: number): number | undefined {
+  if (from === undefined || to === undefined || from > to || seconds < minBlockSeconds / 2) return undefined;
   return (to - from) / seconds;
 }
 
-/** Returns how fast a counter grew up to a moment, since the sample before it. `now` is the latest moment to ask about. */
+/** Returns a function that gives a counter's rate since the previous sample, for any moment up to `now`. */
 export function ratesPerSample(now: Moment, counter: Counter): (moment: Moment) => number | undefined {
-  const counts = now.column(columnOf(counter));
+  const counts = now.column(getCounterColumn(counter));
   return (moment) => {
     const { before } = moment;
     const from = before && counts.at(before.sampleNumber);
@@ -113,31 +110,31 @@ export function ratesPerSample(now: Moment, counter: Counter): (moment: Moment) 
   };
 }
 
-/** How much more history it takes before a rate can be compared with the usual one; at most 0 when there is enough. */
+/** Returns how much more history a baseline needs. The result is at most 0 if there is enough. */
 export function secondsToCompare(moment: Moment): number {
-  const needed = (1 + leastBlocks) * blockSecondsOf(moment);
+  const needed = (1 + minBlocks) * getBlockSeconds(moment);
   return needed - moment.secondsWhile(({ sample }) => takesWrites(sample), needed);
 }
 
-/** For how many seconds up to now the rate has fulfilled a condition without a break. */
-export function secondsWhile({ blocks, blockSeconds }: RateOverTime, holds: (rate: number) => boolean): number {
-  const end = blocks.findIndex((rate) => !holds(rate));
+/** Returns for how many seconds the rate has continuously matched. */
+export function secondsWhile({ blocks, blockSeconds }: RateOverTime, matches: (rate: number) => boolean): number {
+  const end = blocks.findIndex((rate) => !matches(rate));
   return (end < 0 ? blocks.length : end) * blockSeconds;
 }
 
-/** "48/s revisions now, 5/s over 10m00s before". */
-export const rateText = (rate: RateOverTime, format: (value: number) => string, what = ''): string =>
-  `${format(rate.now)}${what} now, ${format(rate.usual)} in the previous ${formatDuration(rate.usualSeconds)}`;
+/** "48/s revisions now, 5/s in the previous 10m00s". */
+export const rateText = (rate: RateOverTime, format: (value: number) => string, suffix = ''): string =>
+  `${format(rate.now)}${suffix} now, ${format(rate.usual)} in the previous ${formatDuration(rate.usualSeconds)}`;
 
-/** A revision grows by so much per second, over so many seconds; it falls when a backup is restored. */
-type Growth = { readonly perSecond: number; readonly seconds: number };
+/** `perSecond` is negative after a restore. */
+type RevisionRate = { readonly perSecond: number; readonly seconds: number };
 
 /** Short enough to follow the load, long enough to be steady. */
-const growthSeconds = 10;
+const revisionWindowSeconds = 10;
 
-/** How a revision grows, over about ten seconds or since the sample before; undefined without an earlier one. */
-export function revisionGrowth(moment: Moment, read: (then: Moment) => bigint | undefined): Growth | undefined {
-  const first = moment.first((then) => read(then) !== undefined, growthSeconds);
+/** Measures over about ten seconds, or since the previous sample. Returns undefined without an earlier revision. */
+export function revisionGrowth(moment: Moment, read: (past: Moment) => bigint | undefined): RevisionRate | undefined {
+  const first = moment.first((past) => read(past) !== undefined, revisionWindowSeconds);
   const before = first === moment ? moment.before : first;
   const [from, to] = [before && read(before), read(moment)];
   if (before === undefined || from === undefined || to === undefined) return undefined;

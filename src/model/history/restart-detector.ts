@@ -3,8 +3,10 @@ import { answered } from '../sample/access.ts';
 import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sample.ts';
 import { readAt, restartedBetween } from './process-start.ts';
 
-/** `likely`: the member has no metrics that could prove it, but its port was closed or it was gone as long as a reboot takes. */
+/** `likely`: no metrics prove a restart, but the port was closed or the member was down as long as a reboot takes. */
 type RestartEvidence = 'proven' | 'likely';
+
+type Downtime = { readonly sinceMono: number; wasPortClosed: boolean };
 
 /**
  * Returns a function that takes one member's samples in order and reports whether it has restarted since its last
@@ -15,18 +17,18 @@ export function createRestartDetector(): (sample: ClusterSample, member: MemberS
   let version: string | undefined;
   /** A restart that the version revealed shows up again in the next metrics page. */
   let isCounted = false;
-  let absence: { readonly sinceMono: number; wasPortClosed: boolean } | undefined;
+  let downtime: Downtime | undefined;
 
   return (sample, member) => {
     if (!answered(member)) {
-      absence ??= { sinceMono: sample.mono, wasPortClosed: false };
-      absence.wasPortClosed ||= member.statusError?.code === 'port-closed';
+      downtime ??= { sinceMono: sample.mono, wasPortClosed: false };
+      downtime.wasPortClosed ||= member.statusError?.code === 'port-closed';
       return undefined;
     }
-    const [ended, before, page] = [absence, lastPage, member.metrics];
+    const [lastDowntime, before, page] = [downtime, lastPage, member.metrics];
     const hasNewVersion = version !== undefined && (member.status?.version ?? version) !== version;
     const wasCounted = isCounted;
-    absence = undefined;
+    downtime = undefined;
     version = member.status?.version ?? version;
     isCounted = page === undefined && (isCounted || hasNewVersion);
     if (page !== undefined) lastPage = { page, at: readAt(sample, page) };
@@ -34,8 +36,28 @@ export function createRestartDetector(): (sample: ClusterSample, member: MemberS
     if (hasNewVersion) return 'proven';
     if (page && before)
       return !wasCounted && restartedBetween(before.page.set, page.set, before.at) ? 'proven' : undefined;
-    if (ended === undefined) return undefined;
-    const wasLong = sample.mono - ended.sinceMono >= timings.minRebootSeconds * 1000;
-    return ended.wasPortClosed || (wasLong && lastPage === undefined) ? 'likely' : undefined;
+    return inferRestart(lastDowntime, sample.mono, lastPage !== undefined);
+  };
+}
+
+function inferRestart(downtime: Downtime | undefined, mono: number, hasMetrics: boolean): RestartEvidence | undefined {
+  if (downtime === undefined) return undefined;
+  const wasLong = mono - downtime.sinceMono >= timings.minRebootSeconds * 1000;
+  return downtime.wasPortClosed || (wasLong && !hasMetrics) ? 'likely' : undefined;
+}
+
+/** The detector takes a member's samples in order. After a reset, it returns the previous page's sample number. */
+export function createResetDetector(): (
+  number: number,
+  sample: ClusterSample,
+  member: MemberSample,
+) => number | undefined {
+  let previous: { readonly number: number; readonly page: MetricsSample; readonly at: number } | undefined;
+  return (number, sample, { metrics: page }) => {
+    const before = previous;
+    // A relayed page appears in several samples.
+    if (page === undefined || (page.relay && page.mono === before?.page.mono)) return undefined;
+    previous = { number, page, at: readAt(sample, page) };
+    return before && restartedBetween(before.page.set, page.set, before.at) ? before.number : undefined;
   };
 }

@@ -9,7 +9,7 @@ export type PackedBlock<T> = {
   readonly bytes: Uint8Array;
   /** Where each value starts in `bytes`. */
   readonly offsets: Uint32Array;
-  /** What is not a number and differs from the base: strings, key lists and shapes. Each is stored once. */
+  /** Non-numeric values that differ from the base: strings, key lists and shapes. Each is stored once. */
   readonly table: readonly unknown[];
 };
 
@@ -58,12 +58,12 @@ class Encoder {
   #difference(value: unknown, base: unknown): boolean {
     if (Array.isArray(value)) return this.#array(value, Array.isArray(base) ? base : undefined);
     if (isFields(value)) {
-      if (isMetricSet(value)) this.#metricSet(value, baseValues(base, value.shape));
+      if (isMetricSet(value)) this.#metricSet(value, getBaseValues(base, value.shape));
       else return this.#object(value, isFields(base) ? base : undefined);
     } else if (typeof value === 'number') this.#number(value, typeof base === 'number' ? base : 0);
-    else if (typeof value === 'bigint' && isSmallInteger(Number(value - baseBigInteger(base)))) {
+    else if (typeof value === 'bigint' && isSmallInteger(Number(value - getBaseBigInt(base)))) {
       this.#unsigned(bigInteger);
-      this.#signed(Number(value - baseBigInteger(base)));
+      this.#signed(Number(value - getBaseBigInt(base)));
     } else {
       this.#unsigned(tableEntry);
       this.#reference(value, value);
@@ -75,14 +75,14 @@ class Encoder {
     this.#unsigned(array);
     this.#unsigned(items.length);
     let differs = items.length !== base?.length;
-    for (let at = 0; at < items.length; at += 1) differs = this.value(items[at], base?.[at]) || differs;
+    for (let i = 0; i < items.length; i += 1) differs = this.value(items[i], base?.[i]) || differs;
     return differs;
   }
 
   #object(fields: Fields, base: Fields | undefined): boolean {
     const keys = Object.keys(fields);
     const baseKeys = base && Object.keys(base);
-    let differs = keys.length !== baseKeys?.length || keys.some((key, at) => key !== baseKeys[at]);
+    let differs = keys.length !== baseKeys?.length || keys.some((key, i) => key !== baseKeys[i]);
     this.#unsigned(object);
     if (differs) this.#reference(`\0${JSON.stringify(keys)}`, keys);
     else this.#reference(undefined, undefined);
@@ -96,15 +96,15 @@ class Encoder {
     this.#reference(shape, shape);
     this.#unsigned(values.length);
     let next = 0;
-    for (let at = 0; at < values.length; at += 1) {
-      const value = values[at] ?? 0;
-      const before = base?.[at] ?? 0;
+    for (let i = 0; i < values.length; i += 1) {
+      const value = values[i] ?? 0;
+      const before = base?.[i] ?? 0;
       if (Object.is(value, before)) continue;
       const isInteger = isSmallInteger(value) && isSmallInteger(before);
-      this.#unsigned(2 * (at - next) + Number(isInteger));
+      this.#unsigned(2 * (i - next) + Number(isInteger));
       if (isInteger) this.#signed(value - before);
       else this.#float(value);
-      next = at + 1;
+      next = i + 1;
     }
     this.#unsigned(2 * (values.length - next));
   }
@@ -128,7 +128,7 @@ class Encoder {
   #float(value: number): void {
     this.#reserve();
     floatValue[0] = value;
-    for (let at = 0; at < 8; at += 1) this.bytes[this.length++] = floatBytes[at] ?? 0;
+    for (let i = 0; i < 8; i += 1) this.bytes[this.length++] = floatBytes[i] ?? 0;
   }
 
   #signed(value: number): void {
@@ -153,12 +153,12 @@ class Encoder {
 class Decoder {
   readonly #bytes: Uint8Array;
   readonly #table: readonly unknown[];
-  #at: number;
+  #offset: number;
 
   constructor({ bytes, table }: PackedBlock<unknown>, offset: number) {
     this.#bytes = bytes;
     this.#table = table;
-    this.#at = offset;
+    this.#offset = offset;
   }
 
   value(base: unknown): unknown {
@@ -166,7 +166,7 @@ class Decoder {
     if (tag === same) return base;
     if (tag === integer) return (typeof base === 'number' ? base : 0) + this.#signed();
     if (tag === float) return this.#float();
-    if (tag === bigInteger) return baseBigInteger(base) + BigInt(this.#signed());
+    if (tag === bigInteger) return getBaseBigInt(base) + BigInt(this.#signed());
     if (tag === tableEntry) return this.#reference();
     if (tag === array) return this.#array(Array.isArray(base) ? base : undefined);
     return tag === object ? this.#object(isFields(base) ? base : undefined) : this.#metricSet(base);
@@ -174,7 +174,7 @@ class Decoder {
 
   #array(base: readonly unknown[] | undefined): unknown[] {
     const items: unknown[] = [];
-    for (let at = 0, length = this.#unsigned(); at < length; at += 1) items.push(this.value(base?.[at]));
+    for (let i = 0, length = this.#unsigned(); i < length; i += 1) items.push(this.value(base?.[i]));
     return items;
   }
 
@@ -188,12 +188,12 @@ class Decoder {
   #metricSet(base: unknown): MetricSet {
     const shape = this.#reference() as MetricSet['shape'];
     const values = new Float64Array(this.#unsigned());
-    values.set(baseValues(base, shape)?.subarray(0, values.length) ?? []);
-    for (let at = 0; ; at += 1) {
+    values.set(getBaseValues(base, shape)?.subarray(0, values.length) ?? []);
+    for (let i = 0; ; i += 1) {
       const header = this.#unsigned();
-      at += header >>> 1;
-      if (at >= values.length) return { shape, values };
-      values[at] = header & 1 ? (values[at] ?? 0) + this.#signed() : this.#float();
+      i += header >>> 1;
+      if (i >= values.length) return { shape, values };
+      values[i] = header & 1 ? (values[i] ?? 0) + this.#signed() : this.#float();
     }
   }
 
@@ -202,7 +202,7 @@ class Decoder {
   }
 
   #float(): number {
-    for (let at = 0; at < 8; at += 1) floatBytes[at] = this.#bytes[this.#at++] ?? 0;
+    for (let i = 0; i < 8; i += 1) floatBytes[i] = this.#bytes[this.#offset++] ?? 0;
     return floatValue[0] ?? 0;
   }
 
@@ -214,7 +214,7 @@ class Decoder {
   #unsigned(): number {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
-      const byte = this.#bytes[this.#at++] ?? 0;
+      const byte = this.#bytes[this.#offset++] ?? 0;
       value += (byte & 127) * scale;
       if (byte < 128) return value;
     }
@@ -226,7 +226,7 @@ const isFields = (value: unknown): value is Fields =>
 
 const isMetricSet = (value: Fields): value is MetricSet => value.values instanceof Float64Array;
 
-const baseValues = (base: unknown, shape: MetricSet['shape']): Float64Array | undefined =>
+const getBaseValues = (base: unknown, shape: MetricSet['shape']): Float64Array | undefined =>
   isFields(base) && isMetricSet(base) && base.shape === shape ? base.values : undefined;
 
-const baseBigInteger = (base: unknown): bigint => (typeof base === 'bigint' ? base : 0n);
+const getBaseBigInt = (base: unknown): bigint => (typeof base === 'bigint' ? base : 0n);

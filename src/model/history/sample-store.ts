@@ -1,7 +1,6 @@
 import type { ClusterSample } from '../sample/sample.ts';
 import { type PackedBlock, packBlock, unpackValue } from './sample-codec.ts';
 
-/** A sample in the history. */
 export type StoredSample = {
   /** Undefined while the sample exists only in packed form. */
   sample: ClusterSample | undefined;

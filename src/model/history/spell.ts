@@ -1,42 +1,44 @@
-import type { Where } from '../sample/metric-set.ts';
-import { hasLabels } from '../sample/metric-set.ts';
+import { formatDuration } from '../basics/format.ts';
+import { hasLabels, type Where } from '../sample/metric-set.ts';
 import { increaseOf } from './increase.ts';
 import type { Moment } from './moment.ts';
 import type { PageSpan } from './page-span.ts';
 
-/** A time in which something happened again and again. */
+/** A period in which an event kept recurring. */
 export type Spell = {
-  /** The sample before it first happened, and the one by which it last did. */
+  /** The sample before the first occurrence. `to` is the sample that shows the last one. */
   readonly from: Moment;
   readonly to: Moment;
-  /** Between how many pairs of samples it happened. */
+  /** The number of poll intervals with an occurrence. */
   readonly steps: number;
   readonly longestPauseSeconds: number;
-  /** Whether it may have begun earlier: it happened as far back as was looked. */
+  /** The streak reaches back to the start of the searched range, so it may have begun earlier. */
   readonly isOpen: boolean;
 };
 
-type Bounds = { readonly seconds: number; readonly pauseSeconds: number };
+type StreakLimits = { readonly seconds: number; readonly pauseSeconds: number };
 
-/** The last spell within `seconds`, without a pause of more than `pauseSeconds` in it or after it. */
+/** Returns the latest streak within `seconds` that has no pause longer than `pauseSeconds` in it or after it. */
 export function lastSpell(
   moment: Moment,
-  { seconds, pauseSeconds }: Bounds,
-  happened: (from: Moment, to: Moment) => boolean,
+  { seconds, pauseSeconds }: StreakLimits,
+  hasOccurred: (from: Moment, to: Moment) => boolean,
 ): Spell | undefined {
-  let spell: Spell | undefined;
+  let streak: Spell | undefined;
   for (let to = moment, from = to.before; from !== undefined; to = from, from = to.before) {
-    const pause = (spell?.from ?? moment).secondsSince(to);
-    if (pause > pauseSeconds) return spell && { ...spell, isOpen: false };
+    const pause = (streak?.from ?? moment).secondsSince(to);
+    if (pause > pauseSeconds) return streak && { ...streak, isOpen: false };
     if (moment.secondsSince(to) > seconds) break;
-    if (!happened(from, to)) continue;
-    const longestPauseSeconds = spell === undefined ? 0 : Math.max(spell.longestPauseSeconds, pause);
-    spell = { from, to: spell?.to ?? to, steps: (spell?.steps ?? 0) + 1, longestPauseSeconds, isOpen: true };
+    if (!hasOccurred(from, to)) continue;
+    const longestPauseSeconds = streak === undefined ? 0 : Math.max(streak.longestPauseSeconds, pause);
+    streak = { from, to: streak?.to ?? to, steps: (streak?.steps ?? 0) + 1, longestPauseSeconds, isOpen: true };
   }
-  return spell && { ...spell, isOpen: spell.from.before === undefined || moment.secondsSince(spell.from) > seconds };
+  return (
+    streak && { ...streak, isOpen: streak.from.before === undefined || moment.secondsSince(streak.from) > seconds }
+  );
 }
 
-/** By how much counters grew over a span of pages; 0 where that is not known. */
+/** Sums the increase of a counter family over a span. An unknown increase counts as 0. */
 export const grownIn = (span: PageSpan | undefined, family: string, where?: Where): number =>
   span?.pairs.reduce((sum, pair) => sum + (increaseOf(pair, family, where) ?? 0), 0) ?? 0;
 
@@ -54,3 +56,11 @@ export function rankIncreases(
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count);
 }
+
+/** The duration of a preexisting condition is only a lower bound. */
+export const lastedText = (duration: string, preexisting: boolean | undefined): string =>
+  preexisting ? `at least ${duration}` : duration;
+
+/** Formats how long a condition has lasted, as "at least 5s" if that covers the whole history. */
+export const lastedAt = (moment: Moment, seconds: number): string =>
+  lastedText(formatDuration(seconds), seconds > moment.historySeconds() - moment.sample.intervalSeconds / 2);

@@ -1,7 +1,7 @@
-/** A sample by its number, with its wall and its monotonic ms. */
+/** `at` is wall ms, and `mono` is monotonic ms. */
 export type When = { readonly sampleNumber: number; readonly at: number; readonly mono: number };
 
-/** The first sample with a new value. `previousAt` is the wall ms of the sample before it, the last with another value. */
+/** The first sample with a new value. `previousAt` is the wall ms of the last sample with the old value. */
 export type Change<T> = When & {
   readonly previousAt?: number | undefined;
   readonly value: T;
@@ -9,7 +9,7 @@ export type Change<T> = When & {
 
 /** A value over time: only its changes are kept, and it can be read at any sample. */
 export type ValueChanges<T> = {
-  record(when: When, value: T): void;
+  record(time: When, value: T): void;
   at(sampleNumber: number): Change<T> | undefined;
   /** Changes up to sample `sampleNumber`, oldest first. */
   upTo(sampleNumber: number): readonly Change<T>[];
@@ -17,18 +17,17 @@ export type ValueChanges<T> = {
   forgetBefore(sampleNumber: number): void;
 };
 
-const forgetAtOnce = 256;
+const evictionBatch = 256;
 
-/** Keeps at most `bound` changes. */
-export function createValueChanges<T>(same = (a: T, b: T) => a === b, bound = 2000): ValueChanges<T> {
+export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChanges = 2000): ValueChanges<T> {
   const changes: Change<T>[] = [];
   let previousAt: number | undefined;
   return {
     record({ sampleNumber, at, mono }, value) {
       const last = changes.at(-1);
-      if (!last || !same(last.value, value)) {
+      if (!last || !isEqual(last.value, value)) {
         changes.push({ sampleNumber, at, mono, previousAt, value });
-        if (changes.length > bound) changes.shift();
+        if (changes.length > maxChanges) changes.shift();
       }
       previousAt = at;
     },
@@ -39,8 +38,8 @@ export function createValueChanges<T>(same = (a: T, b: T) => a === b, bound = 20
     },
     forgetBefore(sampleNumber) {
       // Dropping many at once is cheaper than shifting the array for each.
-      while ((changes[forgetAtOnce]?.sampleNumber ?? Number.POSITIVE_INFINITY) <= sampleNumber)
-        changes.splice(0, forgetAtOnce);
+      while ((changes[evictionBatch]?.sampleNumber ?? Number.POSITIVE_INFINITY) <= sampleNumber)
+        changes.splice(0, evictionBatch);
     },
   };
 }

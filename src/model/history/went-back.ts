@@ -1,10 +1,9 @@
-import { isLearner, unstarted } from '../sample/access.ts';
-import { labelAmong } from '../sample/labels.ts';
-import { reportedLeader } from '../sample/reported-leader.ts';
+import { isLearner, labelAmong, unstarted } from '../sample/access.ts';
+import { findLeaderSample } from '../sample/reported-leader.ts';
 import type { ClusterSample, MemberSample, StatusSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 
-/** What a cluster holds, as its leader tells it. */
+/** The contents of a cluster, as reported by its leader. */
 export type Held = {
   /** Wall ms. */
   readonly at: number;
@@ -15,8 +14,10 @@ export type Held = {
 };
 
 /**
- * A cluster that holds less than it did. `revision`: it is lower. `keys`: the log has begun anew with a higher revision and other keys, as after a
- * restore with --bump-revision. `voters`: most of them have left at once. `deleted`: most keys have.
+ * `revision`: the revision fell.
+ * `keys`: a new raft log has a higher revision but fewer keys, as after a restore with --bump-revision.
+ * `voters`: most voters left at once.
+ * `deleted`: most keys were deleted.
  */
 export type WentBack = {
   readonly what: 'revision' | 'keys' | 'voters' | 'deleted';
@@ -24,109 +25,110 @@ export type WentBack = {
   readonly after: Held;
 };
 
-/** Whether the clients were restarted cannot be seen from here: it is told for this long. */
+/** A rollback is reported for a fixed time, because etcdoc cannot see whether the clients were restarted. */
 export const toldSeconds = 600;
-/** In a cluster with fewer keys, half of them come and go all day. */
-const leastKeys = 20;
+/** In a smaller keyspace, it is normal for half of the keys to come and go. */
+const minKeys = 20;
 
-/** The last sample in which a leader has answered. */
-type Known = { readonly held: Held; readonly sample: ClusterSample; readonly leader: Answering };
-type Answering = MemberSample & { readonly status: StatusSample };
+/** A sample in which the leader responded. */
+type Observation = { readonly held: Held; readonly sample: ClusterSample; readonly leader: MemberWithStatus };
+type MemberWithStatus = MemberSample & { readonly status: StatusSample };
 
-/** Takes the samples one after the other, and tells what went back lately; the same object while it is the same. */
+/** Tracks the most recent rollback across samples. The result keeps its identity until it changes. */
 export function createWentBackWatch(): (sample: ClusterSample) => WentBack | undefined {
-  let last: Known | undefined;
+  let last: Observation | undefined;
   let fewestKeys = Number.POSITIVE_INFINITY;
-  let told: WentBack | undefined;
+  let rollback: WentBack | undefined;
   let startedAt = Number.NEGATIVE_INFINITY;
+  const classify = (before: Observation, now: Observation) =>
+    detectDataRollback(before, now) ||
+    (now.sample.at - startedAt <= memberListDelayMs && hasLostMostVoters(before.held, now.held) && 'voters') ||
+    (rollback === undefined && hasLostMostKeys(fewestKeys, before, now) && 'deleted');
   return (sample) => {
-    if (told && sample.at - told.after.at > toldSeconds * 1000) told = undefined;
-    const now = knownOf(sample);
-    if (now === undefined) return told;
-    if (last === undefined || !isSamePlace(last, now)) {
-      told = undefined;
+    if (rollback && sample.at - rollback.after.at > toldSeconds * 1000) rollback = undefined;
+    const now = observeLeader(sample);
+    if (now === undefined) return rollback;
+    if (last === undefined || !isSameDeployment(last, now)) {
+      rollback = undefined;
       fewestKeys = Number.POSITIVE_INFINITY;
-    } else if (told && isMended(told, last, now)) told = undefined;
+    } else if (rollback && isRecovered(rollback, last, now)) rollback = undefined;
     else {
       if (isAnotherProcess(last, now)) startedAt = sample.at;
-      const what =
-        whatWentBack(last, now) ||
-        (sample.at - startedAt <= lateListMs && haveMostLeft(last.held, now.held) && 'voters') ||
-        (told === undefined && areMostGone(fewestKeys, last, now) && 'deleted');
-      // Data that went back matters more than who left with it.
-      if (what && !(what === 'voters' && told?.what === 'revision'))
-        told = { what, before: last.held, after: now.held };
+      const kind = classify(last, now);
+      if (kind && !isSuperseded(kind, rollback)) rollback = { what: kind, before: last.held, after: now.held };
     }
     last = now;
     fewestKeys = Math.min(fewestKeys, now.held.keys ?? fewestKeys);
-    return told;
+    return rollback;
   };
 }
 
-function knownOf(sample: ClusterSample): Known | undefined {
-  const reported = reportedLeader(sample);
-  const leader = reported.state === 'leader' ? sample.members.find(({ id }) => id === reported.id) : undefined;
-  if (!isAnswering(leader)) return undefined;
-  const held = {
+/** Lost data matters more than the voters that left with it. */
+const isSuperseded = (kind: WentBack['what'], current?: WentBack) => kind === 'voters' && current?.what === 'revision';
+
+function observeLeader(sample: ClusterSample): Observation | undefined {
+  const leader = findLeaderSample(sample);
+  if (!hasStatus(leader)) return undefined;
+  const contents = {
     at: sample.at,
     clusterId: sample.clusterId,
     revision: leader.status.revision,
     keys: leader.metrics?.relay ? undefined : leader.metrics && total(leader.metrics.set, keysFamily),
-    voters: sample.members.flatMap((one) =>
-      isLearner(one) || unstarted(one) ? [] : { id: one.id, label: labelAmong(sample.members, one) },
+    voters: sample.members.flatMap((member) =>
+      isLearner(member) || unstarted(member) ? [] : { id: member.id, label: labelAmong(sample.members, member) },
     ),
   };
-  return { held, sample, leader };
+  return { held: contents, sample, leader };
 }
 
 const keysFamily = 'etcd_debugging_mvcc_keys_total';
 
-const isAnswering = (member: MemberSample | undefined): member is Answering => member?.status !== undefined;
+const hasStatus = (member: MemberSample | undefined): member is MemberWithStatus => member?.status !== undefined;
 
-/** A restore gives the cluster a new id, and leaves its members where they were. */
-const isSamePlace = (last: Known, { held, leader }: Known): boolean =>
-  last.held.clusterId === held.clusterId ||
+/** A restore gives the cluster a new id, but keeps its peer URLs. */
+const isSameDeployment = (last: Observation, { held: contents, leader }: Observation): boolean =>
+  last.held.clusterId === contents.clusterId ||
   last.sample.members.some(({ peerUrls }) => peerUrls.some((url) => leader.peerUrls.includes(url)));
 
-function whatWentBack(last: Known, now: Known): WentBack['what'] | undefined {
+function detectDataRollback(last: Observation, now: Observation): WentBack['what'] | undefined {
   if (!isAnotherProcess(last, now)) return undefined;
   const { revision, raftIndex, appliedIndex } = now.leader.status;
-  // An entry that is not applied yet brings one revision at most.
-  if (revision + raftIndex - appliedIndex < last.held.revision && !hasNeverHadMore(last, now)) return 'revision';
-  const isNewLog = raftIndex < last.leader.status.raftIndex && !hasNeverHadMore(last, now);
+  // Each unapplied entry adds at most one revision.
+  if (revision + raftIndex - appliedIndex < last.held.revision && !isOnlyLagging(last, now)) return 'revision';
+  const isNewLog = raftIndex < last.leader.status.raftIndex && !isOnlyLagging(last, now);
   return isNewLog && (now.held.keys ?? Number.NaN) < (last.held.keys ?? Number.NaN) ? 'keys' : undefined;
 }
 
-/** The member list may come some samples after the first answer of a process. */
-const lateListMs = 10_000;
+/** The member list can arrive a few samples after a process first responds. */
+const memberListDelayMs = 10_000;
 
-/** Members are removed one by one, and by a majority. */
-function haveMostLeft(before: Held, after: Held): boolean {
-  const left = before.voters.filter(({ id }) => after.voters.some((one) => one.id === id));
-  return after.voters.length < before.voters.length && 2 * left.length < before.voters.length;
+/** Regular removals happen one at a time and need a majority. */
+function hasLostMostVoters(before: Held, after: Held): boolean {
+  const remaining = before.voters.filter(({ id }) => after.voters.some((member) => member.id === id));
+  return after.voters.length < before.voters.length && 2 * remaining.length < before.voters.length;
 }
 
-/** No process forgets what it had. Its connection ends with it; recordings of the first releases do not tell of that. */
-function isAnotherProcess({ sample }: Known, { leader }: Known): boolean {
+/** Only a new process can lose data, and it needs a new connection. Early recordings lack `connectedMono`. */
+function isAnotherProcess({ sample }: Observation, { leader }: Observation): boolean {
   const before = sample.members.find(({ id }) => id === leader.id)?.status;
   return before?.connectedMono === undefined || before.connectedMono !== leader.status.connectedMono;
 }
 
-/** A leader that is cut off does not know at once that another one has gone on. */
-function hasNeverHadMore({ sample }: Known, { leader }: Known): boolean {
+/** A partitioned leader can lag behind its successor without having lost anything. */
+function isOnlyLagging({ sample }: Observation, { leader }: Observation): boolean {
   const before = sample.members.find(({ id }) => id === leader.id)?.status;
   return (
     before !== undefined && before.revision <= leader.status.revision && before.raftIndex <= leader.status.raftIndex
   );
 }
 
-/** Who deletes what he has written while we looked, as a benchmark does, takes nothing that was there. */
-const areMostGone = (fewest: number, last: Known, { held: { keys = Number.NaN } }: Known): boolean =>
-  fewest >= leastKeys && keys < Math.min(fewest, last.held.keys ?? 0) / 2;
+/** Deleting keys that were written during the observation, as a benchmark does, is not a loss. */
+const hasLostMostKeys = (fewest: number, last: Observation, { held: { keys = Number.NaN } }: Observation): boolean =>
+  fewest >= minKeys && keys < Math.min(fewest, last.held.keys ?? 0) / 2;
 
-function isMended({ what, before }: WentBack, last: Known, now: Known): boolean {
-  if (what === 'voters') return now.held.voters.length >= before.voters.length;
-  if (what !== 'revision') return (now.held.keys ?? Number.NaN) >= (before.keys ?? Number.NaN);
-  // Writes that pass the old revision mend nothing: a client that had it misses them.
+function isRecovered({ what: kind, before }: WentBack, last: Observation, now: Observation): boolean {
+  if (kind === 'voters') return now.held.voters.length >= before.voters.length;
+  if (kind !== 'revision') return (now.held.keys ?? Number.NaN) >= (before.keys ?? Number.NaN);
+  // New writes that pass the old revision fix nothing, because a client that saw that revision misses them.
   return last.held.revision < before.revision && now.held.revision >= before.revision && isAnotherProcess(last, now);
 }

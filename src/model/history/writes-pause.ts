@@ -1,28 +1,27 @@
 import { takesWrites, tellsNothing } from '../sample/access.ts';
-import { reportedLeader } from '../sample/reported-leader.ts';
-import type { ClusterSample } from '../sample/sample.ts';
+import { findLeaderSample } from '../sample/reported-leader.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import { total } from '../sample/series-index.ts';
 import type { Change } from './value-changes.ts';
 
-/** Whether etcd takes writes. An election that begins and ends between two samples is not seen. */
+/** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
 export type WritesState = 'work' | 'fail' | 'unknown';
 
-/** For how many seconds of a time writes failed, and for how many that is not known. */
 export type WritesPause = { readonly failedSeconds: number; readonly unknownSeconds: number };
 
-type WithChanges = { changes(what: 'writes'): readonly Change<WritesState>[] };
+type WithChanges = { changes(key: 'writes'): readonly Change<WritesState>[] };
 
-export function writesStateIn(sample: ClusterSample, commitsNothing: boolean): WritesState {
+export function writesStateIn(sample: ClusterSample, isStalled: boolean): WritesState {
   if (sample.members.every(tellsNothing)) return 'unknown';
-  if (!takesWrites(sample) || commitsNothing) return 'fail';
-  // Followers name a leader that has ended until their time for an election comes.
-  const leader = reportedLeader(sample);
-  const isSilent = leader.state === 'leader' && sample.members.some((one) => one.id === leader.id && tellsNothing(one));
-  return isSilent ? 'unknown' : 'work';
+  if (!takesWrites(sample) || isStalled) return 'fail';
+  // Followers keep reporting a dead leader until their election timeout.
+  const leader = findLeaderSample(sample);
+  return leader && tellsNothing(leader) ? 'unknown' : 'work';
 }
 
 export const writesState = (moment: WithChanges): WritesState => moment.changes('writes').at(-1)?.value ?? 'unknown';
 
-/** Between two wall times, as far as a moment knows them. */
+/** Sums the time between two wall times in which writes failed or their state was unknown. */
 export const writesPause = (moment: WithChanges, fromAt: number, toAt: number): WritesPause =>
   pauseIn(moment.changes('writes'), fromAt, toAt);
 
@@ -31,4 +30,49 @@ export function pauseIn(changes: readonly Change<WritesState>[], fromAt: number,
   for (const [index, { at, value }] of changes.entries())
     ms[value] += Math.max(0, Math.min(toAt, changes[index + 1]?.at ?? toAt) - Math.max(fromAt, at));
   return { failedSeconds: ms.fail / 1000, unknownSeconds: ms.unknown / 1000 };
+}
+
+/** Reads the commit index from Status, or else from a metrics page. A relayed page is too old for this. */
+export function committedIndex({ status, metrics }: MemberSample): number | undefined {
+  if (status) return Number(status.raftIndex);
+  return metrics && !metrics.relay ? total(metrics.set, 'etcd_server_proposals_committed_total') : undefined;
+}
+
+export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>
+  metrics !== undefined && (total(metrics.set, 'etcd_disk_defrag_inflight') ?? 0) > 0;
+
+/** A proposal stays pending this long only if the raft log is stalled. */
+const minStallMs = 3000;
+
+/**
+ * Returns a function that takes samples in order and reports since when (wall ms) the leader has had pending proposals
+ * without a commit. Only a commit ends a stall, because writes still fail after the clients give up.
+ */
+export function createCommitWatch(): (sample: ClusterSample) => number | undefined {
+  let lastCommit: { readonly leader: string; readonly index: number } | undefined;
+  let firstPending: ClusterSample | undefined;
+  let isStuck = false;
+  return (sample) => {
+    const member = findLeaderSample(sample);
+    const index = member && committedIndex(member);
+    // While the leader does not respond, the state of its raft log is unknown.
+    if (member === undefined || index === undefined) return isStuck ? firstPending?.at : undefined;
+    if (
+      lastCommit === undefined ||
+      lastCommit.index !== index ||
+      lastCommit.leader !== member.id ||
+      (firstPending && sample.mono < firstPending.mono)
+    ) {
+      lastCommit = { leader: member.id, index };
+      firstPending = undefined;
+      isStuck = false;
+    }
+    const pending = member.metrics && total(member.metrics.set, 'etcd_server_proposals_pending');
+    // Proposals stay pending until they are applied, which a defragmentation blocks.
+    if (pending && !isDefragmenting(member)) {
+      firstPending ??= sample;
+      isStuck ||= sample.mono - firstPending.mono >= minStallMs;
+    } else if (pending === 0 && !isStuck) firstPending = undefined;
+    return isStuck ? firstPending?.at : undefined;
+  };
 }

@@ -1,11 +1,12 @@
+import { getOrCreate } from '../basics/get-or-create.ts';
 import { standstillSeconds } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { clockOffsetMs } from '../history/process-start.ts';
 import { revisionGrowth } from '../history/rate-over-time.ts';
-import { furthestStatus } from '../sample/furthest-status.ts';
+import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.ts';
+import { furthestStatus } from '../sample/reported-leader.ts';
 import type { MetricsSample, StatusSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
-import { evaluateHostGauge, evaluateHostRate } from './evaluate-host.ts';
 import { evaluateRoundTrip } from './evaluate-round-trip.ts';
 import {
   collecting,
@@ -21,54 +22,54 @@ import {
 import { forecastOf, growthOf } from './growth.ts';
 import type { Recipe, RecipeOf, StatusNumber } from './recipe.ts';
 
-/** The number of a recipe for one member, or why there is none. */
-export function evaluate(recipe: Recipe, context: MetricContext): Evaluation {
-  switch (recipe.kind) {
+/** Returns the value of a query for one member, or the reason why it is unknown. */
+export function evaluate(query: Recipe, context: MetricContext): Evaluation {
+  switch (query.kind) {
     case 'gauge': {
-      const read = ofPage(context, (page) => total(page.set, recipe.family, recipe.where));
-      return recipe.appears && read.unknown?.reason === 'not-exposed' ? unknown('no-observations') : read;
+      const result = readPage(context, (page) => total(page.set, query.family, query.where));
+      return query.appears && result.unknown?.reason === 'not-exposed' ? unknown('no-observations') : result;
     }
     case 'since':
-      return evaluateSince(recipe.family, context);
+      return evaluateSince(query.family, context);
     case 'rate':
     case 'increase':
-      return evaluateCounter(recipe, context);
+      return evaluateCounter(query, context);
     case 'quantile':
-      return evaluateQuantile(recipe, context);
+      return evaluateQuantile(query, context);
     case 'roundTrip':
-      return evaluateRoundTrip(recipe.to, context);
+      return evaluateRoundTrip(query.to, context);
     case 'status':
-      return evaluateStatus(recipe.field, context);
+      return evaluateStatus(query.field, context);
     case 'hostGauge':
-      return evaluateHostGauge(recipe.field, context);
+      return evaluateHostGauge(query.field, context);
     case 'hostRate':
-      return evaluateHostRate(recipe.field, context);
+      return evaluateHostRate(query.field, context);
     case 'behind':
-      return evaluateBehind(recipe.field, context);
+      return evaluateLag(query.field, context);
     case 'standstill':
-      return evaluateStandstill(context);
+      return evaluateStall(context);
     case 'revisionRate':
       return evaluateRevisionRate(context);
     case 'linearizable':
       return evaluateLinearizable(context);
     case 'growth':
-      return evaluateGrowth(recipe, context);
+      return evaluateGrowth(query, context);
     case 'untilFull':
-      return evaluateUntilFull(recipe, context);
+      return evaluateUntilFull(query, context);
     case 'ratio':
-      return combine(recipe.over, recipe.under, context, (over, under) => (under > 0 ? over / under : undefined));
+      return combine(query.over, query.under, context, (over, under) => (under > 0 ? over / under : undefined));
     case 'difference':
-      return combine(recipe.left, recipe.right, context, (left, right) => Math.max(0, left - right));
+      return combine(query.left, query.right, context, (left, right) => Math.max(0, left - right));
     case 'quota': {
-      const read = evaluate(recipe.of, context);
-      return read.value !== undefined && read.value < 0 ? unknown('no-quota') : read;
+      const result = evaluate(query.of, context);
+      return result.value !== undefined && result.value < 0 ? unknown('no-quota') : result;
     }
     case 'first':
-      return evaluateFirst(recipe.of, context);
+      return evaluateFirst(query.of, context);
   }
 }
 
-function ofPage(context: MetricContext, read: (page: MetricsSample) => number | undefined): Evaluation {
+function readPage(context: MetricContext, read: (page: MetricsSample) => number | undefined): Evaluation {
   const page = context.member.metrics;
   if (!page) return withoutPage(context.member);
   const value = read(page);
@@ -76,7 +77,7 @@ function ofPage(context: MetricContext, read: (page: MetricsSample) => number | 
 }
 
 function evaluateSince(family: string, context: MetricContext): Evaluation {
-  const time = ofPage(context, (page) => total(page.set, family));
+  const time = readPage(context, (page) => total(page.set, family));
   if (time.value === undefined) return time;
   const { metrics } = context.member;
   if (time.value <= 0 || metrics === undefined) return unknown('no-observations');
@@ -84,12 +85,12 @@ function evaluateSince(family: string, context: MetricContext): Evaluation {
   return known(Math.max(0, (context.moment.at + clockOffsetMs(metrics)) / 1000 - time.value));
 }
 
-/** 0 in these fields means that this version of etcd does not fill them. */
+/** A 0 in these fields means that this etcd version does not report them. */
 const neverZero: readonly StatusNumber[] = ['dbSizeBytes', 'dbInUseBytes', 'quotaBytes'];
 
 function evaluateStatus(field: StatusNumber, { member }: MetricContext): Evaluation {
   if (!member.status) return withoutStatus(member);
-  // As the metric has it.
+  // The metric also reports -1 in this case.
   if (field === 'quotaBytes' && member.status.hasNoQuota) return known(-1);
   const value = member.status[field];
   if (value === undefined || (Number(value) === 0 && neverZero.includes(field))) return unknown('not-exposed');
@@ -105,20 +106,20 @@ function evaluateLinearizable({ member, moment }: MetricContext): Evaluation {
   if (!read) return unknown('not-asked');
   if (read.seconds === undefined) return unknown('down');
   if (read.seconds <= slowReadSeconds) return known(read.seconds);
-  const earlier = moment.last((then) => then.member(member.id)?.linearizable?.at !== read.at);
+  const earlier = moment.last((past) => past.member(member.id)?.linearizable?.at !== read.at);
   const previous = earlier?.member(member.id)?.linearizable;
   const confirmedValue = previous ? Math.min(read.seconds, previous.seconds ?? read.seconds) : 0;
   return { ...collecting(moment.sample.intervalSeconds), value: read.seconds, confirmedValue };
 }
 
-function evaluateStandstill({ moment, member }: MetricContext): Evaluation {
+function evaluateStall({ moment, member }: MetricContext): Evaluation {
   const seconds = standstillSeconds(moment, member.id);
   return seconds === undefined ? withoutStatus(member) : known(seconds);
 }
 
 function evaluateRevisionRate({ moment, member }: MetricContext): Evaluation {
   if (!member.status) return withoutStatus(member);
-  const growth = revisionGrowth(moment, (then) => then.member(member.id)?.status?.revision);
+  const growth = revisionGrowth(moment, (past) => past.member(member.id)?.status?.revision);
   if (growth === undefined) return collecting(moment.sample.intervalSeconds);
   const { perSecond, seconds } = growth;
   return perSecond < 0 ? unknown('no-observations') : { ...known(perSecond), windowSeconds: seconds };
@@ -131,8 +132,8 @@ function evaluateGrowth({ of }: RecipeOf<'growth'>, context: MetricContext): Eva
   return perSecond === undefined ? collecting(secondsLeft) : { ...known(perSecond), windowSeconds: historySeconds };
 }
 
-function evaluateUntilFull(recipe: RecipeOf<'untilFull'>, context: MetricContext): Evaluation {
-  const [inUse, quota] = [evaluate(recipe.inUse, context), evaluate(recipe.quota, context)];
+function evaluateUntilFull(query: RecipeOf<'untilFull'>, context: MetricContext): Evaluation {
+  const [inUse, quota] = [evaluate(query.inUse, context), evaluate(query.quota, context)];
   if (inUse.value === undefined) return inUse;
   if (quota.value === undefined) return quota;
   const growth = growthOf(context.moment, context.member.id);
@@ -146,43 +147,81 @@ function combine(
   a: Recipe,
   b: Recipe,
   context: MetricContext,
-  of: (left: number, right: number) => number | undefined,
+  compute: (left: number, right: number) => number | undefined,
 ): Evaluation {
   const left = evaluate(a, context);
   if (left.value === undefined) return left;
   const right = evaluate(b, context);
   if (right.value === undefined) return right;
-  const value = of(left.value, right.value);
+  const value = compute(left.value, right.value);
   if (value === undefined) return unknown('no-observations');
   return { ...known(value), events: left.events, windowSeconds: left.windowSeconds ?? right.windowSeconds };
 }
 
-function evaluateFirst(recipes: readonly Recipe[], context: MetricContext): Evaluation {
+function evaluateFirst(queries: readonly Recipe[], context: MetricContext): Evaluation {
   let reason: Evaluation | undefined;
-  for (const recipe of recipes) {
-    const read = evaluate(recipe, context);
-    if (read.value !== undefined) return read;
-    // The reason of a recipe whose metric is exposed says more than "not exposed".
-    if (reason === undefined || reason.unknown?.reason === 'not-exposed') reason = read;
+  for (const query of queries) {
+    const result = evaluate(query, context);
+    if (result.value !== undefined) return result;
+    // Any other reason is more informative than "not exposed".
+    if (reason === undefined || reason.unknown?.reason === 'not-exposed') reason = result;
   }
   return reason ?? unknown('not-exposed');
 }
 
-type Field = RecipeOf<'behind'>['field'];
+type LagField = RecipeOf<'behind'>['field'];
 
-/** How many entries this member is behind the furthest one. What the cluster may have written between their two answers is no lag. */
-function evaluateBehind(field: Field, context: MetricContext): Evaluation {
+/** Returns the lag behind the most advanced member, or 0 if writes between the two responses can explain it. */
+function evaluateLag(field: LagField, context: MetricContext): Evaluation {
   const { status } = context.member;
   if (!status) return withoutStatus(context.member);
   const furthest = furthestStatus(context.moment.sample, field) ?? status;
   const lag = Number(furthest[field] - status[field]);
   const secondsBetween = status.rttSeconds + furthest.rttSeconds;
-  return known(lag <= Math.ceil(perSecond(field, furthest, context.moment) * secondsBetween) ? 0 : lag);
+  return known(lag <= Math.ceil(measureRate(field, furthest, context.moment) * secondsBetween) ? 0 : lag);
 }
 
-/** How fast the field has grown since the sample before. */
-function perSecond(field: Field, furthest: StatusSample, moment: Moment): number {
+/** Returns the growth of the field per second since the previous sample. */
+function measureRate(field: LagField, furthest: StatusSample, moment: Moment): number {
   const { before } = moment;
   const old = before && furthestStatus(before.sample, field);
   return before && old ? Math.max(0, Number(furthest[field] - old[field])) / moment.secondsSince(before) : 0;
+}
+
+/** Host metrics are unavailable for most members, which is not an error. */
+const noHost = unknown('no-host');
+
+export function evaluateHostGauge(field: HostGauge, { member }: MetricContext): Evaluation {
+  const value = member.host?.[field];
+  return value === undefined ? noHost : known(value);
+}
+
+export function evaluateHostRate(field: HostCounter, context: MetricContext): Evaluation {
+  const now = context.member.host;
+  const to = now?.[field];
+  if (now === undefined || to === undefined) return noHost;
+  const first = getOrCreate(firstHostSamples, context, () => findFirstHostSample(now, context));
+  const from = first?.[field];
+  if (first === undefined || from === undefined) return collecting(context.moment.sample.intervalSeconds);
+  const windowSeconds = now.upSeconds - first.upSeconds;
+  // A summed counter falls when a thread exits or an interface disappears.
+  return { ...known(Math.max(0, to - from) / windowSeconds), windowSeconds };
+}
+
+const firstHostSamples = new WeakMap<MetricContext, HostSample | undefined>();
+
+/** How far to search for an earlier sample if a daemon with a long interval has only one in the window. */
+const maxHostLookbackSeconds = 300;
+
+/** Returns the earliest host sample in the window since which neither the host nor etcd has restarted. */
+function findFirstHostSample(
+  now: HostSample,
+  { moment, member, windowSeconds = 0 }: MetricContext,
+): HostSample | undefined {
+  const isEarlier = (past: Moment): boolean => {
+    const host = past.member(member.id)?.host;
+    return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;
+  };
+  const inWindow = moment.first(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
+  return (inWindow ?? moment.last(isEarlier, maxHostLookbackSeconds))?.member(member.id)?.host;
 }

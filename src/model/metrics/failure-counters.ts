@@ -17,7 +17,7 @@ export const snapshotFailures = 'etcd_network_snapshot_send_failures';
 const checkPath = 'Look for a proxy, load balancer or NAT between the members that closes connections.';
 const checkProbes = "Read the reason in this member's log. Failed liveness probes make the kubelet restart etcd.";
 
-/** ★ The failure counters of etcd 3.4 to 3.7, the most specific first. Those of the v2 store count missing keys, and are left out. */
+/** Covers etcd 3.4 to 3.7, most specific first. The v2 store's counters are omitted, as they count missing keys. */
 export const failureCounters: readonly FailureCounter[] = [
   { family: snapshotFailures, noun: 'failed snapshot sends', label: 'To', minCount: 3, remedy: checkPath },
   {

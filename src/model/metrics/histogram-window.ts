@@ -1,33 +1,36 @@
 import { type BucketIncrease, bucketIncreaseOf, type PagePair } from '../history/increase.ts';
 import { readAt, restartedBetween } from '../history/process-start.ts';
+import { answered } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
+import { total } from '../sample/series-index.ts';
+import { roundTripFamily } from './evaluate-round-trip.ts';
 import { addBuckets } from './quantile.ts';
 
 /** The observations of a member's histogram over a window, and how many seconds of it the pages cover. */
 export type HistogramWindow = { readonly buckets: BucketIncrease; readonly seconds: number };
 
-/** Reads `family` from the samples up to `number` that lie within `windowSeconds`; undefined without two pages to compare. */
+/** The window ends at sample `end`. Returns undefined without two pages to compare. */
 export function histogramWindow(
   samples: { readonly oldest: number; sampleAt(number: number): ClusterSample | undefined },
   memberId: string,
   family: string,
   windowSeconds: number,
-  number: number,
+  end: number,
 ): HistogramWindow | undefined {
-  const pageAt = (at: number) => {
-    const sample = samples.sampleAt(at);
+  const getPage = (index: number) => {
+    const sample = samples.sampleAt(index);
     const page = sample?.members.find(({ id }) => id === memberId)?.metrics;
     return sample && page && { page, at: readAt(sample, page) };
   };
-  const last = pageAt(number);
+  const last = getPage(end);
   if (!last) return undefined;
   let buckets: BucketIncrease | undefined;
   let to = last;
-  for (let at = number - 1; at >= Math.max(0, samples.oldest); at--) {
-    const from = pageAt(at);
-    // A page that another daemon passed on stands in several samples.
+  for (let index = end - 1; index >= Math.max(0, samples.oldest); index--) {
+    const from = getPage(index);
+    // A relayed page appears in several samples.
     if (!from || (from.page.relay && from.page.mono === to.page.mono)) continue;
-    // Half a second more, for polls that came a little early.
+    // The window gets half a second of slack for poll jitter.
     const seconds = (last.page.mono - from.page.mono) / 1000;
     const onlyPair = last.page.relay !== undefined && to === last;
     if ((seconds > windowSeconds + 0.5 && !onlyPair) || from.page.mono >= to.page.mono) break;
@@ -40,4 +43,45 @@ export function histogramWindow(
     to = from;
   }
   return buckets && { buckets, seconds: (last.page.mono - to.page.mono) / 1000 };
+}
+
+/** In seconds; `deviation` is the standard deviation. */
+type Spread = { readonly least: number; readonly most: number; readonly deviation: number };
+
+const spreadSeconds = 300;
+const minRecords = 3;
+
+/**
+ * Returns the spread of the RTTs that etcd recorded in the five minutes up to a sample. etcd smooths them, so single
+ * probes vary more. Returns undefined if either member was down, because etcd then records bogus values.
+ */
+export function roundTripSpread(
+  samples: { sampleAt(sampleNumber: number): ClusterSample | undefined },
+  sampleNumber: number,
+  from: string,
+  to: string,
+): Spread | undefined {
+  const where = { To: to };
+  const end = samples.sampleAt(sampleNumber)?.mono ?? 0;
+  const records: number[] = [];
+  let later: { count: number; sum: number } | undefined;
+  for (let index = sampleNumber; index >= 0; index--) {
+    const sample = samples.sampleAt(index);
+    if (sample === undefined || sample.mono > end || end - sample.mono > spreadSeconds * 1000) break;
+    if (sample.members.some((member) => [from, to].includes(member.id) && !answered(member))) return undefined;
+    const set = sample.members.find(({ id }) => id === from)?.metrics?.set;
+    const [count, sum] = ['count', 'sum'].map((part) => set && total(set, `${roundTripFamily}_${part}`, where));
+    if (count === undefined || sum === undefined) continue;
+    if (later !== undefined && later.count < count) break;
+    if (later !== undefined && later.count > count) records.push((later.sum - sum) / (later.count - count));
+    later = { count, sum };
+  }
+  if (records.length < minRecords) return undefined;
+  const mean = records.reduce((subtotal, seconds) => subtotal + seconds) / records.length;
+  const squares = records.reduce((subtotal, seconds) => subtotal + (seconds - mean) ** 2, 0);
+  return {
+    least: Math.min(...records),
+    most: Math.max(...records),
+    deviation: Math.sqrt(squares / (records.length - 1)),
+  };
 }

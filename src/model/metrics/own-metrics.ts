@@ -4,84 +4,81 @@ import type { Where } from '../sample/metric-set.ts';
 import { familiesOf, type Recipe } from './recipe.ts';
 import { type MetricEntry, type MetricId, registry } from './registry.ts';
 
-/** The name that the config file gives to a metric of its own. */
+/** The name of a metric that the config file defines. */
 export type OwnMetricId = string & { readonly isOwnMetric: true };
 
-/** A metric of the registry, or one of the config file. */
 export type AnyMetricId = MetricId | OwnMetricId;
 
-/** The metrics of the config file, in its order. */
+/** In the order of the config file. */
 export type OwnMetrics = Readonly<Record<OwnMetricId, MetricEntry>>;
 
-/** All readings of one member. */
 export type Readings = Readonly<Record<MetricId, Reading>> & Readonly<Record<OwnMetricId, Reading>>;
 
-/** A view, or the thresholds that it was made with. */
-type WithOwnMetrics = { readonly ownMetrics?: OwnMetrics | undefined };
+/** A view, or the thresholds that it was built with. */
+type WithCustomMetrics = { readonly ownMetrics?: OwnMetrics | undefined };
 
 export const isInRegistry = (id: string): id is MetricId => Object.hasOwn(registry, id);
 
-export const ownMetricIds = (of: WithOwnMetrics | undefined): readonly OwnMetricId[] =>
-  Object.keys(of?.ownMetrics ?? {}) as OwnMetricId[];
+export const ownMetricIds = (source: WithCustomMetrics | undefined): readonly OwnMetricId[] =>
+  Object.keys(source?.ownMetrics ?? {}) as OwnMetricId[];
 
-/** The entry of any metric. Throws for a name that the config file does not have. */
-export function metricOf(of: WithOwnMetrics | undefined, id: AnyMetricId): MetricEntry {
-  const entry = isInRegistry(id) ? registry[id] : of?.ownMetrics?.[id];
+/** Throws if the metric is in neither the registry nor the config file. */
+export function metricOf(source: WithCustomMetrics | undefined, id: AnyMetricId): MetricEntry {
+  const entry = isInRegistry(id) ? registry[id] : source?.ownMetrics?.[id];
   if (entry === undefined) throw new Error(`there is no metric ${id}`);
   return entry;
 }
 
-/** The reading of any metric. */
 export const readingOf = ({ readings }: { readonly readings: Readings }, id: AnyMetricId): Reading =>
   readings[id] ?? { level: 'unknown', unknown: { reason: 'not-asked' } };
 
-/** The families of the metrics page that the metrics of the config file read; a histogram also for its sum and its count. */
-export const ownFamilies = (of: WithOwnMetrics | undefined): readonly string[] =>
-  ownMetricIds(of)
-    .flatMap((id) => familiesOf(metricOf(of, id).recipe))
+/** Returns the families that custom metrics read, plus the base name of each histogram series. */
+export const ownFamilies = (source: WithCustomMetrics | undefined): readonly string[] =>
+  ownMetricIds(source)
+    .flatMap((id) => familiesOf(metricOf(source, id).recipe))
     .flatMap((family) => [...new Set([family, family.replace(/_(?:bucket|sum|count)$/, '')])]);
 
-/** The entry of a metric of the config file: it is a column wherever there is room, before most others. */
-export function ownMetricEntry(name: string, recipe: Recipe, unit: Unit | undefined, below: boolean): MetricEntry {
+/** A custom metric gets a table column that outranks most others. */
+export function ownMetricEntry(name: string, query: Recipe, unit: Unit | undefined, below: boolean): MetricEntry {
   return {
     title: name,
-    unit: unit ?? usualUnit(recipe),
-    recipe,
+    unit: unit ?? usualUnit(query),
+    recipe: query,
     column: { header: name, width: 7, weight: 85, show: 'withUnit' },
     ...(below && { below }),
-    help: `From the config file: ${recipeText(recipe)}.`,
+    help: `From the config file: ${describeQuery(query)}.`,
   };
 }
 
-/** The unit that the names of the families tell, by the custom of Prometheus. */
-export function usualUnit(recipe: Recipe): Unit {
-  if (recipe.kind === 'ratio') return ratioUnit(recipe.over, recipe.under);
-  const [family = ''] = familiesOf(recipe);
-  const [, word] = /_(bytes|seconds)(?:_total|_sum)?$/.exec(family) ?? [];
-  if (recipe.kind === 'rate') return word === 'bytes' ? 'bytesPerSecond' : 'perSecond';
-  // A moment is no length of time.
-  if (recipe.kind === 'gauge' && /_time(?:stamp)?_seconds$/.test(family)) return 'count';
-  return word === 'bytes' || word === 'seconds' ? word : 'count';
+/** Infers the unit from the family name, by the Prometheus naming conventions. */
+export function usualUnit(query: Recipe): Unit {
+  if (query.kind === 'ratio') return inferRatioUnit(query.over, query.under);
+  const [family = ''] = familiesOf(query);
+  const [, suffix] = /_(bytes|seconds)(?:_total|_sum)?$/.exec(family) ?? [];
+  if (query.kind === 'rate') return suffix === 'bytes' ? 'bytesPerSecond' : 'perSecond';
+  // A timestamp is not a duration.
+  if (query.kind === 'gauge' && /_time(?:stamp)?_seconds$/.test(family)) return 'count';
+  return suffix === 'bytes' || suffix === 'seconds' ? suffix : 'count';
 }
 
-/** Like by like is a share; seconds or bytes by a number of events are a mean. */
-function ratioUnit(over: Recipe, under: Recipe): Unit {
-  const unitOf = (recipe: Recipe) => usualUnit({ kind: 'gauge', family: familiesOf(recipe)[0] ?? '' });
-  return unitOf(over) === unitOf(under) ? 'ratio' : unitOf(over);
+/** Dividing equal units gives a ratio. Dividing seconds or bytes by a count gives a mean. */
+function inferRatioUnit(numerator: Recipe, denominator: Recipe): Unit {
+  const inferBaseUnit = (query: Recipe) => usualUnit({ kind: 'gauge', family: familiesOf(query)[0] ?? '' });
+  return inferBaseUnit(numerator) === inferBaseUnit(denominator) ? 'ratio' : inferBaseUnit(numerator);
 }
 
-function recipeText(recipe: Recipe): string {
-  if (recipe.kind === 'ratio') return `${recipeText(recipe.over)} divided by ${recipeText(recipe.under)}`;
-  const series = `${familiesOf(recipe).join()}${'where' in recipe ? whereText(recipe.where) : ''}`;
-  if (recipe.kind === 'quantile') return `p${Number((recipe.q * 100).toFixed(4))} of ${series}`;
-  return recipe.kind === 'rate' ? `the rate of ${series}` : series;
+function describeQuery(query: Recipe): string {
+  if (query.kind === 'ratio') return `${describeQuery(query.over)} divided by ${describeQuery(query.under)}`;
+  const series = `${familiesOf(query).join()}${'where' in query ? describeFilter(query.where) : ''}`;
+  if (query.kind === 'quantile') return `p${Number((query.q * 100).toFixed(4))} of ${series}`;
+  return query.kind === 'rate' ? `the rate of ${series}` : series;
 }
 
-function whereText(where: Where | undefined): string {
-  const labels = Object.entries(where ?? {}).map(([label, wanted]) =>
-    typeof wanted === 'object' && 'not' in wanted
-      ? `${label} is not ${wanted.not.join(' or ')}`
-      : `${label} is ${[wanted].flat().join(' or ')}`,
+function describeFilter(where: Where | undefined): string {
+  const labels = Object.entries(where ?? {}).map(([label, matcher]) =>
+    typeof matcher === 'object' && 'not' in matcher
+      ? `${label} is not ${matcher.not.join(' or ')}`
+      : `${label} is ${[matcher].flat().join(' or ')}`,
   );
   return labels.length === 0 ? '' : ` where ${labels.join(' and ')}`;
 }

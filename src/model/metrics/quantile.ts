@@ -1,37 +1,37 @@
 import type { BucketIncrease } from '../history/increase.ts';
 
-/** A quantile, how many observations it is computed from, and the bucket (low, high] in which it lies; high is Infinity beyond the last bound. */
+/** `bucket` is the range (low, high] that contains the value. `high` is Infinity beyond the last finite bound. */
 export type Quantile = {
   readonly value: number;
   readonly observations: number;
   readonly bucket: readonly [number, number];
 };
 
-/** Quantile `q` by linear interpolation within its bucket, as histogram_quantile does; beyond the last finite bound it is that bound. */
+/** Interpolates linearly within the bucket, like histogram_quantile. The result is capped at the last finite bound. */
 export function quantileOf({ bounds, counts }: BucketIncrease, q: number): Quantile | undefined {
   const observations = counts.reduce((sum, count) => sum + count, 0);
   if (observations <= 0) return undefined;
   const rank = q * observations;
   let below = 0;
-  let at = counts.findIndex((count) => {
+  let i = counts.findIndex((count) => {
     below += count;
     return count > 0 && below >= rank;
   });
-  if (at < 0) at = counts.findLastIndex((count) => count > 0);
-  const inside = counts[at] ?? 0;
+  if (i < 0) i = counts.findLastIndex((count) => count > 0);
+  const inside = counts[i] ?? 0;
   below -= inside;
-  const low = at === 0 ? Math.min(0, bounds[0] ?? 0) : (bounds[at - 1] ?? 0);
-  const high = bounds[at] ?? Number.POSITIVE_INFINITY;
+  const low = i === 0 ? Math.min(0, bounds[0] ?? 0) : (bounds[i - 1] ?? 0);
+  const high = bounds[i] ?? Number.POSITIVE_INFINITY;
   const value = high === Number.POSITIVE_INFINITY ? low : low + (high - low) * ((rank - below) / inside);
   return { value, observations, bucket: [low, high] };
 }
 
-/** How many observations are above `bound` for certain, without those of the bucket in which the bound lies. */
+/** Counts the observations that are certainly above `bound`, which excludes the bucket that contains it. */
 export const surelyAbove = ({ bounds, counts }: BucketIncrease, bound: number): number =>
-  counts.reduce((above, count, at) => ((at === 0 ? 0 : (bounds[at - 1] ?? 0)) >= bound ? above + count : above), 0);
+  counts.reduce((above, count, i) => ((i === 0 ? 0 : (bounds[i - 1] ?? 0)) >= bound ? above + count : above), 0);
 
-/** The observations of a histogram over two times, added up; undefined when the bucket bounds differ. */
+/** Returns undefined if the bucket bounds differ. */
 export function addBuckets(a: BucketIncrease, b: BucketIncrease): BucketIncrease | undefined {
-  if (a.bounds.length !== b.bounds.length || a.bounds.some((bound, at) => bound !== b.bounds[at])) return undefined;
-  return { bounds: a.bounds, counts: a.counts.map((count, at) => count + (b.counts[at] ?? 0)) };
+  if (a.bounds.length !== b.bounds.length || a.bounds.some((bound, i) => bound !== b.bounds[i])) return undefined;
+  return { bounds: a.bounds, counts: a.counts.map((count, i) => count + (b.counts[i] ?? 0)) };
 }

@@ -1,44 +1,46 @@
+import { getOrCreate } from '../basics/get-or-create.ts';
 import { hasNoQuota, type Reading, type Unknown } from '../basics/reading.ts';
 import type { Level } from '../basics/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { total } from '../sample/series-index.ts';
 import { evaluate } from './evaluate-recipe.ts';
-import type { Evaluation, MetricContext } from './evaluation.ts';
+import { type Evaluation, type MetricContext, metricContextAt } from './evaluation.ts';
 import { surelyAbove } from './quantile.ts';
 import type { Recipe } from './recipe.ts';
-import type { Levels } from './registry.ts';
+import { type Levels, type MetricId, registry } from './registry.ts';
 import { exceededBound } from './thresholds.ts';
 
-/** One metric of one member, with its level. */
-export function readMetric(recipe: Recipe, context: MetricContext, levels: Levels | undefined): Reading {
-  const evaluation = evaluate(recipe, context);
+/** Evaluates a query and assigns its level. A problem that ended within the window no longer counts. */
+export function readMetric(query: Recipe, context: MetricContext, levels: Levels | undefined): Reading {
+  const evaluation = evaluate(query, context);
   const reading = withLevel(evaluation, levels);
   if (levels === undefined) return reading;
-  const reached = reading.value === undefined ? 'unknown' : levelOf(evaluation.confirmedValue ?? reading.value, levels);
-  // A number that is too small has no events after whose end it could be read anew.
-  if ((reached !== 'warning' && reached !== 'critical') || levels.below) return reading;
-  const since = (bound: number) => sinceLast(bound, recipe, context, evaluation);
+  const level = reading.value === undefined ? 'unknown' : getLevel(evaluation.confirmedValue ?? reading.value, levels);
+  // A value that is too low has no bad events whose end could be detected.
+  if ((level !== 'warning' && level !== 'critical') || levels.below) return reading;
+  const evaluateSince = (bound: number) => evaluateSinceRecovery(bound, query, context, evaluation);
   const warning = levels.warning ?? levels.critical ?? 0;
   const [low = 0] = evaluation.bucket ?? [];
-  // When the bound lies inside the bucket of the quantile, the whole bucket counts as beyond it.
-  const now = since(Math.min(warning, evaluation.bucket ? low : warning));
-  if (now) return withLevel(now, levels);
-  // It may still be slow, but much less than before.
-  const eased = low > warning ? since(low) : undefined;
+  // If the threshold is inside the quantile's bucket, the whole bucket counts as above it.
+  const recovered = evaluateSince(Math.min(warning, evaluation.bucket ? low : warning));
+  if (recovered) return withLevel(recovered, levels);
+  // The member can still be slow, but much less so than before.
+  const eased = low > warning ? evaluateSince(low) : undefined;
   if (!eased) return reading;
-  const late = withLevel(eased, levels);
-  return late.level === 'unknown' && reading.level !== 'unknown' ? { ...late, level: 'warning' } : late;
+  const recent = withLevel(eased, levels);
+  return recent.level === 'unknown' && reading.level !== 'unknown' ? { ...recent, level: 'warning' } : recent;
 }
 
-/** A reading: the evaluation with its level. A number without bounds is ok, a missing number unknown. */
+/** A value without thresholds is ok, and a missing value is unknown. */
 export function withLevel(evaluation: Evaluation, levels: Levels | undefined): Reading {
   const { value, buckets, events, confirmedValue, unknown } = evaluation;
   if (value === undefined) return toReading(evaluation, hasNoQuota(evaluation) ? 'ok' : 'unknown', unknown);
   if (levels === undefined) return toReading(evaluation, 'ok');
-  const few = events !== undefined && events < (levels.least ?? 0);
-  const level = few ? 'ok' : levelOf(confirmedValue ?? value, levels);
-  // It was slow once, which nothing has confirmed yet.
-  if (confirmedValue !== undefined && level === 'ok' && levelOf(value, levels) !== 'ok')
+  const hasFewEvents = events !== undefined && events < (levels.least ?? 0);
+  const level = hasFewEvents ? 'ok' : getLevel(confirmedValue ?? value, levels);
+  // One slow value is unconfirmed.
+  if (confirmedValue !== undefined && level === 'ok' && getLevel(value, levels) !== 'ok')
     return toReading(evaluation, 'unknown', unknown);
   if (!buckets || level === 'ok' || levels.below) return toReading(evaluation, level);
   const bounds = level === 'critical' ? [levels.critical, levels.warning] : [levels.warning];
@@ -60,107 +62,113 @@ const toReading = (
   level,
 });
 
-/** Fewer slow observations than this make no level, unless they are half of all observations. */
-const leastSlow = 5;
-const leastOfFew = 2;
+/** A breach needs this many slow observations, or half of all observations and at least `minSlowIfSparse`. */
+const defaultMinSlow = 5;
+const minSlowIfSparse = 2;
 
-const countNeeded = (buckets: BucketIncrease, least = leastSlow): number =>
-  Math.min(least, Math.max(leastOfFew, surelyAbove(buckets, 0) / 2));
+const countNeeded = (buckets: BucketIncrease, minEvents = defaultMinSlow): number =>
+  Math.min(minEvents, Math.max(minSlowIfSparse, surelyAbove(buckets, 0) / 2));
 
-function countSlow(buckets: BucketIncrease, { warning, critical = 0, least }: Levels = {}): Reading['slow'] {
+function countSlow(buckets: BucketIncrease, { warning, critical = 0, least: minEvents }: Levels = {}): Reading['slow'] {
   const bound = warning ?? critical;
   const count = surelyAbove(buckets, bound);
-  const possible = surelyAbove(buckets, buckets.bounds.findLast((one) => one <= bound) ?? 0);
-  return { count, needed: Math.ceil(countNeeded(buckets, least)), isExact: count === possible };
+  const possible = surelyAbove(buckets, buckets.bounds.findLast((edge) => edge <= bound) ?? 0);
+  return { count, needed: Math.ceil(countNeeded(buckets, minEvents)), isExact: count === possible };
 }
 
 /**
- * Whether a quantile is beyond `bound` for certain, with enough observations. When the bound lies inside the quantile's bucket, it is not
- * known on which side of it the observations are, unless the mean of that bucket is beyond it.
+ * Whether a quantile is certainly above `bound`, with enough observations. If the bound is inside the quantile's
+ * bucket, those observations count only if their mean is provably above it.
  */
-function isConfirmed({ buckets, bucket, sum }: Evaluation, bound: number, least?: number): boolean {
+function isConfirmed({ buckets, bucket, sum }: Evaluation, bound: number, minEvents?: number): boolean {
   if (!buckets || !bucket) return false;
   const [low, high] = bucket;
   const above = surelyAbove(buckets, bound);
-  const isEnough = (slow: number) => slow >= countNeeded(buckets, least);
+  const isEnough = (slow: number) => slow >= countNeeded(buckets, minEvents);
   if (low >= bound) return isEnough(above);
   const inside = surelyAbove(buckets, low) - surelyAbove(buckets, high);
-  return sum !== undefined && leastMean(buckets, bucket, sum) > bound && isEnough(above + inside);
+  return sum !== undefined && computeMinMean(buckets, bucket, sum) > bound && isEnough(above + inside);
 }
 
-/** The lowest possible mean of one bucket: the observations in all others are taken as their upper bounds. */
-function leastMean({ bounds, counts }: BucketIncrease, [, high]: readonly [number, number], sum: number): number {
-  const others = counts.reduce((most, count, at) => {
-    const bound = bounds[at] ?? Number.POSITIVE_INFINITY;
-    return count === 0 || bound === high ? most : most + count * bound;
+/** Returns the lowest possible mean of a bucket, by putting all other observations at their upper bounds. */
+function computeMinMean({ bounds, counts }: BucketIncrease, [, high]: readonly [number, number], sum: number): number {
+  const others = counts.reduce((subtotal, count, index) => {
+    const bound = bounds[index] ?? Number.POSITIVE_INFINITY;
+    return count === 0 || bound === high ? subtotal : subtotal + count * bound;
   }, 0);
   return (sum - others) / (counts[bounds.indexOf(high)] || 1);
 }
 
-/** A problem is over when at most `still` events came in a time in which, at the rate before, `expected` more would have come. */
-const pauses = [
-  { expected: 5, still: 0 },
-  { expected: 8, still: 1 },
+/** A problem is over if at most `tolerated` events occurred while the earlier rate predicts `expected` more. */
+const recoveryRules = [
+  { expected: 5, tolerated: 0 },
+  { expected: 8, tolerated: 1 },
 ] as const;
-const mostStill = Math.max(...pauses.map(({ still }) => still));
-/** After so many seconds a pause counts whatever came before it. */
-const longPause = 10;
+const maxTolerated = Math.max(...recoveryRules.map(({ tolerated }) => tolerated));
+/** A pause of this length counts regardless of earlier pauses. */
+const longPauseSeconds = 10;
 
 /**
- * A window may still hold a problem that is over. When nothing beyond the bound has come for a while, this is the evaluation of the time since
- * then. Undefined while the problem goes on, and while requests wait, which no histogram shows before they end.
+ * Evaluates only the time since the last event above `bound`, because a window can contain a problem that is over.
+ * Returns undefined while it continues, or while requests are pending, which histograms show only on completion.
  */
-function sinceLast(bound: number, recipe: Recipe, context: MetricContext, seen: Evaluation): Evaluation | undefined {
-  const beyond = countBeyond(seen, bound);
-  const { windowSeconds } = seen;
-  if (beyond === undefined || windowSeconds === undefined) return undefined;
-  const spans = spansUpToNow(bound, recipe, context, windowSeconds, beyond);
-  for (const { expected, still } of pauses) {
-    const quiet = spans.findLast(({ count }) => count <= still);
+function evaluateSinceRecovery(
+  bound: number,
+  query: Recipe,
+  context: MetricContext,
+  fullWindow: Evaluation,
+): Evaluation | undefined {
+  const breaches = countBreaches(fullWindow, bound);
+  const { windowSeconds } = fullWindow;
+  if (breaches === undefined || windowSeconds === undefined) return undefined;
+  const spans = listTrailingSpans(bound, query, context, windowSeconds, breaches);
+  for (const { expected, tolerated } of recoveryRules) {
+    const quiet = spans.findLast(({ count }) => count <= tolerated);
     if (!quiet) continue;
-    const { read } = quiet;
-    const seconds = read.windowSeconds ?? quiet.seconds;
-    const missed = ((beyond - still) * seconds) / (windowSeconds - seconds);
-    if (seconds < longPause ? !isSurelyOver(spans, quiet, expected) : missed < expected) continue;
-    return read.value === undefined && isWaiting(context) ? undefined : read;
+    const { read: evaluation } = quiet;
+    const seconds = evaluation.windowSeconds ?? quiet.seconds;
+    const missed = ((breaches - tolerated) * seconds) / (windowSeconds - seconds);
+    if (seconds < longPauseSeconds ? !isSurelyOver(spans, quiet, expected) : missed < expected) continue;
+    return evaluation.value === undefined && hasPendingProposals(context) ? undefined : evaluation;
   }
   return undefined;
 }
 
-/** Whether a short pause is the end: events came often, and never with a pause of half its length. */
+/** A short pause ends a problem if events were frequent and never paused for half as long. */
 function isSurelyOver(spans: readonly Span[], quiet: Span, expected: number): boolean {
   const first = spans.at(-1);
   if (!first || quiet.count > 0) return false;
   const rate = first.count / (first.seconds - quiet.seconds);
-  return rate * quiet.seconds >= expected && quiet.seconds > 2 * longestPause(spans.slice(spans.indexOf(quiet) + 1));
+  return (
+    rate * quiet.seconds >= expected && quiet.seconds > 2 * findLongestPause(spans.slice(spans.indexOf(quiet) + 1))
+  );
 }
 
-/** The last seconds of a window, and how many events beyond the bound came in them. */
+/** The last `seconds` of a window, and the number of events above the threshold in them. */
 type Span = { readonly seconds: number; readonly count: number; readonly read: Evaluation };
 
-/** Spans that all end now, each longer than the one before it, up to the first that holds all events beyond the bound. */
-function spansUpToNow(
+/** Returns ever longer spans that end now, up to the first that contains all events above the threshold. */
+function listTrailingSpans(
   bound: number,
-  recipe: Recipe,
+  query: Recipe,
   context: MetricContext,
   windowSeconds: number,
-  beyond: number,
+  breaches: number,
 ): readonly Span[] {
   const step = Math.max(context.moment.sample.intervalSeconds, windowSeconds / 30);
   const spans: Span[] = [];
   for (let seconds = step; seconds < windowSeconds; seconds += step) {
-    const read = evaluate(recipe, { ...context, pageSpan: () => context.pageSpan({ exactly: seconds }) });
-    const count = read.unknown?.reason === 'no-observations' ? 0 : countBeyond(read, bound);
+    const evaluation = evaluate(query, { ...context, pageSpan: () => context.pageSpan({ exactly: seconds }) });
+    const count = evaluation.unknown?.reason === 'no-observations' ? 0 : countBreaches(evaluation, bound);
     if (count === undefined) continue;
-    spans.push({ seconds, count, read });
-    // While it goes on there is no pause to look for.
-    if (count >= beyond || (spans.length === 1 && count > mostStill)) break;
+    spans.push({ seconds, count, read: evaluation });
+    // If the newest span has events, there is no pause to find.
+    if (count >= breaches || (spans.length === 1 && count > maxTolerated)) break;
   }
   return spans;
 }
 
-/** Seconds between two events, at most, while there were some. */
-function longestPause(spans: readonly Span[]): number {
+function findLongestPause(spans: readonly Span[]): number {
   let longest = 0;
   let last = spans[0];
   for (const span of spans) {
@@ -170,10 +178,26 @@ function longestPause(spans: readonly Span[]): number {
   return longest;
 }
 
-const countBeyond = ({ buckets, events }: Evaluation, bound: number): number | undefined =>
+const countBreaches = ({ buckets, events }: Evaluation, bound: number): number | undefined =>
   buckets ? surelyAbove(buckets, bound) : events;
 
-const isWaiting = ({ member: { metrics } }: MetricContext): boolean =>
+const hasPendingProposals = ({ member: { metrics } }: MetricContext): boolean =>
   metrics !== undefined && (total(metrics.set, 'etcd_server_proposals_pending') ?? 0) > 0;
 
-const levelOf = (value: number, levels: Levels): Level => exceededBound(value, levels)?.severity ?? 'ok';
+const getLevel = (value: number, levels: Levels): Level => exceededBound(value, levels)?.severity ?? 'ok';
+
+/** Returns the latest value within `seconds`. The metric must not need a window. */
+export function lastReading(moment: Moment, id: string, metric: MetricId, seconds: number): number | undefined {
+  const values = moment.column(readingColumn(metric), id);
+  const last = moment.last(({ sampleNumber }) => values.at(sampleNumber) !== undefined, seconds);
+  return last && values.at(last.sampleNumber);
+}
+
+const readingColumns = new Map<MetricId, ColumnDefinition>();
+
+/** Returns the history column of a metric, which must not need a window. */
+export const readingColumn = (metric: MetricId): ColumnDefinition =>
+  getOrCreate(readingColumns, metric, () => (moment, id) => {
+    const member = moment.member(id);
+    return member && evaluate(registry[metric].recipe, metricContextAt(moment, member, 0)).value;
+  });

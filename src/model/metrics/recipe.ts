@@ -2,54 +2,50 @@ import type { HostCounter, HostGauge } from '../sample/host-sample.ts';
 import type { Where } from '../sample/metric-set.ts';
 import type { StatusSample } from '../sample/sample.ts';
 
-/** How a number is computed from raw samples. It is data, so that the parser can tell which families of a page are needed. */
+/** How to compute a value from raw samples. Queries are data, so the parser can tell which families they need. */
 export type Recipe =
-  /** The value of a gauge; several series are added up. With `appears`, it is on the page only after something was counted. */
-  | (Series & { readonly kind: 'gauge'; readonly appears?: boolean | undefined })
-  /** Increase of a counter per second over the window. With `persists`, the counter does not start again at 0 with the process. */
-  | (SeriesOverTime & { readonly kind: 'rate'; readonly persists?: boolean | undefined })
-  /** Increase of a counter over the window. */
-  | (SeriesOverTime & { readonly kind: 'increase' })
-  /** Quantile `q` of the observations of a histogram over the window. */
-  | (SeriesOverTime & { readonly kind: 'quantile'; readonly q: number })
-  /** The round trip to one peer, or the longest to any, as the member itself measures it. */
+  /** The sum of the matching series. With `isLazy`, etcd exposes the gauge only after its first use. */
+  | (Selector & { readonly kind: 'gauge'; readonly appears?: boolean | undefined })
+  /** Increase of a counter per second over the window. With `persists`, the counter survives restarts. */
+  | (RangeSelector & { readonly kind: 'rate'; readonly persists?: boolean | undefined })
+  | (RangeSelector & { readonly kind: 'increase' })
+  | (RangeSelector & { readonly kind: 'quantile'; readonly q: number })
+  /** The RTT to one peer, or else the highest RTT, as the member measures it. */
   | { readonly kind: 'roundTrip'; readonly to?: string | undefined }
-  /** A number of Maintenance.Status. */
+  /** A field of Maintenance.Status. */
   | { readonly kind: 'status'; readonly field: StatusNumber }
-  /** A number of the host of the member, and by how much one grows per second over the window. */
   | { readonly kind: 'hostGauge'; readonly field: HostGauge }
   | { readonly kind: 'hostRate'; readonly field: HostCounter }
   /** `over` divided by `under`; unknown when `under` is 0. */
   | { readonly kind: 'ratio'; readonly over: Recipe; readonly under: Recipe }
   /** `left` minus `right`, never below 0. */
   | { readonly kind: 'difference'; readonly left: Recipe; readonly right: Recipe }
-  /** The first recipe that yields a number. */
+  /** The first query that yields a value. */
   | { readonly kind: 'first'; readonly of: readonly Recipe[] }
-  /** By how many revisions a second the member's data moves on, by Status: also where it gives no metrics. */
+  /** Revisions per second according to Status, which works without metrics. */
   | { readonly kind: 'revisionRate' }
-  /** How far this member is behind the furthest one, by a number of Status in the same sample. */
+  /** The lag behind the most advanced member in the same sample. */
   | { readonly kind: 'behind'; readonly field: 'raftIndex' | 'revision' }
-  /** For how many seconds this member has taken no entry of the log although others had more. */
+  /** Seconds for which the member has stored no raft entry although others had more. */
   | { readonly kind: 'standstill' }
   /** Seconds since the unix time in a gauge; unknown when that is 0. */
   | { readonly kind: 'since'; readonly family: string }
-  /** By how many bytes per second the data grows; `of` is its size. */
+  /** Data growth in bytes per second. `of` is the size. */
   | { readonly kind: 'growth'; readonly of: Recipe }
-  /** Seconds until the data reaches the quota if it goes on growing like this. */
+  /** Seconds until the data reaches the quota at the current growth rate. */
   | { readonly kind: 'untilFull'; readonly inUse: Recipe; readonly quota: Recipe }
-  /** The quota that `of` gives; etcd says -1 where none is set. */
+  /** The value of `of`, or unknown if that is -1, which means no quota. */
   | { readonly kind: 'quota'; readonly of: Recipe }
   /** How long the last linearizable read took, in seconds. */
   | { readonly kind: 'linearizable' };
 
 export type RecipeOf<Kind extends Recipe['kind']> = Extract<Recipe, { kind: Kind }>;
 
-/** The series of a family whose labels are those of `where`. */
-type Series = { readonly family: string; readonly where?: Where | undefined };
+type Selector = { readonly family: string; readonly where?: Where | undefined };
 
-type SeriesOverTime = Series & { readonly window?: Window | undefined };
+type RangeSelector = Selector & { readonly window?: Window | undefined };
 
-/** Over how many seconds a recipe is computed: `atLeast` is the least for the window that the user sets, `exactly` does not depend on it. */
+/** In seconds. `atLeast` is a minimum for the configured window, and `exactly` overrides it. */
 export type Window = { readonly atLeast: number } | { readonly exactly: number };
 
 export type StatusNumber = Extract<
@@ -85,32 +81,30 @@ export const growth = (of: Recipe): Recipe => ({ kind: 'growth', of });
 export const quota = (of: Recipe): Recipe => ({ kind: 'quota', of });
 export const untilFull = (inUse: Recipe, quota: Recipe): Recipe => ({ kind: 'untilFull', inUse, quota });
 
-/** For numbers that describe the present: long enough to be steady, short enough to leave out what is over. */
+/** For current values: long enough to be steady, and short enough to forget past events quickly. */
 export const shortWindow: Window = { exactly: 10 };
 
-/** Minutes in seconds. */
 export const minutes = (count: number): number => count * 60;
 
-/** The recipes from whose numbers a recipe is computed. */
-export function partsOf(recipe: Recipe): readonly Recipe[] {
-  switch (recipe.kind) {
+export function partsOf(query: Recipe): readonly Recipe[] {
+  switch (query.kind) {
     case 'ratio':
-      return [recipe.over, recipe.under];
+      return [query.over, query.under];
     case 'difference':
-      return [recipe.left, recipe.right];
+      return [query.left, query.right];
     case 'first':
-      return recipe.of;
+      return query.of;
     case 'growth':
     case 'quota':
-      return [recipe.of];
+      return [query.of];
     case 'untilFull':
-      return [recipe.inUse, recipe.quota];
+      return [query.inUse, query.quota];
     default:
       return [];
   }
 }
 
-/** The metric families that a recipe reads; histograms by their base name. */
-export function familiesOf(recipe: Recipe): readonly string[] {
-  return 'family' in recipe ? [recipe.family] : partsOf(recipe).flatMap(familiesOf);
+/** Returns the families that a query reads. Histograms are listed by their base name. */
+export function familiesOf(query: Recipe): readonly string[] {
+  return 'family' in query ? [query.family] : partsOf(query).flatMap(familiesOf);
 }

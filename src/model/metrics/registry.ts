@@ -1,15 +1,12 @@
 import { failureCounters } from './failure-counters.ts';
 import { familiesOf } from './recipe.ts';
-import { databaseMetrics } from './registry/database.ts';
-import { diskMetrics } from './registry/disk.ts';
+import { databaseMetrics, diskMetrics } from './registry/database.ts';
 import type { MetricEntry } from './registry/entry.ts';
 import { hostMetrics } from './registry/host.ts';
 import { networkMetrics } from './registry/network.ts';
-import { probeMetrics } from './registry/probe.ts';
-import { processMetrics } from './registry/process.ts';
+import { processMetrics, resourceMetrics } from './registry/process.ts';
 import { raftMetrics } from './registry/raft.ts';
-import { requestMetrics } from './registry/requests.ts';
-import { resourceMetrics } from './registry/resources.ts';
+import { probeMetrics, requestMetrics } from './registry/requests.ts';
 
 export type { CheckTraits, LevelCheck, Levels, MetricEntry } from './registry/entry.ts';
 
@@ -27,12 +24,12 @@ const entries = {
 
 export type MetricId = keyof typeof entries;
 
-/** ★ The metrics, in the order in which pages and tables list them. */
+/** All built-in metrics, in display order. */
 export const registry: Readonly<Record<MetricId, MetricEntry>> = entries;
 
 export const metricIds = Object.keys(entries) as readonly MetricId[];
 
-/** Families that are read in other places than the registry: identity, version, leader, peers and alarms of a member, and whether there are users and leases. */
+/** Families that are read outside the registry: identity, version, leader, peers, alarms, authentication and leases. */
 const identityFamilies = [
   'process_start_time_seconds',
   'etcd_server_version',
@@ -56,14 +53,14 @@ const identityFamilies = [
   'etcd_debugging_lease_renewed_total',
 ];
 
-/** Families that tell what becomes of the leases and watches of clients. */
+/** Families that describe the clients' leases and watches. */
 const clientFamilies = [
   'etcd_debugging_lease_revoked_total',
   'etcd_debugging_mvcc_events_total',
   'etcd_debugging_server_lease_expired_total',
 ];
 
-/** Families of dozens of series of which only one is read, with the key of that one. */
+/** Large families of which only one series is read, mapped to the key of that series. */
 export const singleSeries: ReadonlyMap<string, string> = new Map([
   ['etcd_debugging_lease_ttl_total', 'etcd_debugging_lease_ttl_total_sum'],
   ['etcd_disk_backend_defrag_duration_seconds', 'etcd_disk_backend_defrag_duration_seconds_sum'],
@@ -73,7 +70,7 @@ export const singleSeries: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** All families that are read, histograms by their base name, and the keys of single series; the parser skips the others. */
+/** The families (histograms by base name) and single series that the parser keeps. It skips all others. */
 export const wantedFamilies: ReadonlySet<string> = new Set([
   ...identityFamilies,
   ...clientFamilies,

@@ -1,4 +1,4 @@
-/** Results of the diagnostics that etcdoc runs without being asked. They stay in every sample while their incident lasts. */
+/** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
   /** Multi-second fdatasync calls in the log of the local member, oldest first. */
   readonly diskStalls?: readonly LoggedStall[] | undefined;
@@ -6,7 +6,7 @@ export type AutoDiagnostics = {
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The most repeated warning of each local etcd that is running but serves no clients. */
   readonly warnings?: readonly LoggedWarning[] | undefined;
-  /** Each local etcd that is running but has not got as far as raft. */
+  /** Each local etcd that is running but has not started raft yet. */
   readonly starts?: readonly UnfinishedStart[] | undefined;
   readonly keyspace?: KeyspaceSample | undefined;
 };

@@ -1,11 +1,9 @@
-/** An error as a client gets it. */
 type ClientError = {
   readonly message: string;
-  /** The same in a few words. */
   readonly short: string;
-  /** Only this method can get it. */
+  /** Only this gRPC method returns the error. */
   readonly method?: string;
-  /** Only a cluster with users gives it. */
+  /** The error occurs only with authentication enabled. */
   readonly needsUsers?: true;
 };
 
@@ -46,95 +44,94 @@ const errors = {
 
 export type ClientErrorId = keyof typeof errors;
 
-/** ★ The errors with which etcd refuses a request for a fault of the client, in the same words from 3.4 to 3.7. */
+/** The errors with which etcd rejects an invalid request. The messages are the same from 3.4 to 3.7. */
 export const clientErrors: Readonly<Record<ClientErrorId, ClientError>> = errors;
 
-/** Calls that etcd counts together. It counts by method and gRPC code, so that most can have got one of several errors. */
+/** etcd counts rejected calls only by method and gRPC code, so most groups have several possible errors. */
 export type RefusalKind = {
-  /** What the calls are called. */
+  /** A plural noun for the calls. */
   readonly calls: string;
   readonly where: { readonly grpc_code: string; readonly grpc_method: readonly string[] };
   /** The most likely first. */
   readonly errors: readonly ClientErrorId[];
-  /** Errors that it can also be, and seldom is. */
+  /** Errors that are possible but rare. */
   readonly seldom?: readonly ClientErrorId[];
-  /** Whether clients that are well get it too: `sometimes` as etcdoc does without the right user, `in bursts` as after a compaction or a restart. */
+  /** Whether healthy clients get it too: `sometimes` (a wrong user) or `in bursts` (after a compaction or restart). */
   readonly usual: 'never' | 'sometimes' | 'in bursts';
 };
 
-const writes = ['Put', 'Txn'];
-/** Status, MemberList and the like are not among them: monitors such as etcdoc ask for these at each poll, also where they are refused. */
-const others = ['Range', 'DeleteRange', 'LeaseGrant', 'LeaseRevoke', 'LeaseKeepAlive', 'LeaseTimeToLive'];
-const ended = (code: string, methods: readonly string[]) => ({ grpc_code: code, grpc_method: methods });
+const writeMethods = ['Put', 'Txn'];
+/** Excludes Status, MemberList and similar calls, which monitors send on every poll even if they are rejected. */
+const otherMethods = ['Range', 'DeleteRange', 'LeaseGrant', 'LeaseRevoke', 'LeaseKeepAlive', 'LeaseTimeToLive'];
+const toFilter = (code: string, methods: readonly string[]) => ({ grpc_code: code, grpc_method: methods });
 
 const kinds = {
   invalidWrites: {
     calls: 'writes',
-    where: ended('InvalidArgument', writes),
+    where: toFilter('InvalidArgument', writeMethods),
     errors: ['noUser', 'outdatedToken', 'tooLarge', 'tooManyOperations'],
     seldom: ['duplicateKey', 'noKey', 'keyNotFound'],
     usual: 'never',
   },
   invalidRequests: {
     calls: 'requests',
-    where: ended('InvalidArgument', others),
+    where: toFilter('InvalidArgument', otherMethods),
     errors: ['noUser', 'outdatedToken'],
     seldom: ['noKey', 'invalidSort'],
     usual: 'sometimes',
   },
   logins: {
     calls: 'logins',
-    where: ended('InvalidArgument', ['Authenticate']),
+    where: toFilter('InvalidArgument', ['Authenticate']),
     errors: ['wrongPassword'],
     usual: 'sometimes',
   },
   denied: {
     calls: 'requests',
-    where: ended('PermissionDenied', [...writes, ...others]),
+    where: toFilter('PermissionDenied', [...writeMethods, ...otherMethods]),
     errors: ['denied'],
     usual: 'sometimes',
   },
   tokens: {
     calls: 'requests',
-    where: ended('Unauthenticated', [...writes, ...others]),
+    where: toFilter('Unauthenticated', [...writeMethods, ...otherMethods]),
     errors: ['invalidToken'],
     usual: 'in bursts',
   },
   lostLeases: {
     calls: 'requests',
-    where: ended('NotFound', [...writes, 'LeaseRevoke']),
+    where: toFilter('NotFound', [...writeMethods, 'LeaseRevoke']),
     errors: ['leaseNotFound'],
     usual: 'in bursts',
   },
-  longLeases: { calls: 'leases', where: ended('OutOfRange', ['LeaseGrant']), errors: ['longLease'], usual: 'never' },
+  longLeases: { calls: 'leases', where: toFilter('OutOfRange', ['LeaseGrant']), errors: ['longLease'], usual: 'never' },
   revisions: {
     calls: 'reads',
-    where: ended('OutOfRange', ['Range', 'Txn']),
+    where: toFilter('OutOfRange', ['Range', 'Txn']),
     errors: ['compacted', 'futureRevision'],
     usual: 'in bursts',
   },
 } as const satisfies Record<string, RefusalKind>;
 
-/** ★ What etcd counts of the calls that it refuses. */
 export const refusalKinds: Readonly<Record<keyof typeof kinds, RefusalKind>> = kinds;
 
 export const handledCalls = 'grpc_server_handled_total';
 
-/** The series of all kinds together. */
+/** Matches the series of all kinds. */
 export const refusedCalls = {
   grpc_code: [...new Set(Object.values(kinds).map(({ where }) => where.grpc_code))],
   grpc_method: [...new Set(Object.values(kinds).flatMap(({ where }) => where.grpc_method))],
 };
 
-/** The errors that calls of these methods can have got. `users` is undefined where nobody knows whether the cluster has any. */
+/** Narrows the errors to those that these methods can return. `hasAuth` is undefined if that is unknown. */
 export function errorsOf(
   kind: Pick<RefusalKind, 'errors' | 'seldom'>,
   methods: readonly string[],
-  users: boolean | undefined,
+  hasAuth: boolean | undefined,
 ): Required<Pick<RefusalKind, 'errors' | 'seldom'>> {
   const isPossible = (id: ClientErrorId) => {
     const { method, needsUsers } = clientErrors[id];
-    return (method === undefined || methods.includes(method)) && !(needsUsers && users === false);
+    return (method === undefined || methods.includes(method)) && !(needsUsers && hasAuth === false);
   };
   const [likely, seldom] = [kind.errors.filter(isPossible), (kind.seldom ?? []).filter(isPossible)];
   if (likely.length > 0) return { errors: likely, seldom };

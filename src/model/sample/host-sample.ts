@@ -1,38 +1,34 @@
-import type { StartFiles } from './start-files.ts';
-
-/** ★ What the kernel of a host counts up. Those that begin with `etcd` are of the process of the member. */
+/** Kernel counters of a host. Those that begin with `etcd` cover only the member's process. */
 export const hostCounters = [
-  /** The time of all processors, and of it: at work, taken by the hypervisor, idle while a disk was waited for. */
+  /** The total time of all CPUs, followed by its busy, steal and iowait parts. */
   'cpuSeconds',
   'busySeconds',
   'stolenSeconds',
   'ioWaitSeconds',
-  /** Pages of memory written to swap and read from it. */
+  /** Pages swapped in and out. */
   'swappedPages',
-  /** Of the device that holds etcd's log: its reads and writes, how long they took together, and how long it had any. */
+  /** For the WAL device: the number of reads and writes, their total latency, and the time with I/O in flight. */
   'diskRequests',
   'diskRequestSeconds',
   'diskBusySeconds',
   'receivedBytes',
   'sentBytes',
-  /** How long its threads were ready to run and had no processor, and how often one of them got one. */
+  /** The run queue wait time of etcd's threads, and the number of time slices that they got. */
   'etcdWaitSeconds',
   'etcdTurns',
-  /** How often the CPU limit of its control group has stopped it. */
+  /** How often the cgroup's CPU limit throttled etcd. */
   'etcdThrottles',
-  /** How often it needed a page of its memory that had to be read from a disk. */
   'etcdMajorFaults',
 ] as const;
 
-/** ★ What is so at the moment. */
 export const hostGauges = [
   'memoryBytes',
   'memoryUsedBytes',
   'swapUsedBytes',
-  /** Of the file system of the database; without what is kept for root. */
+  /** The file system of the database, excluding the blocks reserved for root. */
   'diskBytes',
   'diskUsedBytes',
-  /** What is free on the file system of the log, where that is less than beside the database. */
+  /** Free space on the WAL's file system, if that is less than on the database's. */
   'logDiskFreeBytes',
   'etcdSwappedBytes',
   'etcdDataBytes',
@@ -41,17 +37,16 @@ export const hostGauges = [
 export type HostCounter = (typeof hostCounters)[number];
 export type HostGauge = (typeof hostGauges)[number];
 
-/** A number that could not be read is left out. */
+/** Unreadable values are omitted. */
 export type HostNumbers = { readonly [Name in HostCounter | HostGauge]?: number | undefined };
 
-/** One look at the host on which a member runs. */
 export type HostSample = HostNumbers & {
-  /** The clock of the numbers: seconds since the host started. */
+  /** The host's uptime, which is the clock for the counters. */
   readonly upSeconds: number;
-  /** When the process of the member started, by that clock; undefined where it cannot be seen. */
+  /** The host's uptime when the etcd process started, if the process is visible. */
   readonly etcdStartSeconds?: number | undefined;
   readonly startFiles?: StartFiles | undefined;
-  /** The URL of the daemon that has passed it on: it then stands in every sample until the daemon has the next one. */
+  /** The URL of the daemon that relayed this data. Samples repeat it until the daemon has newer data. */
   readonly from?: string | undefined;
 };
 
@@ -63,10 +58,32 @@ export type HungFileSystem = {
   readonly seconds: number;
 };
 
-/** What is free for the files of a member, on the fuller of its disks. */
+/** Returns the free space on the fuller of a member's two disks. */
 export function freeBytesOf(host: HostNumbers | undefined): number | undefined {
   const { diskBytes, diskUsedBytes, logDiskFreeBytes } = host ?? {};
   // Some file systems have no size.
   if (!diskBytes || diskUsedBytes === undefined) return undefined;
   return logDiskFreeBytes ?? Math.max(0, diskBytes - diskUsedBytes);
 }
+
+/** Storage that does not survive every restart. `root-overlay` is the root file system of the host or of etcdoc. */
+export const volatileStorages = ['overlay', 'root-overlay', 'empty-dir', 'memory', 'deleted'] as const;
+
+export const caFlags = ['trusted-ca-file', 'peer-trusted-ca-file'] as const;
+
+/** The files that a running etcd needs at its next start. Paths are those that the process sees. */
+export type StartFiles = {
+  readonly volatileData?: VolatileData | undefined;
+  readonly caFiles?: readonly CaFile[] | undefined;
+};
+
+export type VolatileData = { readonly storage: (typeof volatileStorages)[number]; readonly path: string };
+
+export type CaFile = {
+  readonly flag: (typeof caFlags)[number];
+  readonly path: string;
+  /** When the last certificate in the file expires, wall ms. */
+  readonly notAfter: number;
+  /** Some (`extended`) or all (`replaced`) of its certificates were not there when the process started. */
+  readonly change?: 'extended' | 'replaced' | undefined;
+};

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
 
-/** The series of a metrics page in its order, as exposition keys: `name{a="b"}`. They stay the same for hours, so the samples of a member share them. */
+/** The series keys (`name{a="b"}`) of a metrics page, in order. They rarely change, so samples share one shape. */
 export type Shape = {
   readonly keys: readonly string[];
   readonly families: ReadonlyMap<string, readonly SeriesKey[]>;
@@ -13,16 +13,16 @@ export type SeriesKey = {
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Larger numbers are not valid: etcd counts in 64 bits. */
+/** Larger values are invalid, because etcd's counters have 64 bits. */
 export const largestValue = 1e30;
 
-/** The numbers of a metrics page, one per key of its shape; NaN where the page had no finite number. */
+/** The values of a metrics page, one per key of its shape. NaN stands for any non-finite value. */
 export type MetricSet = {
   readonly shape: Shape;
   readonly values: Float64Array;
 };
 
-/** The shape of a list of exposition keys. Throws on a key that is not `name` or `name{label="value",...}`. */
+/** Throws on a key that is not `name` or `name{label="value",...}`. */
 export function shapeOf(keys: readonly string[]): Shape {
   const families = new Map<string, SeriesKey[]>();
   keys.forEach((key, index) => {
@@ -32,29 +32,28 @@ export function shapeOf(keys: readonly string[]): Shape {
   return { keys, families };
 }
 
-/** Every series of `name` with its value; NaN values are left out. */
+/** Omits series whose value is NaN. */
 export function seriesOf(set: MetricSet, name: string): { labels: Labels; value: number }[] {
-  const found: { labels: Labels; value: number }[] = [];
+  const series: { labels: Labels; value: number }[] = [];
   for (const { index, labels } of set.shape.families.get(name) ?? []) {
     const value = set.values[index];
-    if (value !== undefined && !Number.isNaN(value)) found.push({ labels, value });
+    if (value !== undefined && !Number.isNaN(value)) series.push({ labels, value });
   }
-  return found;
+  return series;
 }
 
-/** What the labels of a series must be: a value, one of several, or none of several. A label that is absent counts as ''. */
+/** Requires each label to have a value, one of several, or none of several. An absent label counts as ''. */
 export type Where = Readonly<Record<string, string | readonly string[] | { readonly not: readonly string[] }>>;
 
-/** Whether the labels of a series are those asked for. */
 export function hasLabels(labels: Labels, where: Where | undefined): boolean {
   if (!where) return true;
   for (const label in where) if (!matches(labels[label] ?? '', where[label] ?? '')) return false;
   return true;
 }
 
-function matches(value: string, wanted: Where[string]): boolean {
-  if (typeof wanted === 'string') return value === wanted;
-  return 'not' in wanted ? !wanted.not.includes(value) : wanted.includes(value);
+function matches(value: string, matcher: Where[string]): boolean {
+  if (typeof matcher === 'string') return value === matcher;
+  return 'not' in matcher ? !matcher.not.includes(value) : matcher.includes(value);
 }
 
 function parseSeriesKey(key: string): { name: string; labels: Labels } {
@@ -64,12 +63,12 @@ function parseSeriesKey(key: string): { name: string; labels: Labels } {
   const labels: Record<string, string> = {};
   const label = /\s*([A-Za-z_][A-Za-z0-9_]*)\s*=\s*"((?:[^"\\]|\\.)*)"\s*(,|$)/gy;
   const body = key.slice(brace + 1, -1);
-  let read = 0;
-  while (read < body.length) {
+  let offset = 0;
+  while (offset < body.length) {
     const match = label.exec(body);
     if (!match?.[1]) throw new TypeError(`series key with malformed labels: ${key}`);
     labels[match[1]] = unescapeLabel(match[2] ?? '');
-    read = label.lastIndex;
+    offset = label.lastIndex;
   }
   return { name: key.slice(0, brace), labels };
 }

@@ -1,24 +1,24 @@
 /**
- * What became of a connection. `answers`: it speaks HTTP or TLS; `silent`: it accepts the connection and says nothing; `closes`: it accepts
- * and closes it; `unreachable`: no route, no name, or no connection in time.
+ * The result of a connection attempt. The port speaks HTTP or TLS (`answers`), accepts but sends nothing (`silent`), or
+ * accepts and hangs up (`closes`). `unreachable` covers no route, DNS failures and timeouts.
  */
 export const portStates = ['answers', 'silent', 'closes', 'refuses', 'unreachable'] as const;
 
 export type PortState = (typeof portStates)[number];
 
-/** What a connection from here to the peer port of a member has shown. It stands in every sample until the next one; `at` tells them apart. */
+/** A probe of a member's peer port. Samples repeat it until the next probe, which has a different `at`. */
 export type PeerPortSample = {
   readonly at: number;
   readonly url: string;
   readonly state: PortState;
-  /** The client port at the same time; tried only where the member gives no answer. */
+  /** The state of the client port, which is probed only if the member does not respond. */
   readonly clientState?: PortState | undefined;
   readonly certificate?: PeerCertificate | undefined;
-  /** Whether it ended the connection because we showed no certificate. */
+  /** Whether the server closed the connection because etcdoc presented no certificate. */
   readonly wantsCertificate?: boolean | undefined;
-  /** The members that it knows, where it tells them to anybody. */
+  /** The member list, if the peer port serves it without authentication. */
   readonly members?: readonly KnownPeer[] | undefined;
-  /** Where etcd answers instead: the same port on the host of the member's API. */
+  /** Set if etcd responds on the same port of the member's client host instead. */
   readonly foundAt?: string | undefined;
 };
 
@@ -30,22 +30,60 @@ export type KnownPeer = {
 
 export const certificateUsages = ['serverAuth', 'clientAuth'] as const;
 
-/** The certificate that a peer port shows. Times are wall ms. */
+/** The certificate that a peer port presents. Times are wall ms. */
 export type PeerCertificate = {
   readonly subject: string;
   readonly issuer: string;
-  /** Its host names and addresses. */
+  /** The subject alternative names. */
   readonly names: readonly string[];
-  /** Whether it is for the host at which it was asked. */
+  /** Whether the certificate is valid for the probed host. */
   readonly fitsHost: boolean;
-  /** What it may be used for; both where it sets no limit. */
+  /** The extended key usages. An unrestricted certificate has both. */
   readonly usages: readonly (typeof certificateUsages)[number][];
   readonly notBefore: number;
   readonly notAfter: number;
-  /** Whether the CA of --cacert has signed it; undefined without one. */
+  /** Whether the CA in --cacert signed the certificate. Undefined without --cacert. */
   readonly isOfOurCa?: boolean | undefined;
 };
 
-/** Whether etcd serves its peers and no client, as it does from its start until it has found its cluster. A frozen one serves neither. */
+/** A starting etcd serves peers but no clients until it has joined its cluster. A frozen one serves neither. */
 export const servesPeersOnly = (port: PeerPortSample | undefined): boolean =>
   port?.state === 'answers' && port.clientState === 'silent';
+
+/** Why a TLS connection failed. `server` is etcd, and `client` is etcdoc. */
+export const tlsErrorCodes = [
+  'server-cert-expired',
+  'server-cert-not-yet-valid',
+  'server-ca-expired',
+  'server-ca-unknown',
+  'server-name-mismatch',
+  // etcd sends this alert when it cannot load its certificate or key.
+  'server-internal-error',
+  'client-cert-missing',
+  'client-cert-expired',
+  'client-cert-not-yet-valid',
+  'client-cert-usage',
+  'client-cert-rejected',
+  'client-ca-unknown',
+  // The server rejects the CA that also signed its own certificate.
+  'shared-ca-unknown',
+  // Like `shared-ca-unknown`, but the server's CA file has changed since it started.
+  'ca-not-reloaded',
+  'not-tls',
+  'tls-version',
+] as const;
+
+export type TlsErrorCode = (typeof tlsErrorCodes)[number];
+
+export const peerTlsStates = ['pending', 'read', 'unreachable', 'internal-error'] as const;
+
+/** The result of a new TLS handshake with a member's peer port. etcd does not verify open connections again. */
+export type PeerTlsSample = {
+  readonly at: number;
+  readonly state: (typeof peerTlsStates)[number];
+  readonly certificate?: PeerCertificate | undefined;
+  /** The common names of all subjects and issuers in the certificate chain. */
+  readonly chainNames?: readonly string[] | undefined;
+  /** The common names of the CAs that the process accepts from its peers. */
+  readonly trustedNames?: readonly string[] | undefined;
+};

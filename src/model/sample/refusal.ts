@@ -1,13 +1,12 @@
 import { hidesAlarms, refusesStatus } from './access.ts';
 import type { EndpointSample, ErrorCode, MemberSample, SampleError } from './sample.ts';
 
-/** Why etcd does not tell us something, and what we need so that it does. */
+/** Why etcd denies a request, and how to get access. */
 export type Refusal = { readonly why: string; readonly remedy: string };
 
-const asRoot = 'Use a user with the root role (--user root, or a client certificate with the common name root)';
+const useRootAdvice = 'Use a user with the root role (--user root, or a client certificate with the common name root)';
 
-/** ★ What etcd says when it has users and refuses a call. */
-const refusals: readonly (Refusal & { readonly code: ErrorCode })[] = [
+const denials: readonly (Refusal & { readonly code: ErrorCode })[] = [
   {
     code: 'password-withheld',
     why: 'authentication is required, but the password was not sent to this endpoint',
@@ -16,7 +15,7 @@ const refusals: readonly (Refusal & { readonly code: ErrorCode })[] = [
   {
     code: 'user-required',
     why: 'authentication is required, but no user was given',
-    remedy: `${asRoot}.`,
+    remedy: `${useRootAdvice}.`,
   },
   {
     code: 'wrong-password',
@@ -26,38 +25,45 @@ const refusals: readonly (Refusal & { readonly code: ErrorCode })[] = [
   {
     code: 'permission-denied',
     why: 'Status requires the root role',
-    remedy: `${asRoot}. Since 3.5.32 and 3.6.12, every user can read Status. Some earlier releases let every user list alarms: run etcdoc diagnose health.`,
+    remedy: `${useRootAdvice}. Since 3.5.32 and 3.6.12, every user can read Status. Some earlier releases let every user list alarms: run etcdoc diagnose health.`,
   },
 ];
 
-const unknownRefusal: Refusal = { why: 'etcd rejects this user', remedy: `Check the error. ${asRoot}.` };
+const unknownDenial: Refusal = { why: 'etcd rejects this user', remedy: `Check the error. ${useRootAdvice}.` };
 
 export const refusalOf = (error: SampleError): Refusal =>
-  refusals.find(({ code }) => code === error.code) ?? unknownRefusal;
+  denials.find(({ code }) => code === error.code) ?? unknownDenial;
 
-/** What the members have refused us; without a member list, what the endpoints have. */
-export function refusedErrors({ members, endpoints }: Asked): readonly SampleError[] {
+/** Returns the authentication errors of the members, or of the endpoints if there is no member list. */
+export function refusedErrors({ members, endpoints }: PolledCluster): readonly SampleError[] {
   if (members.length === 0) return endpoints.flatMap(({ error }) => (error.kind === 'auth' ? [error] : []));
   return members.flatMap(({ sample }) => (refusesStatus(sample) && sample.statusError) || []);
 }
 
-type Asked = {
+type PolledCluster = {
   readonly members: readonly { readonly sample: MemberSample }[];
   readonly endpoints: readonly EndpointSample[];
 };
 
-/** Why nobody knows which alarms are on, with what would help; undefined where that is known, or for another reason not. */
-export function alarmsRefused({ members }: Pick<Asked, 'members'>): Refusal | undefined {
+/** Returns the denial that hides the alarms, if there is one. */
+export function alarmsRefused({ members }: Pick<PolledCluster, 'members'>): Refusal | undefined {
   const samples = members.map(({ sample }) => sample);
   const error = hidesAlarms(samples) ? samples.find(refusesStatus)?.statusError : undefined;
   return error && refusalOf(error);
 }
 
-/** Why, with the flag that it takes. */
-export const refusedText = (why: string): string => `${why} (--user)`;
+export const refusedText = (reason: string): string => `${reason} (--user)`;
 
-/** Why something is not known that only Status tells; undefined when it is not for our user. */
-export function whyRefused(asked: Asked): string | undefined {
-  const [error] = refusedErrors(asked);
+/** Returns why etcd denies Status to our user, or undefined if it does not. */
+export function whyRefused(cluster: PolledCluster): string | undefined {
+  const [error] = refusedErrors(cluster);
   return error && refusalOf(error).why;
+}
+
+/** Groups endpoints for display, so that a TLS error that differs only in the address is printed once. */
+export function groupTlsErrors<T extends EndpointSample>(failures: readonly T[]): readonly (readonly [T, ...T[]])[] {
+  const groups = Map.groupBy(failures, ({ endpoint, error }, index) =>
+    error.kind === 'tls' ? error.text.replaceAll(endpoint.replace(/^\w+:\/\//, ''), '') : index,
+  );
+  return [...groups.values()].flatMap(([first, ...others]) => (first ? [[first, ...others] as const] : []));
 }

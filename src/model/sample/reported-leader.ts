@@ -1,34 +1,38 @@
-import { seesLeader } from './access.ts';
-import { labelAmong } from './labels.ts';
-import type { ClusterSample } from './sample.ts';
+import { labelAmong, seesLeader } from './access.ts';
+import type { ClusterSample, MemberSample, StatusSample } from './sample.ts';
 import { total } from './series-index.ts';
 
-/** The leader by the answers of one sample: a member, none, or unknown because no member could be asked. */
+/** The leader according to one sample. The state is `unknown` if no response identifies or rules out a leader. */
 export type ReportedLeader =
   | { readonly state: 'leader'; readonly id: string; readonly name: string; readonly term?: bigint | undefined }
   | { readonly state: 'none' }
   | { readonly state: 'unknown' };
 
-/** The leader that is reported with the highest term: an old leader that is cut off still reports itself, with a lower term. */
+/** Picks the leader with the highest term, because a partitioned old leader still reports itself. */
 export function reportedLeader(sample: ClusterSample): ReportedLeader {
   let best: { id: string; term: bigint } | undefined;
-  let asked = false;
+  let hasResponse = false;
   for (const member of sample.members) {
     const seen = seesLeader(member);
-    if (seen !== undefined) asked = true;
+    if (seen !== undefined) hasResponse = true;
     const { status } = member;
     if (!seen || !status?.leaderId) continue;
     if (!best || status.term > best.term || (status.term === best.term && status.leaderId === member.id)) {
       best = { id: status.leaderId, term: status.term };
     }
   }
-  if (best) return { state: 'leader', id: best.id, name: nameOf(sample, best.id), term: best.term };
-  const own = sample.members.find(
+  if (best) return { state: 'leader', id: best.id, name: findLabel(sample, best.id), term: best.term };
+  const byMetrics = sample.members.find(
     ({ status, metrics }) => !status && metrics && (total(metrics.set, 'etcd_server_is_leader') ?? 0) > 0,
   );
-  if (own) return { state: 'leader', id: own.id, name: labelAmong(sample.members, own) };
+  if (byMetrics) return { state: 'leader', id: byMetrics.id, name: labelAmong(sample.members, byMetrics) };
   const seen = sample.members.some((member) => seesLeader(member));
-  return asked && !seen ? { state: 'none' } : { state: 'unknown' };
+  return hasResponse && !seen ? { state: 'none' } : { state: 'unknown' };
+}
+
+export function findLeaderSample(sample: ClusterSample): MemberSample | undefined {
+  const leader = reportedLeader(sample);
+  return leader.state === 'leader' ? sample.members.find(({ id }) => id === leader.id) : undefined;
 }
 
 export function sameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
@@ -36,6 +40,16 @@ export function sameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
   return a.id === b.id && a.name === b.name && (a.term === b.term || a.term === undefined || b.term === undefined);
 }
 
-function nameOf(sample: ClusterSample, id: string): string {
+function findLabel(sample: ClusterSample, id: string): string {
   return labelAmong(sample.members, sample.members.find((member) => member.id === id) ?? { id, name: '' });
+}
+
+/** Returns the Status with the highest value of `field`. */
+export function furthestStatus(
+  { members }: Pick<ClusterSample, 'members'>,
+  field: 'raftIndex' | 'revision' | 'term',
+): StatusSample | undefined {
+  let highest: StatusSample | undefined;
+  for (const { status } of members) if (status && (!highest || status[field] > highest[field])) highest = status;
+  return highest;
 }

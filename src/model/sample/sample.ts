@@ -1,14 +1,11 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
-import type { ControlPlaneSample } from './control-plane-sample.ts';
+import type { ControlPlaneSample, MemberNode } from './control-plane-sample.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
-import type { MemberNode } from './member-node.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample } from './peer-port-sample.ts';
-import type { StartFlags } from './start-flags.ts';
-import { type PeerTlsSample, tlsErrorCodes } from './tls-sample.ts';
+import { type PeerTlsSample, tlsErrorCodes } from './peer-port-sample.ts';
 import type { WritesSample } from './writes-sample.ts';
 
-/** The most members of one cluster that are polled. */
 export const mostMembers = 100;
 
 /** Why something could not be read. Logic reads `kind` and `code`. `text` is output only. */
@@ -22,7 +19,7 @@ export type SampleError = {
 
 type FailedAttempt = { readonly url: string; readonly code?: ErrorCode | undefined };
 
-/** ★ Distinctions within a kind. Kinds are part of recordings and /metrics and cannot be split, so new cases go here. */
+/** Distinctions within a kind. Kinds are part of recordings and /metrics and cannot be split, so new cases go here. */
 export const errorCodes = [
   // The host is up, and nothing listens on the port.
   'port-closed',
@@ -44,8 +41,8 @@ export const errorCodes = [
 export type ErrorCode = (typeof errorCodes)[number];
 
 /**
- * ★ Kinds of errors, as recordings and /metrics name them. `local`: etcdoc could not send its request. `address`: no address is known that leads
- * from here to the member, and nothing says that it is down.
+ * These names appear in recordings and /metrics. `local` means that etcdoc could not send its request. `address` means
+ * that it knows no usable address for the member, and has no evidence that the member is down.
  */
 export const errorKinds = [
   'refused',
@@ -67,7 +64,7 @@ export const errorKinds = [
 
 export type ErrorKind = (typeof errorKinds)[number];
 
-/** The answer of one member to Maintenance.Status. Ids are lower-case hex without leading zeros, and never ''. */
+/** A Maintenance.Status response. Ids are lowercase hex without leading zeros, and never ''. */
 export type StatusSample = {
   readonly version: string;
   readonly leaderId?: string | undefined;
@@ -78,43 +75,42 @@ export type StatusSample = {
   readonly dbSizeBytes: number;
   readonly dbInUseBytes?: number | undefined;
   readonly quotaBytes?: number | undefined;
-  /** Whether Status says that no quota is set. */
   readonly hasNoQuota?: boolean | undefined;
   readonly storageVersion?: string | undefined;
   /** The version to which a downgrade is enabled, such as 3.5.0; reported by 3.6 and later. */
   readonly downgradeTo?: string | undefined;
   readonly learner: boolean;
-  /** Status.errors as they came: the alarms of all members, and "etcdserver: no leader". */
+  /** Status.errors verbatim: the alarms of all members, and "etcdserver: no leader". */
   readonly errors: readonly string[];
   readonly rttSeconds: number;
-  /** When the connection was opened, monotonic ms: the process that answers has run since then. */
+  /** When the connection was opened, in monotonic ms. The process has been running at least since then. */
   readonly connectedMono?: number | undefined;
 };
 
-/** One read of a member's /metrics page: from which URL, how long it took, and when (monotonic ms, so that rates are right when the clock is set). */
+/** One scrape of the URL `from`, which took `seconds`. Rates use `mono` (monotonic ms) to survive clock changes. */
 export type MetricsSample = {
   readonly from: string;
   readonly seconds: number;
   readonly bytes: number;
   readonly mono: number;
   readonly set: MetricSet;
-  /** The member's wall clock, from the Date header of the answer, compared with the clock here. */
+  /** The offset of the member's clock, from the Date header of the response. */
   readonly clock?: ClockSample | undefined;
-  /** Set when a daemon on another host read the page and passed it on: it then stands in every sample until the daemon has the next one. */
+  /** Set if a daemon on another host relayed the page. Samples repeat it until that daemon has a newer one. */
   readonly relay?: Relay | undefined;
 };
 
-/** From which URL a daemon reads a member's metrics, and how often. */
+/** The URL that the relaying daemon scrapes, and its interval. */
 export type Relay = { readonly from: string; readonly everySeconds: number };
 
-/** A linearizable read, which is made less often than a poll: how long it took or why it failed. It stands in every sample until the next one; `at` tells them apart. */
+/** The latency or error of a linearizable read. Samples repeat it until the next read, which has a different `at`. */
 export type LinearizableSample = {
   readonly at: number;
   readonly seconds?: number | undefined;
   readonly error?: SampleError | undefined;
 };
 
-/** One poll of one member. A part that could not be read is undefined and has its error beside it. */
+/** One poll of one member. A part that could not be read is undefined, and its error field is set. */
 export type MemberSample = {
   readonly id: string;
   readonly name: string;
@@ -128,42 +124,42 @@ export type MemberSample = {
   /** Why there are no metrics, with each URL that was tried. */
   readonly metricsError?: SampleError | undefined;
   readonly linearizable?: LinearizableSample | undefined;
-  /** When the certificate that the member shows to clients ends, ms since epoch. */
+  /** When the member's serving certificate expires, in ms since epoch. */
   readonly servingCertNotAfter?: number | undefined;
-  /** Undefined where its command line is not known, or does not tell. */
+  /** Undefined if the command line is unknown or inconclusive. */
   readonly flags?: StartFlags | undefined;
-  /** Its peer port; asked only while something is wrong with the member. */
+  /** Probed only while the member is unhealthy. */
   readonly peerPort?: PeerPortSample | undefined;
   /** Set while the member responds and has peers that use TLS. */
   readonly peerTls?: PeerTlsSample | undefined;
-  /** Its host, where that is this one, or a daemon there tells of it. */
+  /** Set if the member is local, or if a daemon on its host relays the data. */
   readonly host?: HostSample | undefined;
-  /** Its node, as it was last read; also while the member is down. */
+  /** The last known state, which is kept while the member is down. */
   readonly node?: MemberNode | undefined;
-  /** Why no node is known, where etcd has nodes or may have them. */
+  /** Why the node is unknown, although etcd stores or might store nodes. */
   readonly nodeProblem?: string | undefined;
   readonly isNodeEncrypted?: boolean | undefined;
-  /** The next samples may still bring its node. */
+  /** The node lookup is still in progress. */
   readonly nodePending?: boolean | undefined;
 };
 
-/** By how many seconds a clock is ahead of the one here, and how exact that is. */
+/** How far a clock is ahead of the local one, and the measurement error. */
 export type ClockSample = { readonly offsetSeconds: number; readonly errorSeconds: number };
 
-/** When the certificate in a file ends (ms since epoch); `what` names it for people. */
+/** The expiry of a certificate file, in ms since epoch. `what` is its display name. */
 export type CertificateSample = { readonly what: string; readonly notAfter: number };
 
-/** A configured endpoint that belongs to no member: it could not be reached before the member list was known, or was refused. */
+/** A configured endpoint without a member: it was rejected, or unreachable before the member list was known. */
 export type EndpointSample = {
   readonly endpoint: string;
   readonly error: SampleError;
-  /** The other cluster that answers there. */
+  /** Set if a different cluster responds at the endpoint. */
   readonly cluster?: OtherCluster | undefined;
-  /** The peer port beside an endpoint that is silent. */
+  /** A probe of the peer port on the same host, if the endpoint is silent. */
   readonly peerPort?: PeerPortSample | undefined;
 };
 
-/** Another cluster, by what it says of itself, with the name and the peer URLs of the member that said it. */
+/** A foreign cluster. `name` and `peerUrls` belong to the member that responded. */
 export type OtherCluster = {
   readonly id: string;
   readonly voters?: number | undefined;
@@ -175,7 +171,7 @@ export type OtherCluster = {
 /** A member of the cluster that `--no-expand` leaves out. */
 export type UnaskedMember = Pick<MemberSample, 'id' | 'name' | 'learner'>;
 
-/** The content of the key that keeps maintenance actions apart. Times are wall ms. */
+/** The value of the key that serializes maintenance actions. Times are wall ms. */
 export type MaintenanceLock = {
   readonly action: string;
   /** The host name of the holder. */
@@ -183,19 +179,19 @@ export type MaintenanceLock = {
   readonly since: number;
   /** The member that is being drained. */
   readonly memberId?: string | undefined;
-  /** `running`: the lock ends with the run that holds it. `prepared`: the member may go down at any moment. Absent up to 0.8. */
+  /** `running`: the lock ends with its run. `prepared`: the member can go down at any moment. Absent up to 0.8. */
   readonly phase?: 'running' | 'prepared' | undefined;
   readonly expiresAt?: number | undefined;
-  /** A process start after this time, on the member's own clock, is a restart after the yes. */
+  /** A process start after this time, on the member's clock, is the restart that `drain-ready` approved. */
   readonly restartAfter?: number | undefined;
   /** The key has no lease, so etcd never removes it. */
   readonly isPermanent?: boolean | undefined;
 };
 
-/** Why it is not known whether the lock is held. */
+/** Why the state of the lock is unknown. */
 export type LockProblem = 'denied' | 'unreadable';
 
-/** One poll of all members: what is recorded, replayed and held in the history. `at` is wall ms, `mono` monotonic ms. */
+/** One poll of all members, and the unit of recordings and the history. `at` is wall ms, `mono` monotonic ms. */
 export type ClusterSample = {
   readonly at: number;
   readonly mono: number;
@@ -207,20 +203,19 @@ export type ClusterSample = {
   /** The maintenance lock. Recordings store it under this name. */
   readonly reservation?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
-  /** All endpoints that a person gave; only where one of them belongs to no member. */
+  /** All configured endpoints. Set only if one of them belongs to no member. */
   readonly given?: readonly string[] | undefined;
   /** Problems of the collector itself, such as TLS files that changed but cannot be used yet. */
   readonly notices?: readonly string[] | undefined;
   /** Certificates in files: the client's own, and those that discovery found. */
   readonly certificates?: readonly CertificateSample[] | undefined;
-  /** The file systems of this host on which a read is blocked. */
   readonly hungFileSystems?: readonly HungFileSystem[] | undefined;
-  /** Who has written since the sample before; undefined where no log of a member is at hand. */
+  /** The writes since the previous sample. Undefined without access to a member's WAL. */
   readonly writes?: WritesSample | undefined;
-  /** Undefined where etcd holds no Kubernetes, or it is not read. */
+  /** Undefined if etcd stores no Kubernetes data, or if that is not read. */
   readonly controlPlane?: ControlPlaneSample | undefined;
   readonly diagnostics?: AutoDiagnostics | undefined;
-  /** Marks that the user has set since the sample before. */
+  /** Marks that the user has set since the previous sample. */
   readonly marks?: readonly Mark[] | undefined;
 };
 
@@ -229,3 +224,12 @@ export type Mark = { readonly at: number; readonly text: string };
 
 /** Where samples come from: live polling or a replay. A recording wraps either. */
 export type Source = AsyncIterable<ClusterSample>;
+
+/** Flags from a member's command line. A missing flag can still be set in its environment. */
+export type StartFlags = {
+  readonly heartbeatMs?: number | undefined;
+  readonly electionMs?: number | undefined;
+  readonly forcesNewCluster?: boolean | undefined;
+  /** The flags with a number, duration or boolean as value, each as `name=value`. */
+  readonly tuning?: readonly string[] | undefined;
+};

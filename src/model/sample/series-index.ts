@@ -14,7 +14,6 @@ const noSeries: readonly SeriesKey[] = [];
 /** Filtering a family with fewer series is cheaper than looking up the result. */
 const minCachedSeries = 8;
 
-/** The series of `family` that match `where`. */
 export function selectSeries(shape: Shape, family: string, where?: Where): readonly SeriesKey[] {
   const series = shape.families.get(family) ?? noSeries;
   return where === undefined ? series : filterSeries(series, where);
@@ -22,13 +21,13 @@ export function selectSeries(shape: Shape, family: string, where?: Where): reado
 
 function filterSeries(series: readonly SeriesKey[], where: Where): readonly SeriesKey[] {
   const select = () => series.filter(({ labels }) => hasLabels(labels, where));
-  return series.length < minCachedSeries ? select() : remembered(selections, series, whereKey(where), select);
+  return series.length < minCachedSeries ? select() : getCached(selections, series, toFilterKey(where), select);
 }
 
-/** The positions of the buckets of a histogram; undefined when the page has none. */
+/** Returns undefined if the page has no matching buckets. */
 export function histogramIndex(shape: Shape, family: string, where?: Where): HistogramIndex | undefined {
   const series = selectSeries(shape, bucketFamily(family));
-  return remembered(histograms, series, whereKey(where), () => {
+  return getCached(histograms, series, toFilterKey(where), () => {
     const perBound = new Map<number, number[]>();
     for (const { index, labels } of series) {
       if (labels.le === undefined || !hasLabels(labels, where)) continue;
@@ -41,19 +40,18 @@ export function histogramIndex(shape: Shape, family: string, where?: Where): His
   });
 }
 
-/** The sum of a family's series in a set; undefined when it has none with a number. */
+/** Returns undefined if no matching series has a value. */
 export function total(set: MetricSet, family: string, where?: Where): number | undefined {
   const series = selectSeries(set.shape, family, where);
   let sum: number | undefined;
   // No for...of here: an iterator creates an object per step.
-  for (let at = 0; at < series.length; at += 1) {
-    const value = set.values[series[at]?.index ?? -1];
+  for (let i = 0; i < series.length; i += 1) {
+    const value = set.values[series[i]?.index ?? -1];
     if (value !== undefined && !Number.isNaN(value)) sum = (sum ?? 0) + value;
   }
   return sum;
 }
 
-/** The position of an exposition key in a shape; undefined when the page does not have it. */
 export function keyIndex(shape: Shape, key: string): number | undefined {
   return getOrCreate(keys, shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
 }
@@ -62,21 +60,18 @@ export function keyIndex(shape: Shape, key: string): number | undefined {
 export const bucketFamily = rememberRecent((family: string) => `${family}_bucket`, 256);
 export const sumFamily = rememberRecent((family: string) => `${family}_sum`, 256);
 
-/** Results by the series of a family and by `whereKey`. They live as long as the shape, which stays the same for hours. */
+/** Keyed by a family's series and the filter. Entries live as long as the shape, which stays the same for hours. */
 type Cache<T> = WeakMap<readonly SeriesKey[], Map<string, T>>;
 
 const selections: Cache<readonly SeriesKey[]> = new WeakMap();
 const histograms: Cache<HistogramIndex | undefined> = new WeakMap();
 const keys = new WeakMap<Shape, Map<string, number>>();
-const whereKeys = new WeakMap<Where, string>();
+const filterKeys = new WeakMap<Where, string>();
 
-function remembered<T>(memory: Cache<T>, series: readonly SeriesKey[], key: string, make: () => T): T {
-  return getOrCreate(
-    getOrCreate(memory, series, () => new Map()),
-    key,
-    make,
-  );
+function getCached<T>(cache: Cache<T>, series: readonly SeriesKey[], key: string, compute: () => T): T {
+  const byFilter = getOrCreate(cache, series, () => new Map<string, T>());
+  return getOrCreate(byFilter, key, compute);
 }
 
-const whereKey = (where: Where | undefined): string =>
-  where === undefined ? '' : getOrCreate(whereKeys, where, () => JSON.stringify(where));
+const toFilterKey = (where: Where | undefined): string =>
+  where === undefined ? '' : getOrCreate(filterKeys, where, () => JSON.stringify(where));

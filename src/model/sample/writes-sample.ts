@@ -1,66 +1,63 @@
-/** Writes to keys: how many, and the bytes that they took in the log. */
+/** `bytes` is the size in the WAL. */
 export type WriteCount = { readonly puts: number; readonly deletes: number; readonly bytes: number };
 
-/** A key and what was written to it. */
 export type WrittenKey = { readonly key: string; readonly writes: number; readonly bytes: number };
 
-/** What one writer wrote to one resource in one namespace. For deletes and encrypted objects the writer is not known. */
+/** One writer's writes to one resource in one namespace. The writer of deletes and encrypted objects is unknown. */
 export type WriterSample = WriteCount & {
-  /** See `KeyPlace`. */
   readonly resource: string;
   readonly namespace?: string | undefined;
-  /** The field manager that changed the objects last, or the etcd user where etcd has users. */
+  /** The field manager that last changed the objects, or the etcd user if authentication is enabled. */
   readonly writer?: string | undefined;
-  /** The kind of what controls the objects, and its name when it is one: `ReplicaSet web-5d9c7`. */
+  /** The kind of the objects' controller, and its name if there is only one: `ReplicaSet web-5d9c7`. */
   readonly owner?: string | undefined;
-  /** How many keys were written, as far as they were told apart (`mostObjects`). */
+  /** The number of distinct keys written, up to `maxKeysPerWriter`. */
   readonly objects: number;
-  /** Those written most, the first one most often; given for the heaviest writers. */
+  /** The most written keys, in descending order. Filled only for the heaviest writers. */
   readonly keys: readonly WrittenKey[];
 };
 
-/** A node of Kubernetes that was written, and what it is since then; one that is cordoned takes no new pods. */
+/** The state of a Kubernetes node after a write. `open` means schedulable. */
 export type NodeSample = {
   readonly name: string;
   readonly state: (typeof nodeStates)[number];
-  /** When it was cordoned, in wall ms, as far as the object tells. */
+  /** In wall ms, if the object records it. */
   readonly cordonedAt?: number | undefined;
 };
 
 export const nodeStates = ['open', 'cordoned', 'deleted'] as const;
 
-/** Beyond this number the keys of a writer are not told apart. */
 export const mostObjects = 200;
 
 /**
- * What was written to the cluster since the sample before, as the log on the disk of one member says: names and numbers, never a value.
- * The log holds what was proposed: a transaction whose comparison failed is in it too.
+ * The writes since the previous sample, from one member's WAL. It contains names and counts, never values. The WAL
+ * records proposals, so transactions whose comparison failed are included.
  */
 export type WritesSample = {
-  /** The time that it covers; 0 when the log was only just opened. */
+  /** The time covered, which is 0 right after the WAL was opened. */
   readonly seconds: number;
-  /** The member whose log it is. */
+  /** The member that owns the WAL. */
   readonly memberId?: string | undefined;
-  /** The raft index up to which the log was read. */
+  /** The raft index up to which the WAL was read. */
   readonly index?: number | undefined;
-  /** The heaviest writers, the heaviest first. */
+  /** The heaviest writers, in descending order. */
   readonly writers: readonly WriterSample[];
-  /** All that is not in `writers`. */
+  /** The total of all other writers. */
   readonly others: WriteCount;
-  /** The nodes that were written, the last state of each. */
+  /** The latest state of each node that was written. */
   readonly nodes?: readonly NodeSample[] | undefined;
-  /** Entries that were only counted, because there were too many to look into. */
+  /** Entries that were counted but not decoded, because there were too many. */
   readonly unread?: { readonly entries: number; readonly bytes: number } | undefined;
-  /** Why the log could not be read. */
+  /** Why the WAL could not be read. */
   readonly problem?: string | undefined;
 };
 
-/** What two owners have in common: the owner, its kind, or nothing. */
+/** Returns the owner if both are equal, their kind if only that is equal, and otherwise undefined. */
 export function commonOwner(one: string | undefined, other: string | undefined): string | undefined {
   if (one === other || one === undefined || other === undefined) return one === other ? one : undefined;
   const [kind] = one.split(' ');
   return other.split(' ')[0] === kind ? kind : undefined;
 }
 
-/** Beside its bytes, a write costs an fsync: as much as some kilobytes. So one writer of large objects is as heavy as one of many small ones. */
+/** Counts a write's fsync as 4 KiB, so that a few large writes can weigh as much as many small ones. */
 export const writeWeight = (writes: number, bytes: number): number => writes + bytes / 4096;

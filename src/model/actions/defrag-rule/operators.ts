@@ -1,10 +1,6 @@
-/** What the names in a rule stand for. */
 type Variables = Readonly<Record<string, number>>;
 
-/**
- * What a part of a rule comes to. A whole number is always a constant, as every variable is a float; only where both sides are whole
- * is a division one of whole numbers: 80/100 is 0.
- */
+/** Integers are always constants, because all variables are floats. Dividing two integers truncates: 80/100 is 0. */
 export type Term =
   | { readonly kind: 'integer'; readonly value: bigint }
   | { readonly kind: 'float'; readonly value: (variables: Variables) => number }
@@ -12,9 +8,8 @@ export type Term =
 
 type NumberTerm = Exclude<Term, { kind: 'condition' }>;
 
-/** An operator between two terms: what it does with each kind that it takes. */
+/** A binary operator, with an implementation for each operand type that it accepts. */
 export type Operator = {
-  /** Of two operators the one with the higher number is applied first. */
   readonly rank: number;
   readonly conditions?: (left: boolean, right: boolean) => boolean;
   readonly compare?: <T extends number | bigint>(left: T, right: T) => boolean;
@@ -22,7 +17,7 @@ export type Operator = {
   readonly floats?: (left: number, right: number) => number;
 };
 
-/** Ranks and meaning are those of Go. */
+/** Precedence and semantics follow Go. A higher rank binds more tightly. */
 export const operators: Readonly<Record<string, Operator>> = {
   '||': { rank: 1, conditions: (left, right) => left || right },
   '&&': { rank: 2, conditions: (left, right) => left && right },
@@ -39,7 +34,7 @@ export const operators: Readonly<Record<string, Operator>> = {
   '%': { rank: 6, integers: (left, right) => left % right, floats: (left, right) => left % right },
 };
 
-/** The term of an operator and its two sides; undefined when it does not take their kinds. */
+/** Returns undefined if the operator does not accept the operand types. */
 export function combine(operator: Operator, left: Term, right: Term): Term | undefined {
   const { conditions, compare, integers, floats } = operator;
   if (left.kind === 'condition' && right.kind === 'condition')
@@ -51,7 +46,7 @@ export function combine(operator: Operator, left: Term, right: Term): Term | und
     );
   if (left.kind === 'condition' || right.kind === 'condition') return undefined;
   if (left.kind === 'integer' && right.kind === 'integer') {
-    if (integers) return integer(integers(left.value, right.value));
+    if (integers) return toInteger(integers(left.value, right.value));
     return compare && { kind: 'condition', value: () => compare(left.value, right.value) };
   }
   const [first, second] = [asFloat(left), asFloat(right)];
@@ -59,15 +54,14 @@ export function combine(operator: Operator, left: Term, right: Term): Term | und
   return compare && { kind: 'condition', value: (variables) => compare(first(variables), second(variables)) };
 }
 
-/** A term with the opposite sign. */
 export function negative(term: NumberTerm): Term {
   return term.kind === 'integer'
-    ? integer(-term.value)
+    ? toInteger(-term.value)
     : { kind: 'float', value: (variables) => -term.value(variables) };
 }
 
-/** Whole numbers have 64 bits: what does not fit is cut off, as Go does it. */
-function integer(value: bigint): Term {
+/** Integers wrap around at 64 bits, as in Go. */
+function toInteger(value: bigint): Term {
   return { kind: 'integer', value: BigInt.asIntN(64, value) };
 }
 

@@ -1,13 +1,12 @@
 import { suggestion } from '../../basics/did-you-mean.ts';
 import { combine, negative, type Operator, operators, type Term } from './operators.ts';
-import { numeral, RuleError, type Token, tokensOf } from './tokens.ts';
 
-/** A term, and where it begins in the text. */
-type Placed = { readonly term: Term; readonly at: number };
+/** A term and its offset in the rule text. */
+type Operand = { readonly term: Term; readonly at: number };
 
 /**
- * Reads a rule over the named variables as the Go library goval does, and checks the kinds of all its parts. Throws a RuleError.
- * It calls itself for each parenthesis, so the caller has to limit the length of the text.
+ * Parses and type-checks a rule like the Go library goval, or throws a RuleError. The parser recurses for each
+ * parenthesis, so the caller must limit the length of the text.
  */
 export function parse(text: string, names: readonly string[]): Term {
   const tokens = tokensOf(text);
@@ -15,66 +14,66 @@ export function parse(text: string, names: readonly string[]): Term {
   let position = 0;
   const peek = (): Token => tokens[position] ?? end;
 
-  const { term } = operation(0);
-  if (peek().kind !== 'end') throw surplus(peek());
+  const { term } = parseBinary(0);
+  if (peek().kind !== 'end') throw createExtraTokenError(peek());
   return term;
 
-  /** An operand, and all that follows it by operators of at least this rank. */
-  function operation(least: number): Placed {
-    let left = operand();
+  /** Precedence climbing: parses an operand and all following operators of at least `minRank`. */
+  function parseBinary(minRank: number): Operand {
+    let left = parseOperand();
     for (;;) {
-      const sign = peek();
-      const operator = sign.kind === 'sign' ? operators[sign.text] : undefined;
-      if (operator === undefined || operator.rank < least) return left;
+      const token = peek();
+      const operator = token.kind === 'symbol' ? operators[token.text] : undefined;
+      if (operator === undefined || operator.rank < minRank) return left;
       position += 1;
-      left = { term: joined(sign, operator, left, operation(operator.rank + 1)), at: left.at };
+      left = { term: applyBinary(token, operator, left, parseBinary(operator.rank + 1)), at: left.at };
     }
   }
 
-  function operand(): Placed {
+  function parseOperand(): Operand {
     const token = peek();
-    const before = tokens[position - 1];
+    const previous = tokens[position - 1];
     position += 1;
     const { at } = token;
-    if (token.kind === 'number') return { term: numberOf(token), at };
-    if (token.kind === 'name') return { term: named(token, names), at };
-    if (token.text === '!') return { term: opposite(operand()), at };
-    if (token.text === '-') return { term: negated(operand()), at };
-    if (token.text !== '(') throw missing(token, before);
-    const { term } = operation(0);
+    if (token.kind === 'number') return { term: parseNumber(token), at };
+    if (token.kind === 'name') return { term: parseName(token, names), at };
+    if (token.text === '!') return { term: applyNot(parseOperand()), at };
+    if (token.text === '-') return { term: applyMinus(parseOperand()), at };
+    if (token.text !== '(') throw createMissingValueError(token, previous);
+    const { term } = parseBinary(0);
     if (peek().kind === 'end') throw new RuleError(at, 'this ( is not closed', 'add a closing )');
-    if (peek().text !== ')') throw surplus(peek());
+    if (peek().text !== ')') throw createExtraTokenError(peek());
     position += 1;
     return { term, at };
   }
 }
 
-function numberOf({ text, at }: Token): Term {
+function parseNumber({ text, at }: Token): Term {
   const term = numeral(text);
   if (term === undefined)
-    throw new RuleError(at, `${shown(text)} is not a number`, 'write it without a unit, as 0.8 or 200*1024*1024');
+    throw new RuleError(at, `${truncate(text)} is not a number`, 'write it without a unit, as 0.8 or 200*1024*1024');
   return term;
 }
 
-function named({ text, at }: Token, names: readonly string[]): Term {
+function parseName({ text, at }: Token, names: readonly string[]): Term {
   if (text === 'true' || text === 'false') return { kind: 'condition', value: () => text === 'true' };
-  if (!names.includes(text)) throw new RuleError(at, `unknown variable ${shown(text)}`, suggestion(text, names));
+  if (!names.includes(text)) throw new RuleError(at, `unknown variable ${truncate(text)}`, suggestion(text, names));
   return { kind: 'float', value: (variables) => variables[text] ?? Number.NaN };
 }
 
-function opposite({ term, at }: Placed): Term {
+function applyNot({ term, at }: Operand): Term {
   if (term.kind !== 'condition') throw new RuleError(at, '! needs a condition', 'use !(dbSize > 100)');
   return { kind: 'condition', value: (variables) => !term.value(variables) };
 }
 
-function negated({ term, at }: Placed): Term {
+function applyMinus({ term, at }: Operand): Term {
   if (term.kind === 'condition') throw new RuleError(at, '- needs a number', 'use ! to negate a condition');
   return negative(term);
 }
 
-function joined({ text: sign }: Token, operator: Operator, left: Placed, right: Placed): Term {
+function applyBinary({ text: symbol }: Token, operator: Operator, left: Operand, right: Operand): Term {
   if (
-    (sign === '/' || sign === '%') &&
+    (symbol === '/' || symbol === '%') &&
     left.term.kind === 'integer' &&
     right.term.kind === 'integer' &&
     right.term.value === 0n
@@ -85,25 +84,120 @@ function joined({ text: sign }: Token, operator: Operator, left: Placed, right: 
   const wantsConditions = operator.conditions !== undefined;
   const { at } = (left.term.kind === 'condition') === wantsConditions ? right : left;
   if (!wantsConditions)
-    throw new RuleError(at, `${sign} needs numbers, but this is a condition`, 'join conditions with && or ||');
+    throw new RuleError(at, `${symbol} needs numbers, but this is a condition`, 'join conditions with && or ||');
   if (!operator.compare)
-    throw new RuleError(at, `${sign} needs conditions, but this is a number`, 'compare it, as in dbSize > 100');
-  throw new RuleError(at, `${sign} compares a number with a condition`, 'use two numbers or two conditions');
+    throw new RuleError(at, `${symbol} needs conditions, but this is a number`, 'compare it, as in dbSize > 100');
+  throw new RuleError(at, `${symbol} compares a number with a condition`, 'use two numbers or two conditions');
 }
 
-function missing({ text, at }: Token, before: Token | undefined): RuleError {
-  if (before?.text === '%') return new RuleError(at, '% needs a number after it', 'use 0.8 for 80 percent');
+function createMissingValueError({ text, at }: Token, previous: Token | undefined): RuleError {
+  if (previous?.text === '%') return new RuleError(at, '% needs a number after it', 'use 0.8 for 80 percent');
   const problem = text === '' ? 'the rule is incomplete' : `a value is missing before ${text}`;
   return new RuleError(at, problem, 'add a number or a variable');
 }
 
-/** What stands where an operator or the end has to be. */
-function surplus({ text, at }: Token): RuleError {
+function createExtraTokenError({ text, at }: Token): RuleError {
   if (text === ')') return new RuleError(at, 'unmatched )', 'remove it, or add an opening (');
-  const known = Object.keys(operators).join(' ');
-  return new RuleError(at, `an operator is missing before ${shown(text)}`, `add one of ${known}`);
+  const symbols = Object.keys(operators).join(' ');
+  return new RuleError(at, `an operator is missing before ${truncate(text)}`, `add one of ${symbols}`);
 }
 
-function shown(word: string): string {
+function truncate(word: string): string {
   return word.length > 40 ? `${[...word].slice(0, 30).join('')}...` : word;
+}
+
+/** `at` is the offset of the error in the rule text. */
+export class RuleError extends Error {
+  readonly at: number;
+
+  constructor(at: number, problem: string, advice: string) {
+    super(`${problem}: ${advice}`);
+    this.name = 'RuleError';
+    this.at = at;
+  }
+}
+
+/** `at` is the offset in the rule text. The last token has the kind `end` and no text. */
+export type Token = {
+  readonly kind: 'number' | 'name' | 'symbol' | 'end';
+  readonly text: string;
+  readonly at: number;
+};
+
+/** Matches whitespace and Go comments, but not an unclosed comment. */
+const blankPattern = /(?:[ \t\r\n]|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
+const numberPattern = /(?=\.?\d)(?:0x[\w.]*|(?:e[+-]|[\w.])*)/iy;
+const namePattern = /[\p{L}_][\p{L}\p{Nd}_]*/uy;
+const invalidPattern = /--|\+\+|\/\*|[\s\S]/uy;
+
+/** Longer ones first, so that <= is not read as <. */
+const symbols = [...Object.keys(operators), '!', '(', ')'].sort((a, b) => b.length - a.length);
+
+const advice: Readonly<Record<string, string>> = {
+  '=': 'use == to compare',
+  '&': 'use && for "and"',
+  '|': 'use || for "or"',
+  '--': 'put a space between them',
+  '++': 'use a single +',
+  '/*': 'close the comment with */',
+};
+
+export function tokensOf(text: string): readonly Token[] {
+  const tokens: Token[] = [];
+  let at = 0;
+  const match = (pattern: RegExp): string => {
+    pattern.lastIndex = at;
+    return pattern.exec(text)?.[0] ?? '';
+  };
+  for (;;) {
+    at += match(blankPattern).length;
+    if (at >= text.length) return [...tokens, { kind: 'end', text: '', at: text.length }];
+    const token = readToken(text, at, match);
+    if (token === undefined) throw createCharacterError(match(invalidPattern), at);
+    tokens.push(token);
+    at += token.text.length;
+  }
+}
+
+function readToken(text: string, at: number, match: (pattern: RegExp) => string): Token | undefined {
+  const digits = match(numberPattern);
+  if (digits !== '') return { kind: 'number', text: digits, at };
+  const letters = match(namePattern);
+  if (letters !== '') return { kind: 'name', text: letters, at };
+  if (match(invalidPattern).length > 1) return undefined;
+  const symbol = symbols.find((candidate) => text.startsWith(candidate, at));
+  return symbol === undefined ? undefined : { kind: 'symbol', text: symbol, at };
+}
+
+function createCharacterError(text: string, at: number): RuleError {
+  const code = text.codePointAt(0) ?? 0;
+  // Some characters are invisible, such as a non-breaking space copied from a web page.
+  if (!/^[\p{L}\p{N}\p{P}\p{S}]/u.test(text))
+    return new RuleError(
+      at,
+      `unexpected character U+${code.toString(16).toUpperCase().padStart(4, '0')}`,
+      'replace it with a plain space, or remove it',
+    );
+  return new RuleError(at, `unexpected ${text}`, advice[text] ?? `the operators are ${symbols.join(' ')}`);
+}
+
+const decimal = String.raw`\d+(?:_\d+)*`;
+const floatPattern = new RegExp(
+  String.raw`^(?:${decimal}\.(?:${decimal})?|\.${decimal}|${decimal}(?=e))(?:e[+-]?${decimal})?$`,
+  'i',
+);
+const integerPattern = /^(?:0|[1-9]\d*(?:_\d+)*|0x[\da-f]+|0b[01]+|0o?[0-7]+)$/i;
+const maxInt64 = 2n ** 63n - 1n;
+
+/** Parses a Go number literal. Returns undefined if it is invalid or out of range. */
+export function numeral(text: string): Term | undefined {
+  const digits = text.replaceAll('_', '');
+  if (floatPattern.test(text)) {
+    const value = Number(digits);
+    return Number.isFinite(value) ? { kind: 'float', value: () => value } : undefined;
+  }
+  if (!integerPattern.test(text)) return undefined;
+  // A leading zero makes a number octal: 010 is 8.
+  const value = BigInt(digits.replace(/^0(?=\d)/, '0o'));
+  return value > maxInt64 ? undefined : { kind: 'integer', value };
 }

@@ -1,12 +1,11 @@
-import { first, gauge, growth, quota as quotaOf, ratio, since, status, untilFull } from '../recipe.ts';
+import { first, gauge, growth, quantile, quota, ratio, since, status, untilFull } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
 const dbSize = first(status('dbSizeBytes'), gauge('etcd_mvcc_db_total_size_in_bytes'));
 const dbInUse = first(status('dbInUseBytes'), gauge('etcd_mvcc_db_total_size_in_use_in_bytes'));
-/** The metric is right in every version; Status has the quota only from 3.6.6 on, and 0 before. */
-const quota = quotaOf(first(gauge('etcd_server_quota_backend_bytes'), status('quotaBytes')));
+/** The metric is correct in every version. Status reports 0 as the quota before 3.6.6. */
+const dbQuota = quota(first(gauge('etcd_server_quota_backend_bytes'), status('quotaBytes')));
 
-/** Size, quota, growth and maintenance of the database. */
 export const databaseMetrics = {
   dbSizeBytes: {
     title: 'database size',
@@ -41,14 +40,14 @@ export const databaseMetrics = {
     title: 'quota',
     isIncomparable: true,
     unit: 'bytes',
-    recipe: quota,
+    recipe: dbQuota,
     column: { header: 'limit', width: 5, weight: 21 },
     help: 'Backend quota of this member. There is none with --quota-backend-bytes=-1.',
   },
   quotaUsedRatio: {
     title: 'quota used',
     unit: 'ratio',
-    recipe: ratio(dbSize, quota),
+    recipe: ratio(dbSize, dbQuota),
     column: { header: 'quota', width: 5, weight: 85 },
     levels: { warning: 0.8, critical: 0.95 },
     check: {
@@ -72,7 +71,7 @@ export const databaseMetrics = {
     title: 'time to quota',
     isIncomparable: true,
     unit: 'seconds',
-    recipe: untilFull(dbInUse, quota),
+    recipe: untilFull(dbInUse, dbQuota),
     below: true,
     help: 'Time until the data in use reaches the quota at the current growth rate. Unknown without growth, and beyond 24 times the available history.',
   },
@@ -103,5 +102,44 @@ export const databaseMetrics = {
     sinceVersion: '3.5.0',
     recipe: since('etcd_debugging_mvcc_db_compaction_last'),
     help: 'Time since the last compaction of this member.',
+  },
+} as const satisfies Record<string, MetricEntry>;
+
+export const diskMetrics = {
+  walFsyncP99: {
+    title: 'WAL fsync p99',
+    brief: 'fsync p99',
+    unit: 'seconds',
+    recipe: quantile(0.99, 'etcd_disk_wal_fsync_duration_seconds'),
+    column: { header: 'fsync', width: 5, weight: 95 },
+    levels: { warning: 0.01, critical: 0.5 },
+    check: {
+      id: 'wal-fsync-p99',
+      tags: ['latency'],
+      diagnostic: 'disk',
+      chart: 'fsync',
+      outlastsWindow: true,
+      remedy: "Check that member's disk (iostat -x 1) for other writers and for a failing or network-backed volume.",
+      source: 'etcd FAQ (10 ms); etcd mixin etcdHighFsyncDurations (0.5 s)',
+    },
+    help: 'Time that the disk takes to make a WAL write durable.',
+  },
+  backendCommitP99: {
+    title: 'backend commit p99',
+    brief: 'commit p99',
+    unit: 'seconds',
+    recipe: quantile(0.99, 'etcd_disk_backend_commit_duration_seconds'),
+    column: { header: 'commit', width: 6, weight: 94 },
+    levels: { warning: 0.025, critical: 0.25 },
+    check: {
+      id: 'backend-commit-p99',
+      tags: ['latency'],
+      diagnostic: 'disk',
+      chart: 'commit',
+      outlastsWindow: true,
+      remedy: "Check that member's disk. If WAL fsync is fast, look for large writes or heavy reads.",
+      source: 'etcd FAQ (25 ms); etcd mixin etcdHighCommitDurations (0.25 s)',
+    },
+    help: 'Time that the database takes to commit a batch to disk.',
   },
 } as const satisfies Record<string, MetricEntry>;

@@ -4,20 +4,20 @@ import type { Unit } from '../../basics/format.ts';
 import type { CheckTag, ProblemTraits } from '../../basics/traits.ts';
 import type { Recipe } from '../recipe.ts';
 
-/** A metric, with all that the parser, the screen, the checks, /metrics and the documentation need to know of it. */
+/** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
 export type MetricEntry = {
   readonly title: string;
-  /** A shorter title, for lines with little room. */
+  /** A shorter title for narrow lines. */
   readonly brief?: string | undefined;
   readonly unit: Unit;
   readonly recipe: Recipe;
   readonly column?: Column | undefined;
   readonly levels?: Levels | undefined;
-  /** Small values are bad, so bounds from the configuration are lower bounds. For entries without `levels`, which have a `below` of their own. */
+  /** Low values are bad, so configured thresholds are minimums. Entries with `levels` set `levels.below` instead. */
   readonly below?: true | undefined;
   /** The check that turns a breached level into a finding. */
   readonly check?: LevelCheck | undefined;
-  /** A check of another kind that uses these levels. */
+  /** A separately implemented check that uses these levels. */
   readonly judgedBy?: CheckId | undefined;
   /** The first etcd release that exposes it, if not 3.4.0. */
   readonly sinceVersion?: string | undefined;
@@ -29,43 +29,42 @@ export type MetricEntry = {
   readonly help: string;
 };
 
-/** A column of the member table. When the terminal is too narrow, columns with a lower `weight` are left out first. */
+/** A column of the member table. A narrow terminal drops the columns with the lowest `weight` first. */
 type Column = {
   readonly header: string;
   readonly width: number;
   readonly weight: number;
-  /** How the column shows the number, if not in the usual way of its unit. */
+  /** Overrides the default format of the unit. */
   readonly show?: 'perHour' | 'duration' | 'withUnit' | undefined;
 };
 
-/** The bounds of a metric, in its unit: a value above them, or below them with `below`, has that level. */
+/** The thresholds of a metric, in its unit. They are maximums, or minimums with `below`. */
 export type Levels = {
   readonly warning?: number | undefined;
   readonly critical?: number | undefined;
   readonly below?: boolean | undefined;
-  /** For rates and ratios: with fewer events in the window the level is ok. For quantiles: how many observations must be beyond the bound. */
+  /** The events in the window (for quantiles, the slow observations) that a breach needs. */
   readonly least?: number | undefined;
 };
 
-/** The finding when a value is beyond a bound. */
 export type LevelCheck = CheckTraits & {
   readonly id: CheckId;
   /** What to do, one sentence. */
   readonly remedy: string;
-  /** Where the bounds are from. */
+  /** Where the thresholds come from. */
   readonly source: string;
 };
 
 /** How the findings of a check are ranked, inhibited and turned into alerts. */
 export type CheckTraits = ProblemTraits & {
   readonly tags?: readonly CheckTag[] | undefined;
-  /** What clients notice. */
+  /** The impact on clients. */
   readonly effect?: string | undefined;
-  /** How long the finding must last before it is an alert; 0 unless given. */
+  /** How long the finding must last before it becomes an alert. Defaults to 0. */
   readonly forSeconds?: number | undefined;
-  /** Whether the daemon reports a warning only after it has lasted longer than the window, which a few slow observations can keep bad. */
+  /** The daemon reports a warning only once it outlasts the window, which a few slow observations cannot cause. */
   readonly outlastsWindow?: boolean | undefined;
-  /** How long the finding must be gone before the alert ends; 0 unless given, ten seconds for the level of a metric. */
+  /** How long the finding must be gone before the alert resolves. Defaults to 0, or to 10 for a metric threshold. */
   readonly clearSeconds?: number | undefined;
 };
 

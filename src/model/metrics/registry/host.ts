@@ -1,7 +1,7 @@
 import { hostGauge, hostRate, ratio } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
-/** The host on which a member runs, and what only its kernel knows of etcd. None has bounds: a busy host with a well etcd is no fault. */
+/** Kernel metrics of a member's host. They have no thresholds, because a busy host is fine while etcd is healthy. */
 export const hostMetrics = {
   hostCpuRatio: {
     title: 'host CPU used',

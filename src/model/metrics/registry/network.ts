@@ -1,9 +1,8 @@
 import { rate, shortWindow } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
-/** The network between the members. */
 export const networkMetrics = {
-  // It is a mean and no p99: the name stays, because others read it by that.
+  // This is a mean, not a p99. The id stays, because other tools depend on it.
   peerRttP99: {
     title: 'mean peer RTT',
     unit: 'seconds',

@@ -1,7 +1,6 @@
 import { behind, difference, first, gauge, increase, indexRate, minutes, rate, status } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
-/** Consensus: members that are behind, proposals that wait or fail. */
 export const raftMetrics = {
   raftIndexLag: {
     title: 'raft index lag',

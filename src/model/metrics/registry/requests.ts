@@ -1,5 +1,5 @@
 import { handledCalls, refusedCalls } from '../../sample/client-errors.ts';
-import { first, gauge, indexRate, minutes, quantile, rate, ratio, shortWindow } from '../recipe.ts';
+import { first, gauge, indexRate, minutes, quantile, rate, ratio, shortWindow, status } from '../recipe.ts';
 import type { MetricEntry } from './entry.ts';
 
 /** gRPC codes that count as failures (etcd mixin, main). */
@@ -13,15 +13,14 @@ export const failedCodes = [
   'DeadlineExceeded',
 ];
 
-/** Without streams: watches and lease keep-alives end as Canceled or Unavailable when their client leaves, which is no failure. */
+/** Watch and keep-alive streams end as Canceled or Unavailable when their client leaves, which is not a failure. */
 const withoutStreams = { grpc_type: { not: ['bidi_stream'] } } as const;
 
 export const failedCalls = { ...withoutStreams, grpc_code: failedCodes };
 
-/** The types of etcd_server_request_duration_seconds for which clients wait; the others are etcd's own, or rare and always slow. */
-const requestsOfClients = ['Range', 'ReadonlyTxn', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant'];
+/** The request types that clients wait for. The others are internal, or rare and always slow. */
+const clientRequestTypes = ['Range', 'ReadonlyTxn', 'Put', 'DeleteRange', 'Txn', 'LeaseGrant'];
 
-/** The requests of clients. */
 export const requestMetrics = {
   grpcFailedRatio: {
     title: 'gRPC failed',
@@ -52,7 +51,7 @@ export const requestMetrics = {
         { atLeast: minutes(1) },
         { grpc_type: 'unary', grpc_method: { not: ['Defragment'] } },
       ),
-      quantile(0.99, 'etcd_server_request_duration_seconds', { atLeast: minutes(1) }, { type: requestsOfClients }),
+      quantile(0.99, 'etcd_server_request_duration_seconds', { atLeast: minutes(1) }, { type: clientRequestTypes }),
     ),
     levels: { warning: 0.15, critical: 3 },
     check: {
@@ -141,5 +140,24 @@ export const requestMetrics = {
     unit: 'perSecond',
     recipe: rate(handledCalls, refusedCalls, shortWindow),
     help: 'Requests rejected because of a client error: too large, unauthenticated, an expired lease or a compacted revision.',
+  },
+} as const satisfies Record<string, MetricEntry>;
+
+/** The latency of etcdoc's own requests. */
+export const probeMetrics = {
+  statusRttSeconds: {
+    title: 'Status latency',
+    unit: 'seconds',
+    recipe: status('rttSeconds'),
+    help: 'Response time of the Status call, as seen from etcdoc.',
+  },
+  linearizableReadSeconds: {
+    title: 'linearizable read',
+    isIncomparable: true,
+    unit: 'seconds',
+    recipe: { kind: 'linearizable' },
+    levels: { warning: 0.5, critical: 2 },
+    judgedBy: 'linearizable-read',
+    help: 'Latency of a linearizable read. It is probed less often than the other metrics.',
   },
 } as const satisfies Record<string, MetricEntry>;
