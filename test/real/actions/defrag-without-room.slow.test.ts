@@ -6,6 +6,7 @@ import { startCluster } from '../../lab/cluster.ts';
 import { restart, terminate } from '../../lab/faults.ts';
 import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { isRunning, type LabMember } from '../../lab/member.ts';
+import { fillQuotaUpTo } from '../../lab/quota.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../with-short-timings.ts';
 import { actingOn, defragmentedIn } from './acting-on.ts';
@@ -14,7 +15,6 @@ runWithShortTimings();
 
 const mebi = 2 ** 20;
 const quotaBytes = 32 * mebi;
-const piece = new Uint8Array(mebi / 4).fill(120);
 let cluster: LabCluster;
 let member: LabMember;
 let program: ReturnType<typeof actingOn>;
@@ -24,9 +24,8 @@ beforeAll(async () => {
   program = actingOn(cluster);
   member = cluster.members[1] ?? expect.fail('there are members');
   await onSmallDisk(member);
-  // Enough for a rescue to be wanted, and not enough for the alarm.
-  const isNearlyFull = async () => Number((await member.api.status()).dbSize) > quotaBytes * 0.85;
-  for (let key = 0; !(await isNearlyFull()); key += 1) await member.api.put(`data/${key}`, piece);
+  // The database is full enough for a rescue, but stays below the quota.
+  await fillQuotaUpTo(cluster, 0.85);
   fillDisk(member);
 });
 afterAll(async () => {
