@@ -66,6 +66,12 @@ describe('an alert does not end', () => {
   });
 });
 
+test('a daemon does not resolve an alert that it never reported', () => {
+  const poll = startDaemon();
+  expect(poll(0, full, { isOurs: false }).active).not.toEqual([]);
+  expect(poll(60)).toMatchObject({ active: [], reported: [] });
+});
+
 describe('an alert is raised', () => {
   test('for a second member with the same problem', () => {
     const poll = startDaemon();

@@ -167,6 +167,15 @@ describe('a leader move', () => {
     expect(cluster.changes).toEqual(['move-leader c']);
   });
 
+  test('stops waiting for the new leader when the user cancels', async () => {
+    const abort = new AbortController();
+    startFakeCluster().hooks.moveLeader = () => {
+      abort.abort();
+      failWithTimeout();
+    };
+    expect(await runAction(moveToC, { signal: abort.signal })).toMatchObject({ how: 'cancelled' });
+  });
+
   test('is done when the leader changes shortly after the call has timed out', async () => {
     const cluster = startFakeCluster();
     cluster.hooks.moveLeader = () => {
