@@ -7,49 +7,47 @@ import type { ClusterView } from '../model/view/view.ts';
 import type { Lock } from './lock.ts';
 import type { SnapshotOutput } from './snapshot/give-snapshot.ts';
 
-/** What a person said of a run; nothing of it has to be said. */
 export type ActionOptions = {
-  /** Whether the next step is done after one has failed. Never when the cluster is not as it has to be. */
+  /** Whether to run the next step after a failure. An unsafe cluster state always stops the run. */
   readonly continueOnError?: boolean | undefined;
-  /** A pause after each member, and after the leader was moved. */
+  /** Pause after each member and after a leadership transfer. */
   readonly pauseMs?: number | undefined;
-  /** The longest that a defragmentation or a compaction may take; undefined waits as long as the member answers pings. */
+  /** Timeout for a defragmentation or compaction. By default, waits as long as the member responds to pings. */
   readonly longestMs?: number | undefined;
   readonly keepAlive?: KeepAlive | undefined;
-  /** Where a snapshot goes that has no file. */
+  /** Receives the snapshot if the step names no file. */
   readonly output?: SnapshotOutput | undefined;
 };
 
-/** What a step may use. */
 export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly options: ActionOptions;
   readonly lock: Lock;
-  /** The cluster right before the step. */
+  /** The cluster immediately before the step. */
   readonly view: ClusterView;
   readonly connection: ConnectionHere;
-  /** Looks at the cluster anew, but not sooner than so many ms after the last look (250). */
+  /** Takes a new sample, at least `afterMs` (default 250) after the previous one. */
   readonly look: (afterMs?: number) => Promise<ClusterView>;
-  /** Fires when a person wants no more. What cannot be stopped is waited for. */
+  /** Aborts when the user cancels. Operations that cannot be interrupted are still awaited. */
   readonly cancelled: AbortSignal;
-  /** The deadline of a call that answers at once. */
+  /** Deadline for calls that normally return immediately. */
   readonly deadlineMs: number;
 };
 
 export type StepEnd = Omit<StepOutcome, 'step' | 'how'>;
 
-/** Does a step and waits until its effect is there. Throws when it fails. */
-export type RunStep<One extends PlanStep> = (step: One, context: StepContext) => AsyncGenerator<ActionEvent, StepEnd>;
+/** Runs a step and waits until it has taken effect. Throws if the step fails. */
+export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => AsyncGenerator<ActionEvent, StepEnd>;
 
-/** A failure after which nothing may be done to any other member. */
+/** A failure that ends the run, even with `continueOnError`. */
 export class EndOfRun extends Error {}
 
-/** A person has ended a change before its effect was there. The message says how far it is. */
+/** The user canceled a change before it took effect. The message reports how far the change got. */
 export class EndedByPerson extends Error {}
 
 export const progress = (text: string): ActionEvent => ({ kind: 'progress', text });
 
-/** Longer than any database needs: pings tell sooner when a member is gone. */
+/** Effectively no timeout. Keepalive pings detect a dead member much sooner. */
 export const unlimitedMs = 24 * 3_600_000;
 
-/** How a member is asked during a defragmentation or a compaction whether it is there. */
+/** Pings that check that a member is still alive during a defragmentation or compaction. */
 export const usualKeepAlive: KeepAlive = { everyMs: 10_000, timeoutMs: 6000 };

@@ -27,7 +27,7 @@ export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
 
 export type Lock = ReturnType<typeof createLock>;
 
-/** The user may not read or write the lock, so a drain cannot be protected. */
+/** The user has no permission to read or write the lock, so a drain cannot be protected. */
 export class LockDenied extends Error {}
 
 const defaultWaitSeconds = 30 * 60;
@@ -43,7 +43,7 @@ const maxJitterMs = 8000;
 export function createLock(plan: ActionPlan, context: LockContext) {
   const { view, look, cancelled, deadlineMs } = context;
   const drainStep = plan.steps.find((step) => step.kind === 'ready' || step.kind === 'back');
-  const own: MaintenanceLock = {
+  const ownLock: MaintenanceLock = {
     action: plan.action,
     by: hostname(),
     since: Date.now(),
@@ -66,9 +66,9 @@ export function createLock(plan: ActionPlan, context: LockContext) {
 
   function findConflict(found: KeyWithValue | undefined): MaintenanceLock | undefined {
     if (found === undefined || ownLeases.has(found.lease)) return undefined;
-    const held = decodeLock(found);
-    const isSameMember = own.memberId !== undefined && held.memberId === own.memberId;
-    return isSameMember || isLockSpent(held, view()) ? undefined : held;
+    const existing = decodeLock(found);
+    const isSameMember = ownLock.memberId !== undefined && existing.memberId === ownLock.memberId;
+    return isSameMember || isLockSpent(existing, view()) ? undefined : existing;
   }
 
   /** Replaces `found`, unless the key has changed since it was read. */
@@ -92,12 +92,12 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       } else if (found !== undefined && !isLockSpent(decodeLock(found), view())) {
         // Another run holds the lock for the same member, and that protects this run too.
         return undefined;
-      } else if (await write(own, leaseSeconds, found)) return undefined;
+      } else if (await write(ownLock, leaseSeconds, found)) return undefined;
     }
     throw new Error('the lock keeps changing');
   }
 
-  function keepHeld(): void {
+  function startRenewal(): void {
     renewal ??= setInterval(() => void serialize(hold).catch(() => undefined), (leaseSeconds * 1000) / 4);
   }
 
@@ -105,7 +105,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
   async function tryAcquire(step: PlanStep): Promise<{ readonly text: string; readonly isError: boolean } | undefined> {
     try {
       const conflict = await serialize(hold);
-      if (conflict === undefined) return void keepHeld();
+      if (conflict === undefined) return void startRenewal();
       const { reason, release } = describeLock(conflict, view());
       return { text: `${reason}; ${stepText(release)}`, isError: false };
     } catch (error) {
@@ -125,18 +125,18 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     /** Waits until this run holds the lock. Returns the reason if it gives up. */
     async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, string | undefined> {
       // Waiting for a member to return harms nobody, so it takes the lock only if that is free.
-      if (step.kind === 'back') return void (await tryAcquire(step).finally(keepHeld));
+      if (step.kind === 'back') return void (await tryAcquire(step).finally(startRenewal));
       if (!plan.steps.some(takesAway)) return undefined;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
       for (let failures = 0; ; await pause(1000).then(look)) {
-        const obstacle = await tryAcquire(step);
-        if (obstacle === undefined) return undefined;
-        failures = obstacle.isError ? failures + 1 : 0;
+        const blocker = await tryAcquire(step);
+        if (blocker === undefined) return undefined;
+        failures = blocker.isError ? failures + 1 : 0;
         // If another run has taken over the lock in mid-plan, the rest of the plan may be outdated.
-        const wasTakenOver = renewal !== undefined && !obstacle.isError;
-        const isHopeless = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(view()));
-        if (cancelled.aborted || isHopeless || performance.now() > giveUpAt) return obstacle.text;
-        yield { kind: 'progress', text: `waiting: ${obstacle.text}`, waitsFor: obstacle.text };
+        const wasTakenOver = renewal !== undefined && !blocker.isError;
+        const shouldGiveUp = wasTakenOver || (failures >= maxFailures && !isLeaderBusy(view()));
+        if (cancelled.aborted || shouldGiveUp || performance.now() > giveUpAt) return blocker.text;
+        yield { kind: 'progress', text: `waiting: ${blocker.text}`, waitsFor: blocker.text };
       }
     },
 
@@ -145,7 +145,7 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       serialize(async () => {
         const found = await read();
         if (findConflict(found) !== undefined) return false;
-        return write(toPreparedLock(own, member, Date.now()), timings.drainLockSeconds, found);
+        return write(toPreparedLock(ownLock, member, Date.now()), timings.drainLockSeconds, found);
       }).catch((error: unknown) => {
         if (isDenied(error)) throw new LockDenied(errorMessage(error), { cause: error });
         throw new Error(`the lock could not be written: ${errorMessage(error)}`, { cause: error });

@@ -1,39 +1,73 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { MemberWatch } from '../collector/poll/watch-members.ts';
+import type { Connection } from '../collector/wire/connection.ts';
+import { isDenied } from '../collector/wire/grpc/rpc-error-text.ts';
+import { createMemberClients, type MemberClients } from '../collector/wire/member-clients.ts';
 import { type ConnectionHere, located } from '../collector/write-log/connection-here.ts';
-import { type ActionPlan, isPlan, type NoPlan } from '../model/actions/plan.ts';
+import { type ActionEvent, concludeAction, lostEffects, type StepOutcome } from '../model/actions/outcome.ts';
+import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
 import type { DiskHere } from '../model/actions/room.ts';
-import { capitalised } from '../model/basics/capitalised.ts';
+import {
+  canBeLost,
+  changesCluster,
+  needsOthers,
+  type StepVerdict,
+  stepName,
+  stepVerdict,
+  stop,
+} from '../model/actions/steps.ts';
 import { type Ask, agreeTo } from '../model/basics/consent.ts';
+import { capitalised } from '../model/basics/did-you-mean.ts';
+import { formatDuration } from '../model/basics/format.ts';
+import { committedIndex } from '../model/history/writes-pause.ts';
+import { grantLockPermission, lockPermission } from '../model/maintenance/lock.ts';
 import { mayStandStill } from '../model/maintenance/voter-problems.ts';
+import { isUnavailable } from '../model/view/member-state.ts';
+import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { closing } from '../system/closing.ts';
-import type { ActionOptions } from './action-context.ts';
-import { type ActionRun, runPlan } from './run-plan.ts';
+import { errorMessage } from '../text/errors.ts';
+import {
+  type ActionOptions,
+  EndedByPerson,
+  EndOfRun,
+  progress,
+  type RunStep,
+  type StepContext,
+  type StepEnd,
+} from './action-context.ts';
+import { createLock, LockDenied } from './lock.ts';
 import { diskHere } from './snapshot/disk-room.ts';
+import { compare, contents, disarm, growth, tryWrite } from './steps/end-alarm.ts';
+import { compact, defragment } from './steps/make-room.ts';
+import { moveLeader } from './steps/move-leader.ts';
+import { snapshot } from './steps/snapshot.ts';
+import { back, ready, release } from './steps/take-down.ts';
 import { lookUntil, watchCluster } from './watch-cluster.ts';
 
 export type MakePlan = (view: ClusterView, disk?: DiskHere) => ActionPlan | NoPlan;
 
-/** A plan, and the only way to run it: through the question. */
+/** A plan that can only be run by passing its confirmation prompt. */
 export type PreparedAction = {
   readonly plan: ActionPlan;
-  /** Undefined when the person does not agree. */
+  /** Resolves to undefined if the user declines. */
   readonly agree: (ask: Ask) => Promise<ActionRun | undefined>;
 };
 
-/** Looks at the cluster and plans. What speaks against it for a moment only is waited for. */
+/** Samples the cluster and builds a plan. Waits briefly for transient blockers to clear. */
 export async function prepareAction(
   makePlan: MakePlan,
-  given: ConnectionHere,
+  configured: ConnectionHere,
   signal: AbortSignal,
   options: ActionOptions = {},
 ): Promise<PreparedAction | NoPlan> {
-  const connection = await located(given);
+  const connection = await located(configured);
   using watch = closing(watchCluster(connection, signal));
   const disk = await diskHere(connection);
   const { view, value } = await lookUntil(
     watch,
-    (now) => ({ plan: makePlan(now, disk), isSure: !mayStandStill(now) }),
-    ({ plan: made, isSure }) => isSure && (isPlan(made) || made.kind === 'nothing'),
+    (latest) => ({ plan: makePlan(latest, disk), isSure: !mayStandStill(latest) }),
+    ({ plan: candidate, isSure }) => isSure && (isPlan(candidate) || candidate.kind === 'nothing'),
   );
   const { plan } = value;
   if (!isPlan(plan)) return plan;
@@ -42,4 +76,221 @@ export async function prepareAction(
     plan,
     agree: (ask) => agreeTo({ question, run: runPlan(plan, view.clusterId, connection, options) }, ask),
   };
+}
+
+const stepRunners: { readonly [Kind in PlanStep['kind']]: RunStep<Extract<PlanStep, { kind: Kind }>> } = {
+  compact,
+  defragment,
+  'move-leader': moveLeader,
+  compare,
+  disarm,
+  'try-write': tryWrite,
+  contents,
+  growth,
+  ready,
+  back,
+  release,
+  snapshot,
+};
+
+/** Runs a plan and yields the result as its last event. The signal stops the run after the current step. */
+export type ActionRun = (cancelled: AbortSignal) => AsyncGenerator<ActionEvent, void>;
+
+/** Samples the cluster before each step, to check that the step is still needed, safe and next in order. */
+export const runPlan = (
+  plan: ActionPlan,
+  clusterId: string | undefined,
+  connection: Connection,
+  options: ActionOptions,
+): ActionRun =>
+  async function* (cancelled) {
+    const watchAbort = new AbortController();
+    const outcomes: StepOutcome[] = [];
+    const deadlineMs = connection.commandTimeoutMs;
+    const clients = createMemberClients({ members: [], clusterId }, connection);
+    const { watch, latest, look } = followCluster(watchCluster(connection, watchAbort.signal, plan.without), clients);
+    const lock = createLock(plan, { ...clients, view: latest, look: () => look(0), cancelled, deadlineMs });
+    const shared = { ...clients, lock, connection, options, cancelled, deadlineMs };
+    let remaining = plan.steps;
+
+    /** Returns whether the run continues. */
+    async function* runNextStep(first: PlanStep): AsyncGenerator<ActionEvent, boolean> {
+      yield progress('checking the cluster');
+      const blocker = yield* guardStep(first, { ...shared, watch, look: () => look(0), clusterId });
+      const { view, value: next } = await lookUntil(
+        watch,
+        createStepPicker(plan, remaining, clusterId),
+        ({ verdict }) => verdict.go !== 'stop' || blocker !== undefined,
+      );
+      if (cancelled.aborted) return false;
+      const context = { ...shared, look, view };
+      const outcome = yield* runStep(next.step, blocker === undefined ? next.verdict : stop(blocker), context);
+      outcomes.push(outcome);
+      yield { kind: 'step', outcome };
+      remaining = outcome.how === 'stopped' ? [next.step, ...next.rest] : next.rest;
+      if (outcome.how === 'done' && next.step.kind !== 'compact' && remaining.length > 0)
+        yield* pauseBetweenSteps(context);
+      if (outcome.how !== 'failed') return outcome.how !== 'stopped';
+      return options.continueOnError !== false && outcome.ends !== true && plan.endsAtFailure !== true;
+    }
+
+    try {
+      while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* runNextStep(remaining[0]))) break;
+      const now = await sampleFinalView(plan, watch, outcomes);
+      yield {
+        kind: 'result',
+        result: concludeAction(plan, { outcomes, left: remaining, cancelled: cancelled.aborted, now }),
+      };
+    } catch (error) {
+      if (!(error instanceof LockDenied)) throw error;
+      const summary = `cannot lock the cluster, because this user lacks ${lockPermission} (${error.message})`;
+      yield {
+        kind: 'result',
+        result: { plan, how: 'unknown', summary, next: grantLockPermission, outcomes, left: remaining },
+      };
+    } finally {
+      await lock.close();
+      watchAbort.abort();
+      clients.close();
+    }
+  };
+
+type NextStep = { readonly step: PlanStep; readonly rest: readonly PlanStep[]; readonly verdict: StepVerdict };
+
+const createStepPicker =
+  (plan: ActionPlan, remaining: readonly PlanStep[], clusterId: string | undefined) =>
+  (view: ClusterView): NextStep => {
+    const [step, ...rest] = plan.adapt?.(remaining, view) ?? remaining;
+    if (step === undefined) throw new Error('the plan has no step left');
+    // An address can lead to a different cluster by now, which the user has not agreed to change.
+    const isOtherCluster = view.clusterId !== undefined && view.clusterId !== clusterId;
+    const verdict = isOtherCluster
+      ? stop(`a different cluster is responding now: ${view.clusterId}`)
+      : stepVerdict(step, view);
+    return { step, rest, verdict };
+  };
+
+/** Samples the cluster after a run. Retries briefly if the effect of a step appears to be lost. */
+async function sampleFinalView(
+  plan: ActionPlan,
+  watch: Pick<MemberWatch, 'now'>,
+  outcomes: readonly StepOutcome[],
+): Promise<ClusterView | undefined> {
+  if (!plan.steps.some(canBeLost)) return undefined;
+  const { view } = await lookUntil(
+    watch,
+    (latest) => lostEffects(outcomes, latest),
+    ({ size }) => size === 0,
+  );
+  return view;
+}
+
+async function* pauseBetweenSteps({
+  options: { pauseMs = 0 },
+  cancelled,
+}: StepContext): AsyncGenerator<ActionEvent, void> {
+  if (pauseMs === 0) return;
+  yield progress(`waiting ${formatDuration(pauseMs / 1000)} as requested`);
+  await pause(pauseMs, undefined, { signal: cancelled }).catch(() => undefined);
+}
+
+/** Samples the cluster on demand. The clients and the lock always see the latest view. */
+function followCluster(members: MemberWatch, clients: MemberClients) {
+  let last: { readonly view: ClusterView; readonly mono: number } | undefined;
+  const latest = (): ClusterView => {
+    if (last === undefined) throw new Error('the cluster has not been sampled');
+    return last.view;
+  };
+  const now = async (): Promise<ClusterView> => {
+    const view = await members.now();
+    if (view === undefined) throw new Error('the run has ended');
+    last = { view, mono: performance.now() };
+    clients.see(view);
+    return view;
+  };
+  const refresh: StepContext['look'] = async (afterMs = 250) => {
+    const waitMs = (last?.mono ?? Number.NEGATIVE_INFINITY) + afterMs - performance.now();
+    if (waitMs > 0) await pause(waitMs);
+    return now();
+  };
+  return { watch: { now }, latest, look: refresh };
+}
+
+async function* runStep(
+  step: PlanStep,
+  verdict: StepVerdict,
+  context: StepContext,
+): AsyncGenerator<ActionEvent, StepOutcome> {
+  if (verdict.go === 'skip') return { step, how: 'skipped', text: verdict.because };
+  if (verdict.go === 'stop') return { step, how: 'stopped', text: verdict.because };
+  const run = stepRunners[step.kind] as RunStep<PlanStep>;
+  try {
+    const result: StepEnd = yield* run(step, context);
+    return { step, how: 'done', ...result };
+  } catch (error) {
+    if (error instanceof LockDenied) throw error;
+    // Canceling a step that only reads or waits is not a failure.
+    if (error instanceof EndedByPerson || (context.cancelled.aborted && !changesCluster(step)))
+      return { step, how: 'stopped', text: errorMessage(error) };
+    // A leader that failed to transfer leadership must not be defragmented.
+    if (error instanceof EndOfRun || step.kind === 'move-leader')
+      return { step, how: 'failed', ends: true, text: errorMessage(error) };
+    const text = `${stepName(step)} failed: ${errorMessage(error)}`;
+    // After a permission error, the remaining steps would be denied too.
+    return { step, how: 'failed', ...(isDenied(error) && { ends: true }), text };
+  }
+}
+
+type GuardContext = Pick<StepContext, 'lock' | 'writer' | 'deadlineMs'> & {
+  readonly watch: Pick<MemberWatch, 'now'>;
+  readonly look: () => Promise<ClusterView>;
+  readonly clusterId: string | undefined;
+};
+
+/**
+ * Takes the lock and tests that the members store writes. Returns the reason if the step must not start. The caller
+ * still has to check the cluster's state.
+ */
+export async function* guardStep(
+  step: PlanStep,
+  context: GuardContext,
+): AsyncGenerator<ActionEvent, string | undefined> {
+  const { watch, look, lock, writer, clusterId, deadlineMs } = context;
+  if (!needsOthers(step) && step.kind !== 'back') return undefined;
+  const view = await look();
+  // The user has agreed to changes in one cluster only.
+  if (view.clusterId !== clusterId || view.leader.id === undefined) return undefined;
+  const blocker = yield* lock.acquire(step);
+  // The ready step runs its own probe, immediately before it approves the drain.
+  if (blocker !== undefined || !changesCluster(step)) return blocker;
+  yield progress('checking that all members store writes');
+  return replicateNoOp(watch, await look(), writer, deadlineMs);
+}
+
+/**
+ * Commits a no-op entry and waits for the reachable voters to get it, because a hung disk is invisible while nothing is
+ * written. Returns the reason if the commit fails. A voter that misses the entry shows as stalled in the next sample.
+ */
+async function replicateNoOp(
+  watch: Pick<MemberWatch, 'now'>,
+  view: ClusterView,
+  writer: MemberClients['writer'],
+  deadlineMs: number,
+): Promise<string | undefined> {
+  if (view.leader.id === undefined) return undefined;
+  try {
+    await writer(view.leader.id).passEntry(deadlineMs);
+  } catch (error) {
+    return `writes are not being committed: ${errorMessage(error)}`;
+  }
+  let targetIndex: number | undefined;
+  const listIndexes = ({ members }: ClusterView) =>
+    members
+      .filter((member) => isVoter(member) && !isUnavailable(member))
+      .map(({ sample }) => committedIndex(sample) ?? 0);
+  await lookUntil(watch, listIndexes, (committed) => {
+    targetIndex ??= Math.max(...committed);
+    return Math.min(...committed) >= targetIndex;
+  });
+  return undefined;
 }

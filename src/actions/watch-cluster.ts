@@ -5,47 +5,47 @@ import { withoutMembers } from '../model/actions/members.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 
-/** The members as they are while something is done to them, each with a label of its own, and without those that a person does without. */
+/** Watches the members during an action. Their labels are unique, and excluded members are left out. */
 export function watchCluster(
   connection: Connection,
   signal: AbortSignal,
-  without: readonly NamedMember[] = [],
+  excluded: readonly NamedMember[] = [],
 ): MemberWatch {
   const watch = watchMembers(connection, { windowSeconds: 5, signal });
-  const narrowed = async (coming: Promise<ClusterView | undefined>) => {
-    const view = await coming;
-    return view && withoutMembers(view, without);
+  const omitExcluded = async (pending: Promise<ClusterView | undefined>) => {
+    const view = await pending;
+    return view && withoutMembers(view, excluded);
   };
-  return { ...watch, next: () => narrowed(watch.next()), now: () => narrowed(watch.now()) };
+  return { ...watch, next: () => omitExcluded(watch.next()), now: () => omitExcluded(watch.now()) };
 }
 
-/** One late answer, or an election, is no reason to give up. */
-const longestMs = 5000;
-const betweenMs = 300;
+/** Long enough to outlast one slow response or an election. */
+const maxWaitMs = 5000;
+const retryDelayMs = 300;
 
 /**
- * Looks at the members until what `judge` makes of them is `good`, but not for long: then the last judgement counts. When a member has just become
- * silent, one more look decides: it may have frozen between its two answers, and seem to be well by the first.
+ * Samples until the result of `evaluate` is acceptable, or returns the last result after a short timeout. A member that
+ * has just failed a request forces one more sample, because it can freeze between its two responses and look healthy by
+ * the first.
  */
 export async function lookUntil<T>(
   watch: Pick<MemberWatch, 'now'>,
-  judge: (view: ClusterView) => T,
-  good: (judged: T) => boolean,
+  evaluate: (view: ClusterView) => T,
+  isAcceptable: (value: T) => boolean,
 ): Promise<{ readonly view: ClusterView; readonly value: T }> {
-  const until = performance.now() + longestMs;
-  let silentBefore: readonly string[] = [];
+  const giveUpAt = performance.now() + maxWaitMs;
+  let failingBefore: readonly string[] = [];
   while (true) {
     const view = await watch.now();
     if (view === undefined) throw new Error('the run was cancelled');
-    const value = judge(view);
-    const silent = view.members.filter(isSilent).map(({ id }) => id);
-    const isSure = silent.every((id) => silentBefore.includes(id));
-    if ((good(value) && isSure) || performance.now() > until) return { view, value };
-    silentBefore = silent;
-    await pause(betweenMs);
+    const value = evaluate(view);
+    const failing = view.members.filter(hasFailedRequest).map(({ id }) => id);
+    const isSettled = failing.every((id) => failingBefore.includes(id));
+    if ((isAcceptable(value) && isSettled) || performance.now() > giveUpAt) return { view, value };
+    failingBefore = failing;
+    await pause(retryDelayMs);
   }
 }
 
-/** Whether a member has left a question open: for its status, or for its metrics. */
-const isSilent = ({ sample }: MemberView): boolean =>
+const hasFailedRequest = ({ sample }: MemberView): boolean =>
   sample.statusError !== undefined || sample.metricsError !== undefined;

@@ -4,7 +4,7 @@ import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
 
-/** Which voters have just stored a write. */
+/** `storedBy` holds the IDs of the voters that stored the write. */
 export type WriteProbe = { readonly storedBy: ReadonlySet<string>; readonly error?: string | undefined };
 
 type ProbeContext = Pick<MemberClients, 'client' | 'writer'> & { readonly deadlineMs: number };
@@ -34,7 +34,7 @@ export async function probeWrites(
       await writer(leader).passEntry(deadlineMs);
       const index = await readIndex(leader, deadlineMs);
       const hasEntry = await Promise.all(voters.map((id) => reachesIndex(id, index)));
-      voters = voters.filter((_, at) => hasEntry[at]);
+      voters = voters.filter((_, i) => hasEntry[i]);
     }
     return { storedBy: new Set(voters) };
   } catch (error) {
@@ -50,7 +50,7 @@ export const applyProbe = (view: ClusterView, { storedBy }: WriteProbe): Cluster
   ),
 });
 
-/** Returns the view as it would be if every voter passed a probe. A probe is only worth its writes if that gives a yes. */
+/** Returns the view as if every voter had passed a probe. Probing is pointless unless this view allows the drain. */
 export const assumeProbePasses = (view: ClusterView): ClusterView => ({
   ...view,
   members: view.members.map((member) => ({ ...member, untested: false })),

@@ -17,27 +17,27 @@ import type { OnProgress } from './progress.ts';
 import { otherProgramAt, readSnapshot } from './snapshot/read-snapshot.ts';
 
 export type InspectOptions = {
-  /** Where the log of a data directory is, when it is elsewhere. */
+  /** The WAL directory, if it is outside the data directory. */
   readonly walDir?: string | undefined;
   readonly progress?: OnProgress | undefined;
 };
 
-/** Reads what lies under a path. What cannot be read is a result as well; undefined for a directory without files of etcd. */
+/** Returns read errors as a result instead of throwing. Returns undefined for a directory without etcd files. */
 export async function inspect(path: string, options: InspectOptions = {}): Promise<Inspected | undefined> {
   const { progress } = options;
   try {
     if (path === standardInput || !statSync(path).isDirectory()) return await inspectFile(path, progress);
-    const directory = [join(path, 'member'), path].find(isMember);
-    if (directory !== undefined) return { path, kind: 'member', member: await readMember(directory, options) };
+    const directory = [join(path, 'member'), path].find(isMemberDirectory);
+    if (directory !== undefined) return { path, kind: 'member', member: await inspectMember(directory, options) };
     const files = logFilesIn(path);
     return files.length === 0 ? undefined : { path, kind: 'log', log: await readLog(path, files, progress) };
   } catch (error) {
-    return { path, kind: 'unread', why: unreadBy(error, 'It') };
+    return { path, kind: 'unread', why: describeReadError(error, 'It') };
   }
 }
 
-/** Throws for a directory that may not be read. */
-function isMember(directory: string): boolean {
+/** Throws if the directory is not readable. */
+function isMemberDirectory(directory: string): boolean {
   try {
     return readdirSync(directory).some((name) => name === 'snap' || name === 'wal');
   } catch (error) {
@@ -49,94 +49,91 @@ function isMember(directory: string): boolean {
 async function inspectFile(path: string, progress: OnProgress | undefined): Promise<Inspected> {
   const name = basename(path);
   if (isLogFile(name)) return { path, kind: 'log', log: await readLog(dirname(path), [name], progress) };
-  if (isRaftSnapshot(name))
+  if (raftSnapshotName.test(name))
     return {
       path,
       kind: 'unread',
       why: { broken: false, text: 'This is a raft snapshot, which has no keys. Pass its data directory instead.' },
     };
-  const found = await readSnapshot(path, { progress });
-  if (found.kind !== 'none') return { path, ...found };
-  const { state, text, steps } = found.why;
-  const why = { broken: state === 'damaged', text: `${capitalised(text)}.`, steps };
-  return { path, kind: 'unread', why, packed: found.packed };
+  const snapshot = await readSnapshot(path, { progress });
+  if (snapshot.kind !== 'none') return { path, ...snapshot };
+  const { state, text, steps } = snapshot.why;
+  const failure = { broken: state === 'damaged', text: `${capitalised(text)}.`, steps };
+  return { path, kind: 'unread', why: failure, packed: snapshot.packed };
 }
 
-/** Reads `<data directory>/member`: each part by itself, so that one that is broken hides no other. */
-async function readMember(directory: string, { walDir, progress }: InspectOptions): Promise<StoredMember> {
+/** Reads each part of `<data directory>/member` separately, so that a corrupt part does not hide the others. */
+async function inspectMember(directory: string, { walDir, progress }: InspectOptions): Promise<StoredMember> {
   const [snap, wal] = [join(directory, 'snap'), walDir ?? join(directory, 'wal')];
   const data = resolve(directory, basename(resolve(directory)) === 'member' ? '..' : '.');
   return {
     paths: { data, snap: resolve(snap), wal: resolve(wal) },
-    database: await orUnread<Database>(join(snap, 'db'), 'The database', async (path) => {
-      // etcd unpacks nothing: here all but a plain database keeps it from starting.
-      const other = await otherProgramAt(path);
-      if (other !== undefined) return { broken: true, text: `snap/db is not an etcd database: ${other.text}.` };
-      return (await readDatabase(path, progress)) ?? noDatabase(path);
+    database: await tryRead<Database>(join(snap, 'db'), 'The database', async (path) => {
+      // etcd does not decompress this file, so anything but a plain database prevents it from starting.
+      const foreign = await otherProgramAt(path);
+      if (foreign !== undefined) return { broken: true, text: `snap/db is not an etcd database: ${foreign.text}.` };
+      return (await readDatabase(path, progress)) ?? describeInvalidDatabase(path);
     }),
-    log: await orUnread<Log>(wal, 'The WAL', async (path) => {
+    log: await tryRead<Log>(wal, 'The WAL', async (path) => {
       const files = logFilesIn(path);
       return files.length === 0 ? undefined : readLog(path, files, progress);
     }),
     snapshots: existsSync(snap) ? readRaftSnapshots(snap) : [],
-    received: existsSync(snap) ? receivedDatabases(snap) : [],
+    received: existsSync(snap) ? listReceivedDatabases(snap) : [],
   };
 }
 
-async function orUnread<Found>(
+async function tryRead<T>(
   path: string,
-  what: string,
-  read: (path: string) => Promise<Found | Unread | undefined>,
-): Promise<Found | Unread | undefined> {
+  subject: string,
+  read: (path: string) => Promise<T | Unread | undefined>,
+): Promise<T | Unread | undefined> {
   try {
     return await read(path);
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : unreadBy(error, what);
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : describeReadError(error, subject);
   }
 }
 
-function noDatabase(path: string): Unread {
+function describeInvalidDatabase(path: string): Unread {
   const name = join(basename(dirname(path)), basename(path));
   return statSync(path).size === 0
     ? { broken: true, text: `The file is empty: ${name}.` }
     : { broken: true, text: `This is not an etcd database, or its header is corrupt: ${name}.` };
 }
 
-function unreadBy(error: unknown, what: string): Unread {
+function describeReadError(error: unknown, subject: string): Unread {
   const { code = '' } = error as NodeJS.ErrnoException;
   const advice = code === 'EACCES' ? ' Run as a user with read access (root on most hosts).' : '';
-  return { broken: false, text: `${what} cannot be read: ${fileWords[code] ?? errorMessage(error)}.${advice}` };
+  return { broken: false, text: `${subject} cannot be read: ${fileWords[code] ?? errorMessage(error)}.${advice}` };
 }
 
 /** `<term>-<index>.snap`, 16 hex digits each. */
-const snapshotName = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
+const raftSnapshotName = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
 
-const isRaftSnapshot = (name: string): boolean => snapshotName.test(name);
-
-/** The snapshots of raft in a directory. */
 function readRaftSnapshots(directory: string): RaftSnapshot[] {
   return readdirSync(directory).flatMap((name) => {
-    const [, term = '', index = ''] = snapshotName.exec(name) ?? [];
+    const [, term = '', index = ''] = raftSnapshotName.exec(name) ?? [];
     if (index === '') return [];
     return {
       name,
       term: Number.parseInt(term, 16),
       index: Number.parseInt(index, 16),
-      whole: isWhole(join(directory, name)),
+      whole: isSnapshotIntact(join(directory, name)),
     };
   });
 }
 
-/** Databases that a leader has sent: `<index>.snap.db`. */
-function receivedDatabases(directory: string): number[] {
+/** Returns the indexes of the databases received from a leader, which are named `<index>.snap.db`. */
+function listReceivedDatabases(directory: string): number[] {
   return readdirSync(directory).flatMap((name) => {
     const [, index] = /^([0-9a-f]{16})\.snap\.db$/.exec(name) ?? [];
     return index === undefined ? [] : Number.parseInt(index, 16);
   });
 }
 
-/** A snapshot: crc=1, data=2. The members and, up to 3.5, the data of the second API are in it. */
-function isWhole(path: string): boolean {
+/** A raft snapshot has crc=1 and data=2. It holds the members and, up to etcd 3.5, the v2 store. */
+function isSnapshotIntact(path: string): boolean {
   try {
     const { crc, data } = readMessage({ crc: unsigned32(1), data: bytes(2) }, readRegular(path));
     return data.length > 0 && crc32c(data) === crc;

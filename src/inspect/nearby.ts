@@ -4,41 +4,41 @@ import { plural } from '../model/basics/format.ts';
 import { kindOf, shellWord } from '../system/input/file-kinds.ts';
 import { firstBytesOf, type Met, statOf, walk } from './walk.ts';
 
-/** `several`: the command takes more than one path. `snapshots`: it reads those too. */
-type Takes = { readonly several?: boolean; readonly snapshots?: boolean };
+/** Whether the command accepts several paths, and whether it accepts snapshots. */
+type AcceptedInput = { readonly several?: boolean; readonly snapshots?: boolean };
 
-const deepest = 4;
-const mostCompared = 7;
+const maxSuggestionDepth = 4;
+const maxSuggestedPaths = 7;
 
-/** For a directory that is near to what was meant: what lies there, and the command for it. Undefined when nothing of etcd does. */
-export function whatLiesIn(directory: string, command: string, takes: Takes = {}): string | undefined {
-  const { several = false, snapshots = true } = takes;
-  const typed = (paths: readonly string[]) => [command, ...paths.map(shellWord)].join(' ');
-  const above = resolve(directory, '..');
-  if (basename(resolve(directory)) === 'snap' && basename(above) === 'member')
-    return `it is part of a data directory: ${typed([join(directory, '../..')])}`;
+/** Suggests a corrected command for the etcd data in or around a directory. Returns undefined if there is none. */
+export function whatLiesIn(directory: string, command: string, accepts: AcceptedInput = {}): string | undefined {
+  const { several = false, snapshots = true } = accepts;
+  const formatCommand = (paths: readonly string[]) => [command, ...paths.map(shellWord)].join(' ');
+  const parent = resolve(directory, '..');
+  if (basename(resolve(directory)) === 'snap' && basename(parent) === 'member')
+    return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
   const members: string[] = [];
   const files: Met[] = [];
-  for (const met of walk(directory, (folder) => folder.depth < deepest && !isMember(folder))) {
-    if (isMember(met)) members.unshift(dirname(met.path));
-    else if (snapshots && met.stat.isFile() && mayBeSnapshot(met)) files.push(met);
+  for (const entry of walk(directory, (folder) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder))) {
+    if (isMemberDirectory(entry)) members.unshift(dirname(entry.path));
+    else if (snapshots && entry.stat.isFile() && isPossibleSnapshot(entry)) files.push(entry);
   }
-  const [newest] = files.toSorted((one, other) => other.stat.mtimeMs - one.stat.mtimeMs);
-  const named = members.toSorted().slice(0, several ? mostCompared : 1);
-  const some = named.length < members.length ? ', including' : '';
-  const found = [
+  const [newest] = files.toSorted((a, b) => b.stat.mtimeMs - a.stat.mtimeMs);
+  const suggested = members.toSorted().slice(0, several ? maxSuggestedPaths : 1);
+  const qualifier = suggested.length < members.length ? ', including' : '';
+  const hints = [
     members.length > 0 &&
-      `it contains ${plural(members, '# data directory', '# data directories')}${some}: ${typed(named)}`,
+      `it contains ${plural(members, '# data directory', '# data directories')}${qualifier}: ${formatCommand(suggested)}`,
     newest !== undefined &&
-      `${plural(files, 'it contains a possible snapshot', 'it contains possible snapshots, the newest is')}: ${typed([newest.path])}`,
+      `${plural(files, 'it contains a possible snapshot', 'it contains possible snapshots, the newest is')}: ${formatCommand([newest.path])}`,
   ];
-  return found.filter((text) => text !== false).join(' ; ') || undefined;
+  return hints.filter((text) => text !== false).join(' ; ') || undefined;
 }
 
-const isMember = ({ name, path }: Met): boolean =>
+const isMemberDirectory = ({ name, path }: Met): boolean =>
   name === 'member' && ['snap', 'wal'].some((part) => statOf(join(path, part)) !== undefined);
 
-function mayBeSnapshot({ path }: Met): boolean {
+function isPossibleSnapshot({ path }: Met): boolean {
   const bytes = firstBytesOf(path) ?? Buffer.alloc(0);
   return (
     hasBoltPages(bytes) ||

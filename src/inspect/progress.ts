@@ -1,2 +1,2 @@
-/** Is told now and then how many bytes of a file, or of several, were read. */
+/** Called periodically with the total number of bytes read. */
 export type OnProgress = (bytes: number) => void;

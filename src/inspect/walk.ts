@@ -2,57 +2,54 @@ import { readdirSync, readSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { openRegular } from '../system/regular-file.ts';
 
-/** A file or a folder below a directory; what lies in the directory itself has the depth 1. */
+/** A file or directory found by a walk. Direct children have depth 1. */
 export type Met = { readonly path: string; readonly name: string; readonly stat: Stats; readonly depth: number };
 
-/** Where a walk has not been. `isUnfinished`: it has met one of its bounds. */
+/** The parts that a walk skipped. `isUnfinished` means that it hit a limit. */
 export type Walked = { readonly denied: readonly string[]; readonly isUnfinished: boolean };
 
-const mostEntries = 20_000;
-const deepest = 12;
-const longestMs = 3000;
+const maxEntries = 20_000;
+const maxDepth = 12;
+const maxWalkMs = 3000;
 
-/**
- * What lies in a directory, and in the folders that `enters` lets it into; each folder once, whatever links lead to it. The last names come
- * first: of names with a date those are the newest.
- */
-export function* walk(directory: string, enters: (folder: Met) => boolean): Generator<Met, Walked> {
-  const endsAt = performance.now() + longestMs;
-  const idOf = (stat: Stats | undefined) => `${stat?.dev} ${stat?.ino}`;
-  const seen = new Set([idOf(statOf(directory))]);
+/** Visits each directory once, despite links. Sorts names in reverse, so that the newest dates come first. */
+export function* walk(directory: string, shouldEnter: (folder: Met) => boolean): Generator<Met, Walked> {
+  const endsAt = performance.now() + maxWalkMs;
+  const toFileId = (stat: Stats | undefined) => `${stat?.dev} ${stat?.ino}`;
+  const seen = new Set([toFileId(statOf(directory))]);
   const denied = new Set<string>();
-  const waiting = [{ path: directory, depth: 0 }];
+  const stack = [{ path: directory, depth: 0 }];
   let [entries, isUnfinished] = [0, false];
-  for (let folder = waiting.pop(); folder !== undefined; folder = waiting.pop()) {
-    const { path: above } = folder;
-    const attempt = <Found>(read: () => Found): Found | undefined => {
+  for (let folder = stack.pop(); folder !== undefined; folder = stack.pop()) {
+    const { path: parent } = folder;
+    const attempt = <T>(read: () => T): T | undefined => {
       try {
         return read();
       } catch (error) {
-        if (['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) denied.add(above);
+        if (['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) denied.add(parent);
         return undefined;
       }
     };
-    const below: Met[] = [];
-    for (const name of attempt(() => readdirSync(above).toSorted().toReversed()) ?? []) {
+    const children: Met[] = [];
+    for (const name of attempt(() => readdirSync(parent).toSorted().toReversed()) ?? []) {
       entries += 1;
-      if (entries > mostEntries || performance.now() > endsAt) return { denied: [...denied], isUnfinished: true };
-      const path = join(above, name);
+      if (entries > maxEntries || performance.now() > endsAt) return { denied: [...denied], isUnfinished: true };
+      const path = join(parent, name);
       const stat = attempt(() => statSync(path));
       if (stat === undefined) continue;
-      const met = { path, name, stat, depth: folder.depth + 1 };
-      yield met;
-      if (!stat.isDirectory() || seen.has(idOf(stat)) || !enters(met)) continue;
-      seen.add(idOf(stat));
-      if (met.depth < deepest) below.push(met);
+      const entry = { path, name, stat, depth: folder.depth + 1 };
+      yield entry;
+      if (!stat.isDirectory() || seen.has(toFileId(stat)) || !shouldEnter(entry)) continue;
+      seen.add(toFileId(stat));
+      if (entry.depth < maxDepth) children.push(entry);
       else isUnfinished = true;
     }
-    waiting.push(...below.toReversed());
+    stack.push(...children.toReversed());
   }
   return { denied: [...denied], isUnfinished };
 }
 
-/** Undefined when it is not there, or we may not look. */
+/** Returns undefined if the path is missing or inaccessible. */
 export function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
@@ -61,7 +58,7 @@ export function statOf(path: string): Stats | undefined {
   }
 }
 
-/** The first two pages of a file, as most hosts have them; undefined when it cannot be read. */
+/** Reads two pages of the usual size. Returns undefined if the file is unreadable. */
 export function firstBytesOf(path: string): Buffer | undefined {
   try {
     using file = openRegular(path);

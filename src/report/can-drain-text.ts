@@ -6,7 +6,7 @@ import type { ClusterView } from '../model/view/view.ts';
 import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
 import { paragraph, stepParagraph } from './paragraph.ts';
 
-const words: Readonly<Record<DrainAnswer, string>> = {
+const answerLabels: Readonly<Record<DrainAnswer, string>> = {
   yes: 'YES',
   after: 'NOT YET',
   wait: 'WAIT',
@@ -14,7 +14,7 @@ const words: Readonly<Record<DrainAnswer, string>> = {
   unknown: 'UNKNOWN',
 };
 
-/** The answer where no member is known: why, and what to do first. */
+/** The result of `--can-drain` if no member was found. */
 export function noMemberText(view: ClusterView): PrintableText {
   const [refused] = refusedErrors(view);
   if (refused !== undefined) {
@@ -22,30 +22,29 @@ export function noMemberText(view: ClusterView): PrintableText {
     return cleanLines([paragraph(why, 'UNKNOWN: '), stepParagraph(remedy, '  first: ')].join(''));
   }
   const [worst] = view.causes;
-  const why = worst === undefined ? '' : `. ${causeText(worst)}`;
+  const detail = worst === undefined ? '' : `. ${causeText(worst)}`;
   const [first] = worst?.next ?? [];
   return cleanLines(
     [
-      paragraph(`no member was found${why}`, 'UNKNOWN: '),
+      paragraph(`no member was found${detail}`, 'UNKNOWN: '),
       first === undefined ? '' : stepParagraph(first, '  first: '),
     ].join(''),
   );
 }
 
-/** "Can it be taken down now?" for people: a line per member, why, and what to do first. */
 export function canDrainText(drains: readonly Drain[]): PrintableText {
   const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
-    paragraph(`${words[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
+    paragraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
     ...first.map((text) => stepParagraph(text, '  first: ')),
   ]);
   return cleanLines(answers.join(''));
 }
 
-/** One line for who waits for a yes, and a second one where there is something to do. */
+/** Progress output while waiting for a member to become safe to stop. */
 export function notYetText({ label, answer, brief, secondsLeft, isTransient, first }: Drain): PrintableText {
-  const left = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
+  const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
   const steps = first
     .filter((step) => !isTransient || typeof step === 'object')
     .map((step) => stepParagraph(step, '  first: '));
-  return cleanLines([clean(`${label}: ${words[answer]}, ${brief}${left}`), '\n', ...steps].join(''));
+  return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', ...steps].join(''));
 }

@@ -2,7 +2,7 @@ import { type Cause, type CauseId, formerCauseNames } from '../model/view/cause.
 
 type NamedCause = { readonly cause: Cause; readonly name: string; readonly formerNameOf?: CauseId | undefined };
 
-/** The causes for readers who look for them by name: each under its own, and behind them those that had another one, once more under that. */
+/** Lists every cause, then repeats renamed causes under their former names for backward compatibility. */
 export function underAllNames(causes: readonly Cause[]): readonly NamedCause[] {
   const former = causes.flatMap((cause): NamedCause[] => {
     const name = formerCauseNames[cause.cause];

@@ -1,7 +1,6 @@
 import type { Reading, Unknown } from '../model/basics/reading.ts';
 import { shortStep, stepText } from '../model/basics/step.ts';
-import type { Drain } from '../model/maintenance/can-drain.ts';
-import { canDrain } from '../model/maintenance/can-drain.ts';
+import { canDrain, type Drain } from '../model/maintenance/can-drain.ts';
 import { metricOf, ownMetricIds, readingOf } from '../model/metrics/own-metrics.ts';
 import { type MetricEntry, metricIds } from '../model/metrics/registry.ts';
 import { labelOf } from '../model/sample/access.ts';
@@ -13,17 +12,17 @@ import type { Finding, UnmeasuredCheck } from '../model/view/finding.ts';
 import { isQuorumHidden } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import type { WritesView } from '../model/view/writes-view.ts';
+import { jsonText, withoutSecrets } from '../text/clean.ts';
 import { underAllNames } from './cause-names.ts';
 import { checkResults } from './check-results.ts';
 import { controlPlaneReport } from './control-plane-report.ts';
 import { exitCodeFor } from './exit-code.ts';
-import type { ReportOptions } from './format.ts';
+import type { Format, ReportOptions } from './format.ts';
 import type { CheckV1 } from './schema/check-v1.ts';
 
-/** The name and version of the object that `check -o json` prints. */
 const checkSchema = 'etcdoc.check/v1' as const;
 
-/** A view as scripts read it: ids as hex text, revision and term as decimal text, unknown as null. */
+/** The object of `check -o json`. IDs are hex strings, revision and term are decimal strings, and unknown is null. */
 export function checkReport(view: ClusterView, options: ReportOptions): CheckV1 {
   const { failOn, from, off, distribution, reach } = options;
   const { verdict, exitCode } = judge(view, failOn);
@@ -34,23 +33,23 @@ export function checkReport(view: ClusterView, options: ReportOptions): CheckV1 
     windowSeconds: view.windowSeconds,
     verdict,
     exitCode: exitCodeFor(exitCode, options),
-    diagnosis: diagnosisReport(view),
-    cluster: clusterOf(view),
-    members: view.members.map((member) => memberOf(member, view)),
+    diagnosis: toDiagnosisJson(view),
+    cluster: toClusterJson(view),
+    members: view.members.map((member) => toMemberJson(member, view)),
     endpoints: view.endpoints.map(({ endpoint, error }) => ({ endpoint, error: error.text })),
-    findings: view.findings.map(findingOf),
-    causes: underAllNames(view.causes).map(causeOf),
+    findings: view.findings.map(toFindingJson),
+    causes: underAllNames(view.causes).map(toCauseJson),
     unmeasured: checkResults(view, off).flatMap(({ state, unmeasured }) =>
-      state === 'off' ? [] : unmeasured.map(unmeasuredRow),
+      state === 'off' ? [] : unmeasured.map(toUnmeasuredJson),
     ),
     notices: view.notices ?? [],
     maintenance: canDrain(view, distribution, reach).map(drainOf),
-    writes: view.writes ? writesOf(view.writes) : null,
+    writes: view.writes ? toWritesJson(view.writes) : null,
     controlPlane: controlPlaneReport(view),
   };
 }
 
-function diagnosisReport(view: ClusterView): CheckV1['diagnosis'] {
+function toDiagnosisJson(view: ClusterView): CheckV1['diagnosis'] {
   const { badge, headline, effect, subject, why, do: steps, dont, others, notes, goOn } = diagnosisOf(view);
   return {
     badge: badge.word,
@@ -67,9 +66,9 @@ function diagnosisReport(view: ClusterView): CheckV1['diagnosis'] {
   };
 }
 
-function clusterOf(view: ClusterView): CheckV1['cluster'] {
-  // The number of voters is known from the member list alone.
-  const listed = view.clusterId !== undefined;
+function toClusterJson(view: ClusterView): CheckV1['cluster'] {
+  // Only the member list provides the number of voters.
+  const hasMemberList = view.clusterId !== undefined;
   return {
     id: view.clusterId ?? null,
     version: view.versions[0] ?? view.clusterVersion ?? null,
@@ -77,15 +76,15 @@ function clusterOf(view: ClusterView): CheckV1['cluster'] {
     term: view.term?.toString() ?? null,
     revision: view.revision?.toString() ?? null,
     members: view.members.length,
-    voters: listed ? view.quorum.voters : null,
+    voters: hasMemberList ? view.quorum.voters : null,
     reachable: view.members.filter((member) => member.access !== 'down').length,
-    quorum: listed ? view.quorum.needed : null,
-    canLose: listed && !isQuorumHidden(view) && view.quorum.unknown === undefined ? view.quorum.canLose : null,
+    quorum: hasMemberList ? view.quorum.needed : null,
+    canLose: hasMemberList && !isQuorumHidden(view) && view.quorum.unknown === undefined ? view.quorum.canLose : null,
     alarms: view.alarms.map(({ type, memberId, memberName }) => ({ type, member: memberId, name: memberName })),
   };
 }
 
-function memberOf(member: MemberView, view: ClusterView): CheckV1['members'][number] {
+function toMemberJson(member: MemberView, view: ClusterView): CheckV1['members'][number] {
   return {
     id: member.id,
     name: labelOf(member.sample),
@@ -99,14 +98,14 @@ function memberOf(member: MemberView, view: ClusterView): CheckV1['members'][num
     health: member.health,
     error: member.trouble ?? null,
     version: member.version ?? null,
-    ...nodeOf(member),
+    ...toNodeJson(member),
     readings: Object.fromEntries(
-      [...metricIds, ...ownMetricIds(view)].map((id) => [id, readingReport(readingOf(member, id), metricOf(view, id))]),
+      [...metricIds, ...ownMetricIds(view)].map((id) => [id, toReadingJson(readingOf(member, id), metricOf(view, id))]),
     ),
   };
 }
 
-function nodeOf({
+function toNodeJson({
   sample: { node, nodeProblem },
 }: MemberView): Pick<CheckV1['members'][number], 'node' | 'nodeProblem'> {
   if (node === undefined) return nodeProblem === undefined ? {} : { nodeProblem };
@@ -120,12 +119,12 @@ function nodeOf({
   };
 }
 
-function readingReport({ value, level, unknown }: Reading, { unit }: MetricEntry) {
-  return { value: value ?? null, unit, level, ...(value === undefined && unknown && whyUnknown(unknown.reason)) };
+function toReadingJson({ value, level, unknown }: Reading, { unit }: MetricEntry) {
+  return { value: value ?? null, unit, level, ...(value === undefined && unknown && toUnknownJson(unknown.reason)) };
 }
 
-/** Reasons that came later than the first releases: the nearest one that programs written for those know. */
-const formerReasons = {
+/** Maps newer reasons to the closest one that scripts written for the first releases know. */
+const legacyReasons = {
   'no-peers': 'no-observations',
   'no-quota': 'not-exposed',
   'no-host': 'no-metrics',
@@ -133,31 +132,31 @@ const formerReasons = {
   'not-allowed': 'not-asked',
 } as const;
 
-const whyUnknown = (reason: Unknown['reason']) =>
-  reason in formerReasons
-    ? { unknown: formerReasons[reason as keyof typeof formerReasons], reason }
-    : { unknown: reason as Exclude<typeof reason, keyof typeof formerReasons> };
+const toUnknownJson = (reason: Unknown['reason']) =>
+  reason in legacyReasons
+    ? { unknown: legacyReasons[reason as keyof typeof legacyReasons], reason }
+    : { unknown: reason as Exclude<typeof reason, keyof typeof legacyReasons> };
 
-const mostWriters = 20;
+const maxWriters = 20;
 
-function writesOf({ memberId, seconds, total, problem, writers }: WritesView): CheckV1['writes'] {
+function toWritesJson({ memberId, seconds, total, problem, writers }: WritesView): CheckV1['writes'] {
   return {
     member: memberId ?? null,
     seconds,
     ...total,
     problem: problem ?? null,
-    writers: writers.slice(0, mostWriters).map(({ keys: _, nowPerSecond: __, owner: ___, writer, ...rest }) => ({
+    writers: writers.slice(0, maxWriters).map(({ keys: _, nowPerSecond: __, owner: ___, writer, ...rest }) => ({
       ...rest,
       writer: writer ?? null,
     })),
   };
 }
 
-function unmeasuredRow({ check, subjectName, text }: UnmeasuredCheck): CheckV1['unmeasured'][number] {
+function toUnmeasuredJson({ check, subjectName, text }: UnmeasuredCheck): CheckV1['unmeasured'][number] {
   return { check, subject: subjectName, text };
 }
 
-function findingOf(finding: Finding) {
+function toFindingJson(finding: Finding) {
   return {
     check: finding.check,
     severity: finding.severity,
@@ -170,7 +169,11 @@ function findingOf(finding: Finding) {
   };
 }
 
-function causeOf({ cause, name, formerNameOf }: ReturnType<typeof underAllNames>[number]): CheckV1['causes'][number] {
+function toCauseJson({
+  cause,
+  name,
+  formerNameOf,
+}: ReturnType<typeof underAllNames>[number]): CheckV1['causes'][number] {
   const { subjectName, confidence, severity, headline, because, evidence, next, since } = cause;
   return {
     cause: name,
@@ -190,7 +193,10 @@ function causeOf({ cause, name, formerNameOf }: ReturnType<typeof underAllNames>
   };
 }
 
-/** "Can it be taken down now?" of one member. */
 export function drainOf({ memberId, label, answer, reasons, first }: Drain) {
   return { member: memberId, name: label, answer, reasons, first: first.map(stepText) };
 }
+
+export const json: Format = (view, options) => withoutSecrets(jsonText(checkReport(view, options), 2));
+
+export const ndjson: Format = (view, { failOn }) => withoutSecrets(jsonText(checkReport(view, { failOn })));

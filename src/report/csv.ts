@@ -9,18 +9,18 @@ import type { Format } from './format.ts';
 
 const memberColumns = ['at', 'cluster', 'member', 'name', 'endpoint', 'role', 'source', 'health', 'version'] as const;
 
-/** The metrics in the order of their columns: those that are new since it was written down stand at the end already. */
+/** The stable column order, followed by any metrics added since csv-columns.ts was generated. */
 export const metricColumns: readonly string[] = [...new Set([...csvColumns, ...metricIds])];
 
-/** A header once, then one row per member and sample; numbers unshortened in base units, unknown ones empty. */
+/** Prints the header once, then one row per member and sample. Numbers are in base units, or empty if unknown. */
 export const csv: Format = (view, _, isFirst = true) => {
-  const rows = view.members.map((member) => rowOf(view, member).map(cell));
-  const all = isFirst ? [[...memberColumns, ...metricColumns, ...ownMetricIds(view)], ...rows] : rows;
-  return cleanLines(all.map((row) => `${row.join(',')}\n`).join(''));
+  const rows = view.members.map((member) => toCsvRow(view, member).map(formatCsvCell));
+  const lines = isFirst ? [[...memberColumns, ...metricColumns, ...ownMetricIds(view)], ...rows] : rows;
+  return cleanLines(lines.map((row) => `${row.join(',')}\n`).join(''));
 };
 
-function rowOf(view: ClusterView, member: MemberView): (string | number | undefined)[] {
-  // The column of a metric that is no more stays, and is empty.
+function toCsvRow(view: ClusterView, member: MemberView): (string | number | undefined)[] {
+  // A removed metric keeps its column, which is empty.
   const readings: Readonly<Record<string, Reading | undefined>> = member.readings;
   return [
     new Date(view.at).toISOString(),
@@ -36,7 +36,7 @@ function rowOf(view: ClusterView, member: MemberView): (string | number | undefi
   ];
 }
 
-function cell(value: string | number | undefined): string {
+function formatCsvCell(value: string | number | undefined): string {
   if (value === undefined) return '';
   if (typeof value === 'number') return String(value);
   // Spreadsheets run a cell that starts with one of these characters as a formula.

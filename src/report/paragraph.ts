@@ -2,25 +2,52 @@ import { changedStep, type Step } from '../model/basics/step.ts';
 import { stepPieces } from '../model/commands/command-line.ts';
 import { clean } from '../text/clean.ts';
 import { reportWidth } from '../text/report-width.ts';
-import { fillLines, type Piece, width, wordsOf } from '../text/width.ts';
+import { fillLines, fit, type Piece, width, wordsOf } from '../text/width.ts';
 
-/** A text wrapped to the report width, cleaned; the first line stands after `lead`, the others are indented as far. */
-export const paragraph = (text: string, lead = ''): string => fill(wordsOf(clean(text)), clean(lead));
+/** Sanitizes and wraps text to the report width, with a hanging indent as wide as `prefix`. */
+export const paragraph = (text: string, prefix = ''): string => wrapPieces(wordsOf(clean(text)), clean(prefix));
 
-/** What to do, in lines; its command can still be pasted. */
-export const stepParagraph = (step: Step, lead = ''): string =>
-  fill(stepPieces(changedStep(step, clean, clean)), clean(lead));
+/** Wraps a step so that its command can still be pasted. */
+export const stepParagraph = (step: Step, prefix = ''): string =>
+  wrapPieces(stepPieces(changedStep(step, clean, clean)), clean(prefix));
 
-/** Short facts with commas between them; none is parted. */
-export const factsParagraph = (facts: readonly string[], lead = ''): string =>
-  fill(
-    facts.map((fact, at) => ({ text: clean(fact) + (at < facts.length - 1 ? ',' : ''), ending: '' })),
-    clean(lead),
+/** Joins facts with commas, and breaks lines only between facts. */
+export const factsParagraph = (facts: readonly string[], prefix = ''): string =>
+  wrapPieces(
+    facts.map((fact, i) => ({ text: clean(fact) + (i < facts.length - 1 ? ',' : ''), ending: '' })),
+    clean(prefix),
   );
 
-function fill(pieces: readonly Piece[], lead: string): string {
-  const indent = ' '.repeat(width(lead));
+function wrapPieces(pieces: readonly Piece[], prefix: string): string {
+  const indent = ' '.repeat(width(prefix));
   const lines = fillLines(pieces, Math.max(10, reportWidth() - indent.length));
-  const text = lines.map((line, at) => line.text + (at < lines.length - 1 ? line.ending : '')).join(`\n${indent}`);
-  return `${(lead + text).trimEnd()}\n`;
+  const text = lines.map((line, i) => line.text + (i < lines.length - 1 ? line.ending : '')).join(`\n${indent}`);
+  return `${(prefix + text).trimEnd()}\n`;
 }
+
+type TextTable = {
+  readonly columns: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+  /** The column to truncate if the table is wider than the report. */
+  readonly cut?: number | undefined;
+};
+
+/** Sizes each column to its widest cell, and right-aligns numeric columns. */
+export function alignedRows({ columns, cut, ...table }: TextTable): string {
+  const rows = table.rows.map((row) => row.map(clean));
+  const allRows = [columns, ...rows];
+  const widths = columns.map((_, column) => Math.max(...allRows.map((row) => width(row[column] ?? ''))));
+  const overflow = widths.reduce((sum, columnWidth) => sum + columnWidth + 2, -2) - reportWidth();
+  const numeric = columns.map(
+    (_, column) =>
+      rows.some((row) => numericPattern.test(row[column] ?? '')) &&
+      rows.every((row) => numericPattern.test(row[column] ?? '') || /^-?$/.test(row[column] ?? '')),
+  );
+  const getWidth = (column: number) => (widths[column] ?? 0) - (column === cut ? Math.max(0, overflow) : 0);
+  const formatRow = (row: readonly string[]) =>
+    row.map((text, column) => fit(text, getWidth(column), numeric[column] ? 'right' : 'left')).join('  ');
+  return allRows.map((row) => `${formatRow(row).trimEnd()}\n`).join('');
+}
+
+/** Excludes addresses and dates, which continue with a dot, colon or dash. */
+const numericPattern = /^[-+<>]?\d+(?:\.\d+)?(?![\d.:-])/;

@@ -1,7 +1,7 @@
 import { severityWords } from '../model/basics/severity-words.ts';
 import type { PrintableText } from '../text/clean.ts';
 
-const tones: Readonly<Record<string, string>> = {
+const ansiCodes: Readonly<Record<string, string>> = {
   UNHEALTHY: '1;31',
   DEGRADED: '1;33',
   HEALTHY: '1;32',
@@ -23,12 +23,12 @@ const tones: Readonly<Record<string, string>> = {
   PART: '33',
   PASS: '32',
 };
-const words = new RegExp(`^((?: {2}(?:\\d+\\. )?)?)(${Object.keys(tones).join('|')})(?=[ :,])`, 'gm');
+const labelPattern = new RegExp(`^((?: {2}(?:\\d+\\. )?)?)(${Object.keys(ansiCodes).join('|')})(?=[ :,])`, 'gm');
 
-/** The report with its words of severity in colour. */
+/** Colors the severity labels and makes the section titles bold. */
 export function coloured(report: PrintableText): PrintableText {
   const text = report
-    .replace(words, (_, lead: string, word: string) => `${lead}\x1b[${tones[word]}m${word}\x1b[0m`)
+    .replace(labelPattern, (_, prefix: string, label: string) => `${prefix}\x1b[${ansiCodes[label]}m${label}\x1b[0m`)
     .replace(/^[A-Z]+(?: [A-Z]+)*$/gm, '\x1b[1m$&\x1b[0m');
   return text as PrintableText;
 }

@@ -1,3 +1,3 @@
-/** Closes what a block uses at the end of the block, however that is reached: `using log = closing(openLog())`. */
-export const closing = <Open extends { readonly close: () => void }>(open: Open): Open & Disposable =>
-  Object.assign(open, { [Symbol.dispose]: open.close });
+/** Adapts an object with a `close` method for `using` declarations. */
+export const closing = <T extends { readonly close: () => void }>(resource: T): T & Disposable =>
+  Object.assign(resource, { [Symbol.dispose]: resource.close });

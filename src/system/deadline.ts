@@ -3,25 +3,25 @@ export function timeLeft(at: number): number {
   return Math.max(1, Math.round(at - performance.now()));
 }
 
-/** Whether there is enough time until `at` (monotonic) to begin something new. */
+/** Whether enough time remains before `at` (monotonic) to start another operation. */
 export function hasTime(at: number): boolean {
   return at - performance.now() > 20;
 }
 
-/** Waits for the work, but no longer than `ms`, and returns whether it has ended. Work that is late goes on. */
+/** Returns false if the work takes longer than `ms`. The work is not canceled. */
 export async function endsWithin(work: Promise<unknown>, ms: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<boolean>((resolve) => {
+  const timeout = new Promise<boolean>((resolve) => {
     timer = setTimeout(resolve, ms, false);
   });
   try {
-    return await Promise.race([work.then(() => true), late]);
+    return await Promise.race([work.then(() => true), timeout]);
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Settles with the call. Rejects when it has not answered within `ms`, or when `stop` fires, even if the call itself ignores both. */
+/** Rejects after `ms` or when `stop` aborts, even if the call ignores both. */
 export async function answerWithin<T>(call: Promise<T>, ms: number, stop?: AbortSignal): Promise<T> {
   const { deadline, done } = startDeadline(ms, stop, {
     late: () => new Error(`no response within ${ms} ms`),
@@ -34,7 +34,7 @@ export async function answerWithin<T>(call: Promise<T>, ms: number, stop?: Abort
   }
 }
 
-/** Settles with the work, or rejects with the signal's reason as soon as the signal fires, even if the work ignores the signal. */
+/** Rejects with the signal's reason as soon as it aborts, even if the work ignores the signal. */
 export function untilAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason);
@@ -44,13 +44,13 @@ export function untilAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<
   });
 }
 
-/** The reason of a deadline: when its time is over, and when it was stopped before (with the reason of the signal that stopped it). */
+/** Creates the abort reason for a timeout, and for an earlier abort of the `stop` signal. */
 export type DeadlineErrors = { readonly late: () => Error; readonly stopped: (reason: unknown) => Error };
 
-/** Does work whose time is not counted; `ms` begin anew when it has ended. */
+/** Suspends the deadline during the work, and restarts the full timeout afterwards. */
 export type Uncounted = (work: () => Promise<void>) => Promise<void>;
 
-/** A signal that fires after `ms`, or before that when `stop` fires. Call `done` when the work has ended. */
+/** Returns a signal that aborts after `ms`, or earlier with `stop`. Call `done` when the work has finished. */
 export function startDeadline(ms: number, stop: AbortSignal | undefined, { late, stopped }: DeadlineErrors) {
   const controller = new AbortController();
   const start = () => setTimeout(() => controller.abort(late()), ms);
@@ -64,7 +64,7 @@ export function startDeadline(ms: number, stop: AbortSignal | undefined, { late,
     clearTimeout(timer);
     stop?.removeEventListener('abort', onStop);
   };
-  const uncounted: Uncounted = async (work) => {
+  const suspend: Uncounted = async (work) => {
     clearTimeout(timer);
     try {
       await work();
@@ -72,5 +72,5 @@ export function startDeadline(ms: number, stop: AbortSignal | undefined, { late,
       if (!isDone) timer = start();
     }
   };
-  return { deadline: controller.signal, done, uncounted };
+  return { deadline: controller.signal, done, uncounted: suspend };
 }

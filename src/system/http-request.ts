@@ -7,11 +7,11 @@ type HttpRequest = {
   readonly url: URL;
   readonly headers?: Readonly<Record<string, string | number>> | undefined;
   readonly body?: string | undefined;
-  /** PEM of the only authorities to trust; the system's without it. */
+  /** PEM certificates that replace the system's trusted CAs. */
   readonly ca?: string | undefined;
-  /** Whether the server's certificate has to be valid and to name the host; true unless said. */
+  /** Whether to verify the server's certificate and host name. Defaults to true. */
   readonly checkCertificate?: boolean | undefined;
-  /** How much of the answer's body is read; 0 ends the request at its headers. */
+  /** The maximum number of response body bytes to read. With 0, the request ends after the headers. */
   readonly bodyBytes: number;
   readonly signal: AbortSignal;
 };
@@ -19,16 +19,16 @@ type HttpRequest = {
 export type HttpAnswer = { readonly status: number; readonly headers: IncomingHttpHeaders; readonly body: string };
 
 /**
- * Sends one request over a connection of its own: it follows no redirect and uses no proxy. Rejects when no answer begins; throws at once
- * when a header cannot be sent.
+ * Sends a request on a dedicated connection, without redirects or proxies. Rejects if no response headers arrive, and
+ * throws synchronously for an invalid header.
  */
-export function requestOnce(asked: HttpRequest): Promise<HttpAnswer> {
-  const { method, url, headers, body, ca, checkCertificate = true, bodyBytes, signal } = asked;
+export function requestOnce(options: HttpRequest): Promise<HttpAnswer> {
+  const { method, url, headers, body, ca, checkCertificate = true, bodyBytes, signal } = options;
   const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
   const send = url.protocol === 'https:' ? requestHttps : requestHttp;
   const request = send(url, {
     method,
-    // The shared agent would keep the connection, and take a proxy from the environment.
+    // The shared agent would keep the connection open and use a proxy from the environment.
     agent: false,
     lookup: lookUpWithin(),
     signal,
@@ -37,13 +37,13 @@ export function requestOnce(asked: HttpRequest): Promise<HttpAnswer> {
     minVersion: 'TLSv1.2',
     ...(!checkCertificate && { rejectUnauthorized: false }),
   });
-  let answered = false;
+  let hasResponse = false;
   request.on('error', (error) => {
-    if (!answered) reject(error);
+    if (!hasResponse) reject(error);
   });
   request.on('response', (response) => {
-    answered = true;
-    readBeginning(response, bodyBytes, (text) => {
+    hasResponse = true;
+    readBody(response, bodyBytes, (text) => {
       request.destroy();
       resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text });
     });
@@ -52,19 +52,19 @@ export function requestOnce(asked: HttpRequest): Promise<HttpAnswer> {
   return promise;
 }
 
-/** The status is known by now: a body that breaks off, or is too long, is cut and no error. */
-function readBeginning(response: IncomingMessage, most: number, done: (text: string) => void): void {
+/** The status is already known, so an interrupted or oversized body is truncated without an error. */
+function readBody(response: IncomingMessage, maxBytes: number, done: (text: string) => void): void {
   const chunks: Buffer[] = [];
   let bytes = 0;
   response.on('error', () => undefined);
-  if (most === 0) {
+  if (maxBytes === 0) {
     done('');
     return;
   }
   response.on('data', (chunk: Buffer) => {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > most) response.destroy();
+    if (bytes > maxBytes) response.destroy();
   });
-  response.on('close', () => done(Buffer.concat(chunks).subarray(0, most).toString('utf8')));
+  response.on('close', () => done(Buffer.concat(chunks).subarray(0, maxBytes).toString('utf8')));
 }

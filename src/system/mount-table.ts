@@ -1,25 +1,24 @@
 /** A mounted file system, as a line of `/proc/PID/mountinfo` describes it. */
 export type Mount = {
-  /** The number of the mount, which `/proc/PID/fdinfo` names, too. */
+  /** The mount ID, which also appears in `/proc/PID/fdinfo`. */
   readonly id: string;
-  /** `8:2`; `0:42` where no single block device is behind it. */
+  /** For example `8:2`, or `0:42` if no single block device backs the mount. */
   readonly device: string;
-  /** The directory of the file system that is mounted: `/`, except for a bind mount. */
+  /** The mounted directory within the file system, which is `/` except for bind mounts. */
   readonly root: string;
   readonly point: string;
   readonly type: string;
-  /** What is mounted: `/dev/sda2`. */
+  /** For example, `/dev/sda2`. */
   readonly source: string;
-  /** Overlay: the directory that takes what is written. */
+  /** The writable layer of an overlay mount. */
   readonly upper?: string | undefined;
 };
 
-/** The mounts in the text of a `mountinfo` file. */
 export const parseMounts = (text: string): readonly Mount[] =>
   text.split('\n').flatMap((line) => readMount(line) ?? []);
 
 function readMount(line: string): Mount | undefined {
-  // A number of optional fields stands before the dash.
+  // A variable number of optional fields precedes the dash.
   const [before = '', after] = line.split(' - ', 2);
   if (after === undefined) return undefined;
   const [id = '', , device = '', root = '', point = ''] = before.split(' ');
@@ -29,22 +28,22 @@ function readMount(line: string): Mount | undefined {
     id,
     device,
     root,
-    point: unescaped(point),
+    point: unescapeOctal(point),
     type,
-    source: unescaped(source),
-    upper: upper && unescaped(upper),
+    source: unescapeOctal(source),
+    upper: upper && unescapeOctal(upper),
   };
 }
 
-/** Spaces and the like stand as octal numbers. */
-const unescaped = (text: string) =>
+/** The kernel escapes spaces and similar characters as octal. */
+const unescapeOctal = (text: string) =>
   text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 
-/** The mount in which a path lies. Of two at one place the later one covers the other. */
+/** Finds the mount that contains a path. A later mount hides an earlier one at the same mount point. */
 export function mountAt(mounts: readonly Mount[], path: string): Mount | undefined {
-  const holds = ({ point }: Mount) => point === '/' || path === point || path.startsWith(`${point}/`);
+  const containsPath = ({ point }: Mount) => point === '/' || path === point || path.startsWith(`${point}/`);
   return mounts
-    .filter(holds)
+    .filter(containsPath)
     .toSorted((a, b) => a.point.length - b.point.length)
     .at(-1);
 }

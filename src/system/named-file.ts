@@ -2,59 +2,95 @@ import { existsSync } from 'node:fs';
 import { dirname, join, parse, resolve } from 'node:path';
 import { kindOf, rejectKind, shellWord } from './input/file-kinds.ts';
 import { whyUnread } from './input/input-error.ts';
+import { decodeText, isText } from './input/text.ts';
 import { isWritable, readRegular } from './regular-file.ts';
 
-/** A file with a certificate, a key or a token, and where it was given: a flag, a variable or a line of the config file. */
+/** A certificate, key or token file. `from` is the flag, variable or config line that specified it. */
 export type NamedFile = { readonly path: string; readonly from?: string | undefined };
 
-/** The file, where a path is given. */
 export const namedFile = (path: string | undefined, from?: string): NamedFile | undefined =>
   path === undefined ? undefined : { path, from };
 
-/** The error for a file that cannot be used; `fault` follows its path: `is empty`. */
-export const wrongFile = ({ path, from }: NamedFile, fault: string, cure?: string): Error =>
-  refusal(from, `${path} ${fault}`, cure);
+/** `problem` is phrased to follow the path, as in `is empty`. */
+export const wrongFile = ({ path, from }: NamedFile, problem: string, remedy?: string): Error =>
+  joinError(from, `${path} ${problem}`, remedy);
 
-const refusal = (...parts: readonly (string | undefined)[]): Error =>
+const joinError = (...parts: readonly (string | undefined)[]): Error =>
   new Error(parts.filter((part) => part !== undefined).join(': '));
 
-/** The bytes of such a file. One that cannot be read, is packed or is a document is refused. */
+/** Throws an error with a remedy if the file is unreadable, compressed or a document. */
 export function bytesIn(file: NamedFile): Buffer {
-  const bytes = read(file);
+  const bytes = readBytes(file);
   const kind = kindOf(bytes);
   if (kind === undefined) return bytes;
   const { cure } = kind;
   // A command with a remark needs more than a path, so it is shown as a template.
   if (typeof cure !== 'object' || cure.remark !== undefined)
-    throw refusal(file.from, file.path, rejectKind(kind, file.path).message);
-  const { where: todo, command } = cure;
-  // What comes out may be a secret, and an archive sets the modes of its files by itself.
-  const made = freeName(file, 'plain', '');
-  const mend = command.includes('PLAIN')
-    ? privately(command.replace(/FILE|PLAIN/g, (word) => (word === 'FILE' ? pathWord(file.path) : made)))
-    : `mkdir -m 700 ${made} && (cd ${made} && ${command.replace('FILE', () => shellWord(resolve(file.path)))})`;
-  throw wrongFile(file, `is ${kind.name}`, `${todo}: ${mend}`);
+    throw joinError(file.from, file.path, rejectKind(kind, file.path).message);
+  const { where: instruction, command } = cure;
+  // The output can be a secret. Archives set their own file modes, so extract them into a private directory.
+  const outputPath = freeName(file, 'plain', '');
+  const fixCommand = command.includes('PLAIN')
+    ? privately(
+        command.replace(/FILE|PLAIN/g, (placeholder) => (placeholder === 'FILE' ? pathWord(file.path) : outputPath)),
+      )
+    : `mkdir -m 700 ${outputPath} && (cd ${outputPath} && ${command.replace('FILE', () => shellWord(resolve(file.path)))})`;
+  throw wrongFile(file, `is ${kind.name}`, `${instruction}: ${fixCommand}`);
 }
 
-function read({ path, from }: NamedFile): Buffer {
+function readBytes({ path, from }: NamedFile): Buffer {
   try {
     return readRegular(path);
   } catch (error) {
-    throw refusal(from, `cannot read ${path}`, whyUnread(error));
+    throw joinError(from, `cannot read ${path}`, whyUnread(error));
   }
 }
 
-/** A path in a command, where no program takes it for a flag. */
+/** Quotes a path for the shell, and keeps it from being parsed as a flag. */
 export const pathWord = (path: string): string => shellWord(path.startsWith('-') ? `./${path}` : path);
 
-/** The command so that only its user may read what it writes. */
+/** Wraps a command so that only the user can read the files that it creates. */
 export const privately = (command: string): string => `(umask 077; ${command})`;
 
-/** A name that no file has, as a word of a command: beside the file, or in the working directory where nothing can be written there. */
-export function freeName({ path }: NamedFile, what: string, ending: string): string {
+/** Returns an unused, shell-quoted path next to the file, or in the working directory if that is not writable. */
+export function freeName({ path }: NamedFile, suffix: string, extension: string): string {
   const { name } = parse(path);
-  const stem = join(isWritable(dirname(path)) ? dirname(path) : '.', name.endsWith(what) ? name : `${name}-${what}`);
-  let free = stem + ending;
-  for (let count = 2; existsSync(free); count += 1) free = `${stem}-${count}${ending}`;
-  return pathWord(free);
+  const stem = join(
+    isWritable(dirname(path)) ? dirname(path) : '.',
+    name.endsWith(suffix) ? name : `${name}-${suffix}`,
+  );
+  let candidate = stem + extension;
+  for (let count = 2; existsSync(candidate); count += 1) candidate = `${stem}-${count}${extension}`;
+  return pathWord(candidate);
+}
+
+/** Reads and trims a one-line password or token. Errors never include the content. */
+export function readSecret(file: NamedFile, secretType: 'password' | 'token'): string {
+  const bytes = bytesIn(file);
+  const text = decodeText(bytes).trim();
+  const createError = (reason: string, remedy: string) =>
+    wrongFile(file, `contains no ${secretType}`, `${reason}: ${remedy}`);
+  if (!isText(bytes) || /[^\P{Cc}\t\n]/u.test(text))
+    throw createError('it is not text', `pass a file with the ${secretType} on one line`);
+  if (text === '') throw createError('it is empty', `write the ${secretType} into it`);
+  if (text.startsWith('-----BEGIN '))
+    throw createError('it is a certificate or a key', `pass the file with the ${secretType}`);
+  const lines = text.split('\n').filter((line) => line.trim() !== '').length;
+  if (lines > 1) throw createError(`it has ${lines} lines`, `keep only the ${secretType}, on one line`);
+  if (text.length > maxSecretLength)
+    throw createError(`it has ${text.length} characters`, `pass the file with the ${secretType}`);
+  const invalidIndex = secretType === 'token' ? text.search(/[^ -~]/) : -1;
+  if (invalidIndex >= 0)
+    throw createError(`character ${invalidIndex + 1} is not printable ASCII`, 'remove it, or copy the token again');
+  return text;
+}
+
+const maxSecretLength = 1 << 20;
+
+/** A daemon token must not contain spaces. */
+export function readDaemonToken(file: NamedFile): string {
+  const token = readSecret(file, 'token');
+  if (!token.includes(' ')) return token;
+  const reason = /^Bearer /i.test(token) ? 'it starts with the word Bearer' : 'it has several words';
+  throw wrongFile(file, 'contains no token', `${reason}: keep only the token`);
 }

@@ -1,19 +1,19 @@
 import { accessSync, closeSync, constants, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
 import { devNull } from 'node:os';
 
-const mostBytes = 16 << 20;
+const maxFileBytes = 16 << 20;
 
 /**
- * The content of a key, certificate, token or config file. A pipe or a device is refused with the code EFTYPE, and a file above 16 MiB with
- * EFBIG: reading them could block the process for ever.
+ * Reads a key, certificate, token or config file. Throws EFTYPE for a pipe or device and EFBIG above 16 MiB, because
+ * reading those could block the process forever.
  */
 export function readRegular(path: string): Buffer {
   using file = openRegular(path);
-  if (file.bytes > mostBytes) throw refusal('EFBIG', `${path} is larger than 16 MiB`);
+  if (file.bytes > maxFileBytes) throw createErrnoError('EFBIG', `${path} is larger than 16 MiB`);
   return readFileSync(file.handle);
 }
 
-/** Opens a file to read parts of it, for as long as the block that uses it. A directory, a pipe and a device are refused as above. */
+/** Throws EISDIR for a directory, and EFTYPE for a pipe or device. */
 export function openRegular(path: string): Disposable & { readonly handle: number; readonly bytes: number } {
   // Without O_NONBLOCK, opening a pipe would wait for its writer.
   const handle = openSync(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
@@ -21,15 +21,15 @@ export function openRegular(path: string): Disposable & { readonly handle: numbe
   if (stat.isFile() || path === devNull) return { handle, bytes: stat.size, [Symbol.dispose]: () => closeSync(handle) };
   closeSync(handle);
   throw stat.isDirectory()
-    ? refusal('EISDIR', `${path} is a directory`)
-    : refusal('EFTYPE', `${path} is not a regular file`);
+    ? createErrnoError('EISDIR', `${path} is a directory`)
+    : createErrnoError('EFTYPE', `${path} is not a regular file`);
 }
 
-function refusal(code: string, message: string): NodeJS.ErrnoException {
+function createErrnoError(code: string, message: string): NodeJS.ErrnoException {
   return Object.assign(new Error(message), { code });
 }
 
-/** The error codes of `readRegular` in words. */
+/** Messages for the error codes of `readRegularFile`. */
 export const fileWords: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
   EACCES: 'permission denied',
@@ -39,7 +39,7 @@ export const fileWords: Readonly<Record<string, string>> = {
   EISDIR: 'it is a directory',
 };
 
-/** Whether this user may write to a file or folder that is there. */
+/** Returns false if the path does not exist. */
 export function isWritable(path: string): boolean {
   try {
     accessSync(path, constants.W_OK);

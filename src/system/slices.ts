@@ -1,22 +1,19 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 
-/** So long nothing else of the program runs: a key or a signal is answered without a delay that one notices. */
+/** The longest time to block the event loop. Keys and signals are still handled without a noticeable delay. */
 const sliceMs = 40;
 
-/**
- * Takes the steps of long work one after the other and gives its result. Between slices of them the rest of the program has its turn, and
- * `between` is told what the last step gave.
- */
+/** Runs an iterator to completion, yielding to the event loop between slices. `onSlice` receives the latest value. */
 export async function runInSlices<Step, Result>(
   steps: Iterator<Step, Result>,
-  between: (step: Step) => void = () => undefined,
+  onSlice: (step: Step) => void = () => undefined,
 ): Promise<Result> {
-  let ends = performance.now() + sliceMs;
+  let sliceEnd = performance.now() + sliceMs;
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) return step.value;
-    if (performance.now() < ends) continue;
-    between(step.value);
-    await nextTurn();
-    ends = performance.now() + sliceMs;
+    if (performance.now() < sliceEnd) continue;
+    onSlice(step.value);
+    await yieldToEventLoop();
+    sliceEnd = performance.now() + sliceMs;
   }
 }

@@ -1,35 +1,32 @@
 import { statSync } from 'node:fs';
 
-/** A value made from files, and made again when they change. While the new files cannot be used, the last value stays. */
+/** A value that is reloaded when its files change. The last good value stays while the new files are invalid. */
 export type WatchedFiles<T> = {
   readonly current: () => T;
-  /** Looks for changes. Returns true when there is a new value. */
+  /** Checks for changes. Returns true if a new value was loaded. */
   readonly refresh: () => boolean;
-  /** Why the changed files cannot be used; undefined when they are in use. */
+  /** The error of the last reload, if it failed. */
   readonly problem: () => string | undefined;
 };
 
-/**
- * Makes the value of these files, and throws what `make` throws. `isFirst` is false when they have changed: where a file was given may be
- * another line of the config file by then.
- */
-export function watchFiles<T>(paths: Paths, make: (isFirst: boolean) => T): WatchedFiles<T> {
-  let lastPrint = fingerprints(paths);
-  let made = make(true);
+/** Throws if the first load fails. On a reload (`isFirst` is false), a file's config line may have moved. */
+export function watchFiles<T>(paths: Paths, load: (isFirst: boolean) => T): WatchedFiles<T> {
+  let lastFingerprint = fingerprints(paths);
+  let value = load(true);
   let problem: string | undefined;
   return {
-    current: () => made,
+    current: () => value,
     problem: () => problem,
     refresh: () => {
-      const now = fingerprints(paths);
-      if (now === lastPrint) {
+      const current = fingerprints(paths);
+      if (current === lastFingerprint) {
         problem = undefined;
         return false;
       }
       try {
-        made = make(false);
-        // The fingerprint from before the reading, so that a change during the reading is noticed next time.
-        lastPrint = now;
+        value = load(false);
+        // Keep the fingerprint from before the load, so that a change during the load is detected next time.
+        lastFingerprint = current;
         problem = undefined;
         return true;
       } catch (error) {
@@ -42,12 +39,11 @@ export function watchFiles<T>(paths: Paths, make: (isFirst: boolean) => T): Watc
 
 type Paths = readonly (string | undefined)[];
 
-/** Changes when one of the files changes. */
 export const fingerprints = (paths: Paths): string =>
-  paths.map((path) => (path === undefined ? '' : fingerprint(path))).join('\n');
+  paths.map((path) => (path === undefined ? '' : fingerprintFile(path))).join('\n');
 
-/** Changes when the file is rewritten or replaced, also by a changed link on its path, as in mounted Kubernetes secrets. */
-function fingerprint(path: string): string {
+/** Changes if the file is rewritten or replaced, including by a symlink swap as in mounted Kubernetes Secrets. */
+function fingerprintFile(path: string): string {
   try {
     const stat = statSync(path, { bigint: true, throwIfNoEntry: false });
     return stat === undefined ? 'absent' : `${stat.dev} ${stat.ino} ${stat.mtimeNs} ${stat.ctimeNs} ${stat.size}`;

@@ -3,149 +3,146 @@ import { constants, readFileSync, readlinkSync } from 'node:fs';
 import { access, type FileHandle, link, lstat, open, readdir, rename, rm, unlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/** So much is written at once. Small pieces cost time, and on Bun memory: it collects them late. */
-const pieceBytes = 1024 * 1024;
-/** After so many bytes the disk has to catch up. All at once at the end, they would keep it from the writes of others for long. */
-const syncBytes = 32 * 1024 * 1024;
+/** Small writes cost time, and on Bun also memory, because it collects their buffers late. */
+const bufferBytes = 1024 * 1024;
+/** Syncing only at the end would stall other writers on the disk for a long time. */
+const syncIntervalBytes = 32 * 1024 * 1024;
 
 /**
- * Creates a file that gets its name only when it is whole: until then it stands beside that, under a hidden name, readable by its owner alone.
- * Rejects when its name is taken; only a regular file can be replaced.
+ * Writes to a hidden, owner-only temporary file in the same directory, which gets its final name on `commit`. Rejects
+ * if the path exists, unless `replace` is set and it is a regular file.
  */
 export async function createWholeFile(path: string, { replace }: { readonly replace: boolean }) {
-  await refuseTaken(path, replace);
-  const full = resolve(path);
-  const directory = dirname(full);
-  const beginning = `.${basename(full)}.etcdoc-`;
-  const others = await removeLeft(directory, beginning);
-  const hidden = join(directory, `${beginning}${ownMark()}-${randomBytes(3).toString('hex')}`);
+  await assertPathAvailable(path, replace);
+  const target = resolve(path);
+  const directory = dirname(target);
+  const prefix = `.${basename(target)}.etcdoc-`;
+  const leftovers = await removeLeftovers(directory, prefix);
+  const tempPath = join(directory, `${prefix}${ownMark()}-${randomBytes(3).toString('hex')}`);
   const { O_RDWR, O_CREAT, O_EXCL, O_NOFOLLOW } = constants;
-  const file = await open(hidden, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
-  const buffer = Buffer.alloc(pieceBytes);
-  let held = 0;
+  const file = await open(tempPath, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
+  const buffer = Buffer.alloc(bufferBytes);
+  let buffered = 0;
   let unsynced = 0;
   const flush = async () => {
-    for (let at = 0; at < held; ) at += (await file.write(buffer, at, held - at)).bytesWritten;
-    unsynced += held;
-    held = 0;
-    if (unsynced < syncBytes) return;
+    for (let offset = 0; offset < buffered; )
+      offset += (await file.write(buffer, offset, buffered - offset)).bytesWritten;
+    unsynced += buffered;
+    buffered = 0;
+    if (unsynced < syncIntervalBytes) return;
     unsynced = 0;
     await file.datasync();
   };
   return {
-    /** The number of the open file, to read what was written. */
+    /** The file descriptor, for reading the data back. */
     handle: file.fd,
-    /** Files that earlier runs to the same name have left, and that may still be written. Those of runs that were killed are removed. */
-    others,
+    /** Temporary files of other runs that could still be writing. Those of dead processes have been removed. */
+    others: leftovers,
     write: async (bytes: Uint8Array) => {
-      for (let at = 0; at < bytes.length; ) {
-        const taken = bytes.subarray(at, at + buffer.length - held);
-        buffer.set(taken, held);
-        held += taken.length;
-        at += taken.length;
-        if (held === buffer.length) await flush();
+      for (let offset = 0; offset < bytes.length; ) {
+        const chunk = bytes.subarray(offset, offset + buffer.length - buffered);
+        buffer.set(chunk, buffered);
+        buffered += chunk.length;
+        offset += chunk.length;
+        if (buffered === buffer.length) await flush();
       }
     },
-    /** Makes what was written durable. */
     sync: async () => {
       await flush();
       await file.sync();
     },
-    /** Gives it its name. Rejects with EEXIST when that is taken by now, unless it may be replaced. */
+    /** Moves the file into place. Without `replace`, rejects with EEXIST if the path has been created meanwhile. */
     finish: async () => {
-      if (replace) await rename(hidden, full);
-      else await nameNew(hidden, full);
-      await rm(hidden, { force: true });
+      if (replace) await rename(tempPath, target);
+      else await linkExclusive(tempPath, target);
+      await rm(tempPath, { force: true });
       await syncDirectory(directory);
     },
-    /** To be called however it ends: what is not finished is removed. */
+    /** Must always be called. Removes the file unless it was committed. */
     close: async () => {
-      await rm(hidden, { force: true });
+      await rm(tempPath, { force: true });
       await file.close();
     },
   };
 }
 
-/** Rejects as `createWholeFile` would by what can be seen before: a name that is taken, a directory that is missing or closed. Creates nothing. */
+/** Checks up front for an existing file and a missing or unwritable directory, without creating anything. */
 export async function refuseUnwritable(path: string, { replace }: { readonly replace: boolean }): Promise<void> {
-  await refuseTaken(path, replace);
+  await assertPathAvailable(path, replace);
   await access(dirname(resolve(path)), constants.W_OK | constants.X_OK);
 }
 
-async function refuseTaken(path: string, replace: boolean): Promise<void> {
-  const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
+async function assertPathAvailable(path: string, replace: boolean): Promise<void> {
+  const existing = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
   });
-  if (found?.isDirectory() || /(^|\/)$/.test(path)) throw refusal('EISDIR', path);
-  if (found === undefined) return;
-  if (!replace) throw refusal('EEXIST', path);
-  if (!found.isFile()) throw refusal('EFTYPE', path);
+  if (existing?.isDirectory() || /(^|\/)$/.test(path)) throw createPathError('EISDIR', path);
+  if (existing === undefined) return;
+  if (!replace) throw createPathError('EEXIST', path);
+  if (!existing.isFile()) throw createPathError('EFTYPE', path);
 }
 
-const refusal = (code: string, path: string): NodeJS.ErrnoException =>
+const createPathError = (code: string, path: string): NodeJS.ErrnoException =>
   Object.assign(new Error(`${code}: ${path}`), { code });
 
-/** Removes the files of processes that have ended, and gives those that it leaves. */
-async function removeLeft(directory: string, beginning: string): Promise<readonly string[]> {
-  const left: string[] = [];
-  // A directory may be open to writers and closed to readers.
+/** Removes the temporary files of processes that have exited, and returns the remaining ones. */
+async function removeLeftovers(directory: string, prefix: string): Promise<readonly string[]> {
+  const remaining: string[] = [];
+  // A directory can be writable but not readable.
   for (const name of await readdir(directory).catch(() => [])) {
-    if (!name.startsWith(beginning)) continue;
+    if (!name.startsWith(prefix)) continue;
     const path = join(directory, name);
-    const mark = name.slice(beginning.length).replace(/-[0-9a-f]+$/, '');
-    const isRemoved = hasSurelyEnded(mark) && (await removes(path));
-    if (!isRemoved) left.push(path);
+    const tag = name.slice(prefix.length).replace(/-[0-9a-f]+$/, '');
+    const isRemoved = hasSurelyEnded(tag) && (await tryUnlink(path));
+    if (!isRemoved) remaining.push(path);
   }
-  return left;
+  return remaining;
 }
 
-const removes = (path: string): Promise<boolean> =>
+const tryUnlink = (path: string): Promise<boolean> =>
   unlink(path).then(
     () => true,
     () => false,
   );
 
-/** Gives a file a second name, which nobody else may have taken. */
-async function nameNew(hidden: string, path: string): Promise<void> {
+/** Uses a hard link, which unlike a rename fails if the path exists. */
+async function linkExclusive(tempPath: string, path: string): Promise<void> {
   try {
-    await link(hidden, path);
+    await link(tempPath, path);
   } catch (error) {
-    if (!noLinks.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
-    // The name is taken with an empty file, which is ours to replace.
+    if (!noHardLinkCodes.has((error as NodeJS.ErrnoException).code ?? '')) throw error;
+    // Claim the name with an empty file, which is then safe to replace.
     await (await open(path, 'wx', 0o600)).close();
-    await rename(hidden, path).catch(async (failure) => {
+    await rename(tempPath, path).catch(async (failure) => {
       await rm(path, { force: true });
       throw failure;
     });
   }
 }
 
-/** What file systems say that have no second names for a file, such as FAT. */
-const noLinks = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
+/** Error codes of file systems without hard links, such as FAT. */
+const noHardLinkCodes = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
 
-/** So that the new name is there after a power failure, too. Not every directory can be synced, and the file itself has been. */
+/** Makes the new name survive a power failure. */
 async function syncDirectory(path: string): Promise<void> {
   let directory: FileHandle | undefined;
   try {
     directory = await open(path, 'r');
     await directory.sync();
   } catch {
-    // See above.
+    // Not every directory can be synced, and the file itself already has been.
   } finally {
     await directory?.close();
   }
 }
 
-/**
- * A name for this process that no other one has at the same time, on any machine: the boot of the machine, the namespace of its processes, and its
- * number in that. Where the system does not tell, it is the number alone.
- */
-export const ownMark = (): string => `${placeOfProcesses() ?? 'unknown'}-${process.pid}`;
+/** Identifies this process across machines by boot ID, PID namespace and PID. Falls back to the PID alone. */
+export const ownMark = (): string => `${readPidScope() ?? 'unknown'}-${process.pid}`;
 
-/** Whether the process with this mark has ended. That is known only of processes of the same boot and the same container. */
-export function hasSurelyEnded(mark: string): boolean {
-  const [, place, pid] = /^(.+)-(\d+)$/.exec(mark) ?? [];
-  if (place === undefined || place !== placeOfProcesses()) return false;
+/** Returns false for a process of another boot or container, whose state cannot be known. */
+export function hasSurelyEnded(tag: string): boolean {
+  const [, scope, pid] = /^(.+)-(\d+)$/.exec(tag) ?? [];
+  if (scope === undefined || scope !== readPidScope()) return false;
   try {
     process.kill(Number(pid), 0);
     return false;
@@ -154,7 +151,7 @@ export function hasSurelyEnded(mark: string): boolean {
   }
 }
 
-function placeOfProcesses(): string | undefined {
+function readPidScope(): string | undefined {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').replaceAll('-', '').slice(0, 12);
     const [namespace] = /\d+/.exec(readlinkSync('/proc/self/ns/pid')) ?? [];

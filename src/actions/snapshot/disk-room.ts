@@ -5,36 +5,39 @@ import type { DiskHere } from '../../model/actions/room.ts';
 import { formatBytes } from '../../model/basics/format.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 
-/** Why so many bytes do not fit into a directory; undefined when they do, and when the file system does not tell. `etcd`: one that keeps its data here. */
+/**
+ * Returns an error message if the bytes do not fit, or undefined if they fit or the free space is unknown. Keeps a
+ * reserve if the directory shares a disk with the local `etcd`.
+ */
 export async function whyNoRoom(
   directory: string,
   bytes: number,
   etcd: DataPlace | undefined,
-  what = 'the snapshot',
+  subject = 'the snapshot',
 ): Promise<string | undefined> {
   const { bavail, bsize, blocks } = await guardedFs.statfs(directory);
   if (blocks === 0) return undefined;
-  const isShared = etcd !== undefined && (await isOnDiskOfEtcd(directory, etcd));
+  const isShared = etcd !== undefined && (await isOnEtcdDisk(directory, etcd));
   const free = bavail * bsize;
   const missing = bytes + (isShared ? neededByEtcd : 0) - free;
   if (missing <= 0) return undefined;
-  const forEtcd = isShared ? `, of which etcd needs ${formatBytes(neededByEtcd)}` : '';
-  return `${what} needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${forEtcd}: ${formatBytes(missing)} short`;
+  const reserveNote = isShared ? `, of which etcd needs ${formatBytes(neededByEtcd)}` : '';
+  return `${subject} needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${reserveNote}: ${formatBytes(missing)} short`;
 }
 
-/** What a copy may take of the disk of the etcd on this host; undefined without one, and when its disk does not tell. */
+/** Returns the space available for a copy on the local etcd's disk, or undefined if that is unknown. */
 export async function diskHere({ dataDir }: ConnectionHere): Promise<DiskHere | undefined> {
   const disk = dataDir === undefined ? undefined : await guardedFs.statfs(dataDir).catch(() => undefined);
   if (disk === undefined || disk.blocks === 0) return undefined;
   return { freeBytes: disk.bavail * disk.bsize - neededByEtcd };
 }
 
-async function isOnDiskOfEtcd(directory: string, etcd: DataPlace): Promise<boolean> {
-  const device = (path: string) =>
+async function isOnEtcdDisk(directory: string, etcd: DataPlace): Promise<boolean> {
+  const readDevice = (path: string) =>
     guardedFs.stat(path).then(
       ({ dev }) => dev,
       () => undefined,
     );
-  const own = await device(directory);
-  return (await Promise.all([etcd.dataDir, await logDirectoryOf(etcd)].map(device))).includes(own);
+  const targetDevice = await readDevice(directory);
+  return (await Promise.all([etcd.dataDir, await logDirectoryOf(etcd)].map(readDevice))).includes(targetDevice);
 }

@@ -1,37 +1,58 @@
 import { dirname, resolve } from 'node:path';
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { readRevision } from '../../collector/etcd-files/database-entries.ts';
+import { createTrailingChecksum, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { parseEndpoint } from '../../collector/wire/endpoint.ts';
 import { EtcdError } from '../../collector/wire/etcd-error.ts';
-import type { EtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
+import type { EtcdClient, SnapshotPart } from '../../collector/wire/grpc/etcd-client.ts';
 import type { DataPlace } from '../../collector/write-log/log-owner.ts';
-import { formatDuration } from '../../model/basics/format.ts';
+import { formatBytes, formatDuration } from '../../model/basics/format.ts';
 import { endsWithin, untilAborted } from '../../system/deadline.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { createWholeFile } from '../../system/whole-file.ts';
 import { errorMessage, UsageError, writeErrorText } from '../../text/errors.ts';
 import { whyNoRoom } from './disk-room.ts';
-import { type Received, receiveSnapshot, type TransferOptions, usualTransfer } from './receive-snapshot.ts';
+
+export type TransferOptions = {
+  /** Maximum time without data from the member. */
+  readonly silenceMs?: number;
+  /** Maximum time that a write can block. Meanwhile the member retains the snapshot's pages, so its database grows. */
+  readonly writeMs?: number;
+  readonly signal?: AbortSignal | undefined;
+  /** The counts exclude the trailing checksum. */
+  readonly onProgress?: ((doneBytes: number, totalBytes: number) => void) | undefined;
+};
+
+export const usualTransfer = { silenceMs: 30_000, writeMs: 60_000 } as const;
+
+export type Receiver = Pick<TransferOptions, 'signal' | 'onProgress'> & {
+  /** Called once, before the first write. A rejection aborts the snapshot, as with `write`. */
+  readonly makeRoom: (totalBytes: number) => Promise<void>;
+  readonly write: (bytes: Uint8Array) => Promise<void>;
+  readonly silenceMs: number;
+};
+
+/** `sha256` covers all bytes including the trailing checksum, so it matches `sha256sum`. */
+export type Received = { readonly bytes: number; readonly sha256: string; readonly memberId: string };
 
 export type SaveOptions = TransferOptions & {
-  /** Whether a file of this name may be replaced. It stays until the new one is whole. */
+  /** Whether to replace an existing file, which stays in place until the new one is complete. */
   readonly replace?: boolean | undefined;
-  /** Where the etcd on this host has its data, if there is one: then room for etcd is left on its disk. */
+  /** The local etcd's directories, if any, so that a reserve stays free on its disk. */
   readonly etcd?: DataPlace | undefined;
-  /** Is told what a person should know although it keeps nothing from going on. */
+  /** Receives non-fatal warnings for the user. */
   readonly onNote?: ((text: string) => void) | undefined;
 };
 
-/** `sha256` is that of the whole file, as `sha256sum` gives it. */
 export type SavedSnapshot = Received & {
-  /** The last revision in the snapshot; undefined when there is none. */
   readonly revision: number | undefined;
   readonly seconds: number;
 };
 
 /**
- * Saves the database of the member that `client` asks in a new file, as `etcdutl snapshot restore` takes it. Rejects with one line that says what
- * happened, and then leaves nothing of it; with a UsageError when it has asked nobody. The client is to make no other calls meanwhile: one that
- * gets no answer closes the connection.
+ * Saves a member's database to a file for `etcdutl snapshot restore`. On failure, leaves no file and rejects with a
+ * one-line error, which is a UsageError if no member was contacted. Do not use the client for other calls meanwhile,
+ * because a timeout closes the connection.
  */
 export async function saveSnapshot(
   client: EtcdClient,
@@ -43,51 +64,49 @@ export async function saveSnapshot(
   const file = await createWholeFile(path, { replace }).catch((error) => {
     throw new UsageError(`cannot write ${path}`, writeErrorText(error));
   });
-  const failed = (why: string, cause?: unknown) => new EtcdError('local', `cannot write ${path}: ${why}`, { cause });
-  const inWords = (error: unknown) => {
-    throw failed(writeErrorText(error), error);
+  const createWriteError = (reason: string, cause?: unknown) =>
+    new EtcdError('local', `cannot write ${path}: ${reason}`, { cause });
+  const throwWriteError = (error: unknown) => {
+    throw createWriteError(writeErrorText(error), error);
   };
-  const inTime = async (work: Promise<void>): Promise<void> => {
-    const isDone = await endsWithin(work, writeMs).catch(inWords);
-    if (!isDone) throw failed(`the disk has accepted no data for ${formatDuration(writeMs / 1000)}`);
+  const awaitDisk = async (work: Promise<void>): Promise<void> => {
+    const isDone = await endsWithin(work, writeMs).catch(throwWriteError);
+    if (!isDone) throw createWriteError(`the disk has accepted no data for ${formatDuration(writeMs / 1000)}`);
   };
   try {
-    for (const other of file.others)
-      onNote?.(`${other} was possibly left by a killed run; remove it unless etcdoc is writing it now`);
+    for (const leftover of file.others)
+      onNote?.(`${leftover} was possibly left by a killed run; remove it unless etcdoc is writing it now`);
     const received = await receiveSnapshot(client, {
       makeRoom: async (bytes) => {
-        const why = await whyNoRoom(dirname(resolve(path)), bytes, etcd);
-        if (why !== undefined) throw failed(why);
+        const reason = await whyNoRoom(dirname(resolve(path)), bytes, etcd);
+        if (reason !== undefined) throw createWriteError(reason);
       },
-      write: (bytes) => inTime(file.write(bytes)),
+      write: (bytes) => awaitDisk(file.write(bytes)),
       onProgress,
       silenceMs,
       signal,
     });
-    await inTime(file.sync());
-    const revision = await lastRevision(file.handle, received.bytes);
+    await awaitDisk(file.sync());
+    const revision = await readLastRevision(file.handle, received.bytes);
     if (signal?.aborted) throw new EtcdError('other', 'stopped');
-    await file.finish().catch(inWords);
+    await file.finish().catch(throwWriteError);
     return { ...received, revision, seconds: (performance.now() - started) / 1000 };
   } finally {
     await file.close();
   }
 }
 
-/** The bucket `key` has the revisions in their order. */
-async function lastRevision(handle: number, bytes: number): Promise<number | undefined> {
+/** The `key` bucket is sorted by revision. Returns undefined if it is empty. */
+async function readLastRevision(handle: number, bytes: number): Promise<number | undefined> {
   const bolt = readBoltFile(handle, bytes);
   const last = bolt && (await runInSlices(bolt.lastKey('key')));
   return last && readRevision(last)?.revision;
 }
 
-/** Takes some bytes; gives the reason when it did not take all of them. */
+/** Writes a chunk. Resolves to an error message if the chunk was not written completely. */
 export type SnapshotOutput = (bytes: Uint8Array) => Promise<string | undefined>;
 
-/**
- * Sends the database of the member that `client` asks to an output, as it comes. What was sent cannot be taken back: when this rejects, the output has
- * no whole snapshot, and the message says so.
- */
+/** Streams a member's database to an output. If this rejects, the output holds an incomplete snapshot. */
 export async function sendSnapshot(
   client: EtcdClient,
   output: SnapshotOutput,
@@ -97,8 +116,8 @@ export async function sendSnapshot(
   const started = performance.now();
   const write = async (bytes: Uint8Array) => {
     let problem: string | undefined;
-    const writing = output(bytes).then((why) => {
-      problem = why;
+    const writing = output(bytes).then((reason) => {
+      problem = reason;
     });
     if (!(await endsWithin(untilAborted(signal, writing), writeMs)))
       problem = `the reader has been blocked for ${formatDuration(writeMs / 1000)}`;
@@ -115,7 +134,63 @@ export async function sendSnapshot(
     if (signal.aborted) throw new Error('stopped');
     return { ...received, seconds: (performance.now() - started) / 1000 };
   } catch (error) {
-    const why = signal.aborted ? '' : `${errorMessage(error)}; `;
-    throw new Error(`${why}the snapshot on standard output is incomplete`, { cause: error });
+    const reason = signal.aborted ? '' : `${errorMessage(error)}; `;
+    throw new Error(`${reason}the snapshot on standard output is incomplete`, { cause: error });
   }
 }
+
+/** Streams a snapshot to the receiver. Rejects with an EtcdError if it is incomplete or fails its checksum. */
+export async function receiveSnapshot(client: EtcdClient, receiver: Receiver): Promise<Received> {
+  const { makeRoom, write, onProgress, silenceMs, signal } = receiver;
+  const { host } = parseEndpoint(client.endpoint);
+  const checksum = createTrailingChecksum();
+  let bytes = 0;
+  /** The database size, without the checksum. */
+  let total = 0;
+  let remaining = 0;
+
+  const onPart = async (part: SnapshotPart): Promise<void> => {
+    if (bytes === 0) {
+      total = part.bytes.length + part.remainingBytes;
+      await makeRoom(total);
+    }
+    checksum.add(part.bytes);
+    await write(part.bytes);
+    bytes += part.bytes.length;
+    remaining = part.remainingBytes;
+    onProgress?.(Math.min(bytes, total), total);
+  };
+
+  const createStreamError = (failure: string, cause?: EtcdError) => {
+    const text = `${host} ${failure} after ${formatBytes(bytes)} of its ${formatBytes(total)} snapshot`;
+    return new EtcdError(cause?.kind ?? 'rpc', text, { cause });
+  };
+  const explainError = (error: unknown) => {
+    if (!(error instanceof EtcdError)) return error;
+    const { kind, message } = error;
+    if (error.errorCode === 'permission-denied')
+      return new EtcdError(kind, `a snapshot requires the root role (${message})`, { cause: error });
+    if (bytes === 0) return error;
+    if (kind === 'reset') return createStreamError('closed the connection', error);
+    if (kind === 'timeout') return createStreamError(`sent nothing for ${formatDuration(silenceMs / 1000)}`, error);
+    return kind === 'rpc' ? createStreamError(`failed (${message})`, error) : error;
+  };
+
+  const receive = async () => {
+    // The snapshot stream does not identify the member.
+    const { from } = await client.status(silenceMs, signal);
+    await client.snapshot(onPart, { silenceMs, signal });
+    return from;
+  };
+
+  const { memberId } = await receive().catch((error) => {
+    throw explainError(error);
+  });
+  if (bytes === 0 || remaining > 0) throw createStreamError('stopped sending');
+  const { isRight, sha256 } = checksum.sums();
+  if (!hasChecksum(bytes)) throw new EtcdError('rpc', `${host} sent its snapshot without a checksum: ${retryAdvice}`);
+  if (!isRight) throw new EtcdError('rpc', `the snapshot of ${host} does not match its checksum: ${retryAdvice}`);
+  return { bytes, sha256, memberId };
+}
+
+const retryAdvice = 'try again, or use another member';

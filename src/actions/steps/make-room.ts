@@ -20,37 +20,38 @@ import {
 import { whyNoRoom } from '../snapshot/disk-room.ts';
 
 /**
- * Removes old revisions. Every voter is called: the first call compacts the cluster, and each member answers when it has removed the old revisions
- * itself. Only then is their space unused. etcd does not take a compaction back, so that a person can only end the wait for it.
+ * Calls every voter. The first call compacts the cluster, but each member responds only once it has freed the old
+ * revisions itself. A compaction cannot be undone, so canceling only ends the wait.
  */
 export const compact: RunStep<CompactStep> = async function* (step, context) {
   const { client, writer, view, options, deadlineMs, cancelled } = context;
   const voters = view.members.filter(isVoter);
   const started = performance.now();
-  const latest = async () => (await asRoot(client(voters[0]?.id ?? '').read('linearizable', deadlineMs))).revision;
-  const revision = step.revision ?? (await latest());
-  const silent: NamedMember[] = [];
+  const readLatestRevision = async () =>
+    (await asRoot(client(voters[0]?.id ?? '').read('linearizable', deadlineMs))).revision;
+  const revision = step.revision ?? (await readLatestRevision());
+  const unconfirmed: NamedMember[] = [];
   for (const member of voters) {
     yield progress(`compacting to revision ${formatInteger(revision)}: ${member.label}`);
     const { longestMs = unlimitedMs, keepAlive = usualKeepAlive } = options;
     const isFirst = member === voters[0];
     const call = cancelled.aborted && !isFirst ? undefined : writer(member.id).compact(revision, longestMs, keepAlive);
-    const isDone = await endsUnlessCancelled(call, cancelled).catch((error: unknown) => {
-      // With the first answer the cluster is compacted; the others only have not said that they are done with it.
+    const isDone = await awaitUnlessCanceled(call, cancelled).catch((error: unknown) => {
+      // The first call has compacted the cluster. A later failure only leaves that member unconfirmed.
       if (isFirst) throw error;
       return false;
     });
-    if (isFirst && !isDone) await untilTaken(revision, call, context);
-    if (!isDone) silent.push(member);
+    if (isFirst && !isDone) await waitForCompaction(revision, call, context);
+    if (!isDone) unconfirmed.push(member);
   }
   const seconds = (performance.now() - started) / 1000;
   const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
-  const late = silent.length === 0 ? '' : `; ${namesOf(silent)} could still be removing old revisions`;
-  return { text: text + late, seconds, cutShort: cancelled.aborted && silent.length > 0 };
+  const caveat = unconfirmed.length === 0 ? '' : `; ${namesOf(unconfirmed)} could still be removing old revisions`;
+  return { text: text + caveat, seconds, cutShort: cancelled.aborted && unconfirmed.length > 0 };
 };
 
-/** Whether the call has ended; false when a person did not wait for that. */
-async function endsUnlessCancelled(call: Promise<void> | undefined, cancelled: AbortSignal): Promise<boolean> {
+/** Returns false if the user canceled before the call finished. */
+async function awaitUnlessCanceled(call: Promise<void> | undefined, cancelled: AbortSignal): Promise<boolean> {
   if (call === undefined) return false;
   while (!(await endsWithin(call, 200))) {
     if (!cancelled.aborted) continue;
@@ -60,73 +61,73 @@ async function endsUnlessCancelled(call: Promise<void> | undefined, cancelled: A
   return true;
 }
 
-/** Waits until the members tell that the cluster is compacted, which is long before they have removed the old revisions. */
-async function untilTaken(revision: bigint, call: Promise<void> | undefined, { look, deadlineMs }: StepContext) {
-  const until = performance.now() + deadlineMs;
+/** Waits until the members report the compaction, which is long before they have removed the old revisions. */
+async function waitForCompaction(revision: bigint, call: Promise<void> | undefined, { look, deadlineMs }: StepContext) {
+  const giveUpAt = performance.now() + deadlineMs;
   while (((await look()).compactRevision ?? -1) < revision) {
     if (call !== undefined && (await endsWithin(call, 0))) return;
-    if (performance.now() > until)
+    if (performance.now() > giveUpAt)
       throw new EndedByPerson(`compaction to revision ${formatInteger(revision)} was requested and can still complete`);
   }
 }
 
-/** A member that does not come nearer to the others for so long is in trouble. */
-const longestWithoutProgressMs = 60_000;
+/** Maximum time for which a member's lag can fail to shrink. */
+const maxStallMs = 60_000;
 
-/** Defragments a member, and waits until it has what the others have. */
+/** Defragments a member and waits for it to catch up. */
 export const defragment: RunStep<DefragmentStep> = async function* (step, context) {
   const { client, writer, view, options, deadlineMs, cancelled } = context;
   const { id, label } = step.member;
-  const sizeNow = async () => (await client(id).status(deadlineMs)).status.dbSizeBytes;
-  await assertRoom(step, context);
-  const before = await sizeNow();
+  const readSize = async () => (await client(id).status(deadlineMs)).status.dbSizeBytes;
+  await assertFreeSpace(step, context);
+  const before = await readSize();
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
-  // Not ended by the signal: etcd goes on with it all the same.
+  // The call ignores cancellation, because etcd would continue anyway.
   const call = writer(id).defragment(options.longestMs ?? unlimitedMs, options.keepAlive ?? usualKeepAlive);
-  const about = step.seconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, step.seconds))}`;
-  const versionNow = view.members.find((one) => one.id === id)?.version;
-  const failed = (error: unknown) => {
+  const estimate = step.seconds === undefined ? '' : ` of about ${formatDuration(Math.max(1, step.seconds))}`;
+  const version = view.members.find((member) => member.id === id)?.version;
+  const throwFatal = (error: unknown) => {
     if (isDenied(error)) throw new EndOfRun(`${label} was not defragmented: ${errorMessage(error)}`);
-    // Some releases end with the next write after a defragmentation that failed: no other member may follow.
+    // Some releases crash on the next write after a failed defragmentation, so do not risk another member.
     throw new EndOfRun(
-      `${label} could not be defragmented: ${errorMessage(error)}; ${afterFailure(label, versionNow, errorMessage(error))}`,
+      `${label} could not be defragmented: ${errorMessage(error)}; ${afterFailure(label, version, errorMessage(error))}`,
     );
   };
   do {
     const note = cancelled.aborted ? '; it cannot be interrupted, so the run stops afterwards' : '';
-    yield progress(`defragmenting ${label}: ${formatDuration(Math.round(elapsed()))}${about}${note}`);
-  } while (!(await endsWithin(call, 1000).catch(failed)));
+    yield progress(`defragmenting ${label}: ${formatDuration(Math.round(elapsed()))}${estimate}${note}`);
+  } while (!(await endsWithin(call, 1000).catch(throwFatal)));
   const seconds = elapsed();
-  const after = await sizeNow();
-  if (!cancelled.aborted) yield* untilInStep(step, context);
+  const after = await readSize();
+  if (!cancelled.aborted) yield* waitForCatchUp(step, context);
   const text = `${label} is defragmented: ${formatBytes(before)} before, ${formatBytes(after)} now, in ${formatSeconds(seconds)}`;
   return { text, seconds, bytes: { before, after }, cutShort: cancelled.aborted };
 };
 
-/** etcd writes a copy of what is in use beside the database. Only on this host can be seen whether there is room for it. */
-async function assertRoom({ member }: DefragmentStep, { view, connection }: StepContext): Promise<void> {
+/** etcd copies the data in use next to the database. Free space is only known for the local member. */
+async function assertFreeSpace({ member }: DefragmentStep, { view, connection }: StepContext): Promise<void> {
   const etcd = placeIn(connection);
   if (etcd === undefined || view.writes?.memberId !== member.id) return;
   const inUse = view.members.find(({ id }) => id === member.id)?.readings.dbInUseBytes.value ?? 0;
-  const why = await whyNoRoom(etcd.dataDir, inUse, etcd, 'the copy of the data');
-  if (why !== undefined) throw new Error(why);
+  const problem = await whyNoRoom(etcd.dataDir, inUse, etcd, 'the copy of the data');
+  if (problem !== undefined) throw new Error(problem);
 }
 
-async function* untilInStep({ member }: DefragmentStep, { look }: StepContext) {
-  let least = Number.POSITIVE_INFINITY;
+async function* waitForCatchUp({ member }: DefragmentStep, { look }: StepContext) {
+  let minLag = Number.POSITIVE_INFINITY;
   let lastProgress = performance.now();
   while (true) {
-    const now = (await look()).members.find(({ id }) => id === member.id);
-    if (now === undefined) throw new Error(`${member.label} is defragmented but is no longer a member`);
-    if (whyUnfit(now) === undefined && isInStep(now)) return;
-    const behind = entriesBehind(now);
-    if (behind !== undefined && behind < least) {
-      least = behind;
+    const current = (await look()).members.find(({ id }) => id === member.id);
+    if (current === undefined) throw new Error(`${member.label} is defragmented but is no longer a member`);
+    if (whyUnfit(current) === undefined && isInStep(current)) return;
+    const lag = entriesBehind(current);
+    if (lag !== undefined && lag < minLag) {
+      minLag = lag;
       lastProgress = performance.now();
     }
-    const state = whyUnfit(now) ?? `${member.label} lags by ${formatInteger(behind ?? 0)} entries`;
-    if (performance.now() - lastProgress > longestWithoutProgressMs)
+    const state = whyUnfit(current) ?? `${member.label} lags by ${formatInteger(lag ?? 0)} entries`;
+    if (performance.now() - lastProgress > maxStallMs)
       throw new Error(`${member.label} is defragmented but has not caught up: ${state}`);
     yield progress(`waiting for ${member.label} to catch up: ${state}`);
   }

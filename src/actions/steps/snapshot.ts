@@ -7,35 +7,35 @@ import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from
 
 export const snapshot: RunStep<SnapshotStep> = async function* (step, context) {
   const { member } = step;
-  const place = step.file ?? 'standard output';
+  const destination = step.file ?? 'standard output';
   let state = `requesting it from ${member.label}`;
   const notes: string[] = [];
-  const saving = save(step, context, {
+  const saving = transferSnapshot(step, context, {
     onProgress: (done, total) => {
       state = `${formatBytes(done)} of ${formatBytes(total)} (${formatRatio(done / Math.max(1, total))})`;
     },
     onNote: (text) => notes.push(text),
   });
-  do yield progress(`writing ${place}: ${state}`);
+  do yield progress(`writing ${destination}: ${state}`);
   while (!(await endsWithin(saving, 300)));
   const { bytes, revision, sha256, seconds } = await saving;
   const upTo = revision === undefined ? '' : `, up to revision ${revision}`;
-  const what = step.file === undefined ? 'standard output received' : `${step.file} is`;
-  const saved = `${what} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
+  const subject = step.file === undefined ? 'standard output received' : `${step.file} is`;
+  const saved = `${subject} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
   return { text: [saved, ...notes].join('; '), seconds };
 };
 
-function save(
+function transferSnapshot(
   { member, file, replace }: SnapshotStep,
   context: StepContext,
-  told: Pick<SaveOptions, 'onProgress' | 'onNote'>,
+  callbacks: Pick<SaveOptions, 'onProgress' | 'onNote'>,
 ): Promise<SavedSnapshot> {
   const { client, connection, options, cancelled } = context;
-  const how = { ...told, signal: cancelled };
+  const transfer = { ...callbacks, signal: cancelled };
   if (file !== undefined)
-    return saveSnapshot(client(member.id), file, { ...how, replace, etcd: placeIn(connection) }).catch((error) => {
+    return saveSnapshot(client(member.id), file, { ...transfer, replace, etcd: placeIn(connection) }).catch((error) => {
       throw cancelled.aborted ? new Error(`${file} was not written`) : error;
     });
   if (options.output === undefined) throw new Error('a snapshot without a file needs an output');
-  return sendSnapshot(client(member.id), options.output, how).then((sent) => ({ ...sent, revision: undefined }));
+  return sendSnapshot(client(member.id), options.output, transfer).then((sent) => ({ ...sent, revision: undefined }));
 }

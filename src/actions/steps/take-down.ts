@@ -9,95 +9,104 @@ import { isLockSpent } from '../../model/maintenance/lock.ts';
 import { isInStep, whyUnfit } from '../../model/maintenance/voter-problems.ts';
 import { secondsToHear } from '../../model/metrics/silent-links.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { progress, type RunStep } from '../action-context.ts';
+import { progress, type RunStep, type StepContext } from '../action-context.ts';
 import { applyProbe, assumeProbePasses, probeWrites } from '../write-probe.ts';
 
-/** Metrics pages are read a moment apart. */
-const spareSeconds = 3;
+/** Allows for the delay between scrapes. */
+const marginSeconds = 3;
 
-/**
- * Waits until the member can be taken down, for as long as waiting can help. The yes rests on a write probe, a sample
- * and a write of the lock, in that order and immediately before it.
- */
-export const ready: RunStep<ReadyStep> = async function* ({ member, seconds: timeout, mayLead }, context) {
-  const { look, lock, cancelled } = context;
+/** Waits until the member is safe to stop, for as long as waiting can help. */
+export const ready: RunStep<ReadyStep> = async function* (step, context) {
+  const { member, seconds: timeout } = step;
+  const { look, cancelled } = context;
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
-  const ask = (view: ClusterView) => canDrainOne(view, findMember(view, member));
-  const isClear = ({ answer }: Drain) => answer === 'yes' || (mayLead && answer === 'after');
-  let lastingSince: number | undefined;
+  const isGraceOver = (since?: number) => since !== undefined && elapsed() - since > timings.drainBlockerGraceSeconds;
+  let blockedSince: number | undefined;
   for (let view = context.view; ; view = await look(1000)) {
-    let drain = ask(assumeProbePasses(view));
-    let probeError: string | undefined;
+    const expected = assessMemberDrain(assumeProbePasses(view), step);
     // Links between followers show only in their heartbeats, which takes a while.
-    const isListening = drain.answer === 'after' && elapsed() <= secondsToHear(view.members.length) + spareSeconds;
-    if (isClear(drain) && !isListening) {
-      const probe = await probeWrites(view, context);
-      const fresh = applyProbe(await look(0), probe);
-      [drain, probeError] = [ask(fresh), probe.error];
-      if (isClear(drain) && mayLead)
-        return { text: `the other members keep quorum without ${member.label}`, seconds: elapsed() };
-      if (isClear(drain) && !cancelled.aborted && (await lock.prepare(findMember(fresh, member))))
-        return { text: `${member.label} is safe to take down now: ${drain.reasons.join('; ')}`, seconds: elapsed() };
-    }
-    const why = probeError ?? (isClear(drain) && !isListening ? 'the lock is not confirmed' : describeRefusal(drain));
-    if (cancelled.aborted) throw new Error(why);
-    lastingSince = drain.isTransient || isClear(drain) ? undefined : (lastingSince ?? elapsed());
-    if (lastingSince !== undefined && elapsed() - lastingSince > timings.drainBlockerGraceSeconds) throw new Error(why);
-    if (isClear(drain) && isListening) {
+    const isListening = expected.answer === 'after' && elapsed() <= secondsToHear(view.members.length) + marginSeconds;
+    const shouldVerify = isClear(expected, step) && !isListening;
+    const { drain, isApproved, text } = shouldVerify ? await verifyDrain(view, step, context) : toRefusal(expected);
+    if (isApproved) return { text, seconds: elapsed() };
+    blockedSince = drain.isTransient || isClear(drain, step) ? undefined : (blockedSince ?? elapsed());
+    if (cancelled.aborted || isGraceOver(blockedSince)) throw new Error(text);
+    if (isClear(drain, step) && isListening)
       yield progress(`checking that the others can reach each other without ${member.label}`);
-      continue;
-    }
-    if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${why}`);
-    yield progress(`${member.label} is not safe to take down yet: ${why}`);
+    else if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${text}`);
+    else yield progress(`${member.label} is not safe to take down yet: ${text}`);
   }
 };
 
-function describeRefusal({ reasons, blockers }: Drain): string {
-  const release = blockers.filter(({ id }) => id === 'lock').map(({ remedy }) => stepText(remedy));
-  return [...reasons, ...release].join('; ');
+const assessMemberDrain = (view: ClusterView, { member }: ReadyStep) => canDrainOne(view, findMember(view, member));
+
+const isClear = ({ answer }: Drain, { mayLead }: ReadyStep) => answer === 'yes' || (mayLead && answer === 'after');
+
+/** Approval must immediately follow a write probe, a new sample and a write of the lock, in that order. */
+async function verifyDrain(view: ClusterView, step: ReadyStep, context: StepContext) {
+  const { label } = step.member;
+  const probe = await probeWrites(view, context);
+  const fresh = applyProbe(await context.look(0), probe);
+  const drain = assessMemberDrain(fresh, step);
+  if (!isClear(drain, step)) return toRefusal(drain, probe.error);
+  if (step.mayLead) return { drain, isApproved: true, text: `the other members keep quorum without ${label}` };
+  if (!context.cancelled.aborted && (await context.lock.prepare(findMember(fresh, step.member))))
+    return { drain, isApproved: true, text: `${label} is safe to take down now: ${drain.reasons.join('; ')}` };
+  return toRefusal(drain, probe.error ?? 'the lock is not confirmed');
 }
 
-/** Waits until a member has restarted and caught up. A member that simply keeps running is not back, because its host may not have gone down yet. */
+const toRefusal = (drain: Drain, text = describeRefusal(drain)) => ({ drain, isApproved: false, text });
+
+function describeRefusal({ reasons, blockers }: Drain): string {
+  const remedies = blockers.filter(({ id }) => id === 'lock').map(({ remedy }) => stepText(remedy));
+  return [...reasons, ...remedies].join('; ');
+}
+
+/** Waits until a member has restarted and caught up. Being up is not enough, as the reboot may be pending. */
 export const back: RunStep<BackStep> = async function* ({ member, seconds: timeout, since }, context) {
   const { look, lock, cancelled } = context;
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 1000;
   const prepared = await lock.readFor(member.id).catch(() => undefined);
   for (let view = context.view; ; view = await look(1000)) {
-    const now = findMember(view, member);
-    const missing = whyUnfit(now) ?? (isInStep(now) ? undefined : behindText([now]));
-    const sawRestart = now.restartedAt !== undefined;
-    if (missing === undefined && (sawRestart || (now.startedAt ?? 0) > (since ?? context.view.at))) {
-      // `--since` can name a restart before the yes, and such a restart must not end the lock.
+    const current = findMember(view, member);
+    const problem = describeNotReady(current);
+    const sawRestart = current.restartedAt !== undefined;
+    if (problem === undefined && (sawRestart || (current.startedAt ?? 0) > (since ?? context.view.at))) {
+      // `--since` can match a restart from before the drain was approved, which must not release the lock.
       if (prepared && (sawRestart || isLockSpent(decodeLock(prepared), view)))
         await lock.release(prepared).catch(() => undefined);
       return { text: `${member.label} is back and caught up`, seconds: elapsed() };
     }
-    const state = missing ?? `${member.label} has not gone down yet`;
+    const state = problem ?? `${member.label} has not gone down yet`;
     if (cancelled.aborted) throw new Error(state);
-    if (missing === undefined && elapsed() > timings.rebootSeconds) {
-      const caveat = now.sample.metrics ? '' : ' since then, and an earlier restart cannot be seen without its metrics';
-      throw new Error(
-        `${member.label} did not go down within ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`,
-      );
-    }
+    if (problem === undefined && elapsed() > timings.rebootSeconds)
+      throw new Error(describeNoRestart(member.label, current));
     if (elapsed() > timeout) throw new Error(`timed out after ${formatDuration(timeout)}: ${state}`);
     yield progress(`waiting for ${member.label}: ${state}`);
   }
 };
 
+const describeNotReady = (member: MemberView): string | undefined =>
+  whyUnfit(member) ?? (isInStep(member) ? undefined : behindText([member]));
+
+function describeNoRestart(label: string, { sample }: MemberView): string {
+  const caveat = sample.metrics ? '' : ' since then, and an earlier restart cannot be seen without its metrics';
+  return `${label} did not go down within ${formatDuration(timings.rebootSeconds)}: it has not been restarted${caveat}`;
+}
+
 /** Releases the lock of a member that stays up after all. */
 export const release: RunStep<ReleaseStep> = async function* ({ member }, { lock }) {
   yield progress('reading the lock');
-  const held = await lock.readFor(member.id);
-  if (held === undefined) return { text: `${member.label} holds no maintenance lock` };
-  await lock.release(held);
+  const existing = await lock.readFor(member.id);
+  if (existing === undefined) return { text: `${member.label} holds no maintenance lock` };
+  await lock.release(existing);
   return { text: `${member.label} stays up: the maintenance lock is released` };
 };
 
 function findMember({ members }: ClusterView, { id, label }: ReadyStep['member']): MemberView {
-  const member = members.find((one) => one.id === id);
+  const member = members.find((candidate) => candidate.id === id);
   if (member === undefined) throw new Error(`${label} is no longer a member`);
   return member;
 }

@@ -1,28 +1,25 @@
-/**
- * The remainders of a byte for the reversed Castagnoli polynomial, and behind them those of a byte that up to seven others follow: so eight bytes
- * are taken at once, three times as fast as one by one.
- */
+/** Slicing-by-8 tables for the reversed Castagnoli polynomial, three times as fast as a bytewise lookup. */
 const table = new Uint32Array(8 * 256);
 for (let byte = 0; byte < 256; byte += 1) {
-  let rest = byte;
-  for (let bit = 0; bit < 8; bit += 1) rest = rest & 1 ? (rest >>> 1) ^ 0x82f63b78 : rest >>> 1;
-  table[byte] = rest;
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit += 1) crc = crc & 1 ? (crc >>> 1) ^ 0x82f63b78 : crc >>> 1;
+  table[byte] = crc;
 }
-for (let at = 256; at < table.length; at += 1) {
-  const before = table[at - 256] ?? 0;
-  table[at] = (table[before & 255] ?? 0) ^ (before >>> 8);
+for (let i = 256; i < table.length; i += 1) {
+  const previous = table[i - 256] ?? 0;
+  table[i] = (table[previous & 255] ?? 0) ^ (previous >>> 8);
 }
 
-/** The CRC-32C of what `before` stands for followed by `bytes`: etcd's log carries it on from record to record. */
-export function crc32c(bytes: Uint8Array, before = 0): number {
+/** Continues from the `previous` CRC, because etcd's WAL chains its checksum across records. */
+export function crc32c(bytes: Uint8Array, previous = 0): number {
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let rest = ~before;
-  let at = 0;
-  // Written out: until the engine has compiled this loop, a helper for each byte costs more than all the rest.
-  for (; at + 8 <= bytes.length; at += 8) {
-    const low = rest ^ words.getInt32(at, true);
-    const high = words.getInt32(at + 4, true);
-    rest =
+  let crc = ~previous;
+  let i = 0;
+  // Inlined by hand, because a call per byte dominates the cost until the engine has compiled this loop.
+  for (; i + 8 <= bytes.length; i += 8) {
+    const low = crc ^ words.getInt32(i, true);
+    const high = words.getInt32(i + 4, true);
+    crc =
       (table[7 * 256 + (low & 255)] ?? 0) ^
       (table[6 * 256 + ((low >>> 8) & 255)] ?? 0) ^
       (table[5 * 256 + ((low >>> 16) & 255)] ?? 0) ^
@@ -32,6 +29,6 @@ export function crc32c(bytes: Uint8Array, before = 0): number {
       (table[256 + ((high >>> 16) & 255)] ?? 0) ^
       (table[high >>> 24] ?? 0);
   }
-  for (; at < bytes.length; at += 1) rest = (table[(rest ^ (bytes[at] ?? 0)) & 255] ?? 0) ^ (rest >>> 8);
-  return ~rest >>> 0;
+  for (; i < bytes.length; i += 1) crc = (table[(crc ^ (bytes[i] ?? 0)) & 255] ?? 0) ^ (crc >>> 8);
+  return ~crc >>> 0;
 }

@@ -2,44 +2,43 @@ import { knownAlarms } from '../../model/sample/alarms.ts';
 import { firstField, numberOf, textOf } from './fields.ts';
 import { keyText } from './key-text.ts';
 
-/** A revision as the key of an entry in the bucket `key`: its main number, and whether it deletes. Others are no revision. */
+/** Parses a key of the `key` bucket into its main revision and tombstone flag. Returns undefined if it is malformed. */
 export function readRevision(key: Buffer): { readonly revision: number; readonly deletes: boolean } | undefined {
   if (key.length < 17 || key.length > 18 || key[8] !== 0x5f) return undefined;
   return { revision: readBigEndian(key, 0), deletes: key[17] === 0x74 };
 }
 
-/** The key that a revision belongs to: field 1 of its value, which comes first. The value itself is not looked at. */
+/** Returns the key (field 1) of a stored KeyValue without reading its value. */
 export const keyOfRevision = (value: Uint8Array): Uint8Array | undefined => firstField(value);
 
-/** What the bucket `meta` says, by the name of its entry. */
+/** The contents of the `meta` bucket. */
 export type DatabaseMeta = {
   /** The last raft index and term that the database holds. */
   index?: number;
   term?: number;
-  /** The revision up to which a compaction has ended. */
+  /** The revision of the last finished compaction. */
   compacted?: number;
-  /** From 3.6 on. */
+  /** Present since etcd 3.6. */
   storageVersion?: string;
 };
 
-/** ★ The entries of the bucket `meta`. */
-const metaEntries: Readonly<Record<string, (value: Buffer) => DatabaseMeta>> = {
+const metaParsers: Readonly<Record<string, (value: Buffer) => DatabaseMeta>> = {
   consistent_index: (value) => ({ index: readBigEndian(value, 0) }),
   term: (value) => ({ term: readBigEndian(value, 0) }),
   finishedCompactRev: (value) => ({ compacted: readBigEndian(value, 0) }),
   storageVersion: (value) => ({ storageVersion: value.toString('utf8') }),
 };
 
-/** What one entry of the bucket `meta` says; nothing for an unknown or a broken one. */
+/** Returns an empty object for an unknown or malformed entry. */
 export function readMetaEntry(key: Buffer, value: Buffer): DatabaseMeta {
   const name = key.toString('latin1');
-  if (!Object.hasOwn(metaEntries, name) || (name !== 'storageVersion' && value.length < 8)) return {};
-  return metaEntries[name]?.(value) ?? {};
+  if (!Object.hasOwn(metaParsers, name) || (name !== 'storageVersion' && value.length < 8)) return {};
+  return metaParsers[name]?.(value) ?? {};
 }
 
 export type StoredMember = { readonly id: string; readonly name: string; readonly learner: boolean };
 
-/** An entry of the bucket `members`: its id in hex, and the member as JSON. */
+/** In the `members` bucket, the key is the hex ID and the value is JSON. */
 export function readMember(key: Buffer, value: Buffer): StoredMember {
   const id = key.toString('latin1');
   try {
@@ -50,33 +49,33 @@ export function readMember(key: Buffer, value: Buffer): StoredMember {
   }
 }
 
-/** The name of an alarm in the bucket `alarm`, whose keys are messages: member=1, alarm=2. */
+/** Returns the alarm's name. Keys of the `alarm` bucket are protobuf messages with member=1 and alarm=2. */
 export function readAlarm(key: Uint8Array): string {
   let alarm = 0;
   try {
     alarm = numberOf(key, 2) ?? 0;
   } catch {
-    // An entry of another version: it is an alarm all the same.
+    // An entry in an unknown format still counts as an alarm.
   }
   return knownAlarms[alarm - 1] ?? `alarm ${alarm}`;
 }
 
-/** What the bucket `cluster` says: the version that all members have reached. */
+/** Reads the version that all members have reached from an entry of the `cluster` bucket. */
 export const readClusterVersion = (key: Buffer, value: Buffer): string | undefined =>
   key.toString('latin1') === 'clusterVersion' ? textOf(value) : undefined;
 
-/** ★ Buckets whose keys are no text, and how each is named. */
-const entryNames: Readonly<Record<string, (key: Buffer) => string | undefined>> = {
+/** Formatters for the buckets that have binary keys. */
+const keyFormatters: Readonly<Record<string, (key: Buffer) => string | undefined>> = {
   key: (key) => {
-    const stands = readRevision(key);
-    return stands && `${stands.revision}_${readBigEndian(key, 9)}${stands.deletes ? 't' : ''}`;
+    const parsed = readRevision(key);
+    return parsed && `${parsed.revision}_${readBigEndian(key, 9)}${parsed.deletes ? 't' : ''}`;
   },
   lease: (key) => (key.length === 8 ? key.toString('hex') : undefined),
 };
 
-/** The name of an entry of any bucket, from its key alone: a revision as `812_0`, a lease as etcdctl prints it. */
+/** Formats a revision as `812_0`, a lease ID as etcdctl does, and any other key as text. */
 export const entryName = (bucket: string, key: Buffer): string =>
-  (Object.hasOwn(entryNames, bucket) ? entryNames[bucket]?.(key) : undefined) ?? keyText(key);
+  (Object.hasOwn(keyFormatters, bucket) ? keyFormatters[bucket]?.(key) : undefined) ?? keyText(key);
 
-const readBigEndian = (bytes: Buffer, at: number): number =>
-  bytes.readUInt32BE(at) * 2 ** 32 + bytes.readUInt32BE(at + 4);
+const readBigEndian = (bytes: Buffer, offset: number): number =>
+  bytes.readUInt32BE(offset) * 2 ** 32 + bytes.readUInt32BE(offset + 4);

@@ -1,11 +1,11 @@
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 
-/** What a field holds: the bytes of a text or a message, or a number. */
+/** The bytes of a string or nested message, or a varint. */
 export type FieldValue = Uint8Array | number;
 
 /**
- * Gives each field of a protobuf message, in the order in which it is written. Nothing is copied: bytes are a part of `message`. Throws when it
- * is no such message. For the few messages of which one field is wanted and the rest, a value that may be large or secret, is to be skipped.
+ * Visits the fields of a protobuf message in wire order without copying, so that callers can skip large or secret
+ * values. Throws if the message is malformed.
  */
 export function eachField(message: Uint8Array, visit: (number: number, value: FieldValue) => void): void {
   const reader = new BinaryReader(message);
@@ -17,41 +17,40 @@ export function eachField(message: Uint8Array, visit: (number: number, value: Fi
   }
 }
 
-/** The last field of that number, when it holds bytes. */
-export function bytesOf(message: Uint8Array, wanted: number): Uint8Array | undefined {
+/** If the field is repeated, the last occurrence wins, as in the two readers below. */
+export function bytesOf(message: Uint8Array, field: number): Uint8Array | undefined {
   let found: Uint8Array | undefined;
   eachField(message, (number, value) => {
-    if (number === wanted && typeof value !== 'number') found = value;
+    if (number === field && typeof value !== 'number') found = value;
   });
   return found;
 }
 
-/** The last field of that number, when it holds a number. */
-export function numberOf(message: Uint8Array, wanted: number): number | undefined {
+export function numberOf(message: Uint8Array, field: number): number | undefined {
   let found: number | undefined;
   eachField(message, (number, value) => {
-    if (number === wanted && typeof value === 'number') found = value;
+    if (number === field && typeof value === 'number') found = value;
   });
   return found;
 }
 
-/** The last text of that number; '' when there is none. */
-export const textIn = (message: Uint8Array, wanted: number): string =>
-  textOf(bytesOf(message, wanted) ?? new Uint8Array());
+/** Returns '' if the field is missing. */
+export const textIn = (message: Uint8Array, field: number): string =>
+  textOf(bytesOf(message, field) ?? new Uint8Array());
 
-/** The bytes in field 1, with which a message begins; what follows, which may be long, is not looked at. */
+/** Returns field 1 if the message starts with it, without scanning the rest. */
 export function firstField(message: Uint8Array): Uint8Array | undefined {
   if (message[0] !== 0x0a) return undefined;
   let length = 0;
-  for (let at = 1, shift = 0; at <= 5; at += 1, shift += 7) {
-    const byte = message[at] ?? 0;
+  for (let offset = 1, shift = 0; offset <= 5; offset += 1, shift += 7) {
+    const byte = message[offset] ?? 0;
     length += (byte & 127) * 2 ** shift;
-    if (byte < 128) return message.subarray(at + 1, at + 1 + length);
+    if (byte < 128) return message.subarray(offset + 1, offset + 1 + length);
   }
   return undefined;
 }
 
 const decoder = new TextDecoder();
 
-/** Text as etcd has it: bytes that are no UTF-8 become replacement characters. */
+/** Invalid bytes become replacement characters. */
 export const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);

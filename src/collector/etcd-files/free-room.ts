@@ -1,2 +1,2 @@
-/** What has to stay free on a disk of etcd: it ends when it cannot write, and each new file of its log takes 64 MB. */
-export const neededByEtcd = 256 * 1024 * 1024;
+// Merged into src/collector/etcd-files/log-file.ts
+export * from './log-file.ts';

@@ -1,41 +1,42 @@
-/** Where a key belongs: a resource of Kubernetes and its namespace, or the first part of a key of somebody else. */
+import { clean } from '../../text/clean.ts';
+import { textOf } from './fields.ts';
+
+/** The Kubernetes resource and namespace of a key, or the prefix of any other key. */
 export type KeyPlace = {
-  /** `pods`, `certificates.cert-manager.io`; for other keys what they begin with: `/service/postgres/`. */
+  /** For example `pods`, `certificates.cert-manager.io`, or a prefix such as `/service/postgres/`. */
   readonly resource: string;
   readonly namespace?: string | undefined;
-  /** Whether it is a key of Kubernetes. */
   readonly kubernetes: boolean;
 };
 
-/** Where API servers keep their objects: by default, on OpenShift, and as `--etcd-prefix` is most often set. */
+/** The default prefix, OpenShift's prefixes, and the most common value of `--etcd-prefix`. */
 const kubernetesPrefixes = ['/registry/', '/kubernetes.io/', '/openshift.io/'];
 
-/** Objects whose resource has another name in the key than in kubectl. */
-const formerNames: Readonly<Record<string, string>> = {
+/** Maps storage paths to kubectl's resource names where they differ. */
+const resourceNames: Readonly<Record<string, string>> = {
   minions: 'nodes',
   'services/specs': 'services',
   'services/endpoints': 'endpoints',
 };
 
-/** Where this key belongs, by its text alone. */
 export function placeOf(key: string): KeyPlace {
-  const prefix = kubernetesPrefixes.find((one) => key.startsWith(one));
-  if (prefix === undefined) return { resource: beginningOf(key), kubernetes: false };
+  const prefix = kubernetesPrefixes.find((candidate) => key.startsWith(candidate));
+  if (prefix === undefined) return { resource: findGroupPrefix(key), kubernetes: false };
   const [first = '', ...rest] = key.slice(prefix.length).split('/');
-  if (first.includes('.') && rest.length > 1) return customPlace(first, rest);
-  const pair = formerNames[`${first}/${rest[0]}`];
-  if (pair !== undefined) return { resource: pair, namespace: namespaceOf(rest.slice(1)), kubernetes: true };
-  return { resource: formerNames[first] ?? first, namespace: namespaceOf(rest), kubernetes: true };
+  if (first.includes('.') && rest.length > 1) return parseCustomResource(first, rest);
+  const pair = resourceNames[`${first}/${rest[0]}`];
+  if (pair !== undefined) return { resource: pair, namespace: pickNamespace(rest.slice(1)), kubernetes: true };
+  return { resource: resourceNames[first] ?? first, namespace: pickNamespace(rest), kubernetes: true };
 }
 
 /** `/registry/<group>/<resource>/[<namespace>/]<name>` */
-function customPlace(group: string, [resource = '', ...rest]: readonly string[]): KeyPlace {
-  return { resource: `${resource}.${group}`, namespace: namespaceOf(rest), kubernetes: true };
+function parseCustomResource(group: string, [resource = '', ...rest]: readonly string[]): KeyPlace {
+  return { resource: `${resource}.${group}`, namespace: pickNamespace(rest), kubernetes: true };
 }
 
-/** Resources whose keys do not begin with the name that kubectl has for them. */
-const storedUnder: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(Object.entries(formerNames).map(([stored, name]) => [name, stored])),
+/** Maps kubectl's resource names to storage paths where they differ. */
+const storagePaths: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(resourceNames).map(([stored, name]) => [name, stored])),
   apiservices: 'apiregistration.k8s.io/apiservices',
   customresourcedefinitions: 'apiextensions.k8s.io/customresourcedefinitions',
   ingresses: 'ingress',
@@ -78,37 +79,58 @@ const shortNames: ReadonlyMap<string, string> = new Map(
 );
 
 /**
- * What the keys begin with that a person means, in the order of keys. Any text stands for itself; a word such as `deployments`, `pods/shop` or
- * `certificates.cert-manager.io` also for that resource of Kubernetes, in that namespace.
+ * Expands user input into sorted key prefixes. The text is always a prefix itself. Input such as `deployments`,
+ * `pods/shop` or `certificates.cert-manager.io` also selects that Kubernetes resource and namespace.
  */
 export function prefixesOf(text: string): string[] {
   const [, word, group, namespace] = /^([a-z][a-z\d]*)(?:\.([a-z\d.-]+))?(?:\/([a-z\d-]+))?$/.exec(text) ?? [];
   if (word === undefined) return [text];
   const name = (!group?.includes('.') && shortNames.get(word)) || word;
-  const own = Object.hasOwn(storedUnder, name) ? storedUnder[name] : name;
-  // Groups without a dot, such as `apps`, are Kubernetes' own, and do not stand in the key.
-  const resource = group?.includes('.') ? `${group}/${name}` : own;
-  const place = namespace === undefined ? `${resource}/` : `${resource}/${namespace}/`;
-  return [...kubernetesPrefixes.map((prefix) => prefix + place), text].toSorted();
+  const builtInPath = Object.hasOwn(storagePaths, name) ? storagePaths[name] : name;
+  // Groups without a dot, such as `apps`, are built in and do not appear in the key.
+  const resource = group?.includes('.') ? `${group}/${name}` : builtInPath;
+  const path = namespace === undefined ? `${resource}/` : `${resource}/${namespace}/`;
+  return [...kubernetesPrefixes.map((prefix) => prefix + path), text].toSorted();
 }
 
-/** Whether a Secret is stored under this key, whatever prefix the API server was given. */
+/** Works with any API server prefix. */
 export const holdsSecret = (key: Uint8Array): boolean =>
   Buffer.from(key.buffer, key.byteOffset, key.length).includes('/secrets/');
 
-/** What stands before the name; nothing for objects of the whole cluster. */
-const namespaceOf = (rest: readonly string[]): string | undefined => (rest.length > 1 ? rest[0] : undefined);
+/** Returns undefined for cluster-scoped objects. */
+const pickNamespace = (rest: readonly string[]): string | undefined => (rest.length > 1 ? rest[0] : undefined);
 
-/** The name of keys that are no text. */
 export const binaryKeys = '(binary keys)';
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a key may be any bytes
-const noText = /[\u0000-\u001f\ufffd]/;
+const binaryPattern = /[\u0000-\u001f\ufffd]/;
 
-/** Up to two parts of a path, without the last one; of a key without a slash what stands before its first digit or separator. */
-function beginningOf(key: string): string {
+/** Returns up to two leading directories, or the text before the first digit or separator if there is no slash. */
+function findGroupPrefix(key: string): string {
   const parts = /^(\/?[^/]+\/)([^/]+\/)?/.exec(key);
-  if (noText.test(parts?.[0] ?? key)) return binaryKeys;
+  if (binaryPattern.test(parts?.[0] ?? key)) return binaryKeys;
   if (parts) return parts[0];
   const word = /^[^\d\s:.#-]+/.exec(key)?.[0] ?? '';
   return word === key ? key : `${word}*`;
+}
+
+/** Returns printable text that `unescapeKey` turns back into the same key. Binary bytes are escaped as `\xff`. */
+export function keyText(key: Uint8Array): string {
+  const bytes = Buffer.from(key.buffer, key.byteOffset, key.length);
+  const latin1 = bytes.toString('latin1');
+  if (plainPattern.test(latin1)) return latin1;
+  const text = textOf(key);
+  if (clean(text) === text && bytes.equals(keyBytes(text))) return text;
+  return latin1.replace(/[^ -[\]-~]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
+}
+
+/** Printable ASCII except the backslash. */
+const plainPattern = /^[ -[\]-~]*$/;
+
+/** Parses a key typed by the user, in which `\xff` is one byte. */
+export const keyBytes = (text: string): Buffer =>
+  Buffer.concat(text.split(/\\x([\da-f]{2})/).map((part, i) => Buffer.from(part, i % 2 === 1 ? 'hex' : 'utf8')));
+
+export function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
+  for (let i = 0; i < prefix.length; i += 1) if (key[i] !== prefix[i]) return false;
+  return true;
 }

@@ -4,15 +4,14 @@ import { readMessage, unsigned64 } from '../wire/grpc/answers.ts';
 import { eachField, numberOf } from './fields.ts';
 import { chunkBytes, createRecordParser, type LogRecord } from './record-parser.ts';
 
-/** A file of etcd's write-ahead log, which may still be written. */
+/** An open WAL file, which etcd can still be appending to. */
 export type LogFile = ReturnType<typeof openLogFile>;
 
-/** The files of a log in their order: `<number>-<first index>.wal`, 16 hex digits each. */
+/** Returns the file names in order. Each is `<sequence>-<first index>.wal`, with 16 hex digits per number. */
 export const logFilesIn = (directory: string): string[] => readdirSync(directory).filter(isLogFile).toSorted();
 
 export const isLogFile = (name: string): boolean => /^[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(name);
 
-/** The index with which a file of this name begins. */
 export const firstIndexOf = (name: string): number => Number.parseInt(name.slice(17, 33), 16);
 
 /** Opens a WAL file for blocking reads, which only offline commands can afford. Throws when it cannot be opened. */
@@ -22,13 +21,13 @@ export function openLogFile(path: string) {
 
   const load = () => {
     // A damaged length can be any number.
-    const isPossible = parser.needed() > chunkBytes && parser.at() + parser.needed() <= fstatSync(handle).size;
-    const buffer = parser.reserve(isPossible ? parser.needed() : chunkBytes);
+    const isLargeRecord = parser.needed() > chunkBytes && parser.at() + parser.needed() <= fstatSync(handle).size;
+    const buffer = parser.reserve(isLargeRecord ? parser.needed() : chunkBytes);
     parser.filled(readSync(handle, buffer, 0, buffer.length, parser.at()));
   };
 
   return {
-    /** The next record; undefined if there is no complete one yet. Without `verify`, its checksum is not computed. */
+    /** Returns undefined if there is no complete record yet. Skips the checksum unless `verify` is set. */
     next: (verify: boolean = true): LogRecord | undefined => {
       let record = parser.next(verify);
       // The first read can reveal the length of a record that needs a larger buffer.
@@ -50,7 +49,7 @@ export function openLogFile(path: string) {
 /** A raft entry: Type=1 (0 for a request), Term=2, Index=3, Data=4. */
 export type Entry = { readonly type: number; readonly term: number; readonly index: number; readonly data: Uint8Array };
 
-/** The entry in the data of a record. Throws when it is none. */
+/** Throws if the record's data is malformed. */
 export function readEntry(record: Uint8Array): Entry {
   let [type, term, index] = [0, 0, 0];
   let data: Uint8Array = record.subarray(0, 0);
@@ -63,20 +62,73 @@ export function readEntry(record: Uint8Array): Entry {
   return { type, term, index, data };
 }
 
-/** Whose log it is: the ids of the member and of its cluster, in hex as etcd prints them. */
+/** The IDs are in hex, as etcd prints them. */
 export type LogOwner = { readonly memberId: string; readonly clusterId: string };
 
-/** The owner in the data of a metadata record: node=1, cluster=2. */
+/** A metadata record has node=1 and cluster=2. */
 export function readLogOwner(metadata: Uint8Array): LogOwner {
   const { node, cluster } = readMessage({ node: unsigned64(1), cluster: unsigned64(2) }, metadata);
   return { memberId: node.toString(16), clusterId: cluster.toString(16) };
 }
 
-/** The state of raft: term=1, commit=3. */
+/** A raft HardState has term=1 and commit=3. */
 export const readState = (state: Uint8Array): { readonly term: number; readonly committed: number } => ({
   term: numberOf(state, 1) ?? 0,
   committed: numberOf(state, 3) ?? 0,
 });
 
-/** The snapshot that a record of the log names: index=1. */
+/** A snapshot record has index=1. */
 export const readSnapshotIndex = (snapshot: Uint8Array): number => numberOf(snapshot, 1) ?? 0;
+
+/** Space to leave free on etcd's disk. etcd exits if it cannot write, and each new WAL file takes 64 MB. */
+export const neededByEtcd = 256 * 1024 * 1024;
+
+const sectorBytes = 512;
+const headerBytes = 8;
+const maxScanBytes = 64 * 1024 * 1024;
+
+/**
+ * Returns `torn` if etcd would treat the record as a torn write and truncate the WAL there, because the file ends
+ * inside it or one of its sectors is all zeros. Returns `length` if such a record contains intact records, which means
+ * that only its length is corrupt.
+ */
+export function cutOffAt(path: string, offset: number): 'torn' | 'length' | undefined {
+  using file = openRegular(path);
+  const { handle, bytes } = file;
+  const header = Buffer.alloc(headerBytes);
+  if (readSync(handle, header, 0, headerBytes, offset) < headerBytes) return 'torn';
+  const length = header.readUInt32LE(0) + (header.readUInt32LE(4) & 0xffffff) * 2 ** 32;
+  const available = Math.min(length, bytes - offset - headerBytes);
+  const data = Buffer.alloc(Math.min(available, maxScanBytes));
+  readSync(handle, data, 0, data.length, offset + headerBytes);
+  if (available === length && !hasZeroedSector(data, offset + headerBytes)) return undefined;
+  return hasIntactRecords(data) ? 'length' : 'torn';
+}
+
+function hasZeroedSector(data: Buffer, offset: number): boolean {
+  for (let from = 0; from < data.length; ) {
+    const to = from + sectorBytes - ((offset + from) % sectorBytes);
+    if (data.subarray(from, to).every((byte) => byte === 0)) return true;
+    from = to;
+  }
+  return false;
+}
+
+/** Looks for two consecutive records. Records are aligned to 8 bytes. */
+function hasIntactRecords(data: Buffer): boolean {
+  for (let offset = 0; offset + headerBytes < data.length; offset += 8) {
+    const next = findRecordEnd(data, offset);
+    if (next !== undefined && findRecordEnd(data, next) !== undefined) return true;
+  }
+  return false;
+}
+
+/** Returns undefined if no record starts at this offset. A record starts with type=1 and crc=2. */
+function findRecordEnd(data: Buffer, offset: number): number | undefined {
+  const [type = 0, next] = [data[offset + headerBytes + 1], data[offset + headerBytes + 2]];
+  if (data[offset + headerBytes] !== 0x08 || next !== 0x10 || type < 1 || type > 5) return undefined;
+  const length = data.readUInt32LE(offset);
+  const padding = (data[offset + 7] ?? 0) & 7;
+  const end = offset + headerBytes + length + padding;
+  return end % 8 === 0 && end <= data.length ? end : undefined;
+}

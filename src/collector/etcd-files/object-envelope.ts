@@ -3,26 +3,25 @@ import { bytesOf, textIn, textOf } from './fields.ts';
 /** An object as kube-apiserver stores it; the first field of `raw` is its metadata. */
 export type ProtobufObject = { readonly apiVersion: string; readonly kind: string; readonly raw: Uint8Array };
 
-/** What kube-apiserver puts around an object when it stores it. */
+/** The storage format that kube-apiserver wraps around an object. */
 export type Envelope =
   | ({ readonly encoding: 'protobuf' } & ProtobufObject)
   | { readonly encoding: 'json'; readonly object: Readonly<Record<string, unknown>> }
-  /** By which provider of the API server, and what that calls its key. */
   | { readonly encoding: 'encrypted'; readonly provider: string; readonly keyName: string }
-  /** It is no object of Kubernetes. */
+  /** Not a Kubernetes object. */
   | { readonly encoding: 'other' };
 
 const magic = Buffer.from('k8s\0');
-/** What an API server encrypts; the name of the provider follows. */
-const encrypted = Buffer.from('k8s:enc:');
+/** The name of the encryption provider follows this prefix. */
+const encryptedPrefix = Buffer.from('k8s:enc:');
 const openBrace = 0x7b;
-const longestPrefix = 512;
+const maxPrefixBytes = 512;
 
-/** Tells how a value is stored. What cannot be read is `other`. */
+/** Returns `other` for an unreadable value. */
 export function envelopeOf(value: Uint8Array): Envelope {
-  if (startsWith(value, encrypted)) {
-    const start = Buffer.from(value.subarray(0, longestPrefix)).toString('latin1');
-    // k8s:enc:aescbc:v1:key1: and then what is encrypted
+  if (startsWith(value, encryptedPrefix)) {
+    const start = Buffer.from(value.subarray(0, maxPrefixBytes)).toString('latin1');
+    // For example, `k8s:enc:aescbc:v1:key1:` precedes the ciphertext.
     const [, provider = 'unknown', keyName = ''] = /^k8s:enc:([\w.-]+):v\d+:([^:\0]*):/.exec(start) ?? [];
     return { encoding: 'encrypted', provider, keyName };
   }
@@ -34,7 +33,7 @@ export function envelopeOf(value: Uint8Array): Envelope {
       if (isRecord(object) && typeof object.kind === 'string') return { encoding: 'json', object };
     }
   } catch {
-    // Another program's value that begins the same way.
+    // A non-Kubernetes value that happens to start like an object.
   }
   return { encoding: 'other' };
 }
@@ -45,10 +44,13 @@ export const isRecord = (value: unknown): value is Readonly<Record<string, unkno
 export const isProtobufObject = (value: Uint8Array): boolean => startsWith(value, magic);
 
 function startsWith(value: Uint8Array, start: Uint8Array): boolean {
-  return start.every((byte, at) => value[at] === byte);
+  return start.every((byte, i) => value[i] === byte);
 }
 
-/** Reads runtime.Unknown: typeMeta=1 with apiVersion=1 and kind=2, raw=2. Undefined for any other value; throws when it is damaged. */
+/**
+ * Reads a runtime.Unknown, which has typeMeta=1 (apiVersion=1, kind=2) and raw=2. Returns undefined for any other
+ * value, and throws if it is corrupt.
+ */
 export function protobufObjectIn(value: Uint8Array): ProtobufObject | undefined {
   if (!isProtobufObject(value)) return undefined;
   const envelope = value.subarray(magic.length);

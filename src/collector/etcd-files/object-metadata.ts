@@ -1,28 +1,30 @@
 import { eachField, type FieldValue, numberOf, textIn, textOf } from './fields.ts';
 
-/** The metadata of an object with the names of its JSON form; what is not set is not there. */
+/** An ObjectMeta with its JSON field names. Unset fields are omitted. */
 export type ObjectMetadata = Readonly<Record<string, unknown>>;
 
-type Read = (value: FieldValue) => unknown;
-type Fields = Readonly<Record<number, { readonly name: string; readonly read: Read; readonly as?: 'list' | 'map' }>>;
+type FieldReader = (value: FieldValue) => unknown;
+type MessageSchema = Readonly<
+  Record<number, { readonly name: string; readonly read: FieldReader; readonly as?: 'list' | 'map' }>
+>;
 
-const text: Read = (value) => (typeof value === 'number' ? undefined : textOf(value) || undefined);
-const integer: Read = (value) => (typeof value === 'number' ? value : undefined);
-const flag: Read = (value) => (typeof value === 'number' ? value !== 0 : undefined);
+const text: FieldReader = (value) => (typeof value === 'number' ? undefined : textOf(value) || undefined);
+const integer: FieldReader = (value) => (typeof value === 'number' ? value : undefined);
+const flag: FieldReader = (value) => (typeof value === 'number' ? value !== 0 : undefined);
 const message =
-  (fields: Fields): Read =>
+  (fields: MessageSchema): FieldReader =>
   (value) =>
     typeof value === 'number' ? undefined : readFields(value, fields);
 /** metav1.Time: seconds=1 */
-const time: Read = (value) => {
-  const at = new Date((typeof value === 'number' ? Number.NaN : (numberOf(value, 1) ?? Number.NaN)) * 1000);
-  return Number.isNaN(at.getTime()) ? undefined : at.toISOString().replace('.000Z', 'Z');
+const time: FieldReader = (value) => {
+  const date = new Date((typeof value === 'number' ? Number.NaN : (numberOf(value, 1) ?? Number.NaN)) * 1000);
+  return Number.isNaN(date.getTime()) ? undefined : date.toISOString().replace('.000Z', 'Z');
 };
 /** An entry of a map: key=1, value=2. */
-const pair: Read = (value) => (typeof value === 'number' ? undefined : [textIn(value, 1), textIn(value, 2)]);
+const pair: FieldReader = (value) => (typeof value === 'number' ? undefined : [textIn(value, 1), textIn(value, 2)]);
 
-// The numbers are those of k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto.
-const owner: Fields = {
+// Field numbers come from k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto.
+const ownerSchema: MessageSchema = {
   5: { name: 'apiVersion', read: text },
   1: { name: 'kind', read: text },
   3: { name: 'name', read: text },
@@ -30,15 +32,15 @@ const owner: Fields = {
   6: { name: 'controller', read: flag },
   7: { name: 'blockOwnerDeletion', read: flag },
 };
-/** Without fieldsV1=7, the list of fields. */
-const managed: Fields = {
+/** Omits fieldsV1=7, the list of owned fields. */
+const managedFieldsSchema: MessageSchema = {
   1: { name: 'manager', read: text },
   2: { name: 'operation', read: text },
   3: { name: 'apiVersion', read: text },
   4: { name: 'time', read: time },
   8: { name: 'subresource', read: text },
 };
-const metadata: Fields = {
+const metadataSchema: MessageSchema = {
   1: { name: 'name', read: text },
   2: { name: 'generateName', read: text },
   3: { name: 'namespace', read: text },
@@ -51,19 +53,20 @@ const metadata: Fields = {
   10: { name: 'deletionGracePeriodSeconds', read: integer },
   11: { name: 'labels', read: pair, as: 'map' },
   12: { name: 'annotations', read: pair, as: 'map' },
-  13: { name: 'ownerReferences', read: message(owner), as: 'list' },
+  13: { name: 'ownerReferences', read: message(ownerSchema), as: 'list' },
   14: { name: 'finalizers', read: text, as: 'list' },
-  17: { name: 'managedFields', read: message(managed), as: 'list' },
+  17: { name: 'managedFields', read: message(managedFieldsSchema), as: 'list' },
 };
 
-/** Reads an ObjectMeta of protobuf. */
-export const metadataOf = (bytes: Uint8Array): ObjectMetadata => readFields(bytes, metadata);
+export const metadataOf = (bytes: Uint8Array): ObjectMetadata => readFields(bytes, metadataSchema);
 
-/** The same of the JSON form: known fields only, and managedFields without their lists of fields. */
-export function metadataOfJson(given: Readonly<Record<string, unknown>>): ObjectMetadata {
-  const known = Object.values(metadata).flatMap(({ name }) => (given[name] === undefined ? [] : [[name, given[name]]]));
-  const names = Object.values(managed).map(({ name }) => name);
-  const { managedFields, ...others } = Object.fromEntries(known);
+/** Keeps the same fields as `readProtobufMetadata`. */
+export function metadataOfJson(json: Readonly<Record<string, unknown>>): ObjectMetadata {
+  const knownFields = Object.values(metadataSchema).flatMap(({ name }) =>
+    json[name] === undefined ? [] : [[name, json[name]]],
+  );
+  const names = Object.values(managedFieldsSchema).map(({ name }) => name);
+  const { managedFields, ...others } = Object.fromEntries(knownFields);
   if (!Array.isArray(managedFields)) return others;
   const withoutLists = managedFields.map((entry: unknown) =>
     Object.fromEntries(Object.entries(Object(entry)).filter(([name]) => names.includes(name))),
@@ -71,24 +74,20 @@ export function metadataOfJson(given: Readonly<Record<string, unknown>>): Object
   return { ...others, managedFields: withoutLists };
 }
 
-function readFields(bytes: Uint8Array, fields: Fields): Record<string, unknown> {
+function readFields(bytes: Uint8Array, fields: MessageSchema): Record<string, unknown> {
   const found = new Map<string, unknown[]>();
   eachField(bytes, (number, value) => {
     const field = fields[number];
-    const read = field?.read(value);
-    if (field === undefined || read === undefined) return;
-    found.set(field.name, [...(found.get(field.name) ?? []), read]);
+    const decoded = field?.read(value);
+    if (field === undefined || decoded === undefined) return;
+    found.set(field.name, [...(found.get(field.name) ?? []), decoded]);
   });
   return Object.fromEntries(
     Object.values(fields).flatMap(({ name, as }) => {
       const values = found.get(name);
       if (values === undefined) return [];
-      return [
-        [
-          name,
-          as === 'list' ? values : as === 'map' ? Object.fromEntries(values as [string, string][]) : values.at(-1),
-        ],
-      ];
+      if (as === 'map') return [[name, Object.fromEntries(values as [string, string][])]];
+      return [[name, as === 'list' ? values : values.at(-1)]];
     }),
   );
 }

@@ -1,21 +1,22 @@
 import type { Write } from '../wire/write.ts';
-import { bytesOf, eachField, type FieldValue, textIn } from './fields.ts';
+import { bytesOf, eachField, type FieldValue, textIn, textOf } from './fields.ts';
+import type { Entry } from './log-file.ts';
 
-/** What an entry asks for: its writes to keys, and who sent it where etcd has users. */
+/** The writes in a raft entry, and the user who sent them if auth is enabled. */
 export type Request = { readonly writes: readonly Write[]; readonly user?: string | undefined };
 
-/** A put or a delete, as its message. `branch`: it is done only when the comparisons of its transaction hold, or only when they do not. */
+/** An encoded put or delete. `branch` is set if it depends on the comparisons of a transaction. */
 export type Operation = {
   readonly kind: Write['kind'];
   readonly message: Uint8Array;
   readonly branch: 'then' | 'else' | undefined;
 };
 
-const nothing = new Uint8Array();
-/** A transaction may hold others; etcd itself writes no deeper ones. */
-const deepest = 8;
+const noBytes = new Uint8Array();
+/** Transactions can be nested, but etcd itself never nests them deeper than this. */
+const maxDepth = 8;
 
-/** The writes of a normal entry. Of a transaction those for when its comparisons hold: whether they did, the log does not say. Throws as below. */
+/** Assumes that transactions succeed, because the WAL does not record outcomes. Throws like `forEachOperation`. */
 export function readRequest(data: Uint8Array): Request {
   const writes: Write[] = [];
   const user = eachOperation(data, (operation) => {
@@ -24,49 +25,98 @@ export function readRequest(data: Uint8Array): Request {
   return { writes, user };
 }
 
-/** A put: key=1, value=2. A delete: key=1. */
+/** A put has key=1 and value=2. A delete has key=1. */
 export function writeOf({ kind, message }: Operation): Write {
-  const [key, bytes] = [bytesOf(message, 1) ?? nothing, message.length];
-  return kind === 'put' ? { kind, key, value: bytesOf(message, 2) ?? nothing, bytes } : { kind, key, bytes };
+  const [key, bytes] = [bytesOf(message, 1) ?? noBytes, message.length];
+  return kind === 'put' ? { kind, key, value: bytesOf(message, 2) ?? noBytes, bytes } : { kind, key, bytes };
 }
 
-type Visit = (operation: Operation) => void;
+type OperationVisitor = (operation: Operation) => void;
 
 /**
- * Visits the operations of a normal entry (etcd's InternalRaftRequest), and gives its user. Leases, alarms and compactions have none. Users, roles
- * and their passwords stand in fields that are never looked into. Throws when it is no such request: 3.5 and older also log requests of their second
- * API.
+ * Visits the puts and deletes in an InternalRaftRequest and returns its user. Never decodes auth fields, which contain
+ * passwords. Throws for other data, such as the v2 requests that etcd 3.5 and older also log.
  */
-export function eachOperation(data: Uint8Array, visit: Visit): string | undefined {
+export function eachOperation(data: Uint8Array, visit: OperationVisitor): string | undefined {
   let user: string | undefined;
   eachField(data, (number, value) => {
-    // In a request of the second API, field 5 is a number.
+    // In a v2 request, field 5 is a number.
     if (typeof value === 'number' && (number === 4 || number === 5)) throw new Error('a v2 API request');
     if (number === 100 && typeof value !== 'number') user = textIn(value, 2) || undefined;
-    else visitField(kinds[number - 4], value, { visit, branch: undefined, depth: 0 });
+    else visitField(operationKinds[number - 4], value, { visit, branch: undefined, depth: 0 });
   });
   return user;
 }
 
-/** The fields 4 to 6 of a request, and those of an operation of a transaction from 2 on, in the same order. */
-const kinds = ['put', 'delete', 'transaction'] as const;
+/** In field order, which starts at 4 in a request and at 2 in a transaction's operation. */
+const operationKinds = ['put', 'delete', 'transaction'] as const;
 
-type Inside = Pick<Operation, 'branch'> & { readonly visit: Visit; readonly depth: number };
+type VisitScope = Pick<Operation, 'branch'> & { readonly visit: OperationVisitor; readonly depth: number };
 
-function visitField(kind: (typeof kinds)[number] | undefined, message: FieldValue, inside: Inside): void {
+function visitField(kind: (typeof operationKinds)[number] | undefined, message: FieldValue, scope: VisitScope): void {
   if (kind === undefined || typeof message === 'number') return;
-  if (kind !== 'transaction') inside.visit({ kind, message, branch: inside.branch });
-  else if (inside.depth < deepest) visitTransaction(message, inside);
+  if (kind !== 'transaction') scope.visit({ kind, message, branch: scope.branch });
+  else if (scope.depth < maxDepth) visitTransaction(message, scope);
 }
 
-/** A transaction: compare=1, success=2, failure=3, written in this order. Without a comparison it cannot fail. */
-function visitTransaction(transaction: Uint8Array, { visit, branch: outer, depth }: Inside): void {
-  let compares = false;
+/** A transaction has compare=1, success=2 and failure=3, in that order. It cannot fail without a comparison. */
+function visitTransaction(transaction: Uint8Array, { visit, branch: outer, depth }: VisitScope): void {
+  let hasCompare = false;
   eachField(transaction, (number, operation) => {
-    compares ||= number === 1;
-    const isElse = number === 3 && compares;
+    hasCompare ||= number === 1;
+    const isElse = number === 3 && hasCompare;
     if ((number !== 2 && !isElse) || typeof operation === 'number') return;
-    const branch = isElse ? 'else' : (outer ?? (compares ? 'then' : undefined));
-    eachField(operation, (which, value) => visitField(kinds[which - 2], value, { visit, branch, depth: depth + 1 }));
+    const branch = isElse ? 'else' : (outer ?? (hasCompare ? 'then' : undefined));
+    eachField(operation, (field, value) =>
+      visitField(operationKinds[field - 2], value, { visit, branch, depth: depth + 1 }),
+    );
   });
+}
+
+/** Entry kinds by field number in InternalRaftRequest. */
+const kindsByField: Readonly<Record<number, string>> = {
+  4: 'put',
+  5: 'delete',
+  6: 'transaction',
+  7: 'compaction',
+  8: 'lease grant',
+  9: 'lease revoke',
+  10: 'alarm',
+  11: 'lease checkpoint',
+  1300: 'cluster version',
+  1301: 'member attributes',
+  1302: 'downgrade',
+};
+
+/** Auth requests contain passwords, so they are never decoded. */
+const isAuth = (field: number): boolean => field >= 1000 && field < 1300;
+
+/** Up to etcd 3.5, members also write these through the v2 API. They are matched by path suffix. */
+const v2Kinds: readonly (readonly [path: string, kind: string])[] = [
+  ['/attributes', 'member attributes'],
+  ['/0/version', 'cluster version'],
+];
+
+/** Every value that `classifyEntry` returns. */
+export const entryKinds = [...Object.values(kindsByField), 'users and roles', 'member change', 'election', 'other'];
+
+export function kindOf({ type, data }: Entry): string {
+  if (type !== 0) return 'member change';
+  if (data.length === 0) return 'election';
+  let kind = 'other';
+  let path: Uint8Array = data.subarray(0, 0);
+  let isV2 = false;
+  try {
+    eachField(data, (number, value) => {
+      if (typeof value !== 'number') {
+        kind = kindsByField[number] ?? (isAuth(number) ? 'users and roles' : kind);
+        if (number === 3) path = value;
+      }
+      // v2 requests reuse the field numbers. Their field 5 is the `dir` flag.
+      else if (number === 5) isV2 = true;
+    });
+  } catch {
+    return 'other';
+  }
+  return isV2 ? (v2Kinds.find(([suffix]) => textOf(path).endsWith(suffix))?.[1] ?? 'other') : kind;
 }

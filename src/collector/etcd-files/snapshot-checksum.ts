@@ -1,39 +1,39 @@
 import { createHash } from 'node:crypto';
 
-/** A snapshot ends in the SHA-256 of all that stands before it. */
+/** A snapshot ends with the SHA-256 of the preceding bytes. */
 const checksumBytes = 32;
 
-/** Whether a file of this size ends in a checksum: databases are made of whole sectors. */
+/** A database consists of whole sectors, so the file size reveals a trailing checksum. */
 export const hasChecksum = (fileBytes: number): boolean => fileBytes % 512 === checksumBytes;
 
-type Sums = {
-  /** Whether the last 32 bytes are the SHA-256 of all before them. */
+type ChecksumResult = {
+  /** Whether the trailing checksum matches the content. */
   readonly isRight: boolean;
   /** The SHA-256 of all bytes, in hex. */
   readonly sha256: string;
 };
 
-/** Takes the bytes of a snapshot as they come, and compares the checksum at its end with them. */
+/** Verifies a snapshot's trailing checksum while it is streamed. */
 export function createTrailingChecksum() {
   const content = createHash('sha256');
-  let end = Buffer.alloc(0);
+  let tail = Buffer.alloc(0);
   return {
     add: (bytes: Uint8Array): void => {
-      // Only what may be the checksum is copied.
-      const before = Math.max(0, bytes.length - checksumBytes);
-      const held = Buffer.concat([end, bytes.subarray(before)]);
-      const known = Math.max(0, held.length - checksumBytes);
-      content.update(held.subarray(0, known));
-      content.update(bytes.subarray(0, before));
-      end = held.subarray(known);
+      // Copy only the bytes that could be the checksum.
+      const tailStart = Math.max(0, bytes.length - checksumBytes);
+      const pending = Buffer.concat([tail, bytes.subarray(tailStart)]);
+      const contentBytes = Math.max(0, pending.length - checksumBytes);
+      content.update(pending.subarray(0, contentBytes));
+      content.update(bytes.subarray(0, tailStart));
+      tail = pending.subarray(contentBytes);
     },
-    sums: (): Sums => ({
-      isRight: content.copy().digest().equals(end),
-      sha256: content.copy().update(end).digest('hex'),
+    sums: (): ChecksumResult => ({
+      isRight: content.copy().digest().equals(tail),
+      sha256: content.copy().update(tail).digest('hex'),
     }),
   };
 }
 
-/** The bytes of the database in a file of this length, which may be a snapshot. */
+/** Returns the file size without the checksum, if there is one. */
 export const databaseBytes = (fileBytes: number): number =>
   hasChecksum(fileBytes) ? fileBytes - checksumBytes : fileBytes;

@@ -3,11 +3,15 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { crc32c } from '../../collector/etcd-files/crc32c.ts';
 import {
   type DatabaseMeta,
+  keyOfRevision,
   readAlarm,
   readClusterVersion,
   readMember,
   readMetaEntry,
+  readRevision,
 } from '../../collector/etcd-files/database-entries.ts';
+import { textOf } from '../../collector/etcd-files/fields.ts';
+import { placeOf } from '../../collector/etcd-files/key-place.ts';
 import { createTrailingChecksum, databaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import type { Checksum, Database } from '../../model/files/database.ts';
 import { openRegular } from '../../system/regular-file.ts';
@@ -15,21 +19,21 @@ import { runInSlices } from '../../system/slices.ts';
 import { shorten } from '../../text/shorten.ts';
 import { lockOf } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
-import { createStoredKeys } from './stored-keys.ts';
+import { createKnownKeys } from './known-keys.ts';
 
-/** Reads a database or a snapshot of one that is not packed. Undefined when it is none, or broken at its beginning; throws when the file cannot be read. */
+/** Reads an uncompressed database or snapshot. Returns undefined if it has no valid meta page. Throws on I/O errors. */
 export async function readDatabase(
   path: string,
   progress: OnProgress = () => undefined,
 ): Promise<Database | undefined> {
   using file = openRegular(path);
   const { handle, bytes: fileBytes } = file;
-  const content = databaseBytes(fileBytes);
-  const bolt = readBoltFile(handle, content);
+  const contentBytes = databaseBytes(fileBytes);
+  const bolt = readBoltFile(handle, contentBytes);
   if (bolt === undefined) return undefined;
-  const checked = content < fileBytes ? content : 0;
-  const checksum = checked === 0 ? 'none' : await runInSlices(compareChecksum(handle, fileBytes), progress);
-  const database = await readBolt(bolt, { fileBytes, checksum }, (bytes) => progress(checked + bytes));
+  const checkedBytes = contentBytes < fileBytes ? contentBytes : 0;
+  const checksum = checkedBytes === 0 ? 'none' : await runInSlices(verifyChecksum(handle, fileBytes), progress);
+  const database = await readBolt(bolt, { fileBytes, checksum }, (bytes) => progress(checkedBytes + bytes));
   return { ...database, lock: lockOf(path) };
 }
 
@@ -39,8 +43,8 @@ export async function readBolt(
   { fileBytes, checksum }: Pick<Database, 'fileBytes' | 'checksum'>,
   progress: OnProgress,
 ): Promise<Database> {
-  const found = createContent();
-  await runInSlices(readPages(bolt, found.bucket), progress);
+  const collector = createContentCollector();
+  await runInSlices(readPages(bolt, collector.bucket), progress);
   const { meta, metas } = bolt;
   return {
     fileBytes,
@@ -51,7 +55,7 @@ export async function readBolt(
     metas,
     faults: bolt.faults(),
     changed: bolt.hasChanged(),
-    ...found.result(),
+    ...collector.result(),
   };
 }
 
@@ -59,13 +63,13 @@ function* readPages(bolt: BoltFile, bucket: Parameters<BoltFile['read']>[0]): Ge
   for (const _ of bolt.read(bucket)) yield bolt.usedBytes();
 }
 
-type Content = Omit<
+type DatabaseContent = Omit<
   Database,
   'fileBytes' | 'neededBytes' | 'pageBytes' | 'usedBytes' | 'checksum' | 'metas' | 'faults' | 'lock' | 'changed'
 >;
 
-/** Takes in the entries of all buckets, in their order. */
-function createContent() {
+/** Accumulates the entries of all buckets. The hash depends on their order. */
+function createContentCollector() {
   const keys = createStoredKeys();
   const members: Database['members'][number][] = [];
   const alarms: string[] = [];
@@ -73,7 +77,7 @@ function createContent() {
   let clusterVersion: string | undefined;
   let [entries, hash] = [0, 0];
 
-  /** ★ What is read of a bucket; the entries of the others are counted only. */
+  /** Entries of other buckets are only counted and hashed. */
   const readers: Readonly<Record<string, (key: Buffer, value: Buffer) => void>> = {
     key: keys.add,
     meta: (key, value) => Object.assign(meta, readMetaEntry(key, value)),
@@ -97,7 +101,7 @@ function createContent() {
         read?.(key, value);
       };
     },
-    result: (): Content => ({
+    result: (): DatabaseContent => ({
       ...keys.result(),
       index: meta.index,
       term: meta.term,
@@ -112,15 +116,137 @@ function createContent() {
   };
 }
 
-const pieceBytes = 1024 * 1024;
+const chunkBytes = 1024 * 1024;
 
-/** Compares the SHA-256 at the end of a snapshot with its content. Gives the bytes read after each step. */
-function* compareChecksum(handle: number, fileBytes: number): Generator<number, Checksum> {
+/** Yields the number of bytes read so far. */
+function* verifyChecksum(handle: number, fileBytes: number): Generator<number, Checksum> {
   const checksum = createTrailingChecksum();
-  const piece = Buffer.alloc(pieceBytes);
-  for (let at = 0; at < fileBytes; at += pieceBytes) {
-    checksum.add(piece.subarray(0, readSync(handle, piece, 0, pieceBytes, at)));
-    yield at;
+  const chunk = Buffer.alloc(chunkBytes);
+  for (let offset = 0; offset < fileBytes; offset += chunkBytes) {
+    checksum.add(chunk.subarray(0, readSync(handle, chunk, 0, chunkBytes, offset)));
+    yield offset;
   }
   return checksum.sums().isRight ? 'right' : 'wrong';
 }
+
+/** The length of the lists of most revised and largest keys. */
+const maxTopKeys = 10;
+
+type KeyStats = Pick<Database, 'revision' | 'revisions' | 'keys' | 'places' | 'mostRevised' | 'largest'>;
+
+/** Accumulates the `key` bucket in revision order. Only the sizes of values are read. */
+export function createStoredKeys() {
+  const table = createKnownKeys();
+  const scopes = createScopeTable();
+  const mostRevised = createTopKeys(maxTopKeys);
+  const largest = createTopKeys(maxTopKeys);
+  let [revision, revisions, existing] = [0, 0, 0];
+  /** `etcdutl snapshot restore --bump-revision` writes an empty revision, which etcd counts as a nameless key. */
+  let hasNameless = false;
+
+  return {
+    add: (revisionKey: Buffer, value: Buffer): void => {
+      const parsed = readRevision(revisionKey);
+      if (parsed === undefined) return;
+      revision = Math.max(revision, parsed.revision);
+      revisions += 1;
+      hasNameless ||= value.length === 0;
+      const key = keyOfRevision(value);
+      if (key === undefined) return;
+      const bytes = revisionKey.length + value.length;
+      const slot = table.add(key);
+      const { revisions: counts, newestBytes, tag: scopeIds } = table.columns();
+      const scopeId = (slot === undefined ? undefined : scopeIds[slot]) || scopes.numberOf(key);
+      const totals = scopes.sums(scopeId);
+      totals.revisions += 1;
+      totals.bytes += bytes;
+      largest.offer(key, bytes);
+      if (slot === undefined) return;
+      const previousBytes = newestBytes[slot] ?? 0;
+      const currentBytes = parsed.deletes ? 0 : bytes;
+      const change = Math.sign(currentBytes) - Math.sign(previousBytes);
+      scopeIds[slot] = scopeId;
+      newestBytes[slot] = currentBytes;
+      totals.newestBytes += currentBytes - previousBytes;
+      totals.keys += change;
+      existing += change;
+      mostRevised.offer(key, counts[slot] ?? 0);
+    },
+    result: (): KeyStats => ({
+      revision,
+      revisions,
+      keys: table.isFull() ? undefined : existing + Number(hasNameless),
+      places: scopes.list(!table.isFull()),
+      mostRevised: mostRevised.list().filter(({ value }) => value > 1),
+      largest: largest.list(),
+    }),
+  };
+}
+
+/** Tracks the `length` keys with the highest values in bounded memory. */
+function createTopKeys(length: number) {
+  const values = new Map<string, number>();
+  /** The value that a key must exceed once the list is full. */
+  let threshold = 0;
+  const list = () => [...values].map(([key, value]) => ({ key, value })).toSorted((a, b) => b.value - a.value);
+  return {
+    /** Only the highest value of each key counts. */
+    offer: (key: Uint8Array, value: number) => {
+      if (value <= threshold) return;
+      const name = shorten(textOf(key));
+      values.set(name, Math.max(value, values.get(name) ?? 0));
+      if (values.size < length) return;
+      const last = list()[length];
+      if (last !== undefined) values.delete(last.key);
+      threshold = Math.min(...values.values());
+    },
+    list,
+  };
+}
+
+type ScopeTotals = {
+  readonly resource: string;
+  readonly namespace: string | undefined;
+  keys: number;
+  revisions: number;
+  bytes: number;
+  newestBytes: number;
+};
+
+/** Keys that are not paths can each have a different prefix. */
+const maxScopes = 20_000;
+
+/** Totals by resource and namespace. IDs start at 1. */
+function createScopeTable() {
+  const ids = new Map<string, number>();
+  const others = createScopeTotals('(others)', undefined);
+  const scopes = [others];
+
+  return {
+    numberOf: (key: Uint8Array) => {
+      const { resource, namespace } = placeOf(textOf(key));
+      const name = `${resource}\n${namespace ?? ''}`;
+      const existing = ids.get(name);
+      if (existing !== undefined) return existing;
+      if (scopes.length >= maxScopes) return 1;
+      const scopeId = scopes.push(createScopeTotals(shorten(resource), namespace && shorten(namespace)));
+      ids.set(name, scopeId);
+      return scopeId;
+    },
+    sums: (scopeId: number) => scopes[scopeId - 1] ?? others,
+    list: (areKeysKnown: boolean) =>
+      scopes
+        .filter(({ revisions }) => revisions > 0)
+        .map((totals) => ({ ...totals, keys: areKeysKnown ? totals.keys : undefined }))
+        .toSorted((a, b) => b.bytes - a.bytes),
+  };
+}
+
+const createScopeTotals = (resource: string, namespace: string | undefined): ScopeTotals => ({
+  resource,
+  namespace,
+  keys: 0,
+  revisions: 0,
+  bytes: 0,
+  newestBytes: 0,
+});

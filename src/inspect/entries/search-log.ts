@@ -1,110 +1,242 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { firstIndexOf, logFilesIn } from '../../collector/etcd-files/log-file.ts';
+import { keyBytes, placeOf } from '../../collector/etcd-files/key-place.ts';
+import { firstIndexOf, logFilesIn, readEntry, readState } from '../../collector/etcd-files/log-file.ts';
 import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
 import { createLogFollower } from '../../collector/write-log/log-follower.ts';
-import type { LogReach, SingleEntry } from '../../model/files/entry.ts';
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import type { LogReach, SingleEntry, SingleWrite } from '../../model/files/log.ts';
 import { closing } from '../../system/closing.ts';
 import { lockOf } from '../file-lock.ts';
-import { readLogFiles } from '../log/read-log.ts';
+import { describeWrite } from '../log/described-entry.ts';
+import { type RecordReader, readLogFiles } from '../log/read-log.ts';
 import type { OnProgress } from '../progress.ts';
-import { createCommittedEntries } from './committed-entries.ts';
-import { createEntryClock, secondMs } from './entry-clock.ts';
-import { asksForKeys, type EntryFilter, mayBeInTime, narrowed } from './entry-filter.ts';
-import { createLeasedKeys } from './leased-keys.ts';
-import { type LogFiles, lastWrittenTo } from './log-marks.ts';
+import { asksForKeys, coverOf, type EntryFilter, mayBeInTime, meets, narrowed } from './entry-filter.ts';
+import { createEntryClock, type LogFiles, lastWrittenTo, secondMs } from './log-marks.ts';
 import { singleEntry } from './single-entry.ts';
 
-const lookAgainMs = 200;
-/** So many entries wait at most for the time after them. */
-const mostWaiting = 20_000;
-/** What was found is given after so many bytes of the log, or so many coming entries. */
-const page = { bytes: 1024 * 1024, entries: 500 };
+const pollIntervalMs = 200;
+/** The maximum number of entries that wait for a later timestamp to bound their time. */
+const maxUntimed = 20_000;
+/** Matches are yielded after this many WAL bytes, or after this many entries when following. */
+const batchSize = { bytes: 1024 * 1024, entries: 500 };
 
-/** Is told that coming entries were not seen. */
+/** Called when entries were missed while following. */
 type OnGap = () => void;
 
-/** Looks for single entries in a log, once: in what is there, or in what comes. They are given some at a time, and that may be none. */
-export function createLogSearch(log: LogFiles, filter: EntryFilter, progress: OnProgress) {
-  const { directory } = log;
-  const leased = asksForKeys(filter) || filter.kinds?.includes('delete') ? createLeasedKeys(filter) : undefined;
-  const clock = createEntryClock(lastWrittenTo(log));
-  const wanted = (entry: SingleEntry) => narrowed(leased?.withDeletes(entry) ?? entry, filter);
+/** A single-use search of existing or new WAL entries. Yields matches in batches, which can be empty. */
+export function createLogSearch(wal: LogFiles, filter: EntryFilter, progress: OnProgress) {
+  const { directory } = wal;
+  const leases = asksForKeys(filter) || filter.kinds?.includes('delete') ? createLeasedKeys(filter) : undefined;
+  const clock = createEntryClock(lastWrittenTo(wal));
+  const matchEntry = (entry: SingleEntry) => narrowed(leases?.withDeletes(entry) ?? entry, filter);
   const findAuthor = createAuthorFinder();
-  const waiting: SingleEntry[] = [];
-  const found: SingleEntry[] = [];
+  const untimed: SingleEntry[] = [];
+  const matches: SingleEntry[] = [];
 
-  const endWaiting = (latest: number | undefined): void => {
-    const timed = waiting.splice(0).map((entry) => ({ ...entry, latest }));
-    for (const entry of timed) if (mayBeInTime(entry, filter)) found.push(entry);
+  const flushUntimed = (latest: number | undefined): void => {
+    const timed = untimed.splice(0).map((entry) => ({ ...entry, latest }));
+    for (const entry of timed) if (mayBeInTime(entry, filter)) matches.push(entry);
   };
 
   const entries = createCommittedEntries((entry) => {
     const latest = clock.add(entry);
-    if (latest !== undefined || waiting.length >= mostWaiting) endWaiting(latest);
-    const one = wanted(entry);
-    if (one !== undefined) waiting.push({ ...one, earliest: clock.now() });
+    if (latest !== undefined || untimed.length >= maxUntimed) flushUntimed(latest);
+    const match = matchEntry(entry);
+    if (match !== undefined) untimed.push({ ...match, earliest: clock.now() });
   });
 
-  function* past(files: readonly string[] = log.files): Generator<readonly SingleEntry[]> {
-    const isWritten = lockOf(join(directory, files.at(-1) ?? '')) !== undefined;
-    let given = 0;
-    for (const bytes of readLogFiles(directory, files, isWritten, entries.reader)) {
-      if (bytes - given < page.bytes) continue;
-      given = bytes;
+  function* readPast(files: readonly string[] = wal.files): Generator<readonly SingleEntry[]> {
+    const isLive = lockOf(join(directory, files.at(-1) ?? '')) !== undefined;
+    let reportedBytes = 0;
+    for (const bytes of readLogFiles(directory, files, isLive, entries.reader)) {
+      if (bytes - reportedBytes < batchSize.bytes) continue;
+      reportedBytes = bytes;
       progress(bytes);
-      yield found.splice(0);
+      yield matches.splice(0);
     }
     entries.end();
-    endWaiting(Math.max(lastWrittenTo({ directory, files }), (clock.now() ?? 0) + secondMs));
-    yield found.splice(0);
+    flushUntimed(Math.max(lastWrittenTo({ directory, files }), (clock.now() ?? 0) + secondMs));
+    yield matches.splice(0);
   }
 
-  /** Collects the entries after index `read` from the chunk that the follower has loaded, and yields each full page. */
-  function* loadedEntries(follower: ReturnType<typeof createLogFollower>, read: number, earliest: number) {
+  /** Collects the entries after `lastIndex` from the follower's current chunk, and yields each full batch. */
+  function* collectLoaded(follower: ReturnType<typeof createLogFollower>, lastIndex: number, earliest: number) {
     for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
-      const one = entry.index > read ? wanted(singleEntry(entry, findAuthor)) : undefined;
-      const timed = one && { ...one, earliest, latest: Date.now() };
-      if (timed !== undefined && mayBeInTime(timed, filter)) found.push(timed);
-      if (found.length >= page.entries) yield found.splice(0);
+      const match = entry.index > lastIndex ? matchEntry(singleEntry(entry, findAuthor)) : undefined;
+      const timed = match && { ...match, earliest, latest: Date.now() };
+      if (timed !== undefined && mayBeInTime(timed, filter)) matches.push(timed);
+      if (matches.length >= batchSize.entries) yield matches.splice(0);
     }
   }
 
-  /** The entries from now on, after those of the past where the filter says where to begin. It ends where the filter does. */
-  async function* coming(onGap: OnGap): AsyncGenerator<readonly SingleEntry[]> {
+  /** Yields new entries until the end of the filter's range. Starts with past entries if the range has a start. */
+  async function* follow(onGap: OnGap): AsyncGenerator<readonly SingleEntry[]> {
     using follower = closing(createLogFollower(directory));
-    let earliest = Date.now();
+    const startedAt = Date.now();
     await follower.openAtEnd();
     const withPast = filter.from !== undefined || filter.fromIndex !== undefined;
     const files = logFilesIn(directory);
     // The newest file may have no entry yet.
     const start = follower.index() || firstIndexOf(files.at(-1) ?? '') - 1;
-    // The past also tells which keys hang on leases. What etcd writes while it is read is in both.
-    if (withPast || leased !== undefined)
-      for (const some of past(files)) yield some.filter(({ index }) => withPast || index > start);
-    let read = entries.reach().last ?? 0;
+    // Past entries also show which keys have leases. Entries written during this scan reach the follower too.
+    if (withPast || leases !== undefined)
+      for (const batch of readPast(files)) yield batch.filter(({ index }) => withPast || index > start);
+    yield* pollEntries(follower, startedAt, onGap);
+  }
+
+  async function* pollEntries(follower: ReturnType<typeof createLogFollower>, startedAt: number, onGap: OnGap) {
+    let earliest = startedAt;
+    let lastIndex = entries.reach().last ?? 0;
     for (let gaps = follower.gaps(); ; gaps = follower.gaps()) {
-      const look = Date.now();
-      for await (const _ of follower.loadNew()) yield* loadedEntries(follower, read, earliest);
-      if (await follower.openAtEnd()) read = 0;
-      yield found.splice(0);
+      const polledAt = Date.now();
+      for await (const _ of follower.loadNew()) yield* collectLoaded(follower, lastIndex, earliest);
+      if (await follower.openAtEnd()) lastIndex = 0;
+      yield matches.splice(0);
       if (follower.gaps() > gaps) onGap();
-      if (look > (filter.to ?? look) || follower.index() >= (filter.toIndex ?? Number.POSITIVE_INFINITY)) return;
-      earliest = look;
-      await wait(lookAgainMs);
+      if (polledAt > (filter.to ?? polledAt) || follower.index() >= (filter.toIndex ?? Number.POSITIVE_INFINITY))
+        return;
+      earliest = polledAt;
+      await wait(pollIntervalMs);
     }
   }
 
   return {
-    past: () => past(),
-    coming,
-    /** What of the past was read so far. */
+    past: () => readPast(),
+    coming: follow,
+    /** Describes the part of the existing WAL that has been read. */
     reach: (): LogReach => ({
       olderLeases: 0,
       tooManyLeased: false,
       ...entries.reach(),
       ...clock.reach(),
-      ...leased?.reach(),
+      ...leases?.reach(),
     }),
+  };
+}
+
+/** Ample, because etcd rejects writes once 5000 entries are unapplied. */
+const maxUncommitted = 20_000;
+
+/** Buffers WAL entries and emits them once committed, so that entries overwritten by a new leader never appear. */
+export function createCommittedEntries(emit: (entry: SingleEntry) => void) {
+  const findAuthor = createAuthorFinder();
+  const uncommitted: SingleEntry[] = [];
+  let first: number | undefined;
+  let last: number | undefined;
+  let [committed, missing, broken] = [0, 0, 0];
+
+  const emitUpTo = (index: number): void => {
+    const count = uncommitted.findIndex((entry) => entry.index > index);
+    for (const entry of uncommitted.splice(0, count < 0 ? uncommitted.length : count))
+      emit(entry.index > committed ? { ...entry, pending: true } : entry);
+  };
+
+  const append = (entry: SingleEntry): void => {
+    const { index } = entry;
+    while ((uncommitted.at(-1)?.index ?? 0) >= index) uncommitted.pop();
+    if (last !== undefined && index > last + 1) {
+      missing += index - last - 1;
+      // A gap means that the leader sent a snapshot, so earlier uncommitted entries may have been replaced.
+      emitUpTo(last);
+    }
+    first ??= index;
+    last = index;
+    uncommitted.push(entry);
+    if (uncommitted.length > maxUncommitted) emitUpTo(index - maxUncommitted / 2);
+  };
+
+  const reader: RecordReader = {
+    add: ({ type, data }) => {
+      try {
+        if (type === 'entry') append(singleEntry(readEntry(data), findAuthor));
+        else if (type === 'state') committed = readState(data).committed;
+      } catch {
+        return false;
+      }
+      // A commit index beyond the last entry comes from a leader's snapshot, and does not cover these entries.
+      if (type === 'state' && committed <= (last ?? 0)) emitUpTo(committed);
+      else if (type === 'state') committed = 0;
+      return true;
+    },
+    broken: (_file, _at, kind) => {
+      // A torn record was never acknowledged.
+      if (kind !== 'torn') broken += 1;
+    },
+  };
+
+  return {
+    reader,
+    /** Emits the remaining entries at the end of the WAL. */
+    end: (): void => emitUpTo(Number.POSITIVE_INFINITY),
+    reach: (): Pick<LogReach, 'first' | 'last' | 'missing' | 'broken'> => ({ first, last, missing, broken }),
+  };
+}
+
+/** About 40 MB. Every Kubernetes event is attached to a lease for an hour. */
+const maxLeasedKeys = 100_000;
+
+/** Tracks which selected keys are attached to which lease, because a revocation does not list its keys. */
+export function createLeasedKeys(filter: EntryFilter) {
+  /** A key can have several candidate leases, because a conditional put may have failed. */
+  const leasesByKey = new Map<string, readonly string[]>();
+  const keysByLease = new Map<string, Map<string, SingleWrite['branch']>>();
+  const granted = new Set<string>();
+  let olderLeases = 0;
+  let tooManyLeased = false;
+
+  const detach = (key: string): void => {
+    for (const lease of leasesByKey.get(key) ?? []) keysByLease.get(lease)?.delete(key);
+    leasesByKey.delete(key);
+  };
+
+  /** After a conditional write, it is unknown whether the key is still attached to its earlier leases. */
+  const markUncertain = (key: string): void => {
+    for (const lease of leasesByKey.get(key) ?? []) keysByLease.get(lease)?.set(key, 'then');
+  };
+
+  const trackWrite = (write: SingleWrite): void => {
+    const { key, end, lease, branch, keepsLease } = write;
+    if (keepsLease || (lease === undefined && leasesByKey.size === 0) || !meets(write, filter)) return;
+    const isInRange = coverOf(write);
+    const keys = end === undefined ? [key] : [...leasesByKey.keys()].filter((name) => isInRange(keyBytes(name)));
+    // An API server retries a write until its comparison succeeds.
+    const isCertain = branch === undefined || placeOf(key).kubernetes;
+    for (const name of keys) (isCertain ? detach : markUncertain)(name);
+    if (lease !== undefined) attach(write, lease);
+  };
+
+  const attach = ({ key, branch }: SingleWrite, lease: string): void => {
+    const leases = leasesByKey.get(key);
+    if (leases === undefined && leasesByKey.size >= maxLeasedKeys) tooManyLeased = true;
+    else {
+      if (!leases?.includes(lease)) leasesByKey.set(key, [...(leases ?? []), lease]);
+      getOrCreate(keysByLease, lease, () => new Map()).set(key, branch && 'then');
+    }
+  };
+
+  const revoke = (lease: string, user: string | undefined): SingleWrite[] => {
+    if (!granted.delete(lease)) olderLeases += 1;
+    const keys = [...(keysByLease.get(lease) ?? [])];
+    keysByLease.delete(lease);
+    return keys.map(([key, branch]) => {
+      const others = leasesByKey.get(key)?.filter((name) => name !== lease) ?? [];
+      if (others.length === 0) leasesByKey.delete(key);
+      else leasesByKey.set(key, others);
+      return { ...describeWrite({ kind: 'delete', key: keyBytes(key), bytes: 0 }, user), key, lease, branch };
+    });
+  };
+
+  return {
+    /** Call in WAL order. Adds a delete to a revocation for each key that was attached to the lease. */
+    withDeletes: (entry: SingleEntry): SingleEntry => {
+      const { kind, lease, user, writes } = entry;
+      for (const write of writes) trackWrite(write);
+      if (lease === undefined) return entry;
+      if (kind === 'lease revoke') return { ...entry, writes: revoke(lease, user) };
+      granted.add(lease);
+      return entry;
+    },
+    reach: (): Pick<LogReach, 'olderLeases' | 'tooManyLeased'> => ({ olderLeases, tooManyLeased }),
   };
 }

@@ -10,8 +10,8 @@ import type { SingleEntry, SingleWrite } from '../../model/files/entry.ts';
 import { shorten } from '../../text/shorten.ts';
 import { describeWrite } from '../log/described-entry.ts';
 
-/** All that an entry does, also where a comparison fails. Nothing of its bytes is kept. */
-export function singleEntry(entry: Entry, findAuthor = whoWrote): SingleEntry {
+/** Includes both branches of a transaction. The result holds no reference to the entry's bytes. */
+export function singleEntry(entry: Entry, resolveAuthor = whoWrote): SingleEntry {
   const { index, term, type, data } = entry;
   const kind = kindOf(entry);
   const bytes = data.length;
@@ -19,43 +19,43 @@ export function singleEntry(entry: Entry, findAuthor = whoWrote): SingleEntry {
   try {
     const operations: Operation[] = [];
     const user = eachOperation(data, (operation) => operations.push(operation));
-    const writes = operations.map((operation) => singleWrite(operation, user, findAuthor));
-    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: leaseIn(kind, data) };
+    const writes = operations.map((operation) => decodeOperation(operation, user, resolveAuthor));
+    return { index, term, kind, bytes, writes, user: user && shorten(user), lease: readLeaseId(kind, data) };
   } catch {
     return { index, term, kind, bytes, writes: [] };
   }
 }
 
-const leaseOfPut = { lease: unsigned64(3), ignoreLease: bool(6) };
+const putLeaseFields = { lease: unsigned64(3), ignoreLease: bool(6) };
 
-function singleWrite(operation: Operation, user: string | undefined, findAuthor: typeof whoWrote): SingleWrite {
+function decodeOperation(operation: Operation, user: string | undefined, resolveAuthor: typeof whoWrote): SingleWrite {
   const { message, branch } = operation;
   const write = writeOf(operation);
-  const described = { ...describeWrite(write, user, findAuthor), key: keyText(write.key), branch };
+  const described = { ...describeWrite(write, user, resolveAuthor), key: keyText(write.key), branch };
   if (write.kind === 'delete') {
     const end = bytesOf(message, 2);
     return { ...described, end: end?.length ? keyText(end) : undefined };
   }
-  const { lease, ignoreLease } = readMessage(leaseOfPut, message);
+  const { lease, ignoreLease } = readMessage(putLeaseFields, message);
   const renewed = controlPlaneLease.test(described.key) ? renewalOf(write.value) : undefined;
   const renewedAt = renewed && Math.floor(renewed / 1000);
-  return { ...described, renewedAt, lease: leaseText(lease), keepsLease: ignoreLease || undefined };
+  return { ...described, renewedAt, lease: formatLeaseId(lease), keepsLease: ignoreLease || undefined };
 }
 
-/** They tell the time every two seconds, also where nothing else does. Those of nodes have the clock of any host. */
+/** These leases provide a timestamp every two seconds, even when idle. Node leases use each node's own clock. */
 const controlPlaneLease = /\/leases\/kube-system\/kube-(controller-manager|scheduler)$/;
 
-/** The field of the request, and in it that of the lease. */
+/** The field numbers of the request and of the lease ID inside it. */
 const leaseFields: Readonly<Record<string, readonly [request: number, lease: number]>> = {
   'lease grant': [8, 2],
   'lease revoke': [9, 1],
 };
 
-function leaseIn(kind: string, data: Uint8Array): string | undefined {
+function readLeaseId(kind: string, data: Uint8Array): string | undefined {
   const fields = leaseFields[kind];
   const request = fields && bytesOf(data, fields[0]);
-  return request && leaseText(readMessage({ id: unsigned64(fields[1]) }, request).id);
+  return request && formatLeaseId(readMessage({ id: unsigned64(fields[1]) }, request).id);
 }
 
-/** As etcdctl prints it. */
-const leaseText = (id: bigint): string | undefined => (id === 0n ? undefined : id.toString(16).padStart(16, '0'));
+/** Matches the output of etcdctl. */
+const formatLeaseId = (id: bigint): string | undefined => (id === 0n ? undefined : id.toString(16).padStart(16, '0'));

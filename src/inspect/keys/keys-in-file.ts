@@ -1,17 +1,20 @@
-import { keyOfRevision, readRevision } from '../../collector/etcd-files/database-entries.ts';
+import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
+import { entryName, keyOfRevision, readRevision } from '../../collector/etcd-files/database-entries.ts';
 import { eachField } from '../../collector/etcd-files/fields.ts';
-import { beginsWith } from '../../collector/etcd-files/key-text.ts';
-import type { KeyList } from '../../model/files/key-list.ts';
+import { beginsWith, keyText } from '../../collector/etcd-files/key-place.ts';
+import { suggestion } from '../../model/basics/did-you-mean.ts';
+import type { BucketEntry, BucketSum, KeyList } from '../../model/files/key-list.ts';
 import { runInSlices } from '../../system/slices.ts';
+import { UsageError } from '../../text/errors.ts';
 import { createKnownKeys } from '../database/known-keys.ts';
 import type { OnProgress } from '../progress.ts';
 import { createKeyTable, type KeyTable } from './key-table.ts';
 import { openDatabase } from './open-database.ts';
 import type { WantedKeys } from './wanted-keys.ts';
 
-const figures = ['size', 'writes', 'revision', 'versions', 'total'] as const;
+const stats = ['size', 'writes', 'revision', 'versions', 'total'] as const;
 
-/** The keys in a database or a snapshot. They lie there in the order of their revisions, so all are read before the first is given. */
+/** Reads the whole database before returning any key, because it is stored in revision order. */
 export async function keysInFile(
   path: string,
   { prefixes, after, order, withDeleted }: WantedKeys & { readonly withDeleted: boolean },
@@ -19,45 +22,45 @@ export async function keysInFile(
 ): Promise<KeyList> {
   using database = await openDatabase(path, { progress });
   const table = createKeyTable();
-  const rowOf = createRows(table);
-  let [revision, unread] = [0, 0];
+  const findRow = createRowLookup(table);
+  let [revision, unreadable] = [0, 0];
 
-  const add = (at: Buffer, stored: Buffer): void => {
-    const stands = readRevision(at);
-    revision = Math.max(revision, stands?.revision ?? 0);
-    // A restore that raises the revision writes one without anything in it.
+  const add = (revisionKey: Buffer, stored: Buffer): void => {
+    const parsed = readRevision(revisionKey);
+    revision = Math.max(revision, parsed?.revision ?? 0);
+    // A restore with `--bump-revision` writes an empty revision.
     if (stored.length === 0) return;
     const key = keyOfRevision(stored);
-    if (stands === undefined || key === undefined) unread += 1;
+    if (parsed === undefined || key === undefined) unreadable += 1;
     else if (prefixes.some((prefix) => beginsWith(key, prefix)) && (!after || Buffer.compare(key, after) > 0)) {
-      const version = stands.deletes ? { size: 0, writes: 0 } : versionIn(stored);
-      if (version === undefined) unread += 1;
-      else note(table, rowOf(key), stands.revision, version);
+      const version = parsed.deletes ? { size: 0, writes: 0 } : readVersion(stored);
+      if (version === undefined) unreadable += 1;
+      else recordVersion(table, findRow(key), parsed.revision, version);
     }
   };
 
   const steps = database.bolt.read((bucket) => (bucket === 'key' ? add : () => undefined));
   await runInSlices(steps, () => progress(database.bolt.usedBytes()));
   const problem =
-    database.problem() ?? (unread > 0 ? `${path} is damaged: ${unread} revisions cannot be read` : undefined);
-  return { source: path, revision, pages: table.sorted(order, figures, withDeleted), notes: [], problem };
+    database.problem() ?? (unreadable > 0 ? `${path} is damaged: ${unreadable} revisions cannot be read` : undefined);
+  return { source: path, revision, pages: table.sorted(order, stats, withDeleted), notes: [], problem };
 }
 
-/** Gives the row of a key, a new one when it is met for the first time. */
-function createRows(table: KeyTable): (key: Uint8Array) => number {
-  const known = createKnownKeys(Number.POSITIVE_INFINITY);
+/** Returns a function that finds a key's row, and adds one for a new key. */
+function createRowLookup(table: KeyTable): (key: Uint8Array) => number {
+  const hashTable = createKnownKeys(Number.POSITIVE_INFINITY);
   return (key) => {
-    const slot = known.add(key) ?? 0;
-    const { revisions, place } = known.columns();
-    if (revisions[slot] === 1) place[slot] = table.add(key);
-    return place[slot] ?? 0;
+    const slot = hashTable.add(key) ?? 0;
+    const { revisions, tag: rows } = hashTable.columns();
+    if (revisions[slot] === 1) rows[slot] = table.add(key);
+    return rows[slot] ?? 0;
   };
 }
 
 type Version = { readonly size: number; readonly writes: number };
 
-/** A KeyValue: version=4, value=5. Undefined when it is none. */
-function versionIn(stored: Uint8Array): Version | undefined {
+/** A KeyValue has version=4 and value=5. Returns undefined if it is malformed. */
+function readVersion(stored: Uint8Array): Version | undefined {
   let [size, writes] = [0, 1];
   try {
     eachField(stored, (number, value) => {
@@ -70,10 +73,45 @@ function versionIn(stored: Uint8Array): Version | undefined {
   return { size, writes };
 }
 
-function note(table: KeyTable, row: number, revision: number, { size, writes }: Version): void {
+function recordVersion(table: KeyTable, row: number, revision: number, { size, writes }: Version): void {
   table.set(row, 'size', size);
   table.set(row, 'writes', writes);
   table.set(row, 'revision', revision);
   table.raise(row, 'versions', Math.sign(writes));
   table.raise(row, 'total', size);
+}
+
+const entriesPerPage = 1000;
+
+/** The result is sorted by name. */
+export async function bucketsIn(bolt: BoltFile): Promise<readonly BucketSum[]> {
+  const buckets: BucketSum[] = [];
+  const steps = bolt.read((name) => {
+    const sum = { name, entries: 0, bytes: 0 };
+    buckets.push(sum);
+    return (key, value) => {
+      sum.entries += 1;
+      sum.bytes += key.length + value.length;
+    };
+  });
+  await runInSlices(steps);
+  return buckets;
+}
+
+/** Yields a bucket's entries in pages. Reports only the sizes of values, because some contain password hashes. */
+export function* entriesIn(bolt: BoltFile, bucket: string): Generator<readonly BucketEntry[]> {
+  const names: string[] = [];
+  const page: BucketEntry[] = [];
+  const add = (key: Buffer, value: Buffer): void => {
+    const storedKey = bucket === 'key' ? keyOfRevision(value) : undefined;
+    page.push({ name: entryName(bucket, key), size: value.length, key: storedKey && keyText(storedKey) });
+  };
+  const steps = bolt.read((name) => {
+    names.push(name);
+    return name === bucket ? add : () => undefined;
+  });
+  for (const _ of steps) if (page.length >= entriesPerPage) yield page.splice(0);
+  if (!names.includes(bucket) && bolt.faults().count === 0)
+    throw new UsageError('--bucket', `bucket ${bucket} does not exist`, suggestion(bucket, names));
+  yield page;
 }

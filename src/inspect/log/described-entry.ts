@@ -10,28 +10,34 @@ import { shorten } from '../../text/shorten.ts';
 
 const writingKinds: ReadonlySet<string> = new Set(['put', 'delete', 'transaction']);
 
-/** What an entry of the log does. Of the values in it only their size and their writer are kept. */
-export function describeEntry(entry: Entry, findAuthor = whoWrote): DescribedEntry {
+/** Retains only the size and writer of each value. */
+export function describeEntry(entry: Entry, resolveAuthor = whoWrote): DescribedEntry {
   const { index, term, data } = entry;
   const kind = kindOf(entry);
-  return { index, term, kind, bytes: data.length, writes: writingKinds.has(kind) ? writesOf(data, findAuthor) : [] };
+  return {
+    index,
+    term,
+    kind,
+    bytes: data.length,
+    writes: writingKinds.has(kind) ? describeWrites(data, resolveAuthor) : [],
+  };
 }
 
-function writesOf(data: Uint8Array, findAuthor: typeof whoWrote): DescribedWrite[] {
+function describeWrites(data: Uint8Array, resolveAuthor: typeof whoWrote): DescribedWrite[] {
   try {
     const { writes, user } = readRequest(data);
-    return writes.map((write) => describeWrite(write, user, findAuthor));
+    return writes.map((write) => describeWrite(write, user, resolveAuthor));
   } catch {
     return [];
   }
 }
 
-/** `user` is the one that etcd knows. */
-export function describeWrite(write: Write, user: string | undefined, findAuthor = whoWrote): DescribedWrite {
+/** `user` is the authenticated etcd user. */
+export function describeWrite(write: Write, user: string | undefined, resolveAuthor = whoWrote): DescribedWrite {
   const key = textOf(write.key);
-  const place = placeOf(key);
-  const { resource, namespace } = place;
-  const { writer, changedAt } = findAuthor(write, place, user);
+  const scope = placeOf(key);
+  const { resource, namespace } = scope;
+  const { writer, changedAt } = resolveAuthor(write, scope, user);
   return {
     kind: write.kind,
     key: shorten(key),

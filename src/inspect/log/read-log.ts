@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import {
+  cutOffAt,
   type LogFile,
   type LogOwner,
   openLogFile,
@@ -9,19 +10,18 @@ import {
   readState,
 } from '../../collector/etcd-files/log-file.ts';
 import type { LogRecord } from '../../collector/etcd-files/record-parser.ts';
-import { cutOffAt } from '../../collector/etcd-files/torn-record.ts';
 import { createAuthorFinder } from '../../collector/etcd-files/who-wrote.ts';
-import type { BrokenRecord, Log } from '../../model/files/log.ts';
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import type { BrokenRecord, DescribedEntry, Log, LogSpan, LogUse } from '../../model/files/log.ts';
 import { closing } from '../../system/closing.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { lockOf } from '../file-lock.ts';
 import type { OnProgress } from '../progress.ts';
 import { describeEntry } from './described-entry.ts';
-import { createLogTotals } from './log-totals.ts';
 
-const mostBroken = 20;
+const maxCorruptRecords = 20;
 
-/** Reads these files of the log in a directory. What is broken is noted, and left out. Throws when a file cannot be opened. */
+/** Reports and skips corrupt records. Throws if a file cannot be opened. */
 export async function readLog(
   directory: string,
   files: readonly string[],
@@ -29,66 +29,66 @@ export async function readLog(
 ): Promise<Log> {
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : lockOf(join(directory, newest));
-  const content = createContent();
-  const bytes = await runInSlices(readLogFiles(directory, files, lock !== undefined, content), progress);
-  return { files, bytes, lock, ...content.result() };
+  const collector = createWalCollector();
+  const bytes = await runInSlices(readLogFiles(directory, files, lock !== undefined, collector), progress);
+  return { files, bytes, lock, ...collector.result() };
 }
 
-/** Takes in the records of a log. `add` gives false for one that holds something else than its type says. */
+/** `add` returns false if a record's data does not match its type. */
 export type RecordReader = {
   readonly add: (record: LogRecord) => boolean;
-  readonly broken: (file: string, at: number, kind: BrokenRecord['kind']) => void;
+  readonly broken: (file: string, offset: number, kind: BrokenRecord['kind']) => void;
 };
 
-/** Reads files of a log, a record a step, and gives the bytes that were read. `isWritten`: an etcd may be writing the last one. */
+/** Yields the total bytes read after each record. `isLive` means that etcd may be appending to the last file. */
 export function* readLogFiles(
   directory: string,
   files: readonly string[],
-  isWritten: boolean,
-  reader: RecordReader,
+  isLive: boolean,
+  visitor: RecordReader,
 ): Generator<number, number> {
   let bytes = 0;
   for (const name of files) {
     using file = closing(openLogFile(join(directory, name)));
-    const broken: OnBroken = (at, kind) => {
-      // Half a record at the end is one that is being written.
-      if (!isWritten || kind !== 'torn') reader.broken(name, at, kind);
+    const onCorrupt: OnCorrupt = (offset, kind) => {
+      // In a live WAL, a partial last record is still being written.
+      if (!isLive || kind !== 'torn') visitor.broken(name, offset, kind);
     };
-    const cutOff = (at: number) => {
+    const detectTorn = (offset: number) => {
       if (name !== files.at(-1)) return undefined;
-      return isWritten ? 'torn' : cutOffAt(join(directory, name), at);
+      return isLive ? 'torn' : cutOffAt(join(directory, name), offset);
     };
-    for (const read of readRecords(file, reader.add, broken, cutOff)) yield bytes + read;
+    for (const fileBytes of readRecords(file, visitor.add, onCorrupt, detectTorn)) yield bytes + fileBytes;
     bytes += file.at();
   }
   return bytes;
 }
 
-type OnBroken = (at: number, kind: BrokenRecord['kind']) => void;
+type OnCorrupt = (offset: number, kind: BrokenRecord['kind']) => void;
 
-/** Reads a file, a record a step. `cutOff` tells whether etcd would cut off the record at this place, and all behind it. */
+/** Yields the offset after each record. `detectTorn` checks whether etcd would truncate the WAL at an offset. */
 function* readRecords(
   file: LogFile,
   add: (record: LogRecord) => boolean,
-  broken: OnBroken,
-  cutOff: (at: number) => 'torn' | 'length' | undefined,
+  onCorrupt: OnCorrupt,
+  detectTorn: (offset: number) => 'torn' | 'length' | undefined,
 ): Generator<number, void> {
   for (;;) {
-    const at = file.at();
+    const offset = file.at();
     const record = file.next();
     if (record === undefined) {
       if (!file.isPartial()) return;
-      const kind = cutOff(at);
-      if (kind !== undefined) return broken(at, kind);
-      // What follows can be read all the same: each record has the checksum from which the next one goes on.
-      if (file.next(false) === undefined) return broken(at, 'end');
+      const kind = detectTorn(offset);
+      if (kind !== undefined) return onCorrupt(offset, kind);
+      // Later records can still be verified, because each record stores the CRC that the next one continues from.
+      if (file.next(false) === undefined) return onCorrupt(offset, 'end');
     }
-    if (record === undefined || !add(record)) broken(at, 'checksum');
+    if (record === undefined || !add(record)) onCorrupt(offset, 'checksum');
     yield file.at();
   }
 }
 
-function createContent() {
+function createWalCollector() {
   const findAuthor = createAuthorFinder();
   const totals = createLogTotals();
   const snapshots: number[] = [];
@@ -97,7 +97,6 @@ function createContent() {
   let state = { term: 0, committed: 0 };
   let faults = 0;
 
-  /** ★ What is read of a record, by its type. */
   const readers: Readonly<Record<LogRecord['type'], (data: Uint8Array) => void>> = {
     metadata: (data) => {
       ids = readLogOwner(data);
@@ -123,10 +122,152 @@ function createContent() {
         return false;
       }
     },
-    broken: (file: string, at: number, kind: BrokenRecord['kind']): void => {
+    broken: (file: string, offset: number, kind: BrokenRecord['kind']): void => {
       faults += 1;
-      if (broken.length < mostBroken) broken.push({ file, at, kind });
+      if (broken.length < maxCorruptRecords) broken.push({ file, at: offset, kind });
     },
     result: () => ({ ...ids, ...state, ...totals.result(), snapshots, broken: { count: faults, first: broken } }),
   };
+}
+
+type Sum = { writes: number; bytes: number };
+
+/** Keys that are not paths can each have a different prefix. */
+const maxUsageGroups = 20_000;
+const maxElections = 1000;
+const maxGaps = 100;
+
+type Totals = Pick<Log, 'first' | 'last' | 'entries' | 'replaced' | 'elections' | 'gaps' | 'kinds' | 'uses' | 'spans'>;
+
+/** Entries must be added in WAL order. */
+export function createLogTotals() {
+  const kinds = new Map<string, Sum>();
+  const usageGroups = new Map<string, Sum & Pick<LogUse, 'resource' | 'writer'>>();
+  const histogram = createTimeline();
+  const elections: Log['elections'][number][] = [];
+  const gaps: Log['gaps'][number][] = [];
+  let first: number | undefined;
+  let last: number | undefined;
+  let [entries, replaced, lastTerm] = [0, 0, 0];
+
+  const addUsage = (resource: string, writer: string | undefined, bytes: number): void => {
+    const id = `${resource}\n${writer ?? ''}`;
+    const usage =
+      usageGroups.size < maxUsageGroups || usageGroups.has(id)
+        ? getOrCreate(usageGroups, id, () => ({ resource, writer, writes: 0, bytes: 0 }))
+        : getOrCreate(usageGroups, '', () => ({ resource: '(others)', writer: undefined, writes: 0, bytes: 0 }));
+    usage.writes += 1;
+    usage.bytes += bytes;
+  };
+
+  return {
+    add: (entry: DescribedEntry): void => {
+      const { index, term, kind, bytes, writes } = entry;
+      histogram.add(entry);
+      // After a leader change, an index can appear twice. The later entry wins.
+      if (last !== undefined && index <= last) replaced += last - index + 1;
+      else if (last !== undefined && index > last + 1 && gaps.length < maxGaps)
+        gaps.push({ from: last + 1, to: index - 1 });
+      first = Math.min(first ?? index, index);
+      last = index;
+      entries += 1;
+      if (term > lastTerm) elections.push({ term, index });
+      if (elections.length > maxElections) elections.shift();
+      lastTerm = term;
+      const sum = getOrCreate(kinds, kind, () => ({ writes: 0, bytes: 0 }));
+      sum.writes += 1;
+      sum.bytes += bytes;
+      for (const { resource, writer, bytes: size } of writes) addUsage(resource, writer, size);
+    },
+    result: (): Totals => ({
+      first,
+      last,
+      entries,
+      replaced,
+      elections,
+      gaps,
+      kinds: [...kinds]
+        .map(([kind, sum]) => ({ kind, entries: sum.writes, bytes: sum.bytes }))
+        .toSorted((a, b) => b.bytes - a.bytes),
+      spans: histogram.spans(),
+      uses: [...usageGroups.values()].toSorted((a, b) => b.bytes - a.bytes),
+    }),
+  };
+}
+
+type Usage = Pick<LogUse, 'resource' | 'writer'> & { bytes: number };
+type Span = { entries: number; bytes: number; readonly uses: Map<string, Usage> };
+
+/** Adjacent spans are merged when there are too many, both while reading and for the report. */
+const maxSpans = { reported: 12, retained: 240 };
+const maxGroupsPerSpan = 100;
+const minSpanSeconds = 60;
+
+/**
+ * Groups writes into time spans by the timestamps of their Kubernetes objects. An entry without one inherits the time
+ * of the preceding entries. There are no spans if the WAL has no such objects.
+ */
+export function createTimeline() {
+  let seconds = minSpanSeconds;
+  let spans = new Map<number, Span>();
+  let now: number | undefined;
+
+  const widen = () => {
+    seconds *= 2;
+    const wider = new Map<number, Span>();
+    for (const [index, span] of spans) {
+      const half = wider.get(Math.floor(index / 2));
+      if (half === undefined) wider.set(Math.floor(index / 2), span);
+      else mergeSpans(half, span);
+    }
+    spans = wider;
+  };
+
+  return {
+    add: ({ bytes, writes }: DescribedEntry): void => {
+      for (const { changedAt } of writes) if (changedAt !== undefined && changedAt > (now ?? 0)) now = changedAt;
+      if (now === undefined) return;
+      const index = Math.floor(now / seconds);
+      const span = getOrCreate(spans, index, () => ({ entries: 0, bytes: 0, uses: new Map() }));
+      span.entries += 1;
+      span.bytes += bytes;
+      for (const write of writes) addSpanUsage(span, write);
+      if (spans.size > maxSpans.retained) widen();
+    },
+    spans: (): readonly LogSpan[] => {
+      while (countSpans(spans) > maxSpans.reported) widen();
+      return [...spans]
+        .toSorted(([a], [b]) => a - b)
+        .map(([index, { entries, bytes, uses }]) => {
+          const [largest] = [...uses.values()].toSorted((a, b) => b.bytes - a.bytes);
+          const from = index * seconds * 1000;
+          return {
+            from,
+            to: from + seconds * 1000,
+            entries,
+            bytes,
+            mostly: largest && { resource: largest.resource, writer: largest.writer },
+          };
+        });
+    },
+  };
+}
+
+/** Includes the empty spans in between. */
+function countSpans(spans: ReadonlyMap<number, Span>): number {
+  const indexes = [...spans.keys()];
+  return indexes.length === 0 ? 0 : Math.max(...indexes) - Math.min(...indexes) + 1;
+}
+
+function addSpanUsage({ uses }: Span, { resource, writer, bytes }: Usage) {
+  const id = `${resource}\n${writer ?? ''}`;
+  const usage = uses.get(id);
+  if (usage !== undefined) usage.bytes += bytes;
+  else if (uses.size < maxGroupsPerSpan) uses.set(id, { resource, writer, bytes });
+}
+
+function mergeSpans(span: Span, other: Span) {
+  span.entries += other.entries;
+  span.bytes += other.bytes;
+  for (const usage of other.uses.values()) addSpanUsage(span, usage);
 }

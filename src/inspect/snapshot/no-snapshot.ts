@@ -7,25 +7,28 @@ import { shellWord } from '../../system/input/file-kinds.ts';
 import { decodeText, isText } from '../../system/input/text.ts';
 import { runInSlices } from '../../system/slices.ts';
 
-/** Why a file gives no database. `damaged`: it was one, or was to be one. `closed`: one may be in it. `other`: it is something else. */
+/**
+ * The reason that a file yields no database. A `damaged` file is a corrupt database, a `closed` file could contain one
+ * but cannot be opened, and `other` is a different kind of file.
+ */
 export type NoSnapshot = {
   readonly state: 'damaged' | 'closed' | 'other';
-  /** As it follows the name of the file. */
+  /** Phrased to follow the file name. */
   readonly text: string;
   readonly steps: readonly Step[];
 };
 
-/** What it is and what to do first, in one line. */
+/** Formats the reason and the first step as one line. */
 export const noSnapshotLine = ({ text, steps }: NoSnapshot): string =>
   [text, ...steps.slice(0, 1).map(stepText)].join(': ');
 
 export const damaged = (text: string): NoSnapshot => ({ state: 'damaged', text, steps: otherSnapshot });
 
-const nameOne = 'pass a snapshot, a database or a data directory';
+const defaultAdvice = 'pass a snapshot, a database or a data directory';
 
-export const other = (what: string, step: Step = nameOne): NoSnapshot => ({
+export const other = (fileType: string, step: Step = defaultAdvice): NoSnapshot => ({
   state: 'other',
-  text: `it is ${what}, not an etcd snapshot`,
+  text: `it is ${fileType}, not an etcd snapshot`,
   steps: [step],
 });
 
@@ -38,12 +41,12 @@ export const closed = (reason: string, fix?: Step): NoSnapshot => ({
 
 type TextKind = { readonly has: RegExp; readonly name: string; readonly step?: (file: string) => Step };
 
-const failedCopy = () => 'if this should be a snapshot, the download failed: fetch it again';
+const adviseRefetch = () => 'if this should be a snapshot, the download failed: fetch it again';
 
-/** ★ Texts that people name in place of a snapshot, by what stands at their beginning. */
-const texts: readonly TextKind[] = [
-  { has: /^\s*<(?:!doctype html|html|head|body)/i, name: 'an HTML page', step: failedCopy },
-  { has: /^\s*<(?:\?xml|Error>)/, name: 'an XML document', step: failedCopy },
+/** Text files that users pass by mistake, recognized by their first bytes. */
+const textKinds: readonly TextKind[] = [
+  { has: /^\s*<(?:!doctype html|html|head|body)/i, name: 'an HTML page', step: adviseRefetch },
+  { has: /^\s*<(?:\?xml|Error>)/, name: 'an XML document', step: adviseRefetch },
   {
     has: /^\{.{0,200}"etcdoc\/recording\//,
     name: 'an etcdoc recording',
@@ -59,26 +62,25 @@ const texts: readonly TextKind[] = [
   { has: /^(?:---|(?:#.*\n|\n)*[\w.-]+:(?: .*)?\n[ \w.-]+:)/, name: 'a YAML document' },
 ];
 
-const toldBy = 4096;
+const sniffBytes = 4096;
 
-/** What a file is that begins so, and has neither a valid meta page nor a kind that is known. */
-export function noSnapshotIn(beginning: Buffer, path: string): NoSnapshot {
-  if (beginning.length === 0) return damaged('the file is empty');
-  if (hasBoltPages(beginning)) return damaged('it is a database with a corrupt or truncated header');
-  if (beginning.every((byte) => byte === 0))
-    return damaged('the file has only zeros where the database header should be');
-  if (!isText(beginning))
+/** Classifies a file that has neither a valid meta page nor a known signature. */
+export function noSnapshotIn(head: Buffer, path: string): NoSnapshot {
+  if (head.length === 0) return damaged('the file is empty');
+  if (hasBoltPages(head)) return damaged('it is a database with a corrupt or truncated header');
+  if (head.every((byte) => byte === 0)) return damaged('the file has only zeros where the database header should be');
+  if (!isText(head))
     return {
       state: 'closed',
       text: 'not verified: it is neither an etcd database nor a file type that etcdoc knows',
-      steps: [`if it is an encrypted snapshot, decrypt it first; otherwise ${nameOne}`],
+      steps: [`if it is an encrypted snapshot, decrypt it first; otherwise ${defaultAdvice}`],
     };
-  const text = decodeText(beginning.subarray(0, toldBy));
-  const kind = texts.find(({ has }) => has.test(text));
+  const text = decodeText(head.subarray(0, sniffBytes));
+  const kind = textKinds.find(({ has }) => has.test(text));
   return other(kind?.name ?? 'a text file', kind?.step?.(shellWord(path)));
 }
 
-/** What a database of bolt is that etcd has not written. Undefined for one of etcd, and where its buckets cannot be read. */
+/** Recognizes another program's bbolt database. Returns undefined if it is etcd's or its buckets are unreadable. */
 export async function otherProgramOf(bolt: BoltFile): Promise<NoSnapshot | undefined> {
   const names = await runInSlices(bolt.bucketNames());
   if (names === undefined || names.includes('key')) return undefined;

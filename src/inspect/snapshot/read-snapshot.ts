@@ -7,22 +7,21 @@ import { readBolt, readDatabase } from '../database/read-database.ts';
 import { type NoSnapshot, otherProgramOf } from './no-snapshot.ts';
 import { type UnpackOptions, unpackSnapshot } from './unpack-snapshot.ts';
 
-/** What a file gives that should be a snapshot, or have one in it. */
 export type Snapshot = { readonly packed?: Packed | undefined } & (
   | { readonly kind: 'database'; readonly database: Database }
   | { readonly kind: 'outline'; readonly outline: Outline }
   | { readonly kind: 'none'; readonly why: NoSnapshot }
 );
 
-/** Reads a snapshot or a database, packed or not, as far as that goes without writing. Throws when the file cannot be read, and with the signal. */
+/** Reads a plain or compressed snapshot as far as possible without writing to disk. Throws on I/O errors and abort. */
 export async function readSnapshot(path: string, options: UnpackOptions): Promise<Snapshot> {
   const progress = (bytes: number): void => {
     options.signal?.throwIfAborted();
     options.progress?.(bytes);
   };
   if (path !== standardInput) {
-    const why = await otherProgramAt(path);
-    if (why !== undefined) return { kind: 'none', why };
+    const foreign = await otherProgramAt(path);
+    if (foreign !== undefined) return { kind: 'none', why: foreign };
     const database = await readDatabase(path, progress);
     if (database !== undefined) return { kind: 'database', database };
   }
@@ -33,11 +32,11 @@ export async function readSnapshot(path: string, options: UnpackOptions): Promis
   return { kind: 'database', database, packed };
 }
 
-/** What a plain file is, where it is a database of bolt and not etcd's. */
+/** Recognizes an uncompressed bbolt database of another program. */
 export async function otherProgramAt(path: string): Promise<NoSnapshot | undefined> {
   using file = openRegular(path);
   const bolt = readBoltFile(file.handle, file.bytes);
-  const other = bolt && (await otherProgramOf(bolt));
-  // A running etcd uses pages again.
-  return bolt?.hasChanged() ? undefined : other;
+  const foreign = bolt && (await otherProgramOf(bolt));
+  // A running etcd reuses pages, so the bucket names read meanwhile are unreliable.
+  return bolt?.hasChanged() ? undefined : foreign;
 }

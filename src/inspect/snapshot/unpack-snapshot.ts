@@ -1,141 +1,155 @@
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
-import { hasBoltPages, readMetas } from '../../collector/etcd-files/bolt/meta.ts';
+import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
+import { type BoltMeta, hasBoltPages, readMetas } from '../../collector/etcd-files/bolt/meta.ts';
 import { isLogFile } from '../../collector/etcd-files/log-file.ts';
+import { createTrailingChecksum, databaseBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
+import type { Outline } from '../../model/files/database.ts';
 import { type Packed, someOf } from '../../model/files/packed.ts';
 import { type Content, contentsOf } from '../../system/input/contents.ts';
+import { shellWord } from '../../system/input/file-kinds.ts';
 import { InputError } from '../../system/input/input-error.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { OnProgress } from '../progress.ts';
 import { closed, damaged, type NoSnapshot, noSnapshotIn, other, otherProgramOf } from './no-snapshot.ts';
-import { mostHeld, type Streamed, streamDatabase } from './stream-database.ts';
-import { unpackCommand } from './unpack-command.ts';
 
 export type UnpackOptions = {
   readonly signal?: AbortSignal | undefined;
   readonly progress?: OnProgress | undefined;
-  /** Is told of a database that cannot be held before it is streamed, with its bytes and the command that unpacks it. May throw. */
+  /** Called before streaming a database that does not fit in memory. Throw to abort. */
   readonly onLarge?: ((bytes: number, unpack: string) => void) | undefined;
 };
 
-/** The snapshot in a file, or why there is none. */
 export type Unpacked = { readonly found: Streamed | NoSnapshot; readonly packed: Packed | undefined };
 
-type Looked = { readonly found: Streamed | NoSnapshot; readonly fault?: string | undefined };
+type ProbeResult = { readonly found: Streamed | NoSnapshot; readonly fault?: string | undefined };
 
-/** `place`: how many snapshots came before it. */
-type Candidate = Looked & { readonly content: Content; readonly place: number };
+/** `index` is the position among the archive's snapshots. */
+type Candidate = ProbeResult & { readonly content: Content; readonly index: number };
 
-/** So much tells a database by its pages where its beginning is lost. */
-const beginningBytes = 1024 * 1024;
-const progressMs = 100;
+type ArchiveScan = {
+  readonly names: Record<'snapshots' | 'closed' | 'other', string[]>;
+  logFiles: number;
+  chosen?: Candidate;
+  fault?: string | undefined;
+};
+
+/** Enough to recognize a database by its pages if its header is lost. */
+const headBytes = 1024 * 1024;
+const progressIntervalMs = 100;
 const snapshotName = /(?:^db|\.db|snapshot[^.]*)(?:\.(?:gz|zst|xz|bz2|lz4|enc|aes))?$/i;
-/** Of the names in an archive so many are kept. */
-const mostNames = 10_000;
+/** The maximum number of entry names retained per category. */
+const maxNames = 10_000;
 
-/** Streams a file through whatever it is packed with, and finds the snapshot in it by its bytes; of several the one that was written last. */
+/** Streams a file through its compression and archive layers, and finds the newest snapshot in it by content. */
 export async function unpackSnapshot(path: string, options: UnpackOptions): Promise<Unpacked> {
   const { signal, progress } = options;
-  let toldAt = 0;
+  let reportedAt = 0;
   const onRead = (bytes: number): void => {
-    if (performance.now() - toldAt < progressMs) return;
-    toldAt = performance.now();
+    if (performance.now() - reportedAt < progressIntervalMs) return;
+    reportedAt = performance.now();
     progress?.(bytes);
   };
-  const names: Record<'snapshots' | 'closed' | 'other', string[]> = { snapshots: [], closed: [], other: [] };
-  let chosen: Candidate | undefined;
-  // For all databases of an archive together: the memory of one is not free when the next one comes.
-  const room = { bytes: mostHeld() };
-  let [logFiles, fault]: [number, string | undefined] = [0, undefined];
+  const scan: ArchiveScan = { names: { snapshots: [], closed: [], other: [] }, logFiles: 0 };
+  // Shared by all databases in an archive, because one is not yet freed when the next is read.
+  const budget = { bytes: mostHeld() };
   try {
     for await (const content of contentsOf(path, { signal, onRead })) {
-      const { entry } = content;
-      const looked = await lookAt(content, path, room, options);
-      if (entry === undefined && 'state' in looked.found) return { found: looked.found, packed: undefined };
-      const list = 'state' in looked.found && looked.found.state !== 'damaged' ? looked.found.state : 'snapshots';
-      const one = { ...looked, content, place: names.snapshots.length };
-      if (list === 'snapshots' && (chosen === undefined || rankOf(one) >= rankOf(chosen))) chosen = one;
-      if (names[list].length < mostNames) names[list].push(shorten(entry ?? path));
-      if (isLogFile(basename(entry ?? ''))) logFiles += 1;
-      if (list !== 'snapshots') fault ??= looked.fault;
+      const probe = await probeFile(content, path, budget, options);
+      if (content.entry === undefined && 'state' in probe.found) return { found: probe.found, packed: undefined };
+      addCandidate(scan, { ...probe, content, index: scan.names.snapshots.length }, path);
     }
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof InputError)) throw error;
     if (error.fault === 'refused') return { found: closed(error.reason, error.fix), packed: undefined };
-    fault = error.message;
+    scan.fault = error.message;
   }
-  if (chosen === undefined) return { found: noneIn(names, fault), packed: undefined };
+  return summarizeScan(scan, path);
+}
+
+function addCandidate(scan: ArchiveScan, candidate: Candidate, path: string): void {
+  const { found, content } = candidate;
+  const category = 'state' in found && found.state !== 'damaged' ? found.state : 'snapshots';
+  if (category !== 'snapshots') scan.fault ??= candidate.fault;
+  else if (scan.chosen === undefined || rankCandidate(candidate) >= rankCandidate(scan.chosen)) scan.chosen = candidate;
+  if (scan.names[category].length < maxNames) scan.names[category].push(shorten(content.entry ?? path));
+  if (isLogFile(basename(content.entry ?? ''))) scan.logFiles += 1;
+}
+
+function summarizeScan({ names, logFiles, chosen, fault }: ArchiveScan, path: string): Unpacked {
+  if (chosen === undefined) return { found: explainMissingSnapshot(names, fault), packed: undefined };
   const { packing, entry } = chosen.content;
   const packed = {
     packing,
     entry: entry === undefined ? undefined : shorten(entry),
     unpack: path === standardInput ? undefined : unpackCommand(path, chosen.content),
     fault: 'state' in chosen.found ? undefined : (chosen.fault ?? fault),
-    others: names.snapshots.toSpliced(chosen.place, 1),
+    others: names.snapshots.toSpliced(chosen.index, 1),
     closed: names.closed,
     logFiles,
   };
   return { found: chosen.found, packed };
 }
 
-/** The one that was written last counts, unless only its name makes it a snapshot. */
-const rankOf = ({ found, content }: Candidate): number =>
+/** The newest file wins, but a file that only has a snapshot's name ranks last. */
+const rankCandidate = ({ found, content }: Candidate): number =>
   'state' in found && !hasBoltPages(content.beginning) ? -1 : (content.changedAt ?? 0);
 
-function noneIn(names: Record<'closed' | 'other', string[]>, fault: string | undefined): NoSnapshot {
+function explainMissingSnapshot(names: Record<'closed' | 'other', string[]>, fault: string | undefined): NoSnapshot {
   if (fault !== undefined) return damaged(fault);
   const steps = ['unpack the archive and the files in it'];
   if (names.closed.length > 0) return { ...closed(`${someOf(names.closed)} in it cannot be opened here`), steps };
   return other(`an archive ${names.other.length === 0 ? 'without files' : `of ${someOf(names.other)}`}`);
 }
 
-/** Reads one file as far as is needed to tell what it is, and a database to its end. */
-async function lookAt(
+/** Reads just enough to identify a file. A database is read to its end. */
+async function probeFile(
   content: Content,
   path: string,
-  room: { bytes: number },
+  budget: { bytes: number },
   { signal, onLarge }: UnpackOptions,
-): Promise<Looked> {
+): Promise<ProbeResult> {
   const { kind, entry, packing } = content;
   if (kind !== undefined && kind.hasInside !== true)
     return {
       found: other(kind.id === 'sqlite' ? `${kind.name}, which K3s uses when it does not run etcd` : kind.name),
     };
-  const { beginning, rest, failure } = await begin(content.bytes, signal);
+  const { beginning, rest, failure } = await splitHead(content.bytes, signal);
   const [meta] = readMetas(beginning);
   let found: Streamed | NoSnapshot | undefined;
   if (meta !== undefined) {
     const bytes = meta.pages * meta.pageBytes;
-    const isHeld = bytes <= room.bytes;
-    if (isHeld) room.bytes -= bytes;
+    const isInMemory = bytes <= budget.bytes;
+    if (isInMemory) budget.bytes -= bytes;
     else onLarge?.(bytes, unpackCommand(path, content));
-    const streamed = await streamDatabase(beginning, rest, meta, isHeld);
+    const streamed = await streamDatabase(beginning, rest, meta, isInMemory);
     found = streamed && ((await otherProgramOf(streamed.bolt)) ?? streamed);
   }
   found ??= noSnapshotIn(beginning, path);
-  // Broken compression gives any bytes, and tells so only at its end.
+  // A corrupt compressed stream yields garbage, and only fails at its end.
   if ('state' in found && found.state === 'closed' && entry === undefined && packing.length > 0)
     for await (const _ of rest);
   const error = failure();
   if (error?.fault === 'refused') return { found: closed(error.reason, error.fix) };
   const fault = error?.message;
   if (!('state' in found) || found.state === 'other') return { found, fault };
-  // An archive has empty files, and files of unknown kinds, that nobody took for a snapshot.
+  // Empty and unknown files are normal in an archive, and do not count as damaged snapshots.
   if (entry !== undefined && !hasBoltPages(beginning) && !snapshotName.test(basename(entry).slice(-255)))
     return { found: other('a file'), fault };
   return { found: fault === undefined ? found : damaged(fault) };
 }
 
-/** The beginning of a stream and its rest, which ends where it cannot be unpacked further; `failure` then tells why. */
-async function begin(bytes: AsyncIterable<Buffer>, signal: AbortSignal | undefined) {
+/** Splits off the head of a stream. `rest` ends early on an input error, which `failure` then returns. */
+async function splitHead(bytes: AsyncIterable<Buffer>, signal: AbortSignal | undefined) {
   let failure: InputError | undefined;
-  async function* untilFailure(): AsyncGenerator<Buffer, void> {
+  async function* readUntilFailure(): AsyncGenerator<Buffer, void> {
     try {
-      for await (const piece of bytes) {
-        // One piece of the file may unpack to gigabytes.
+      for await (const chunk of bytes) {
+        // One chunk of the file can decompress to gigabytes.
         signal?.throwIfAborted();
-        yield piece;
+        yield chunk;
       }
     } catch (error) {
       signal?.throwIfAborted();
@@ -143,13 +157,78 @@ async function begin(bytes: AsyncIterable<Buffer>, signal: AbortSignal | undefin
       failure = error;
     }
   }
-  const rest = untilFailure();
-  const pieces: Buffer[] = [];
-  for (let length = 0; length < beginningBytes; ) {
+  const rest = readUntilFailure();
+  const chunks: Buffer[] = [];
+  for (let length = 0; length < headBytes; ) {
     const next = await rest.next();
     if (next.done === true) break;
-    pieces.push(next.value);
+    chunks.push(next.value);
     length += next.value.length;
   }
-  return { beginning: Buffer.concat(pieces), rest, failure: () => failure };
+  return { beginning: Buffer.concat(chunks), rest, failure: () => failure };
+}
+
+/** Unless the database is in memory, `bolt` can only list the bucket names. */
+export type Streamed = { readonly outline: Outline; readonly bolt: BoltFile; readonly isHeld: boolean };
+
+/** The bytes of database to keep in memory. etcdoc often runs next to an etcd that needs the rest. */
+export function mostHeld(): number {
+  // Not every runtime applies the container limit to `availableMemory`. `constrainedMemory` is 0 without a limit.
+  const available = Math.min(process.availableMemory(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  return Math.min(128 * 2 ** 20, Math.max(8 * 2 ** 20, available / 4));
+}
+
+/** Consumes the stream. Pages need random access, so this buffers either the whole database or only its root page. */
+export async function streamDatabase(
+  head: Buffer,
+  rest: AsyncIterable<Buffer>,
+  { pages, pageBytes, root }: BoltMeta,
+  isInMemory: boolean,
+): Promise<Streamed | undefined> {
+  const neededBytes = pages * pageBytes;
+  const from = isInMemory ? 0 : root * pageBytes;
+  const buffer = Buffer.allocUnsafe(isInMemory ? neededBytes : pageBytes);
+  const verifier = createTrailingChecksum();
+  let [fileBytes, filled] = [0, 0];
+  const add = (chunk: Buffer): void => {
+    if (filled < buffer.length) filled += chunk.subarray(Math.max(0, from - fileBytes)).copy(buffer, filled);
+    verifier.add(chunk);
+    fileBytes += chunk.length;
+  };
+  add(head);
+  for await (const chunk of rest) add(chunk);
+  const parts = [
+    { at: 0, bytes: head },
+    { at: from, bytes: buffer.subarray(0, filled) },
+  ];
+  const bolt = readBoltFile(parts, databaseBytes(fileBytes));
+  const checksum = hasChecksum(fileBytes) ? (verifier.sums().isRight ? 'right' : 'wrong') : 'none';
+  return (
+    bolt && { outline: { fileBytes, neededBytes, pageBytes, checksum, metas: bolt.metas }, bolt, isHeld: isInMemory }
+  );
+}
+
+const isArchive = (format: string): boolean => format === 'tar' || format === 'zip';
+
+/** Builds a shell command that extracts into the working directory. For nested archives, it extracts the outer one. */
+export function unpackCommand(path: string, { packing, entry = '' }: Pick<Content, 'packing' | 'entry'>): string {
+  const isNested = packing.filter(isArchive).length > 1;
+  const formats = isNested ? packing.slice(0, packing.findIndex(isArchive) + 1) : packing;
+  const commands = formats.map((format, i) => {
+    const file = i > 0 ? '-' : shellWord(path.replace(/^-/, './-'));
+    if (!isArchive(format)) return `${format} -dc${i > 0 ? '' : ` ${file}`}`;
+    if (isNested) return format === 'tar' ? `tar -xkf ${file}` : `unzip -n ${file}`;
+    if (format === 'tar') return `tar -xOf ${file} ${entry.startsWith('-') ? '-- ' : ''}${shellWord(entry)}`;
+    // unzip treats the name as a glob.
+    return `unzip -p ${file} ${shellWord(entry.replace(/[[*?\\]|^-/g, '\\$&'))}`;
+  });
+  return commands.join(' | ') + (isNested ? '' : ` > ${findUnusedName()}`);
+}
+
+/** A shell redirection would silently overwrite an existing file. */
+function findUnusedName(): string {
+  for (let count = 1; ; count += 1) {
+    const name = count === 1 ? 'unpacked.db' : `unpacked-${count}.db`;
+    if (!existsSync(name)) return name;
+  }
 }

@@ -1,93 +1,176 @@
 import { clockTime, dayTime } from '../../model/basics/clock.ts';
-import { formatBytes, formatDuration } from '../../model/basics/format.ts';
-import type { SingleEntry, SingleWrite } from '../../model/files/entry.ts';
+import { formatBytes, formatDuration, formatInteger, plural } from '../../model/basics/format.ts';
+import type { LogReach, SingleEntry, SingleWrite } from '../../model/files/log.ts';
 import { clean, cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
 import { fit } from '../../text/width.ts';
+import { paragraph } from '../paragraph.ts';
 
-/** What stands above the lines of entries. */
-export const entryHeader: PrintableText = line('INDEX', 'TERM', 'KIND', 'SIZE', 'BY', 'WHAT');
+export const entryHeader: PrintableText = formatRow(['INDEX', 'TERM', 'KIND', 'SIZE', 'BY', 'WHAT']);
 
-/** An entry of the log on one line; of several writes the first. */
+/** Formats a WAL entry as one line, which shows only its first write. */
 export function entryLine({ index, term, kind, bytes, writes }: SingleEntry): PrintableText {
   const [first, ...others] = writes;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  const what =
-    first === undefined ? kind : `${first.end === undefined ? nameOf(first) : keysOf(first)}${reasonOf(first)}${more}`;
-  return line(
+  const target =
+    first === undefined
+      ? kind
+      : `${first.end === undefined ? formatObjectName(first) : formatKeyRange(first)}${formatWriteNote(first)}${more}`;
+  return formatRow([
     `${index}`,
     `${term}`,
     first?.kind ?? '-',
     formatBytes(first?.bytes ?? bytes),
     clean(first?.writer ?? '-'),
-    clean(what),
-  );
+    clean(target),
+  ]);
 }
 
-/** What stands above entries with their time. */
-export const timedHeader: PrintableText = timedLine(['TIME (UTC)', 'WITHIN', 'INDEX', 'KIND', 'SIZE', 'BY', 'WHAT']);
+export const timedHeader: PrintableText = formatTimedRow([
+  'TIME (UTC)',
+  'WITHIN',
+  'INDEX',
+  'KIND',
+  'SIZE',
+  'BY',
+  'WHAT',
+]);
 
-/** An entry with its time, a line for each of its writes, with the whole key. */
+/** Formats a WAL entry as one line per write, with the time and the full key. */
 export function timedLines(entry: SingleEntry): PrintableText {
   const { index, kind, bytes, writes, user, lease, pending, earliest, latest } = entry;
   const time = earliest === undefined ? '-' : secondOf(earliest);
-  const when = [time, withinText(earliest, latest), `${index}`];
-  const doubt = pending ? ' (not yet known to be committed)' : '';
+  const timeCells = [time, formatUncertainty(earliest, latest), `${index}`];
+  const caveat = pending ? ' (not yet known to be committed)' : '';
   if (writes.length === 0)
-    return timedLine([...when, '-', formatBytes(bytes), user ?? '-', `${kind}${lease ? ` ${lease}` : ''}${doubt}`]);
+    return formatTimedRow([
+      ...timeCells,
+      '-',
+      formatBytes(bytes),
+      user ?? '-',
+      `${kind}${lease ? ` ${lease}` : ''}${caveat}`,
+    ]);
   const lines = writes.map((write) =>
-    timedLine([
-      ...when,
+    formatTimedRow([
+      ...timeCells,
       write.branch === undefined ? write.kind : `${write.kind}?`,
       formatBytes(write.bytes),
       write.writer ?? user ?? '-',
-      `${keysOf(write)}${reasonOf(write)}${doubt}`,
+      `${formatKeyRange(write)}${formatWriteNote(write)}${caveat}`,
     ]),
   );
   return cleanLines(lines.join(''));
 }
 
-/** An entry as a line of JSON. */
 export function entryJson({ earliest, latest, ...entry }: SingleEntry): PrintableText {
-  const time = (at: number | undefined) => (at === undefined ? null : new Date(at).toISOString());
-  return jsonText({ ...entry, earliest: time(earliest), latest: time(latest) });
+  const toIsoTime = (at: number | undefined) => (at === undefined ? null : new Date(at).toISOString());
+  return jsonText({ ...entry, earliest: toIsoTime(earliest), latest: toIsoTime(latest) });
 }
 
-/** Day and time of day. */
 export const secondOf = (at: number): string => `${dayTime(at).slice(0, 10)} ${clockTime(at)}`;
 
-function withinText(earliest: number | undefined, latest: number | undefined): string {
+function formatUncertainty(earliest: number | undefined, latest: number | undefined): string {
   if (earliest === undefined || latest === undefined) return '-';
   const seconds = Math.ceil(latest / 1000) - Math.floor(earliest / 1000);
   return seconds < 60 ? `${seconds}s` : formatDuration(seconds);
 }
 
-function keysOf({ key, end }: SingleWrite): string {
+function formatKeyRange({ key, end }: SingleWrite): string {
   if (end === undefined) return key;
   if (end === '\\x00') return key === end ? 'all keys' : `all keys from ${key} on`;
   const isPrefix = end === key.slice(0, -1) + String.fromCharCode(key.charCodeAt(key.length - 1) + 1);
   return isPrefix ? `all keys with the prefix ${key}` : `all keys from ${key} up to ${end}`;
 }
 
-function reasonOf({ kind, lease, branch }: SingleWrite): string {
+function formatWriteNote({ kind, lease, branch }: SingleWrite): string {
   if (kind === 'delete' && lease !== undefined) return ` (lease ${lease} expired or was revoked)`;
   return branch === 'else' ? ' (if the comparison failed)' : '';
 }
 
-function timedLine(cells: readonly string[]): PrintableText {
-  const [time = '', within = '', index = '', kind = '', size = '', by = '', what = ''] = cells.map(clean);
-  const when = `${fit(time, 19)} ${fit(within, 6, 'right')} ${fit(index, 10, 'right')}`;
-  // A long name is not cut: it may be the answer.
-  return cleanLines(`${when} ${fit(kind, 7)} ${fit(size, 5, 'right')} ${by.padEnd(26)} ${what}\n`);
+function formatTimedRow(cells: readonly string[]): PrintableText {
+  const [time = '', within = '', index = '', kind = '', size = '', writer = '', target = ''] = cells.map(clean);
+  const timeCells = `${fit(time, 19)} ${fit(within, 6, 'right')} ${fit(index, 10, 'right')}`;
+  // Never truncate the writer, whose name is often the point of the search.
+  return cleanLines(`${timeCells} ${fit(kind, 7)} ${fit(size, 5, 'right')} ${writer.padEnd(26)} ${target}\n`);
 }
 
-/** `pods shop/web-1`, as kubectl names it; the whole key where it is none of Kubernetes. */
-function nameOf({ resource, namespace, key }: SingleWrite): string {
+/** Returns a kubectl-style name such as `pods shop/web-1`, or the full key for a non-Kubernetes key. */
+function formatObjectName({ resource, namespace, key }: SingleWrite): string {
   if (key.startsWith(resource)) return key;
   const name = key.slice(key.lastIndexOf('/') + 1);
   return `${resource} ${namespace === undefined ? '' : `${namespace}/`}${name}`;
 }
 
-function line(index: string, term: string, kind: string, size: string, writer: string, what: string): PrintableText {
+function formatRow(cells: readonly string[]): PrintableText {
+  const [index = '', term = '', kind = '', size = '', writer = '', target = ''] = cells;
   const numbers = `${fit(index, 10, 'right')} ${fit(term, 5, 'right')}`;
-  return cleanLines(`${numbers} ${fit(kind, 8)} ${fit(size, 5, 'right')} ${fit(writer, 20)} ${what}\n`);
+  return cleanLines(`${numbers} ${fit(kind, 8)} ${fit(size, 5, 'right')} ${fit(writer, 20)} ${target}\n`);
+}
+
+/** Each footnote is printed if at least one matching entry was shown. */
+const footnotes: readonly { readonly isFor: (entry: SingleEntry) => boolean; readonly text: string }[] = [
+  {
+    isFor: ({ earliest }) => earliest !== undefined,
+    text: 'The WAL has no timestamps. TIME is that of the last Kubernetes object before the entry. WITHIN is the gap to the next newer object.',
+  },
+  {
+    isFor: ({ earliest = Number.POSITIVE_INFINITY, latest = 0, writes }) =>
+      latest - earliest > 60_000 &&
+      writes.some(({ kind, key, changedAt }) => kind === 'put' && key.startsWith('/registry/') && !changedAt),
+    text: 'Some objects have no readable time, for example because they are encrypted. Their entries can be older than --from.',
+  },
+  {
+    isFor: ({ writes }) => writes.some(({ branch }) => branch !== undefined),
+    text: 'A ? marks a write that depended on a comparison, as all Kubernetes writes do. The WAL does not record the outcome.',
+  },
+  {
+    isFor: ({ writes }) => writes.some(({ kind }) => kind === 'delete'),
+    text: 'A delete has no field manager, so BY is the etcd user or the certificate name, if known. Only the Kubernetes audit log shows who called the API server.',
+  },
+  {
+    isFor: ({ kind }) => kind === 'lease revoke',
+    text: 'An expired lease and a revoked lease look the same.',
+  },
+];
+
+/** Times are epoch ms. `isTruncated` means that the search stopped before the end of the WAL. */
+type SearchRange = { readonly from?: number | undefined; readonly to?: number | undefined; readonly isCut: boolean };
+
+/** Tracks the entries shown, to print a summary and the relevant caveats at the end. */
+export function createEntryNotes() {
+  const applicable = new Set<string>();
+  let count = 0;
+  return {
+    add: (entry: SingleEntry): void => {
+      count += 1;
+      for (const { isFor, text } of footnotes) if (!applicable.has(text) && isFor(entry)) applicable.add(text);
+    },
+    text: (coverage: LogReach, range: SearchRange, withFootnotes: boolean): string => {
+      const found = `${count === 0 ? 'No entry' : plural(count, '# entry', '# entries')}${formatSearchRange(range)}.`;
+      const shown = footnotes.map(({ text }) => text).filter((text) => withFootnotes && applicable.has(text));
+      return [`${found} ${describeCoverage(coverage, range)}`, ...describeGaps(coverage), ...shown]
+        .map((text) => paragraph(text))
+        .join('');
+    },
+  };
+}
+
+const formatSearchRange = ({ from, to }: SearchRange): string =>
+  `${from === undefined ? '' : ` from ${secondOf(from)}`}${to === undefined ? '' : ` up to ${secondOf(to)}`}`;
+
+function describeCoverage({ first, last, from, to }: LogReach, { isCut }: SearchRange): string {
+  if (first === undefined) return 'The WAL is empty.';
+  const indexes = `${isCut ? 'The WAL was read' : 'The WAL covers the range'} from index ${first} to ${last}`;
+  if (from === undefined || to === undefined)
+    return `${indexes}. It has no times, because only Kubernetes objects carry them.`;
+  return `${indexes}, from about ${secondOf(from)} to ${secondOf(to)} UTC.`;
+}
+
+function describeGaps({ missing, olderLeases, tooManyLeased }: LogReach): string[] {
+  return [
+    missing > 0 && `Missing entries in this range: ${formatInteger(missing)}. The WAL of another member can have them.`,
+    olderLeases > 0 &&
+      `Revoked leases that are older than the WAL: ${formatInteger(olderLeases)}. Keys attached to them before the WAL starts are not shown. --kind lease-revoke lists the revocations.`,
+    tooManyLeased &&
+      'Too many keys are attached to leases to track them all. Narrow the selection with --prefix or --key.',
+  ].filter((text) => text !== false);
 }

@@ -1,76 +1,318 @@
-import { formatInteger } from '../../model/basics/format.ts';
+import { formatBytes, formatInteger, formatRatio, plural } from '../../model/basics/format.ts';
 import type { Level } from '../../model/basics/severity.ts';
 import type { Step } from '../../model/basics/step.ts';
 import type { Comparison } from '../../model/files/compare.ts';
-import { type Inspected, partsOf } from '../../model/files/inspected.ts';
+import type { Checksum, Database, KeyFigure, Outline, PlaceUse } from '../../model/files/database.ts';
+import { type Inspected, partsOf, type StoredMember } from '../../model/files/inspected.ts';
 import type { FileJudgement } from '../../model/files/judgement.ts';
+import type { Log, LogSpan } from '../../model/files/log.ts';
+import type { Packed } from '../../model/files/packed.ts';
 import type { ExitCode } from '../../model/summary/verdict.ts';
 import { cleanLines, jsonText, type PrintableText } from '../../text/clean.ts';
-import { alignedRows } from '../aligned-rows.ts';
-import { paragraph, stepParagraph } from '../paragraph.ts';
-import { databaseText, type Extent } from './database-text.ts';
-import { figuresText } from './figures.ts';
-import { logText } from './log-text.ts';
+import { alignedRows, factsParagraph, paragraph, stepParagraph } from '../paragraph.ts';
 
-/** The word in front of a verdict on files. */
-const fileWords: Readonly<Record<Level, string>> = {
+const levelLabels: Readonly<Record<Level, string>> = {
   ok: 'OK',
   warning: 'WARNING',
   critical: 'DAMAGED',
   unknown: 'UNKNOWN',
 };
 
-/** The report on one path: the verdict, why, what to do, then figures and tables. */
-export function inspectText(inspected: Inspected, judgement: FileJudgement, extent: Extent): PrintableText {
-  return cleanLines([judgementText(judgement), '\n', figuresText(inspected), tables(inspected, extent)].join(''));
+export function inspectText(inspected: Inspected, assessment: FileJudgement, detail: Extent): PrintableText {
+  return cleanLines(
+    [formatAssessment(assessment), '\n', figuresText(inspected), formatUsageTables(inspected, detail)].join(''),
+  );
 }
 
-/** The verdict, what is to be known, and what to do, each once. */
-function judgementText({ level, headline, notes, steps: first = [] }: FileJudgement): string {
+function formatAssessment({ level, headline, notes, steps: first = [] }: FileJudgement): string {
   const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
-  const labelled = (word: string, texts: readonly Step[]) =>
-    texts.map((text, at) => stepParagraph(text, (at === 0 ? word : '').padEnd(6))).join('');
-  const more =
-    labelled(
-      'why',
-      notes.map(({ text }) => text),
-    ) + labelled('do', steps);
-  return paragraph(headline, `${fileWords[level]}  `) + (more === '' ? '' : `\n${more}`);
+  const formatLabeled = (label: string, texts: readonly Step[]) =>
+    texts.map((text, i) => stepParagraph(text, (i === 0 ? label : '').padEnd(6))).join('');
+  const reasons = notes.map(({ text }) => text);
+  const explanation = formatLabeled('why', reasons) + formatLabeled('do', steps);
+  return paragraph(headline, `${levelLabels[level]}  `) + (explanation === '' ? '' : `\n${explanation}`);
 }
 
-function tables(inspected: Inspected, extent: Extent): string {
+function formatUsageTables(inspected: Inspected, detail: Extent): string {
   const { database, log } = partsOf(inspected);
-  // With both of them, the log tells which keys are written most often.
-  const part = { ...extent, brief: database !== undefined && log !== undefined };
-  return (database ? databaseText(database, part) : '') + (log ? logText(log, part) : '');
+  // Shorten the tables if there are both, because the WAL already shows the most written keys.
+  const options = { ...detail, brief: database !== undefined && log !== undefined };
+  return (database ? databaseText(database, options) : '') + (log ? logText(log, options) : '');
 }
 
-/** Which of several files has the newest data, and a line for each of them. */
+/** Reports which of several files has the newest data, with one row per file. */
 export function comparisonText({ level, headline, positions }: Comparison): PrintableText {
-  const number = (value: number | undefined) => (value === undefined ? '-' : formatInteger(value));
-  const areSeveral = new Set(positions.flatMap(({ clusterId }) => clusterId ?? [])).size > 1;
-  const rows = positions.map((one) => [
-    fileWords[one.level],
-    number(one.committed),
-    number(one.term),
-    number(one.revision),
-    ...(areSeveral ? [one.clusterId ?? '-'] : []),
-    one.path,
+  const formatOptional = (value: number | undefined) => (value === undefined ? '-' : formatInteger(value));
+  const hasSeveralClusters = new Set(positions.flatMap(({ clusterId }) => clusterId ?? [])).size > 1;
+  const rows = positions.map((position) => [
+    levelLabels[position.level],
+    formatOptional(position.committed),
+    formatOptional(position.term),
+    formatOptional(position.revision),
+    ...(hasSeveralClusters ? [position.clusterId ?? '-'] : []),
+    position.path,
   ]);
-  const columns = ['STATE', 'COMMITTED', 'TERM', 'REVISION', ...(areSeveral ? ['CLUSTER'] : []), 'PATH'];
-  return cleanLines(`${paragraph(headline, `${fileWords[level]}  `)}\n${alignedRows({ columns, rows })}`);
+  const columns = ['STATE', 'COMMITTED', 'TERM', 'REVISION', ...(hasSeveralClusters ? ['CLUSTER'] : []), 'PATH'];
+  return cleanLines(`${paragraph(headline, `${levelLabels[level]}  `)}\n${alignedRows({ columns, rows })}`);
 }
 
-/** What was found under a path, with its verdict. */
 export type InspectedFile = { readonly inspected: Inspected; readonly judgement: FileJudgement };
 
-/** All that was found, for scripts: an object per path, and of several which is the newest. */
 export function inspectJson(
-  found: readonly InspectedFile[],
+  results: readonly InspectedFile[],
   comparison: Comparison | undefined,
   at: number,
   exitCode: ExitCode,
 ): PrintableText {
-  const files = found.map(({ inspected, judgement }) => ({ ...inspected, judgement }));
+  const files = results.map(({ inspected, judgement }) => ({ ...inspected, judgement }));
   return jsonText({ schema: 'etcdoc.inspect/v1', at: new Date(at).toISOString(), exitCode, comparison, files }, 2);
+}
+
+type StatRow = readonly [label: string, ...facts: string[]];
+
+export function figuresText(inspected: Inspected): string {
+  const rows: readonly StatRow[] = [['path', inspected.path], ...toStatRows(inspected)];
+  return rows.map(([label, ...facts]) => factsParagraph(facts, label.padEnd(10))).join('');
+}
+
+function toStatRows(inspected: Inspected): readonly StatRow[] {
+  const { database, log } = partsOf(inspected);
+  return [
+    ...(inspected.packed ? toArchiveRows(inspected.packed) : []),
+    ...(inspected.kind === 'outline' ? toOutlineRows(inspected.outline) : []),
+    ...(database ? toDatabaseRows(database) : []),
+    ...(database && inspected.kind === 'database' ? toRestoreRows(database) : []),
+    ...(log ? toWalRows(log) : []),
+    ...(inspected.kind === 'member' ? [toSnapshotRow(inspected.member)] : []),
+  ];
+}
+
+const toArchiveRows = ({ packing, entry }: Packed): StatRow[] => [
+  ...(packing.length === 0 ? [] : [['packed', ...packing.toReversed()] as const]),
+  ...(entry === undefined ? [] : [['read', entry] as const]),
+];
+
+const toOutlineRows = ({ fileBytes, neededBytes, checksum }: Outline): StatRow[] => [
+  ['database', formatBytes(fileBytes)],
+  ['checksum', ...(checksum === 'none' && fileBytes < neededBytes ? ['none'] : checksumTexts[checksum])],
+];
+
+function toSnapshotRow({ snapshots }: StoredMember): StatRow {
+  if (snapshots.length === 0) return ['snapshots', 'no raft snapshot'];
+  const newest = Math.max(...snapshots.map(({ index }) => index));
+  return [
+    'snapshots',
+    `${snapshots.length} raft ${plural(snapshots, 'snapshot')}`,
+    `the newest at entry ${formatInteger(newest)}`,
+  ];
+}
+
+function toDatabaseRows(database: Database): StatRow[] {
+  const { usedBytes, revision, compacted, revisions, members, index, term, alarms } = database;
+  if (isUnreadable(database)) return [['database', formatBytes(database.fileBytes), 'its content cannot be read']];
+  return [
+    [
+      'database',
+      formatBytes(database.fileBytes),
+      `${formatBytes(usedBytes)} in use`,
+      `${formatBytes(countFreeBytes(database))} free`,
+      `applied up to entry ${index === undefined ? '(unknown)' : formatInteger(index)}${term === undefined ? '' : ` of term ${term}`}`,
+    ],
+    [
+      'revision',
+      formatInteger(revision),
+      compacted === undefined ? 'never compacted' : `compacted up to ${formatInteger(compacted)}`,
+      `${formatInteger(revisions)} revisions retained`,
+    ],
+    ['members', ...(members.length === 0 ? ['none'] : members.map(formatMember)), ...formatVersion(database)],
+    ['alarms', ...(alarms.length === 0 ? ['none'] : alarms)],
+  ];
+}
+
+/** The counts of such a database are zero only because nothing could be read. */
+const isUnreadable = ({ faults, entries }: Database): boolean => faults.count > 0 && entries === 0;
+
+/** Rounds down to whole pages, so that a snapshot's checksum does not count. */
+const countFreeBytes = ({ fileBytes, usedBytes, pageBytes }: Database): number =>
+  Math.max(0, Math.floor((fileBytes - usedBytes) / pageBytes) * pageBytes);
+
+const formatMember = ({ id, name, learner }: Database['members'][number]): string =>
+  `${name === '' ? id : name}${learner ? ' (learner)' : ''}`;
+
+function formatVersion({ clusterVersion, storageVersion }: Database): string[] {
+  const version = storageVersion ?? clusterVersion;
+  return version === undefined ? [] : [`etcd ${version.split('.', 2).join('.')}`];
+}
+
+/** The rows that matter for a restore. */
+function toRestoreRows(database: Database): StatRow[] {
+  return [
+    // A truncated file has lost its checksum too, so do not suggest --skip-hash-check for it.
+    [
+      'checksum',
+      ...(database.checksum === 'none' && database.faults.count > 0 ? ['none'] : checksumTexts[database.checksum]),
+    ],
+    ...(isUnreadable(database)
+      ? []
+      : [['hash', database.hash.toString(16).padStart(8, '0'), ...formatTotalKeys(database)] as const]),
+  ];
+}
+
+/** The count of `etcdutl snapshot status` depends on etcdutl's version, not on the version that wrote the file. */
+function formatTotalKeys({ keys, entries }: Database): string[] {
+  const legacyCount = `${formatInteger(entries)} (before etcdutl 3.6)`;
+  if (keys === undefined) return [`total keys ${legacyCount}`];
+  return [`total keys ${formatInteger(keys)} (etcdutl snapshot status)`, ...(keys === entries ? [] : [legacyCount])];
+}
+
+const checksumTexts: Readonly<Record<Checksum, readonly string[]>> = {
+  right: ['right'],
+  wrong: ['WRONG'],
+  none: ['none, as in any copy from disk', 'a restore needs --skip-hash-check'],
+};
+
+function toWalRows(wal: Log): StatRow[] {
+  const { files, bytes, first, last, committed, elections, clusterId, memberId, replaced, kinds } = wal;
+  const newest = elections.at(-1);
+  return [
+    ['WAL', `${formatBytes(bytes)} in ${plural(files, '# file')}`, `committed up to entry ${formatInteger(committed)}`],
+    [
+      'entries',
+      ...(first === undefined || last === undefined ? ['none'] : [`${formatInteger(first)} to ${formatInteger(last)}`]),
+      ...(replaced > 0 ? [`${formatInteger(replaced)} replaced by a new leader`] : []),
+    ],
+    ...(newest === undefined ? [] : [toTermRow(newest, elections.length)]),
+    ...(kinds.length === 0
+      ? []
+      : [['kinds', ...kinds.map(({ kind, entries }) => `${kind} ${formatInteger(entries)}`)] as const]),
+    ['ids', `member ${memberId ?? '?'}`, `cluster ${clusterId ?? '?'}`],
+  ];
+}
+
+const toTermRow = ({ term, index }: Log['elections'][number], terms: number): StatRow => [
+  'term',
+  `${term}`,
+  `since entry ${formatInteger(index)}`,
+  ...(terms > 1 ? [`${terms} terms in this WAL`] : []),
+];
+
+/** `all` shows every row. `brief` shows fewer than usual, for a report with several tables. */
+export type Extent = { readonly all: boolean; readonly brief?: boolean | undefined };
+
+/** Shows the space used by resource, namespace and key. */
+export function databaseText(
+  { places, mostRevised, largest, faults }: Database,
+  { all, brief = false }: Extent,
+): string {
+  if (places.length === 0) return faults.count === 0 ? '\nIt contains no keys.\n' : '\nNo keys can be read.\n';
+  const keys = all ? 10 : brief ? 0 : 5;
+  return [
+    formatUsageTable(places, byResource, all ? Number.POSITIVE_INFINITY : brief ? 6 : 10),
+    all && places.some(({ namespace }) => namespace !== undefined) ? formatUsageTable(places, byNamespace) : '',
+    formatKeyTable('REVISIONS', 'MOST OFTEN WRITTEN', mostRevised.slice(0, keys), formatInteger, all),
+    formatKeyTable('SIZE', 'LARGEST', largest.slice(0, keys), formatBytes, all),
+  ].join('');
+}
+
+type Grouping = {
+  readonly header: string;
+  readonly of: (usage: PlaceUse) => string;
+  readonly other: (usage: PlaceUse) => string | undefined;
+};
+
+const byResource: Grouping = {
+  header: 'RESOURCE',
+  of: ({ resource }) => resource,
+  other: ({ namespace }) => namespace,
+};
+const byNamespace: Grouping = {
+  header: 'NAMESPACE',
+  of: ({ namespace = '(none)' }) => namespace,
+  other: ({ resource }) => resource,
+};
+
+/** Shows the totals of each group, and its largest contributor. */
+function formatUsageTable(
+  usages: readonly PlaceUse[],
+  { header, of, other }: Grouping,
+  maxRows = Number.POSITIVE_INFINITY,
+): string {
+  const total = sumUsage(usages).bytes;
+  const groups = [...Map.groupBy(usages, of)]
+    .map(([name, members]) => ({ name, largest: members[0], isOne: members.length === 1, ...sumUsage(members) }))
+    .toSorted((a, b) => b.bytes - a.bytes);
+  const rows = groups.slice(0, maxRows).map(({ name, largest, isOne, keys, revisions, bytes }) => {
+    const contributor = largest && other(largest);
+    const share = isOne || largest === undefined ? '' : ` (${formatRatio(largest.bytes / bytes)})`;
+    return [
+      name,
+      keys === undefined ? '?' : formatInteger(keys),
+      formatInteger(revisions),
+      formatBytes(bytes),
+      formatRatio(bytes / total),
+      contributor === undefined ? '' : `${contributor}${share}`,
+    ];
+  });
+  const omitted = groups.length - rows.length;
+  const columns = [header, 'KEYS', 'REVISIONS', 'SIZE', 'SHARE', 'MOST OF IT IN'];
+  const table = alignedRows({ columns, rows, cut: maxRows === Number.POSITIVE_INFINITY ? undefined : 0 });
+  return `\n${table}${omitted > 0 ? `and ${formatInteger(omitted)} more (use -v to list all)\n` : ''}`;
+}
+
+function sumUsage(usages: readonly PlaceUse[]) {
+  const sum = (value: (usage: PlaceUse) => number) => usages.reduce((total, usage) => total + value(usage), 0);
+  return {
+    keys: usages.some(({ keys }) => keys === undefined) ? undefined : sum(({ keys }) => keys ?? 0),
+    revisions: sum(({ revisions }) => revisions),
+    bytes: sum(({ bytes }) => bytes),
+  };
+}
+
+function formatKeyTable(
+  header: string,
+  title: string,
+  stats: readonly KeyFigure[],
+  format: (value: number) => string,
+  showFullKeys: boolean,
+): string {
+  if (stats.length === 0) return '';
+  const rows = stats.map(({ key, value }) => [format(value), key]);
+  return `\n${alignedRows({ columns: [header, title], rows, cut: showFullKeys ? undefined : 1 })}`;
+}
+
+/** Shows the WAL's writes by resource and writer, by time, and by entry kind. */
+export function logText({ uses, kinds, spans, bytes: walBytes }: Log, { all, brief = false }: Extent): string {
+  const shown = all ? uses : uses.slice(0, brief ? 6 : 10);
+  const omitted = uses.length - shown.length;
+  const rows = shown.map(({ resource, writer = '-', writes, bytes }) => [
+    resource,
+    writer,
+    formatInteger(writes),
+    formatBytes(bytes),
+    formatRatio(bytes / walBytes),
+  ]);
+  const table = alignedRows({
+    columns: ['WRITTEN TO', 'BY', 'WRITES', 'SIZE', 'SHARE'],
+    rows,
+    cut: all ? undefined : 0,
+  });
+  const kindRows = kinds.map(({ kind, entries, bytes }) => [kind, formatInteger(entries), formatBytes(bytes)]);
+  return [
+    rows.length === 0
+      ? ''
+      : `\n${table}${omitted > 0 ? `and ${formatInteger(omitted)} more (use -v to list all)\n` : ''}`,
+    brief || spans.length < 2 ? '' : `\n${formatSpanTable(spans)}`,
+    all ? `\n${alignedRows({ columns: ['KIND OF ENTRY', 'ENTRIES', 'SIZE'], rows: kindRows })}` : '',
+  ].join('');
+}
+
+function formatSpanTable(spans: readonly LogSpan[]): string {
+  const formatMinute = (at: number) => new Date(at).toISOString().slice(0, 16).replace('T', ' ');
+  const rows = spans.map(({ from, entries, bytes, mostly }) => [
+    formatMinute(from),
+    formatInteger(entries),
+    formatBytes(bytes),
+    mostly === undefined ? '-' : `${mostly.resource}${mostly.writer === undefined ? '' : ` by ${mostly.writer}`}`,
+  ]);
+  return alignedRows({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'MOSTLY'], rows, cut: 3 });
 }

@@ -1,27 +1,34 @@
-import { anySeesLeader } from '../../model/sample/access.ts';
+import type { Unit } from '../../model/basics/format.ts';
+import { ownMetricIds, readingOf } from '../../model/metrics/own-metrics.ts';
+import { type MetricId, metricIds, registry } from '../../model/metrics/registry.ts';
+import { anySeesLeader, labelOf, lacksAddress, seesLeader } from '../../model/sample/access.ts';
 import { judge } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import { isQuorumHidden } from '../../model/view/quorum.ts';
-import type { ClusterView } from '../../model/view/view.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import type { WriteRates, WritesView } from '../../model/view/writes-view.ts';
 import { underAllNames } from '../cause-names.ts';
 import { type Family, gaugeFamily, moment, one, states } from './exposition-family.ts';
-import { memberFamilies, upFamily } from './exposition-members.ts';
-import { writesFamilies } from './exposition-writes.ts';
 
-/** A view as metrics. `silent` is for a view that is too old: it gives only that its members do not answer. */
+/** Set `silent` for a stale view, which only exports that its members are down. */
 export function viewFamilies(view: ClusterView, { silent = false } = {}): readonly Family[] {
   const up = upFamily(view, silent);
   return silent
     ? [up]
-    : [up, ...clusterFamilies(view), ...writesFamilies(view.writes), ...memberFamilies(view), ...judgedFamilies(view)];
+    : [
+        up,
+        ...buildClusterFamilies(view),
+        ...writesFamilies(view.writes),
+        ...memberFamilies(view),
+        ...buildVerdictFamilies(view),
+      ];
 }
 
-/** What is true of the cluster as a whole. */
-function clusterFamilies(view: ClusterView): readonly Family[] {
+function buildClusterFamilies(view: ClusterView): readonly Family[] {
   const { quorum, leader, freshness } = view;
-  // The number of members is known from the member list alone, their health only from answers.
-  const listed = view.clusterId !== undefined && view.members.length > 0;
-  const asked = listed && view.members.some(({ access }) => access !== 'down') && !isQuorumHidden(view);
+  // The member list provides the number of members, but their health requires responses.
+  const hasMemberList = view.clusterId !== undefined && view.members.length > 0;
+  const hasResponses = hasMemberList && view.members.some(({ access }) => access !== 'down') && !isQuorumHidden(view);
   return [
     gaugeFamily('etcdoc_cluster_info', 'Id and versions of the cluster; always 1.', [
       [
@@ -33,18 +40,18 @@ function clusterFamilies(view: ClusterView): readonly Family[] {
         view.clusterId === undefined ? undefined : 1,
       ],
     ]),
-    one('etcdoc_cluster_members', 'Members of the cluster.', listed ? view.members.length : undefined),
-    one('etcdoc_quorum_voters', 'Voting members.', listed ? quorum.voters : undefined),
+    one('etcdoc_cluster_members', 'Members of the cluster.', hasMemberList ? view.members.length : undefined),
+    one('etcdoc_quorum_voters', 'Voting members.', hasMemberList ? quorum.voters : undefined),
     one(
       'etcdoc_quorum_healthy_voters',
       'Voters that respond and see a leader.',
-      asked && quorum.unknown === undefined ? quorum.healthy : undefined,
+      hasResponses && quorum.unknown === undefined ? quorum.healthy : undefined,
     ),
-    one('etcdoc_quorum_needed_voters', 'Voters needed for quorum.', listed ? quorum.needed : undefined),
+    one('etcdoc_quorum_needed_voters', 'Voters needed for quorum.', hasMemberList ? quorum.needed : undefined),
     one(
       'etcdoc_quorum_can_lose_voters',
       'Voter failures that the cluster can still tolerate.',
-      asked && quorum.unknown === undefined ? quorum.canLose : undefined,
+      hasResponses && quorum.unknown === undefined ? quorum.canLose : undefined,
     ),
     gaugeFamily(
       'etcdoc_quorum_state',
@@ -85,14 +92,14 @@ function clusterFamilies(view: ClusterView): readonly Family[] {
   ];
 }
 
-/** Labels of a member or of the cluster, which has no id. */
+/** The cluster as a subject has no `member_id`. */
 export const subjectLabels = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>) => ({
   member: subjectName,
   member_id: subject === 'cluster' ? '' : subject,
 });
 
-/** Verdict, findings and causes of this moment; alerts, which last over time, are among the daemon's own metrics. */
-function judgedFamilies(view: ClusterView): readonly Family[] {
+/** The current verdict, findings and causes. The daemon exports alerts with its own metrics. */
+function buildVerdictFamilies(view: ClusterView): readonly Family[] {
   return [
     gaugeFamily(
       'etcdoc_verdict',
@@ -126,4 +133,151 @@ function judgedFamilies(view: ClusterView): readonly Family[] {
       (view.unmeasured ?? []).map((unmeasured) => [{ check: unmeasured.check, ...subjectLabels(unmeasured) }, 1]),
     ),
   ];
+}
+
+/** Limits cardinality. Only the most written resources get their own series. */
+const maxResources = 20;
+const othersLabel = 'others';
+
+/** Groups by resource only, because writers and namespaces would create too many series. */
+export function writesFamilies(writes: WritesView | undefined): readonly Family[] {
+  if (writes === undefined || writes.seconds === 0) return [];
+  const resources = new Map<string, { writes: number; bytes: number }>();
+  const add = (resource: string, { writesPerSecond, bytesPerSecond }: WriteRates) => {
+    const name = resources.has(resource) || resources.size < maxResources ? resource : othersLabel;
+    const sum = resources.get(name) ?? { writes: 0, bytes: 0 };
+    resources.set(name, { writes: sum.writes + writesPerSecond, bytes: sum.bytes + bytesPerSecond });
+  };
+  for (const writer of writes.writers) add(keepFirstSegment(writer.resource), writer);
+  add(othersLabel, writes.others);
+  const toSeries = (value: (sum: { writes: number; bytes: number }) => number) =>
+    [...resources].map(([resource, sum]) => [{ resource }, value(sum)] as const);
+  return [
+    gaugeFamily(
+      'etcdoc_resource_writes_per_second',
+      'Puts and deletes of the whole cluster by resource, from the WAL of one member.',
+      toSeries((sum) => sum.writes),
+    ),
+    gaugeFamily(
+      'etcdoc_resource_written_bytes_per_second',
+      'Bytes that these writes take in the log, by resource.',
+      toSeries((sum) => sum.bytes),
+    ),
+  ];
+}
+
+/** /metrics is usually open, and the second segment of a key is often a session id or a user name. */
+const keepFirstSegment = (resource: string): string => /^\/?[^/]+\//.exec(resource)?.[0] ?? resource;
+
+/** Includes the ID because member names are not unique. */
+const toMemberLabels = ({ sample, id }: MemberView) => ({ member: labelOf(sample), member_id: id });
+
+/** Covers unreachable members too. */
+export function upFamily(view: ClusterView, isStale: boolean): Family {
+  return gaugeFamily(
+    'etcdoc_up',
+    'Whether the member responded to the last poll, over gRPC or with its metrics.',
+    view.members.map((member) => [
+      toMemberLabels(member),
+      lacksAddress(member.sample) && !isStale ? undefined : !isStale && member.access !== 'down',
+    ]),
+  );
+}
+
+export function memberFamilies(view: ClusterView): readonly Family[] {
+  // Omit the values of unreachable members, because stale values would look current.
+  const reachable = view.members.filter(({ access }) => access !== 'down');
+  const memberGauge = (name: string, help: string, value: (member: MemberView) => number | boolean | undefined) =>
+    gaugeFamily(
+      name,
+      help,
+      reachable.map((member) => [toMemberLabels(member), value(member)]),
+    );
+  return [
+    ...metricIds.map((id) => memberGauge(metricName(id), formatHelp(id), ({ readings }) => readings[id].value)),
+    gaugeFamily(
+      'etcdoc_own_metric',
+      'The metrics defined in the config file, each in its base unit.',
+      ownMetricIds(view).flatMap((id) =>
+        reachable.map((member) => [{ ...toMemberLabels(member), metric: id }, readingOf(member, id).value] as const),
+      ),
+    ),
+    buildPeerRttFamily(view, reachable),
+    memberGauge('etcdoc_is_leader', 'Whether the member is the leader.', ({ role }) => role === 'leader'),
+    memberGauge('etcdoc_sees_leader', 'Whether the member sees a leader.', ({ sample }) => seesLeader(sample)),
+    memberGauge('etcdoc_is_learner', 'Whether the member is a learner.', ({ role }) => role === 'learner'),
+    memberGauge(
+      'etcdoc_serving_certificate_not_after_timestamp_seconds',
+      "Expiry time of the member's serving certificate.",
+      ({ sample }) => (sample.servingCertNotAfter === undefined ? undefined : sample.servingCertNotAfter / 1000),
+    ),
+    memberGauge(
+      'etcdoc_scrape_duration_seconds',
+      "Duration of the last scrape of the member's metrics.",
+      ({ sample }) => sample.metrics?.seconds,
+    ),
+    memberGauge('etcdoc_scrape_bytes', "Size of the member's metrics page.", ({ sample }) => sample.metrics?.bytes),
+    gaugeFamily(
+      'etcdoc_member_info',
+      'Version and endpoint of the member; always 1.',
+      reachable.map((member) => [
+        { ...toMemberLabels(member), version: member.version ?? '', endpoint: member.sample.endpoint },
+        1,
+      ]),
+    ),
+    gaugeFamily(
+      'etcdoc_member_access',
+      'What is reachable: gRPC and metrics (full), one of the two, or nothing (down).',
+      view.members.flatMap((member) =>
+        states('access', ['full', 'api-only', 'metrics-only', 'down'], member.access, toMemberLabels(member)),
+      ),
+    ),
+    gaugeFamily(
+      'etcdoc_member_level',
+      "The member's worst severity level.",
+      view.members.flatMap((member) =>
+        states('level', ['ok', 'warning', 'critical', 'unknown'], member.level, toMemberLabels(member)),
+      ),
+    ),
+  ];
+}
+
+function buildPeerRttFamily(view: ClusterView, reachable: readonly MemberView[]): Family {
+  return gaugeFamily(
+    'etcdoc_peer_pair_rtt_p99_seconds',
+    'Round-trip time from one member to another, as measured by the first.',
+    reachable.flatMap((from) =>
+      view.members.flatMap((to) => {
+        const value = view.rtt[from.id]?.[to.id]?.value;
+        return [[{ ...toMemberLabels(from), peer: labelOf(to.sample), peer_id: to.id }, value] as const];
+      }),
+    ),
+  );
+}
+
+function formatHelp(id: MetricId): string {
+  const { title, help, needs, sinceVersion } = registry[id];
+  const since = sinceVersion === undefined ? '' : ` Needs etcd ${sinceVersion} or later.`;
+  return `${title}: ${help}${needs === undefined || help.includes(needs) ? '' : ` Needs ${needs}.`}${since}`;
+}
+
+const unitSuffixes: Readonly<Record<Unit, string>> = {
+  seconds: '_seconds',
+  bytes: '_bytes',
+  bytesPerSecond: '_bytes_per_second',
+  perSecond: '_per_second',
+  ratio: '_ratio',
+  cores: '_cores',
+  entries: '_entries',
+  count: '',
+};
+
+/** Returns the ID in snake case with a prefix and the base unit, such as `etcdoc_wal_fsync_p99_seconds`. */
+export function metricName(id: MetricId): string {
+  const suffix = unitSuffixes[registry[id].unit];
+  const name = id
+    // The unit must come last, so secondsToQuota becomes etcdoc_time_to_quota_seconds.
+    .replace(/^seconds(?=[A-Z])/, 'time')
+    .replace(/[A-Z]+/g, (letters) => `_${letters.toLowerCase()}`);
+  return `etcdoc_${name.endsWith(suffix) ? name : `${name}${suffix}`}`;
 }

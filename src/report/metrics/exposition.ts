@@ -2,14 +2,14 @@ import { Counter, Gauge, Registry } from 'prom-client';
 import type { Family } from './exposition-family.ts';
 import { type ExpositionFormat, expositionTypes } from './exposition-format.ts';
 
-/** The families in one of the two formats. Each call has its own registry, so that series of members that are gone disappear. */
+/** Uses a new registry for each call, so that the series of removed members disappear. */
 export function writeExposition(families: readonly Family[], format: ExpositionFormat): Promise<string> {
   const registry = new Registry();
   registry.setContentType(expositionTypes[format] as never);
   for (const { name, type, help, series } of families) {
     if (series.length === 0) continue;
     const labelNames = [...new Set(series.flatMap(({ labels }) => Object.keys(labels)))];
-    // OpenMetrics wants quotes in a help escaped, the text format forbids it.
+    // OpenMetrics requires quotes in help text to be escaped, and the text format forbids that.
     const options = { name, help: help.replaceAll('"', "'"), labelNames, registers: [registry] };
     if (type === 'counter') {
       const counter = new Counter(options);

@@ -1,59 +1,105 @@
 import { clockTime, dayTime } from '../../model/basics/clock.ts';
 import type { Period } from '../../model/summary/period/period.ts';
+import { clean } from '../../text/clean.ts';
+import { fit, width } from '../../text/width.ts';
 import { html, type Markup } from './markup.ts';
+import { stepNames } from './sections.ts';
 
-/** The width of every figure, and where its time begins and ends: the same time stands at the same place in all. */
+/** All figures share this horizontal layout, so that their time axes line up. */
 export const plot = { width: 860, left: 96, right: 836 } as const;
 
-/** Where a wall time stands; one outside the period stands at its edge. */
+/** Maps epoch ms to an x coordinate, clamped to the plot area. */
 export const xOf = ({ from, to }: Period, at: number): number =>
   plot.left + (plot.right - plot.left) * Math.min(1, Math.max(0, (at - from) / (to - from)));
 
 type Bar = { readonly look: string; readonly at: number; readonly endedAt: number };
 
-/** A time as a rectangle, wide enough to be seen however short it was. */
+/** Has a minimum width, so that a short interval stays visible. */
 export function barOf(period: Period, { look, at, endedAt }: Bar, y: number, height: number): Markup {
   const x = xOf(period, at);
   return html`<rect class="${look}" x="${x}" y="${y}" width="${Math.max(1.5, xOf(period, endedAt) - x)}" height="${height}"/>`;
 }
 
-/** An entry of a legend. */
-export const legendOf = (sample: Markup, label: string): Markup =>
-  html`<span><svg aria-hidden="true">${sample}</svg>${label}</span>`;
+export const legendOf = (swatch: Markup, label: string): Markup =>
+  html`<span><svg aria-hidden="true">${swatch}</svg>${label}</span>`;
 
 type Figure = {
   readonly title: string;
   readonly legend: readonly Markup[];
-  /** Between these the values are drawn. */
+  /** `top` and `bottom` bound the plot area. */
   readonly top: number;
   readonly bottom: number;
   readonly drawing: readonly Markup[];
 };
 
-/** A drawing with its title, its time axis and the gaps of the samples. */
+/** Adds the title, the time axis and the sampling gaps to a drawing. */
 export function figureOf(period: Period, { title, legend, top, bottom, drawing }: Figure): Markup {
   const gaps = period.gaps.longest.map((gap) => barOf(period, { ...gap, look: 'gap' }, top, bottom - top));
   return html`<figure><figcaption><b>${title}</b>${legend}</figcaption>
-<svg viewBox="0 0 ${plot.width} ${bottom + 20}" role="img" aria-label="${title}">${axisOf(period, bottom)}${gaps}${drawing}</svg></figure>\n`;
+<svg viewBox="0 0 ${plot.width} ${bottom + 20}" role="img" aria-label="${title}">${renderTimeAxis(period, bottom)}${gaps}${drawing}</svg></figure>\n`;
 }
 
-const day = 86_400;
+const secondsPerDay = 86_400;
 const tickSeconds: readonly number[] = [
   1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200,
 ];
-const mostTicks = 8;
+const maxTicks = 8;
 
-function axisOf(period: Period, y: number): Markup[] {
-  const least = (period.to - period.from) / 1000 / mostTicks;
-  const seconds = tickSeconds.find((one) => one >= least) ?? Math.ceil(least / day) * day;
+function renderTimeAxis(period: Period, y: number): Markup[] {
+  const minStep = (period.to - period.from) / 1000 / maxTicks;
+  const seconds = tickSeconds.find((step) => step >= minStep) ?? Math.ceil(minStep / secondsPerDay) * secondsPerDay;
   const ticks: Markup[] = [];
   for (let tick = Math.ceil(period.from / 1000 / seconds) * seconds; tick * 1000 <= period.to; tick += seconds) {
     const at = tick * 1000;
-    const text = tick % day === 0 ? dayTime(at).slice(5, 10) : clockTime(at).slice(0, seconds < 60 ? 8 : 5);
+    const text = tick % secondsPerDay === 0 ? dayTime(at).slice(5, 10) : clockTime(at).slice(0, seconds < 60 ? 8 : 5);
     const x = xOf(period, at);
     ticks.push(
       html`<path class="grid" d="M${x} ${y}v5"/><text x="${x}" y="${y + 16}" text-anchor="middle">${text}</text>`,
     );
   }
   return ticks;
+}
+
+type Mark = { readonly x: number; readonly text: string };
+
+/** Returns the node maintenance steps and the user's marks, from left to right. */
+export function marksOf(period: Period): Mark[] {
+  const steps = period.nodeSteps.flatMap((node) => stepNames.map((step) => ({ at: node[`${step}At`], text: step })));
+  return [...steps, ...period.happenings.filter(({ kind }) => kind === 'mark')]
+    .flatMap(({ at, text }) => (at !== undefined && at >= period.from ? [{ x: xOf(period, at), text }] : []))
+    .sort((a, b) => a.x - b.x);
+}
+
+export const markLine = ({ x, text }: Mark, top: number, bottom: number): Markup =>
+  html`<path class="step" d="M${x} ${top}V${bottom}"><title>${text}</title></path>`;
+
+const rowHeight = 14;
+const maxLabelRows = 5;
+const letterWidth = 6.8;
+
+/** Puts each label in the first row where it fits. A mark whose label fits nowhere gets only its line. */
+export function labelsOf(marks: readonly Mark[]): { height: number; draw: (bottom: number) => Markup[] } {
+  const rowEnds: number[] = [];
+  const placed = marks.map((mark) => {
+    const text = fit(clean(mark.text), 24, 'left').trimEnd();
+    const labelWidth = width(text) * letterWidth + 6;
+    const isLeft = mark.x + labelWidth > plot.width;
+    const start = isLeft ? mark.x - labelWidth : mark.x;
+    const row = [...rowEnds, 0].findIndex((end) => end <= start);
+    if (row === maxLabelRows) return { mark, row };
+    rowEnds[row] = start + labelWidth;
+    const [x, anchor] = isLeft ? [mark.x - 3, 'end'] : [mark.x + 3, 'start'];
+    return {
+      mark,
+      row,
+      label: html`<text x="${x}" y="${(row + 1) * rowHeight + 2}" text-anchor="${anchor}">${text}</text>`,
+    };
+  });
+  return {
+    height: rowEnds.length * rowHeight + 8,
+    draw: (bottom) => [
+      ...placed.map(({ mark, row }) => markLine(mark, row * rowHeight + 7, bottom)),
+      ...placed.flatMap(({ label }) => label ?? []),
+    ],
+  };
 }

@@ -3,15 +3,16 @@ import { clean } from '../../text/clean.ts';
 /** A piece of HTML or SVG in which all text is escaped. */
 export type Markup = { readonly markup: string };
 
-type Part = string | number | Markup | readonly Markup[] | undefined;
+type TemplateValue = string | number | Markup | readonly Markup[] | undefined;
 
-/** A template of HTML. Each string that is put in is cleaned and escaped; a number is a coordinate. */
-export const html = (fixed: TemplateStringsArray, ...parts: readonly Part[]): Markup => ({
-  markup: fixed.map((text, at) => text + written(parts[at])).join(''),
+/** A template tag that sanitizes and escapes strings, and rounds numbers as coordinates. */
+export const html = (literals: TemplateStringsArray, ...values: readonly TemplateValue[]): Markup => ({
+  markup: literals.map((text, i) => text + serialize(values[i])).join(''),
 });
 
-function written(part: Part = ''): string {
-  if (typeof part === 'number') return `${Number(part.toFixed(1))}`;
-  if (typeof part === 'string') return clean(part).replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
-  return 'markup' in part ? part.markup : part.map(written).join('');
+function serialize(value: TemplateValue = ''): string {
+  if (typeof value === 'number') return `${Number(value.toFixed(1))}`;
+  if (typeof value === 'string')
+    return clean(value).replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+  return 'markup' in value ? value.markup : value.map(serialize).join('');
 }

@@ -3,37 +3,34 @@ import { formatDuration } from '../../model/basics/format.ts';
 import type { Period } from '../../model/summary/period/period.ts';
 import { type Span, type Spans, secondsOf } from '../../model/summary/period/spans.ts';
 
-/** "2026-12-22". */
+/** For example, "2026-12-22". */
 export const dayOf = (at: number): string => dayTime(at).slice(0, 10);
 
-/** The time of day; with month and day, unless the whole period lies in that day. */
+/** Includes the month and day unless the whole period is within that day. */
 export function timeIn({ from, to }: Period, at: number): string {
   const day = dayOf(at);
   return day === dayOf(from) && day === dayOf(to) ? clockTime(at) : `${day.slice(5)} ${clockTime(at)}`;
 }
 
-const duration = (seconds: number, isCut: boolean): string =>
-  isCut ? `at least ${seconds === 0 ? 'one sample' : formatDuration(seconds)}` : formatDuration(seconds);
+const formatLength = (seconds: number, isLowerBound: boolean): string =>
+  isLowerBound ? `at least ${seconds === 0 ? 'one sample' : formatDuration(seconds)}` : formatDuration(seconds);
 
-/** "50s", or "at least 50s". */
-export const lengthOf = (span: Span): string => duration(secondsOf(span), span.isCut);
+/** For example, "50s" or "at least 50s". */
+export const lengthOf = (span: Span): string => formatLength(secondsOf(span), span.isCut);
 
-/** The same of all spans together. */
-export const totalOf = ({ seconds, longest }: Spans): string =>
-  duration(
-    seconds,
-    longest.some(({ isCut }) => isCut),
-  );
+const isPartial = ({ isCut }: Span): boolean => isCut;
 
-const mostListed = 6;
+export const totalOf = ({ seconds, longest }: Spans): string => formatLength(seconds, longest.some(isPartial));
 
-/** The longest spans in the order of time: "50s from 06:46:10, 4s from 07:26:00 and 3 more". */
+const maxListedSpans = 6;
+
+/** Lists the longest spans chronologically, as in "50s from 06:46:10, 4s from 07:26:00 and 3 more". */
 export function listOf(period: Period, { longest, count }: Spans): string {
-  const listed = longest.slice(0, mostListed).sort((a, b) => a.at - b.at);
+  const listed = longest.slice(0, maxListedSpans).sort((a, b) => a.at - b.at);
   const texts = listed.map((span) =>
     span.endedAt < span.at
       ? `the clock was set back from ${timeIn(period, span.at)} to ${timeIn(period, span.endedAt)}`
       : `${lengthOf(span)} from ${timeIn(period, span.at)}`,
   );
-  return `${texts.join(', ')}${count > mostListed ? ` and ${count - mostListed} more` : ''}`;
+  return `${texts.join(', ')}${count > maxListedSpans ? ` and ${count - maxListedSpans} more` : ''}`;
 }

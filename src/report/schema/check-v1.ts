@@ -10,16 +10,16 @@ import { causeNames, formerCauseNames } from '../../model/view/cause.ts';
 const id = z.string().regex(/^[0-9a-f]{1,16}$/);
 const count = z.int().nonnegative();
 const decimal = z.string().regex(/^\d+$/);
-const moment = z.iso.datetime();
+const timestamp = z.iso.datetime();
 const number = z.number().nullable();
 const severity = z.enum(['info', 'warning', 'critical']);
 const texts = z.array(z.string());
-/** Names that grow from release to release: a reader must take one it does not know. */
-const name = (known: readonly string[]) =>
+/** Later releases can add values, so consumers must accept unknown ones. */
+const openEnum = (examples: readonly string[]) =>
   z
     .string()
     .min(1)
-    .meta({ examples: [...known] });
+    .meta({ examples: [...examples] });
 
 const provenance = z.strictObject({
   etcdoc: z.string().min(1).describe('etcdoc version'),
@@ -28,18 +28,18 @@ const provenance = z.strictObject({
   recorded: z.boolean(),
   origin: z.string().optional().describe('source of the endpoints, if they were discovered'),
   samples: count.describe('samples used for this report; rates need at least 2'),
-  rules: name(rulesOptions).describe('alert rule set'),
+  rules: openEnum(rulesOptions).describe('alert rule set'),
 });
 
 const controlPlane = z.strictObject({
-  readAt: moment,
+  readAt: timestamp,
   components: z.array(
     z.strictObject({
-      kind: name(componentKinds),
+      kind: openEnum(componentKinds),
       host: z.string().nullable().describe('holder of the lease; null if it was released'),
       lives: z.boolean(),
-      leadsSince: moment.nullable(),
-      renewedAt: moment,
+      leadsSince: timestamp.nullable(),
+      renewedAt: timestamp,
     }),
   ),
   problem: z.string().nullable().describe('why some leases could not be read'),
@@ -67,13 +67,13 @@ const cluster = z.strictObject({
 
 const reading = z.strictObject({
   value: number.describe('null if unknown; unknown is never 0'),
-  unit: name([...new Set(Object.values(registry).map(({ unit }) => unit))]),
+  unit: openEnum([...new Set(Object.values(registry).map(({ unit }) => unit))]),
   level: z.enum(['ok', 'warning', 'critical', 'unknown']),
   unknown: z
     .enum(['down', 'no-metrics', 'not-exposed', 'collecting', 'no-observations', 'not-asked'])
     .optional()
     .describe('why there is no value'),
-  reason: name(Object.keys(unknownReasons))
+  reason: openEnum(Object.keys(unknownReasons))
     .optional()
     .describe('the exact reason; `unknown` has the closest one that earlier releases used'),
 });
@@ -103,7 +103,7 @@ const member = z.strictObject({
 });
 
 const finding = z.strictObject({
-  check: name(checkIds),
+  check: openEnum(checkIds),
   severity,
   subject: z.string().describe('member name, or cluster'),
   value: number,
@@ -114,8 +114,8 @@ const finding = z.strictObject({
 });
 
 const cause = z.strictObject({
-  cause: name(causeNames),
-  formerNameOf: name(Object.keys(formerCauseNames))
+  cause: openEnum(causeNames),
+  formerNameOf: openEnum(Object.keys(formerCauseNames))
     .optional()
     .describe('marks a duplicate of the named cause under its name in earlier releases'),
   subject: z.string().describe('member name, or cluster'),
@@ -124,16 +124,16 @@ const cause = z.strictObject({
   text: z.string().min(1),
   headline: z.string().min(1).describe('the cause as a sentence that names the member'),
   effect: z.string().nullable().describe('what still works and what is at risk'),
-  because: z.array(name(checkIds)).describe('checks whose findings support it'),
+  because: z.array(openEnum(checkIds)).describe('checks whose findings support it'),
   evidence: texts,
   against: z.string().nullable().describe('what was ruled out, and why'),
   next: texts.describe('what to do, in order'),
   dont: z.string().nullable().describe('what to avoid meanwhile'),
-  since: moment.nullable(),
+  since: timestamp.nullable(),
 });
 
 const diagnosis = z.strictObject({
-  badge: name(badgeWords).describe('state of the cluster for its clients'),
+  badge: openEnum(badgeWords).describe('state of the cluster for its clients'),
   headline: z.string().min(1).describe('what is wrong, in one sentence'),
   effect: z.string().nullable().describe('what still works, and since when the rest has failed'),
   subject: z.string().describe('member name, or cluster'),
@@ -143,13 +143,13 @@ const diagnosis = z.strictObject({
   others: texts.describe('other problems, worst first'),
   notes: texts.describe('notable activity that is not a problem'),
   goOn: z
-    .strictObject({ word: name(['GO', 'WAIT', 'STOP']), text: z.string().min(1) })
+    .strictObject({ word: openEnum(['GO', 'WAIT', 'STOP']), text: z.string().min(1) })
     .optional()
     .describe('during node maintenance, whether it is safe to continue'),
   unjudged: z
     .array(
       z.strictObject({
-        check: name(checkIds),
+        check: openEnum(checkIds),
         text: z.string().min(1),
         windowSeconds: z.number().positive().describe('a --window that is long enough to check it'),
       }),
@@ -188,16 +188,16 @@ const drain = z.strictObject({
 });
 
 const unmeasured = z.strictObject({
-  check: name(checkIds),
+  check: openEnum(checkIds),
   subject: z.string().describe('member name, or cluster'),
   text: z.string().min(1),
 });
 
-/** What the object of `check -o json` holds, whole: what is not here is not printed. */
+/** The complete schema of `check -o json`. No other fields are printed. */
 export const checkV1 = z.strictObject({
   schema: z.literal('etcdoc.check/v1'),
   from: provenance.optional().describe('absent in the output of top'),
-  at: moment,
+  at: timestamp,
   windowSeconds: z.number().nonnegative().describe('0 for --quick, which has no rates or latencies'),
   verdict: z.enum(['healthy', 'degraded', 'unhealthy', 'unknown']),
   exitCode: z.union([z.literal(0), z.literal(1), z.literal(3)]),
@@ -219,16 +219,15 @@ export const checkV1 = z.strictObject({
     .describe('null if etcd holds no Kubernetes data, or it was not read'),
 });
 
-/** An object of `check -o json`. */
-export type CheckV1 = Whole<z.infer<typeof checkV1>>;
+export type CheckV1 = DeepReadonly<z.infer<typeof checkV1>>;
 
-type Whole<T> = T extends readonly (infer E)[]
-  ? readonly Whole<E>[]
+type DeepReadonly<T> = T extends readonly (infer E)[]
+  ? readonly DeepReadonly<E>[]
   : T extends object
-    ? { readonly [K in keyof T]: Whole<T[K]> }
+    ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
     : T;
 
-/** The JSON Schema of it. Open where the program's own schema is strict, as a later release may add keys. */
+/** Unlike the strict zod schema, the JSON Schema allows additional properties, which a later release can add. */
 export function checkV1JsonSchema(): Record<string, unknown> {
   const { $schema, ...rest } = z.toJSONSchema(checkV1, {
     override: ({ jsonSchema }) => {

@@ -1,4 +1,4 @@
-/** The deadline of 2 s is counted in timer ticks, so that the time in which etcdoc is suspended or gets no CPU does not count. */
+/** The 2 s deadline is counted in timer ticks, to exclude time in which etcdoc is suspended or starved of CPU. */
 const deadline = { tickMs: 250, ticks: 8 };
 
 /** A call that has missed its deadline and has not returned yet. */
@@ -20,8 +20,8 @@ type Job = {
 export type CallQueue = ReturnType<typeof createCallQueue>;
 
 /**
- * Runs the calls to one file system one at a time, so that a hang blocks only one thread. When a call misses the deadline, it and all other
- * calls fail with a HungError, without a wait, until it returns.
+ * Runs the calls to a file system one at a time, so that a hang blocks only one thread. Once a call misses the
+ * deadline, all calls fail immediately with a HungError until it returns.
  */
 export function createCallQueue() {
   let waiting: Job[] = [];

@@ -9,7 +9,7 @@ export type FileCalls = typeof threadCalls;
 const [stat, lstat, fstat] = [promisify(fs.stat), promisify(fs.lstat), promisify(fs.fstat)];
 const open = promisify(fs.open);
 
-/** The file system calls, on the runtime's thread pool. Except for `read`, arguments and results are JSON, so that a helper process can make the calls. */
+/** Runs on the thread pool. Except for `read`, arguments and results are JSON, so a helper process can relay them. */
 export const threadCalls = {
   stat: async (path: string) => toFileStat(await stat(path)),
   lstat: async (path: string) => toFileStat(await lstat(path)),

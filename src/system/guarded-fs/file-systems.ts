@@ -45,10 +45,10 @@ function lookUp(path: string, linksLeft: number): FileSystem {
   const parts = inside.split('/');
   for (let count = 2; count <= parts.length && linksLeft > 0; count += 1) {
     const prefix = parts.slice(0, count).join('/');
-    const here = toFileSystem(mountAt(mounts, prefix));
-    if (here.isRemote) return here;
+    const current = toFileSystem(mountAt(mounts, prefix));
+    if (current.isRemote) return current;
     // Reading a link blocks too. On a data disk that risk is taken only if the link can lead to a remote file system.
-    if (here.queue.hang() !== undefined || (here.mountPoint !== '/' && !hasRemote)) break;
+    if (current.queue.hang() !== undefined || (current.mountPoint !== '/' && !hasRemote)) break;
     const link = process === undefined ? prefix : `${process}/root${prefix}`;
     const target = readLink(link);
     if (target !== undefined) return lookUp(resolve(link, '..', target, ...parts.slice(count)), linksLeft - 1);
@@ -60,14 +60,14 @@ function toFileSystem(mount: Mount | undefined): FileSystem {
   const { device = '', point = '/', type = 'unknown' } = mount ?? {};
   // The kernel reuses the device number of an unmounted file system.
   const key = `${device} ${type}`;
-  const known = fileSystems.get(key) ?? {
+  const fileSystem = fileSystems.get(key) ?? {
     mountPoint: point,
     type,
     isRemote: mount !== undefined && isRemote(mount),
     queue: createCallQueue(),
   };
-  fileSystems.set(key, known);
-  return known;
+  fileSystems.set(key, fileSystem);
+  return fileSystem;
 }
 
 const remoteTypes = /^(fuse(blk|\..*)?|virtiofs|nfs4?|ceph|cifs|smb3|9p|afs|lustre|gpfs|beegfs|gfs2|ocfs2|autofs)$/;

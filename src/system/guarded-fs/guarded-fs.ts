@@ -36,7 +36,7 @@ export function listHangs() {
 
 async function guard<T>(path: string, call: (calls: FileCalls) => Promise<T>): Promise<T> {
   const fileSystem = findFileSystem(path);
-  const calls = await callsFor(fileSystem);
+  const calls = await getCalls(fileSystem);
   return fileSystem.queue.run(path, () => call(calls));
 }
 
@@ -44,7 +44,7 @@ async function guard<T>(path: string, call: (calls: FileCalls) => Promise<T>): P
 async function openFile(path: string) {
   const fileSystem = findFileSystem(path);
   const { queue } = fileSystem;
-  const calls = await callsFor(fileSystem);
+  const calls = await getCalls(fileSystem);
   const closeHandle = (handle: number) => {
     // Closing a local file that was only read never waits for the disk.
     if (!fileSystem.isRemote && !queue.isBusy()) closeSync(handle);
@@ -73,7 +73,7 @@ async function openFile(path: string) {
 
 const helpers = new Map<FileSystem, Promise<FileCalls>>();
 
-function callsFor(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
+function getCalls(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
   if (!fileSystem.isRemote) return threadCalls;
   const calls =
     helpers.get(fileSystem) ??
@@ -85,7 +85,7 @@ function callsFor(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
   return calls;
 }
 
-/** Node.js joins its thread pool when it exits, which never ends while a thread is blocked. Replacing the process ends all its threads. */
+/** Node.js joins its thread pool on exit, which hangs if a thread is blocked. `execve` ends all threads. */
 function exitWithoutJoin(code: number): void {
   if (!listFileSystems().some(({ queue }) => queue.isBusy())) return;
   const listeners = process.listeners('exit');
@@ -95,3 +95,41 @@ function exitWithoutJoin(code: number): void {
 }
 
 if (process.versions.bun === undefined) process.on('exit', exitWithoutJoin);
+
+// Discovery and option checks are synchronous and run rarely. They skip a hung file system, and read a remote one only
+// right after it has responded to a guarded call.
+
+type Attempt = { readonly probed: Set<FileSystem>; readonly wanted: Map<FileSystem, string> };
+
+let attempt: Attempt | undefined;
+
+/** Whether a synchronous call can read this path. If not, the caller treats the path as unreadable. */
+export function canBlockOn(path: string): boolean {
+  if (attempt === undefined && !listFileSystems().some(({ queue }) => queue.hang())) return true;
+  const fileSystem = findFileSystem(path);
+  if (fileSystem.queue.hang() !== undefined) return false;
+  if (attempt === undefined || !fileSystem.isRemote || attempt.probed.has(fileSystem)) return true;
+  attempt.wanted.set(fileSystem, path);
+  return false;
+}
+
+/**
+ * Runs synchronous code that calls `canBlockOn` before each read. If the code needs a remote file system, probes it and
+ * runs the code again, so the code must be repeatable.
+ */
+export async function runBlockingReads<T>(read: () => T): Promise<T> {
+  const probed = new Set<FileSystem>();
+  for (;;) {
+    const requested = new Map<FileSystem, string>();
+    attempt = { probed, wanted: requested };
+    try {
+      const result = read();
+      if (requested.size === 0) return result;
+    } finally {
+      attempt = undefined;
+    }
+    // Unlike `stat`, `statfs` is never answered from a cache.
+    await Promise.allSettled([...requested.values()].map(guardedFs.statfs));
+    for (const fileSystem of requested.keys()) probed.add(fileSystem);
+  }
+}

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type FileCalls, threadCalls } from './file-calls.ts';
 
-// A thread that waits for a FUSE daemon cannot be killed, and its process cannot exit. A child process therefore makes the calls to a remote
-// file system. The two exchange lines of JSON, one request at a time.
+// A thread that waits for a FUSE daemon cannot be killed, and its process cannot exit. A child process
+// therefore makes the calls to a remote file system. The two exchange lines of JSON, one request at a time.
 
 type Request = readonly [name: keyof FileCalls, target: string | number, length?: number, position?: number];
 type Response = {
@@ -15,10 +15,10 @@ type Response = {
 const idleMs = 120_000;
 
 /** The executable contains its script, and Node.js needs the script as an argument. `cli/main.ts` handles the flag. */
-const ownArguments = () => [...(process.versions.bun ? [] : process.argv.slice(1, 2)), '--file-helper'];
+const getHelperArgs = () => [...(process.versions.bun ? [] : process.argv.slice(1, 2)), '--file-helper'];
 
 /** Starts a helper process. Resolves to undefined if it cannot start. After `onExit`, all its calls fail. */
-export async function startHelper(onExit: () => void, args = ownArguments()): Promise<FileCalls | undefined> {
+export async function startHelper(onExit: () => void, args = getHelperArgs()): Promise<FileCalls | undefined> {
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   child.on('error', () => child.stdout.push(null));

@@ -1,7 +1,2 @@
-/** A file in an archive. Its bytes are read before the next one is asked for, or not at all. */
-export type ArchiveEntry = {
-  readonly name: string;
-  /** Wall ms. */
-  readonly changedAt: number | undefined;
-  readonly bytes: AsyncIterable<Buffer>;
-};
+// Merged into src/system/input/open-file.ts
+export * from './open-file.ts';

@@ -1,44 +1,44 @@
 import { statSync } from 'node:fs';
-import type { ArchiveEntry } from './archive-entry.ts';
 import { beginningBytes, type FileKind, kindOf, rejectKind } from './file-kinds.ts';
-import { bytesOf, type OpenOptions, standardInput } from './open-file.ts';
+import { InputError } from './input-error.ts';
+import { type ArchiveEntry, bytesOf, type OpenOptions, standardInput } from './open-file.ts';
 
-/** What is in a file once it is unpacked; an archive has many. */
+/** A decompressed file. An archive yields one per entry. */
 export type Content = {
-  /** For people: `etcd.log.gz`, `standard input`, `pods/0.log in bundle.zip`. */
+  /** The display name, such as `etcd.log.gz`, `standard input` or `pods/0.log in bundle.zip`. */
   readonly name: string;
-  /** Its name in the archive; undefined where it is the file itself. */
+  /** The path inside the archive, if any. */
   readonly entry: string | undefined;
-  /** What it was packed with, the outermost first: `['gzip', 'tar']`. */
+  /** The compression and archive formats, outermost first, such as `['gzip', 'tar']`. */
   readonly packing: readonly string[];
-  /** When it was last written, wall ms; a pipe does not tell. */
+  /** The mtime in epoch ms. Undefined for a pipe. */
   readonly changedAt: number | undefined;
-  /** Its first 512 bytes or more. Shorter where it has no more, or where no more can be read: `bytes` then throws why. */
+  /** At least the first 512 bytes, unless the file is shorter or a read failed. `bytes` then throws the read error. */
   readonly beginning: Buffer;
-  /** Where it is of a kind that is not opened, such as an encrypted file: `bytes` then throws what to do. */
+  /** Set for a type that cannot be opened, such as an encrypted file. `bytes` then throws an error with the remedy. */
   readonly kind: FileKind | undefined;
-  /** From the beginning on. Is read before the next content is asked for, or not at all. Throws an `InputError`, or the error of the file system. */
+  /** Includes `head`. Only readable until the next file is requested. Throws an `InputError` or a file system error. */
   readonly bytes: AsyncIterable<Buffer>;
 };
 
 type Origin = Pick<Content, 'name' | 'entry' | 'packing' | 'changedAt'> & {
-  /** The file, where these are its own bytes. */
+  /** Set only if the stream is the raw content of a regular file. */
   readonly path: string | undefined;
 };
 
 /**
- * The one way in for a file that a person names, or `-`: unpacks it by what its bytes say, whatever it is called, as a stream. It writes nothing
- * and holds nothing. It throws by itself only where the next file of an archive cannot be reached.
+ * The entry point for all user-supplied files and `-`. Detects formats by content and unpacks them as a stream, without
+ * temporary files. The generator itself throws only if it cannot advance to an archive's next entry.
  */
 export function contentsOf(path: string, options: OpenOptions = {}): AsyncGenerator<Content, void> {
-  const changedAt = path === standardInput ? undefined : changeTimeOf(path);
+  const changedAt = path === standardInput ? undefined : readMtime(path);
   const name = path === standardInput ? 'standard input' : path;
   const origin = { name, entry: undefined, packing: [], changedAt, path: changedAt === undefined ? undefined : path };
   return unpack(bytesOf(path, options), origin, options);
 }
 
-/** Undefined for all but a regular file. */
-function changeTimeOf(path: string): number | undefined {
+/** Returns undefined unless the path is a regular file. */
+function readMtime(path: string): number | undefined {
   try {
     const stat = statSync(path);
     return stat.isFile() ? stat.mtimeMs : undefined;
@@ -47,34 +47,35 @@ function changeTimeOf(path: string): number | undefined {
   }
 }
 
-/** A bundle for support has rotated logs in a tar in a zip; a file that holds itself has no end. */
-const deepest = 6;
-const programs = ['zstd', 'xz', 'bzip2', 'lz4'];
+/** Allows rotated logs in a tar in a zip, as in support bundles, but stops an archive that contains itself. */
+const maxDepth = 6;
+const externalFormats = ['zstd', 'xz', 'bzip2', 'lz4'];
 
 async function* unpack(
   source: AsyncIterable<Buffer>,
   { path, ...origin }: Origin,
   options: OpenOptions,
 ): AsyncGenerator<Content, void> {
-  const pieces = source[Symbol.asyncIterator]();
+  const chunks = source[Symbol.asyncIterator]();
   try {
-    const { beginning, bytes } = await peek(pieces);
+    const { beginning, bytes } = await peek(chunks);
     const kind = kindOf(beginning);
     if (kind === undefined) return yield { ...origin, beginning, kind, bytes };
     const { id } = kind;
     const refusal = rejectKind(kind, path);
     const inner = { ...origin, packing: [...origin.packing, id], path: undefined };
-    const opens = origin.packing.length < deepest;
-    if (opens && (id === 'gzip' || programs.includes(id))) {
+    const canDescend = origin.packing.length < maxDepth;
+    if (canDescend && (id === 'gzip' || externalFormats.includes(id))) {
       const { gunzipped, unpackedBy } = await import('./decompress.ts');
       yield* unpack(id === 'gzip' ? gunzipped(bytes) : unpackedBy(id, bytes, refusal), inner, options);
-    } else if (opens && id === 'tar') yield* unpackEach((await import('./tar.ts')).tarEntries(bytes), inner, options);
+    } else if (canDescend && id === 'tar')
+      yield* unpackEach((await import('./tar.ts')).tarEntries(bytes), inner, options);
     else if (id === 'zip' && path !== undefined)
       yield* unpackEach((await import('./zip.ts')).zipEntries(path, options), inner, options);
-    else yield { ...origin, beginning, kind, bytes: failing(refusal) };
+    else yield { ...origin, beginning, kind, bytes: createFailingStream(refusal) };
   } finally {
-    // Not waited for: a pipe may be in a read that nobody answers.
-    pieces.return?.().catch(() => {});
+    // Not awaited, because a read from a pipe can block forever.
+    chunks.return?.().catch(() => {});
   }
 }
 
@@ -84,32 +85,48 @@ async function* unpackEach(
   options: OpenOptions,
 ): AsyncGenerator<Content, void> {
   for await (const { name, changedAt, bytes } of entries) {
-    // What macOS adds to each file of an archive.
+    // Skip the metadata files that macOS adds to archives.
     if (/(?:^|\/)(?:__MACOSX\/|\._)/.test(name)) continue;
     yield* unpack(bytes, { ...archive, name: `${name} in ${archive.name}`, entry: name, changedAt }, options);
   }
 }
 
-/** The beginning of a stream, and all of it. An error in the beginning is thrown where the bytes are read. */
-async function peek(pieces: AsyncIterator<Buffer>): Promise<Pick<Content, 'beginning' | 'bytes'>> {
-  let beginning: Buffer = Buffer.alloc(0);
-  let rest: AsyncIterable<Buffer> | undefined = { [Symbol.asyncIterator]: () => ({ next: () => pieces.next() }) };
+/** Reads the head of a stream without consuming it. A read error is deferred until `bytes` is read. */
+async function peek(chunks: AsyncIterator<Buffer>): Promise<Pick<Content, 'beginning' | 'bytes'>> {
+  let head: Buffer = Buffer.alloc(0);
+  let rest: AsyncIterable<Buffer> | undefined = { [Symbol.asyncIterator]: () => ({ next: () => chunks.next() }) };
   try {
-    while (beginning.length < beginningBytes && rest !== undefined) {
-      const next = await pieces.next();
+    while (head.length < beginningBytes && rest !== undefined) {
+      const next = await chunks.next();
       if (next.done === true) rest = undefined;
-      else beginning = Buffer.concat([beginning, next.value]);
+      else head = Buffer.concat([head, next.value]);
     }
   } catch (error) {
-    rest = failing(error);
+    rest = createFailingStream(error);
   }
-  async function* all(): AsyncGenerator<Buffer, void> {
-    if (beginning.length > 0) yield beginning;
+  async function* replay(): AsyncGenerator<Buffer, void> {
+    if (head.length > 0) yield head;
     if (rest !== undefined) yield* rest;
   }
-  return { beginning, bytes: all() };
+  return { beginning: head, bytes: replay() };
 }
 
-const failing = (error: unknown): AsyncIterable<Buffer> => ({
+const createFailingStream = (error: unknown): AsyncIterable<Buffer> => ({
   [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }),
 });
+
+/** Reads a file or `-` into memory, decompressed. An archive must hold one file. Throws EFBIG above the limit. */
+export async function readWhole(path: string, maxMebibytes: number, signal?: AbortSignal): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let [length, files] = [0, 0];
+  for await (const { bytes } of contentsOf(path, { signal })) {
+    files += 1;
+    if (files > 1) throw new InputError('refused', 'it contains several files: unpack it and pass one');
+    for await (const chunk of bytes) {
+      length += chunk.length;
+      if (length > maxMebibytes * 2 ** 20) throw Object.assign(new Error('it is too large'), { code: 'EFBIG' });
+      chunks.push(chunk);
+    }
+  }
+  return Buffer.concat(chunks);
+}

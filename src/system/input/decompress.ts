@@ -6,12 +6,12 @@ import { pieceBytes } from './open-file.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
-/** What a gzip stream holds. Of one that is cut off, all that it has comes before the error. */
+/** For a truncated stream, yields all recoverable data before it throws. */
 export async function* gunzipped(bytes: Bytes): AsyncGenerator<Buffer, void> {
   const gunzip = createGunzip({ chunkSize: pieceBytes });
   const feeding = feed(bytes, gunzip);
   try {
-    yield* piecesOf(gunzip);
+    yield* readChunks(gunzip);
   } catch (error) {
     feeding.throwIfFailed();
     const { code, message } = error as NodeJS.ErrnoException;
@@ -23,26 +23,26 @@ export async function* gunzipped(bytes: Bytes): AsyncGenerator<Buffer, void> {
 }
 
 /**
- * What the program of this host makes of a stream: `xz`, `bzip2`, `zstd`, `lz4`. Where it is not installed, `refusal` is the error. The zstd that
- * Node.js and Bun have is not used: one stops after the first frame, and the other takes a file that is cut off for whole.
+ * Pipes a stream through `xz`, `bzip2`, `zstd` or `lz4`, and throws `refusal` if that is not installed. The built-in
+ * zstd of Node.js and Bun is unusable, because one stops after the first frame and the other misses truncation.
  */
 export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputError): AsyncGenerator<Buffer, void> {
   const child = spawn(program, ['-dc'], { stdio: 'pipe' });
-  const ended = new Promise<number | null | 'missing'>((resolve) => {
+  const exited = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
   });
   const missing = addRemark(refusal, `etcdoc does that automatically if ${program} is installed`);
   if (child.pid === undefined) throw missing;
-  let said = '';
+  let stderr = '';
   child.stderr.on('data', (text: Buffer) => {
-    said = (said + text.toString()).slice(0, 1000);
+    stderr = (stderr + text.toString()).slice(0, 1000);
   });
   const feeding = feed(bytes, child.stdin);
   try {
-    yield* piecesOf(child.stdout);
-    const code = await ended;
+    yield* readChunks(child.stdout);
+    const code = await exited;
     feeding.throwIfFailed();
-    if (code !== 0) throw code === 'missing' ? missing : errorOf(program, said, code, refusal);
+    if (code !== 0) throw code === 'missing' ? missing : classifyFailure(program, stderr, code, refusal);
   } finally {
     child.kill('SIGKILL');
     child.stdin.destroy();
@@ -50,36 +50,36 @@ export async function* unpackedBy(program: string, bytes: Bytes, refusal: InputE
   }
 }
 
-/** The programs tell by their words alone whether it is the file that is wrong. */
-function errorOf(program: string, said: string, code: number | null, refusal: InputError): InputError {
-  const why = said.trim().split('\n', 1)[0]?.split(/ ?: /).at(-1)?.trim() || `code ${code}`;
-  if (/unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i.test(said))
+/** Only stderr, not the exit code, shows whether the file is at fault. */
+function classifyFailure(program: string, stderr: string, code: number | null, refusal: InputError): InputError {
+  const detail = stderr.trim().split('\n', 1)[0]?.split(/ ?: /).at(-1)?.trim() || `code ${code}`;
+  if (/unexpected end|premature end|ends unexpectedly|unfinished|cannot read|short read/i.test(stderr))
     return cutOff(program);
   if (
     /corrupt|decompression ?(?:error|failed)|checksum|integrity|crc|unknown (?:frame|header)|format not recognized/i.test(
-      said,
+      stderr,
     )
   )
-    return broken(program, why);
-  return addRemark(refusal, `${program} failed: ${why}`);
+    return broken(program, detail);
+  return addRemark(refusal, `${program} failed: ${detail}`);
 }
 
 const addRemark = ({ reason, fix }: InputError, remark: string): InputError =>
   new InputError('refused', reason, fix && { ...fix, remark });
 
-/** Writes the bytes as fast as they are taken. A source that fails ends the input, and its error counts before that of the reader. */
+/** Writes with backpressure. If the source fails, the input is ended, and that error takes precedence. */
 function feed(bytes: Bytes, input: Writable): { throwIfFailed(): void } {
   let failure: { readonly error: unknown } | undefined;
   let wake = (): void => {};
-  // Why it takes no more is told at its other end.
+  // The reading side reports the error.
   input.on('error', () => wake()).on('close', () => wake());
   const write = async () => {
-    for await (const piece of bytes) {
+    for await (const chunk of bytes) {
       if (input.destroyed) return;
-      // With the end in the same turn zlib would drop what the last piece holds, where the stream is cut off.
+      // If `end` came in the same tick, zlib would drop the last chunk of a truncated stream.
       await new Promise<void>((resolve) => {
         wake = resolve;
-        input.write(piece, () => resolve());
+        input.write(chunk, () => resolve());
       });
     }
   };
@@ -95,24 +95,24 @@ function feed(bytes: Bytes, input: Writable): { throwIfFailed(): void } {
   };
 }
 
-/** The pieces of a stream. Unlike its own iterator this gives all that came before an error. */
-async function* piecesOf(stream: Readable): AsyncGenerator<Buffer, void> {
-  const waiting: Buffer[] = [];
+/** Unlike the stream's own iterator, yields every chunk that arrived before an error. */
+async function* readChunks(stream: Readable): AsyncGenerator<Buffer, void> {
+  const queue: Buffer[] = [];
   let end: { readonly error?: unknown } | undefined;
   let wake = (): void => {};
-  const ends = (error?: unknown) => {
+  const onEnd = (error?: unknown) => {
     end ??= { error };
     wake();
   };
-  stream.on('end', ends).on('error', ends);
-  stream.on('data', (piece: Buffer) => {
-    // A piece that stays in the stream is lost with an error, so one more is taken than is asked for.
-    if (waiting.push(piece) > 1) stream.pause();
+  stream.on('end', onEnd).on('error', onEnd);
+  stream.on('data', (chunk: Buffer) => {
+    // Read one chunk ahead, because an error discards the stream's internal buffer.
+    if (queue.push(chunk) > 1) stream.pause();
     wake();
   });
   for (;;) {
-    const piece = waiting.shift();
-    if (piece !== undefined) yield piece;
+    const chunk = queue.shift();
+    if (chunk !== undefined) yield chunk;
     else if (end?.error !== undefined) throw end.error;
     else if (end !== undefined) return;
     else

@@ -1,48 +1,48 @@
 import { type FileFix, InputError } from './input-error.ts';
-/** A kind of file that its first bytes tell. */
+/** A file type that is recognized by its magic bytes. */
 export type FileKind = {
   readonly id: string;
-  /** As it stands in a sentence: `a gzip file`. */
+  /** Includes the article, as in `a gzip file`. */
   readonly name: string;
-  /** The bytes as Latin-1, from the beginning of the file on. */
+  /** Matched against the first bytes, decoded as Latin-1. */
   readonly begins: RegExp;
-  /** What makes a file of it that can be read; FILE stands for its path. */
+  /** How to make the file readable. FILE is a placeholder for its path. */
   readonly cure?: FileFix | string;
-  /** Whether something is inside that is not seen from outside: it is compressed, an archive, or encrypted. */
+  /** True for compressed, archived and encrypted files. */
   readonly hasInside?: boolean;
 };
 
-/** So many bytes tell the kind. */
+/** Enough to match every signature. */
 export const beginningBytes = 512;
 
-const packed = (id: string, name: string, begins: RegExp, command: string): FileKind => ({
+const compressed = (id: string, name: string, signature: RegExp, command: string): FileKind => ({
   id,
   name,
-  begins,
+  begins: signature,
   cure: { where: 'unpack it first', command },
   hasInside: true,
 });
 
-const encrypted = (id: string, begins: RegExp, command: string, remark?: string): FileKind => ({
+const encrypted = (id: string, signature: RegExp, command: string, remark?: string): FileKind => ({
   id,
   name: `a file encrypted with ${id}`,
-  begins,
+  begins: signature,
   cure: { where: 'decrypt it first', command, remark },
   hasInside: true,
 });
 
-/** ★ What people name that is neither plain text nor a database of etcd. */
-// biome-ignore-start lint/suspicious/noControlCharactersInRegex: they are the bytes with which the files begin.
+/** File types that users can pass, other than plain text and etcd databases. */
+// biome-ignore-start lint/suspicious/noControlCharactersInRegex: file signatures contain control bytes.
 const kinds: readonly FileKind[] = [
-  packed('gzip', 'a gzip file', /^\x1f\x8b\x08/, 'gzip -dc FILE > PLAIN'),
-  packed('zstd', 'a zstd file', /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, 'zstd -dc FILE > PLAIN'),
-  packed('xz', 'an xz file', /^\xfd7zXZ\0/, 'xz -dc FILE > PLAIN'),
-  packed('bzip2', 'a bzip2 file', /^BZh[1-9](?:1AY&SY|\x17rE8P\x90)/, 'bzip2 -dc FILE > PLAIN'),
-  packed('lz4', 'an lz4 file', /^\x04\x22\x4d\x18/, 'lz4 -dc FILE > PLAIN'),
-  packed('zip', 'a zip archive', /^PK(?:\x03\x04|\x05\x06)/, 'unzip FILE'),
-  packed('tar', 'a tar archive', /^.{257}ustar(?:\x0000| {2}\0)/s, 'tar -xf FILE'),
-  packed('7z', 'a 7z archive', /^7z\xbc\xaf\x27\x1c/, '7z x FILE'),
-  packed('rar', 'a rar archive', /^Rar!\x1a\x07/, 'unrar x FILE'),
+  compressed('gzip', 'a gzip file', /^\x1f\x8b\x08/, 'gzip -dc FILE > PLAIN'),
+  compressed('zstd', 'a zstd file', /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, 'zstd -dc FILE > PLAIN'),
+  compressed('xz', 'an xz file', /^\xfd7zXZ\0/, 'xz -dc FILE > PLAIN'),
+  compressed('bzip2', 'a bzip2 file', /^BZh[1-9](?:1AY&SY|\x17rE8P\x90)/, 'bzip2 -dc FILE > PLAIN'),
+  compressed('lz4', 'an lz4 file', /^\x04\x22\x4d\x18/, 'lz4 -dc FILE > PLAIN'),
+  compressed('zip', 'a zip archive', /^PK(?:\x03\x04|\x05\x06)/, 'unzip FILE'),
+  compressed('tar', 'a tar archive', /^.{257}ustar(?:\x0000| {2}\0)/s, 'tar -xf FILE'),
+  compressed('7z', 'a 7z archive', /^7z\xbc\xaf\x27\x1c/, '7z x FILE'),
+  compressed('rar', 'a rar archive', /^Rar!\x1a\x07/, 'unrar x FILE'),
   encrypted(
     'gpg',
     /^(?:-----BEGIN PGP MESSAGE|[\x8c\xc3].[\x04-\x06]|(?:\x84.|\x85..|\xc1..?)\x03)/s,
@@ -69,13 +69,13 @@ const kinds: readonly FileKind[] = [
 ];
 // biome-ignore-end lint/suspicious/noControlCharactersInRegex: as above.
 
-/** The kind of a file that begins so; undefined for text, and for what is not known. */
-export function kindOf(beginning: Buffer): FileKind | undefined {
-  const bytes = beginning.toString('latin1', 0, beginningBytes);
+/** Returns undefined for text and unknown types. */
+export function kindOf(head: Buffer): FileKind | undefined {
+  const bytes = head.toString('latin1', 0, beginningBytes);
   return kinds.find(({ begins }) => begins.test(bytes));
 }
 
-/** The error for a file of this kind: `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`, with `path` in place of FILE. */
+/** Creates an error such as `it is a gzip file: unpack it first: gzip -dc FILE > PLAIN`, with `path` for FILE. */
 export function rejectKind({ name, cure }: FileKind, path?: string): InputError {
   if (typeof cure !== 'object')
     return new InputError('refused', `it is ${name}${cure === undefined ? '' : `: ${cure}`}`);
@@ -83,6 +83,5 @@ export function rejectKind({ name, cure }: FileKind, path?: string): InputError 
   return new InputError('refused', `it is ${name}`, { ...cure, command });
 }
 
-/** A path as it is typed in a command. */
 export const shellWord = (path: string): string =>
   /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;

@@ -4,8 +4,8 @@ import { fileWords } from '../regular-file.ts';
 export type FileFix = { readonly where: string; readonly command: string; readonly remark?: string | undefined };
 
 /**
- * Why the content of a file cannot be read, as it follows the name of the file: `NAME: MESSAGE`. `refused`: it is of a kind that is not opened
- * here, and may be sound. `cut`: it ends too early. `broken`: its bytes are not what its format demands.
+ * Unreadable file content. The message is phrased to follow the file name. `refused` is an unsupported type that may be
+ * intact, `cut` is a truncated file, and `broken` is a corrupt one.
  */
 export class InputError extends Error {
   readonly fault: 'refused' | 'cut' | 'broken';
@@ -28,10 +28,10 @@ export class InputError extends Error {
 export const cutOff = (format: string): InputError =>
   new InputError('cut', `its ${format} data is truncated, or the file is still being written`);
 
-export const broken = (format: string, why: string): InputError =>
-  new InputError('broken', `its ${format} data is corrupt (${why})`);
+export const broken = (format: string, detail: string): InputError =>
+  new InputError('broken', `its ${format} data is corrupt (${detail})`);
 
-/** Why a file could not be read, in words that follow its name. */
+/** The result is phrased to follow the file name. */
 export function whyUnread(error: unknown): string {
   const { code = '', message = String(error) } = error as NodeJS.ErrnoException;
   return fileWords[code] ?? message;

@@ -2,18 +2,17 @@ import { closeSync, constants, createReadStream, openSync, statSync } from 'node
 import type { Readable } from 'node:stream';
 import { untilAborted } from '../deadline.ts';
 
-/** The name that stands for standard input. */
 export const standardInput = '-';
 
 export type OpenOptions = {
   readonly signal?: AbortSignal | undefined;
-  /** Is told how many bytes of the file itself were read so far: its size is the measure, also where it is packed. */
+  /** Reports the raw bytes read so far, before decompression, so that they can be compared with the file size. */
   readonly onRead?: ((bytes: number) => void) | undefined;
   /** Wraps each read, for example in a deadline. */
-  readonly guard?: (<T>(read: () => Promise<T>) => Promise<T>) | undefined;
+  readonly guard?: (<T>(bytesRead: () => Promise<T>) => Promise<T>) | undefined;
 };
 
-/** The bytes of a file, a pipe or standard input, as they lie there. Ends at once with the signal, also while a pipe waits for its writer. */
+/** Streams a file, pipe or standard input. Aborts immediately, even while a pipe is waiting for its writer. */
 export async function* bytesOf(
   path: string,
   { signal, onRead, guard }: OpenOptions,
@@ -23,31 +22,39 @@ export async function* bytesOf(
     path === standardInput
       ? process.stdin
       : createReadStream(path, { highWaterMark: pieceBytes, ...(start > 0 && { start }) });
-  const pieces: AsyncIterator<Buffer> = stream[Symbol.asyncIterator]();
-  let read = 0;
+  const chunks: AsyncIterator<Buffer> = stream[Symbol.asyncIterator]();
+  let bytesRead = 0;
   try {
     for (;;) {
-      const piece = guard?.(() => pieces.next()) ?? pieces.next();
-      const next = await (signal === undefined ? piece : untilAborted(signal, piece));
+      const pending = guard?.(() => chunks.next()) ?? chunks.next();
+      const next = await (signal === undefined ? pending : untilAborted(signal, pending));
       if (next.done === true) return;
-      read += next.value.length;
-      onRead?.(read);
+      bytesRead += next.value.length;
+      onRead?.(bytesRead);
       yield next.value;
     }
   } finally {
     stream.destroy();
-    if (signal?.aborted && path !== standardInput && guard === undefined) freePipe(path);
+    if (signal?.aborted && path !== standardInput && guard === undefined) unblockPipe(path);
   }
 }
 
-/** Large enough to be quick, and small enough that the screen stays alive between two. */
+/** Large enough to be fast, and small enough to keep the screen responsive. */
 export const pieceBytes = 128 * 1024;
 
-/** Opening a pipe waits for its writer. Nothing else ends that than a writer, which therefore we are for a moment. */
-function freePipe(path: string): void {
+/** Opening a FIFO blocks until it has a writer, so briefly open it for writing. */
+function unblockPipe(path: string): void {
   try {
     if (statSync(path).isFIFO()) closeSync(openSync(path, constants.O_WRONLY | constants.O_NONBLOCK));
   } catch {
-    // Nobody waits any more.
+    // No reader is waiting any more.
   }
 }
+
+/** A file in an archive. Its bytes can only be read until the next entry is requested. */
+export type ArchiveEntry = {
+  readonly name: string;
+  /** Epoch ms. */
+  readonly changedAt: number | undefined;
+  readonly bytes: AsyncIterable<Buffer>;
+};

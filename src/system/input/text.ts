@@ -1,50 +1,84 @@
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
+import { readRegular } from '../regular-file.ts';
+import { kindOf, rejectKind } from './file-kinds.ts';
+import { InputError } from './input-error.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** By the mark at the beginning; without one, UTF-16 shows by a zero byte beside each of its first characters. */
-function encodingOf(beginning: Buffer): Encoding {
-  const [first, second] = beginning;
+/** Uses the BOM. Without one, recognizes UTF-16 by the alternating zero bytes at the start. */
+function detectEncoding(head: Buffer): Encoding {
+  const [first, second] = head;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
-  const some = beginning.subarray(0, 16);
-  const isZeroAt = (side: number) => some.length >= 4 && some.every((byte, at) => (byte === 0) === (at % 2 === side));
+  const start = head.subarray(0, 16);
+  const isZeroAt = (parity: number) =>
+    start.length >= 4 && start.every((byte, i) => (byte === 0) === (i % 2 === parity));
   if (isZeroAt(1)) return 'utf-16le';
   return isZeroAt(0) ? 'utf-16be' : 'utf-8';
 }
 
-/** Whether a file that begins so is text, in any of the encodings that are read. */
-export const isText = (beginning: Buffer): boolean => encodingOf(beginning) !== 'utf-8' || !beginning.includes(0);
+/** Whether the first bytes of a file look like text in a supported encoding. */
+export const isText = (head: Buffer): boolean => detectEncoding(head) !== 'utf-8' || !head.includes(0);
 
-/** Whether a whole file is UTF-8 or UTF-16, so that its text is certain. */
-export const isUnicode = (bytes: Buffer): boolean => encodingOf(bytes) !== 'utf-8' || isUtf8(bytes);
+/** Whether a file is UTF-8 or UTF-16, so that decoding needs no guess. */
+export const isUnicode = (bytes: Buffer): boolean => detectEncoding(bytes) !== 'utf-8' || isUtf8(bytes);
 
-/** The text of a whole file: from UTF-8, UTF-16 or Windows-1252, without marks of the byte order, and each line ends with `\n` alone. */
+/** Decodes UTF-8, UTF-16 or Windows-1252, strips BOMs, and normalizes line endings to `\n`. */
 export function decodeText(bytes: Buffer): string {
-  const encoding = encodingOf(bytes);
-  if (encoding !== 'utf-8' || isUtf8(bytes)) return plain(new TextDecoder(encoding).decode(bytes));
-  // An editor of Windows may have written one line into a file that is UTF-8 otherwise.
+  const encoding = detectEncoding(bytes);
+  if (encoding !== 'utf-8' || isUtf8(bytes)) return normalizeText(new TextDecoder(encoding).decode(bytes));
+  // A Windows editor may have added one line to a file that is otherwise UTF-8.
   const lines = bytes.toString('latin1').split('\n');
-  return plain(lines.map((line) => decodeLine(Buffer.from(line, 'latin1'))).join('\n'));
+  return normalizeText(lines.map((line) => decodeLine(Buffer.from(line, 'latin1'))).join('\n'));
 }
 
 const decodeLine = (bytes: Buffer): string => new TextDecoder(isUtf8(bytes) ? 'utf-8' : 'windows-1252').decode(bytes);
 
-/** The same of a stream in UTF-8 or UTF-16, piece by piece. Its first piece has the beginning of the file, as `contentsOf` gives it. */
+/** Streaming `decodeText` for UTF-8 and UTF-16. The first chunk must hold the head, as `openInputFiles` ensures. */
 export async function* textOf(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
   let decoder: TextDecoder | undefined;
-  // The next piece may begin with the rest of a line end.
-  let held = '';
-  for await (const piece of bytes) {
-    decoder ??= new TextDecoder(encodingOf(piece));
-    const text = held + decoder.decode(piece, { stream: true });
-    held = /\r*$/.exec(text.slice(-2))?.[0] ?? '';
-    yield plain(text.slice(0, text.length - held.length));
+  // A line ending can be split across chunks.
+  let carry = '';
+  for await (const chunk of bytes) {
+    decoder ??= new TextDecoder(detectEncoding(chunk));
+    const text = carry + decoder.decode(chunk, { stream: true });
+    carry = /\r*$/.exec(text.slice(-2))?.[0] ?? '';
+    yield normalizeText(text.slice(0, text.length - carry.length));
   }
-  const rest = held + (decoder?.decode() ?? '');
-  if (rest !== '') yield plain(rest);
+  const rest = carry + (decoder?.decode() ?? '');
+  if (rest !== '') yield normalizeText(rest);
 }
 
-/** A file that was converted twice has two `\r`. Files that were joined have a mark each. */
-const plain = (text: string): string => text.replace(/\r\r\n|\r\n?/g, '\n').replaceAll('\ufeff', '');
+/** A file that was converted twice has `\r\r\n`, and concatenated files have one BOM each. */
+const normalizeText = (text: string): string => text.replace(/\r\r\n|\r\n?/g, '\n').replaceAll('\ufeff', '');
+
+/** The lines completed by one chunk, without line endings. */
+export type Lines = {
+  /** An overlong line is truncated to `maxLength + 1` characters. */
+  readonly texts: readonly string[];
+  /** True for a final line without a newline, which may be truncated. */
+  readonly isUnended: boolean;
+};
+
+/** Splits the output of `decodeTextStream`, and buffers only `maxLength` characters of a line. */
+export async function* linesOf(chunks: AsyncIterable<string>, maxLength: number): AsyncGenerator<Lines, void> {
+  const truncate = (text: string) => (text.length > maxLength ? text.slice(0, maxLength + 1) : text);
+  let rest = '';
+  for await (const chunk of chunks) {
+    const texts = chunk.split('\n');
+    texts[0] = rest.length > maxLength ? rest : rest + texts[0];
+    rest = truncate(texts.pop() ?? '');
+    if (texts.length > 0) yield { texts: texts.map(truncate), isUnended: false };
+  }
+  if (rest !== '') yield { texts: [rest], isUnended: true };
+}
+
+/** Reads a config file in any supported encoding. Throws an error with a remedy for other file types. */
+export function readSmallText(path: string): string {
+  const bytes = readRegular(path);
+  const kind = kindOf(bytes);
+  if (kind !== undefined) throw rejectKind(kind, path);
+  if (!isText(bytes)) throw new InputError('refused', 'it is not a text file');
+  return decodeText(bytes);
+}

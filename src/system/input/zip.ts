@@ -4,45 +4,51 @@ import type { ArchiveEntry } from './archive-entry.ts';
 import { broken, cutOff, InputError } from './input-error.ts';
 import type { OpenOptions } from './open-file.ts';
 
-/** The files in a zip. Its list of them stands at its end, so it has to be a file, and no stream. */
+/** Needs a file rather than a stream, because the central directory is at the end. */
 export async function* zipEntries(path: string, options: OpenOptions): AsyncGenerator<ArchiveEntry, void> {
-  const zip = await yauzl.openPromise(path, { autoClose: false }).catch(refuse);
+  const zip = await yauzl.openPromise(path, { autoClose: false }).catch(throwInputError);
   try {
     for await (const entry of zip.eachEntry()) {
       options.signal?.throwIfAborted();
       if (entry.fileName.endsWith('/')) continue;
-      yield { name: entry.fileName, changedAt: entry.getLastModDate().getTime(), bytes: bytesIn(zip, entry, options) };
+      yield {
+        name: entry.fileName,
+        changedAt: entry.getLastModDate().getTime(),
+        bytes: streamEntry(zip, entry, options),
+      };
     }
   } catch (error) {
     options.signal?.throwIfAborted();
-    refuse(error);
+    throwInputError(error);
   } finally {
     zip.close();
   }
 }
 
-async function* bytesIn(zip: ZipFile, entry: Entry, { signal, onRead }: OpenOptions): AsyncGenerator<Buffer, void> {
+async function* streamEntry(zip: ZipFile, entry: Entry, { signal, onRead }: OpenOptions): AsyncGenerator<Buffer, void> {
   if (entry.isEncrypted()) throw new InputError('refused', 'it is password-protected: unpack it first with unzip');
   if (!entry.canDecodeFileData())
     throw new InputError('refused', 'it uses an unsupported compression method: unpack it first with 7z');
-  let [sum, read] = [0, 0];
+  let [crc, bytesRead] = [0, 0];
   try {
-    for await (const piece of await zip.openReadStreamPromise(entry)) {
+    for await (const chunk of await zip.openReadStreamPromise(entry)) {
       signal?.throwIfAborted();
-      sum = crc32(piece, sum);
-      read += piece.length;
-      onRead?.(entry.relativeOffsetOfLocalHeader + Math.floor((entry.compressedSize * read) / entry.uncompressedSize));
-      yield piece;
+      crc = crc32(chunk, crc);
+      bytesRead += chunk.length;
+      onRead?.(
+        entry.relativeOffsetOfLocalHeader + Math.floor((entry.compressedSize * bytesRead) / entry.uncompressedSize),
+      );
+      yield chunk;
     }
   } catch (error) {
     signal?.throwIfAborted();
-    refuse(error);
+    throwInputError(error);
   }
-  if (sum !== entry.crc32) throw broken('zip', 'its checksum is wrong');
+  if (crc !== entry.crc32) throw broken('zip', 'its checksum is wrong');
 }
 
-/** Errors of the file system stay as they are. */
-function refuse(error: unknown): never {
+/** File system errors are rethrown unchanged. */
+function throwInputError(error: unknown): never {
   const { syscall, message } = error as NodeJS.ErrnoException;
   if (syscall !== undefined) throw error;
   if (/absolute path|invalid relative path|invalid characters/.test(message))

@@ -3,52 +3,49 @@ import { bytesIn, freeName, type NamedFile, namedFile, pathWord, privately } fro
 import { isCertificate, isKey, pemBlocks } from './blocks.ts';
 import type { Role } from './other-forms.ts';
 
-/** A block as Go finds it: each mark on a line of its own, and only base64 and plain spaces between them. */
+/** The blocks that Go accepts, with each marker on its own line and only base64 and plain whitespace in between. */
 const plainBlock =
   /(?<=^|\n)-----BEGIN ([A-Z0-9 ]+)-----[ \t]*\r?\n[A-Za-z0-9+/= \t\r\n]*\n-----END \1-----[ \t]*(?=\r?\n|$)/g;
 
-type Files = { readonly [name in Role | `${Role}From`]?: string | undefined };
+type TlsFiles = { readonly [name in Role | `${Role}From`]?: string | undefined };
 
-/**
- * A sentence for each of these files that etcdoc reads and etcdctl does not, or not whole, with the command that makes a copy for both. A file
- * that nobody reads has none.
- */
-export const notForEtcdctl = (files: Files): string[] =>
+/** Returns a warning and a conversion command for each file that etcdoc can read but etcdctl cannot fully read. */
+export const notForEtcdctl = (files: TlsFiles): string[] =>
   (['ca', 'cert', 'key'] as const).flatMap((role) => {
     const file = namedFile(files[role], files[`${role}From`]);
-    const why = file && whyNot(file, role);
-    return why === undefined ? [] : [file?.from ?? [], why].flat().join(': ');
+    const warning = file && checkCompatibility(file, role);
+    return warning === undefined ? [] : [file?.from ?? [], warning].flat().join(': ');
   });
 
-function whyNot(file: NamedFile, role: Role): string | undefined {
-  const bytes = orNothing(file);
+function checkCompatibility(file: NamedFile, role: Role): string | undefined {
+  const bytes = readOrEmpty(file);
   const blocks = pemBlocks(decodeText(bytes));
-  const wanted = blocks.filter(role === 'key' ? isKey : isCertificate);
-  if (wanted.length === 0 || blocks.some(({ fault, isEncrypted }) => fault !== undefined || isEncrypted))
+  const relevant = blocks.filter(role === 'key' ? isKey : isCertificate);
+  if (relevant.length === 0 || blocks.some(({ fault, isEncrypted }) => fault !== undefined || isEncrypted))
     return undefined;
-  const seen = [...bytes.toString('latin1').matchAll(plainBlock)].map(([, label]) => label);
+  const goLabels = [...bytes.toString('latin1').matchAll(plainBlock)].map(([, label]) => label);
   const [path, copy] = [pathWord(file.path), freeName(file, role, '.pem')];
-  if (seen.filter((label) => wanted.some((block) => block.label === label)).length >= wanted.length) {
-    // Of a CA etcdctl takes each block for a certificate.
-    const other = role === 'ca' ? seen.find((label) => label !== 'CERTIFICATE') : undefined;
-    const only = `openssl crl2pkcs7 -nocrl -certfile ${path} | openssl pkcs7 -print_certs > ${copy}`;
+  if (goLabels.filter((label) => relevant.some((block) => block.label === label)).length >= relevant.length) {
+    // etcdctl parses every block of a CA file as a certificate.
+    const extraLabel = role === 'ca' ? goLabels.find((label) => label !== 'CERTIFICATE') : undefined;
+    const extractCommand = `openssl crl2pkcs7 -nocrl -certfile ${path} | openssl pkcs7 -print_certs > ${copy}`;
     return (
-      other &&
-      `etcdctl cannot read ${file.path}, which has a ${other} block: create a copy with only the certificates, and use that: ${only}`
+      extraLabel &&
+      `etcdctl cannot read ${file.path}, which has a ${extraLabel} block: create a copy with only the certificates, and use that: ${extractCommand}`
     );
   }
-  // Only ASCII without `>` stays, and each mark gets a line of its own.
+  // Keeps only ASCII except `>`, and puts each marker on its own line.
   const command = `tr '\\r\\240' '\\n ' < ${path} | tr -cd '\\n -=?-~' | sed 's/-----[A-Z][A-Z0-9 ]*-----/\\n&\\n/g' > ${copy}`;
-  return `etcdctl cannot read ${file.path}, which is not plain PEM (${unplain(bytes)}): create a plain copy, and use that: ${privately(command)}`;
+  return `etcdctl cannot read ${file.path}, which is not plain PEM (${describeDeviation(bytes)}): create a plain copy, and use that: ${privately(command)}`;
 }
 
-function unplain(bytes: Buffer): string {
+function describeDeviation(bytes: Buffer): string {
   if (bytes.includes(0)) return 'it is UTF-16';
   if (bytes.includes('\ufeff')) return 'it has a byte order mark';
   return /\r(?!\n)/.test(bytes.toString('latin1')) ? 'it has unusual line endings' : 'it is indented, quoted or joined';
 }
 
-function orNothing(file: NamedFile): Buffer {
+function readOrEmpty(file: NamedFile): Buffer {
   try {
     return bytesIn(file);
   } catch {

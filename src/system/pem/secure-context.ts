@@ -1,11 +1,11 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { type NamedFile, wrongFile } from '../named-file.ts';
 
-/** Plain PEM, as `pem-files.ts` reads it. */
-type Contents = { readonly [file in 'ca' | 'cert' | 'key']?: string | undefined };
+/** Canonical PEM from `pem-files.ts`. */
+type TlsPems = { readonly [file in 'ca' | 'cert' | 'key']?: string | undefined };
 
-/** The TLS context of files that were read. What it still refuses is a matter of the certificate in `file`. */
-export function secureContext({ ca, cert, key }: Contents, file: NamedFile): SecureContext {
+/** The files are already validated, so any remaining error is attributed to the certificate in `file`. */
+export function secureContext({ ca, cert, key }: TlsPems, file: NamedFile): SecureContext {
   try {
     return createSecureContext({ ca, cert, key, minVersion: 'TLSv1.2' });
   } catch {

@@ -1,16 +1,15 @@
+import { readSync } from 'node:fs';
 import { type BoltMeta, metaBytes, pageHeader, readMetas, readNumber } from './meta.ts';
-import { openPages, type Page, type Pages } from './pages.ts';
-import { type BoltSource, readAt } from './source.ts';
 
-/** Is called for a bucket, and then with each key and its value in it. Both are valid until it returns. */
+/** Returns the visitor for a bucket's entries. The buffers are only valid during each call. */
 type VisitBucket = (name: string) => (key: Buffer, value: Buffer) => void;
 
-/** A database of bbolt, read by position and never as a whole. */
+/** A bbolt database that is read page by page and never loaded in full. */
 export type BoltFile = NonNullable<ReturnType<typeof readBoltFile>>;
 
-/** A database of bbolt in the first `bytes` of a source. Undefined when neither meta page is valid. */
+/** Opens the database in the first `bytes` of a source. Returns undefined if neither meta page is valid. */
 export function readBoltFile(source: BoltSource, bytes: number) {
-  const metas = readMetas(beginningOf(source));
+  const metas = readMetas(readMetaRegion(source));
   const [meta] = metas;
   if (meta === undefined) return undefined;
   const pages = openPages(source, meta, bytes);
@@ -18,39 +17,38 @@ export function readBoltFile(source: BoltSource, bytes: number) {
     meta,
     /** How many of the two meta pages are valid. */
     metas: metas.length,
-    /** Visits all buckets, each in the order of its keys, one page a step. To be called once. */
+    /** Visits every bucket in key order, and yields after each page. Call it only once. */
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
-    /** Reads a few pages and gives the last key of a bucket; undefined when there is none, or it cannot be read. */
+    /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
     lastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.root, bucket),
-    /** Reads a few pages and gives the names of the buckets; undefined when they are broken. */
+    /** Reads only a few pages. Returns undefined if they are corrupt. */
     bucketNames: () => readNames(openPages(source, meta, bytes), meta.root),
-    /** The pages in use, once all was read: their bytes, and what is wrong with them. */
+    /** `usedBytes` and `faults` are only complete after `read` has finished. */
     usedBytes: () => (pages.used() + 2) * meta.pageBytes,
     faults: pages.faults,
-    /** Whether something was written since it was opened: then what was read does not belong together. */
-    hasChanged: () => readMetas(beginningOf(source))[0]?.transaction !== meta.transaction,
+    /** Whether a transaction has committed since the file was opened, which makes the data read inconsistent. */
+    hasChanged: () => readMetas(readMetaRegion(source))[0]?.transaction !== meta.transaction,
   };
 }
 
-/** The part of a file in which its meta pages are. */
-function beginningOf(source: BoltSource): Buffer {
-  const beginning = Buffer.alloc(metaBytes);
-  return beginning.subarray(0, readAt(source, beginning, metaBytes, 0));
+function readMetaRegion(source: BoltSource): Buffer {
+  const head = Buffer.alloc(metaBytes);
+  return head.subarray(0, readAt(source, head, metaBytes, 0));
 }
 
 type Bucket = { readonly name: string; readonly root: number; readonly inline: Buffer };
 
 function* readAll(pages: Pages, { root, freelist }: BoltMeta, visit: VisitBucket): Generator<void> {
   const buckets = yield* readBuckets(pages, root);
-  for (const { name, root: first, inline } of buckets) {
-    const visitOne = visit(name);
-    if (first === 0) walkInline(pages, inline, root, visitOne);
-    else yield* walk(pages, first, visitOne);
+  for (const { name, root: bucketRoot, inline } of buckets) {
+    const visitEntry = visit(name);
+    if (bucketRoot === 0) walkInline(pages, inline, root, visitEntry);
+    else yield* walk(pages, bucketRoot, visitEntry);
   }
   if (freelist !== undefined) checkFreelist(pages, freelist);
 }
 
-/** The root holds the buckets: each has its root u64 and its sequence u64, and for the root 0 its only page behind them. */
+/** Each bucket value has a root page u64 and a sequence u64. If the root is 0, an inline page follows. */
 function* readBuckets(pages: Pages, root: number): Generator<void, readonly Bucket[]> {
   const buckets: Bucket[] = [];
   yield* walk(pages, root, (key, value, isBucket) => {
@@ -70,8 +68,8 @@ function* readNames(pages: Pages, root: number): Generator<void, readonly string
   return pages.faults().count > 0 ? undefined : buckets.map(({ name }) => name);
 }
 
-function* readLastKey(pages: Pages, root: number, wanted: string): Generator<void, Buffer | undefined> {
-  const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === wanted);
+function* readLastKey(pages: Pages, root: number, bucketName: string): Generator<void, Buffer | undefined> {
+  const bucket = (yield* readBuckets(pages, root)).find(({ name }) => name === bucketName);
   let last: Buffer | undefined;
   const visit = (key: Buffer) => {
     last = Buffer.from(key);
@@ -81,75 +79,173 @@ function* readLastKey(pages: Pages, root: number, wanted: string): Generator<voi
   return last;
 }
 
-/** Free pages: their ids, u64 each; from 65,535 on their number stands before them. A page cannot be free and in use. */
+/** Checks that no page is both free and in use. IDs are u64, preceded by their count if it is 65,535 or more. */
 function checkFreelist(pages: Pages, id: number): void {
   const page = pages.claim(id) ? pages.read(id) : undefined;
   if (page === undefined) return;
   const isLong = page.count === 0xffff;
   const count = isLong ? readNumber(page.bytes, pageHeader) : page.count;
-  const first = pageHeader + (isLong ? 8 : 0);
-  if (page.kind !== 'freelist' || first + count * 8 > page.bytes.length) pages.report(id, 'it is not a freelist page');
-  else for (let at = 0; at < count; at += 1) pages.claim(readNumber(page.bytes, first + at * 8));
+  const idsOffset = pageHeader + (isLong ? 8 : 0);
+  if (page.kind !== 'freelist' || idsOffset + count * 8 > page.bytes.length)
+    pages.report(id, 'it is not a freelist page');
+  else for (let i = 0; i < count; i += 1) pages.claim(readNumber(page.bytes, idsOffset + i * 8));
 }
 
-/** An element of a leaf page: a key with its value, or a bucket inside this one. Valid until the next step. */
+/** Visits a key-value pair or nested bucket of a leaf page. The buffers are valid until the next page is read. */
 type VisitElement = (key: Buffer, value: Buffer, isBucket: boolean) => void;
 
-/**
- * Visits the elements below a page in the order of their keys, one page a step; with `last` only those of the last page. What is broken is
- * reported and left out.
- */
-function* walk(pages: Pages, root: number, visit: VisitElement, which: 'all' | 'last' = 'all'): Generator<void> {
-  const waiting = pages.claim(root) ? [root] : [];
-  const elements = visitInOrder(pages, visit);
-  for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
+/** Visits a subtree, or only its last leaf, in key order. Yields per page, and reports and skips corrupt ones. */
+function* walk(pages: Pages, root: number, visit: VisitElement, leaves: 'all' | 'last' = 'all'): Generator<void> {
+  const stack = pages.claim(root) ? [root] : [];
+  const visitLeaf = createLeafVisitor(pages, visit);
+  for (let id = stack.pop(); id !== undefined; id = stack.pop()) {
     const page = pages.read(id);
     if (page?.kind === 'branch') {
-      const children = childrenOf(page, id, pages);
-      waiting.push(...(which === 'last' ? children.slice(-1) : children.reverse()));
-    } else if (page?.kind === 'leaf') elements(page, id);
+      const children = claimChildren(page, id, pages);
+      stack.push(...(leaves === 'last' ? children.slice(-1) : children.reverse()));
+    } else if (page?.kind === 'leaf') visitLeaf(page, id);
     else if (page) pages.report(id, 'it has the wrong page type');
     yield;
   }
 }
 
-/** Visits the elements of a bucket so small that it lies inside the value of another one. */
-function walkInline(pages: Pages, bytes: Buffer, within: number, visit: VisitElement): void {
+/** Visits a small bucket that is stored inline in its parent's value. */
+function walkInline(pages: Pages, bytes: Buffer, parentPage: number, visit: VisitElement): void {
   const count = bytes.length < pageHeader ? 0 : bytes.readUInt16LE(10);
-  if (bytes.length < pageHeader + count * 16) pages.report(within, 'a bucket in it is corrupt');
-  else visitInOrder(pages, visit)({ kind: 'leaf', count, bytes }, within);
+  if (bytes.length < pageHeader + count * 16) pages.report(parentPage, 'a bucket in it is corrupt');
+  else createLeafVisitor(pages, visit)({ kind: 'leaf', count, bytes }, parentPage);
 }
 
-/** Elements of a branch page: pos u32, ksize u32, page u64. Only pages that nobody else refers to. */
-function childrenOf({ count, bytes }: Page, id: number, pages: Pages): number[] {
+/** A branch element is pos u32, ksize u32, page u64. Skips pages that are already referenced. */
+function claimChildren({ count, bytes }: Page, id: number, pages: Pages): number[] {
   const children: number[] = [];
   if (count === 0) pages.report(id, 'it is an empty branch page');
-  for (let at = 0; at < count; at += 1) {
-    const child = readNumber(bytes, pageHeader + at * 16 + 8);
+  for (let i = 0; i < count; i += 1) {
+    const child = readNumber(bytes, pageHeader + i * 16 + 8);
     if (pages.claim(child)) children.push(child);
   }
   return children;
 }
 
-/** Elements of a leaf page: flags u32 (1 for a bucket), pos u32 from the element itself, ksize u32, vsize u32. */
-function visitInOrder(pages: Pages, visit: VisitElement): (page: Page, id: number) => void {
+/** A leaf element is flags u32 (1 for a bucket), pos u32 (relative to the element), ksize u32, vsize u32. */
+function createLeafVisitor(pages: Pages, visit: VisitElement): (page: Page, id: number) => void {
   let last: Buffer = Buffer.alloc(0);
   return ({ count, bytes }, id) => {
-    let before = last;
-    for (let at = 0; at < count; at += 1) {
-      const element = pageHeader + at * 16;
+    let previous = last;
+    for (let i = 0; i < count; i += 1) {
+      const element = pageHeader + i * 16;
       const start = element + bytes.readUInt32LE(element + 4);
-      const middle = start + bytes.readUInt32LE(element + 8);
-      const end = middle + bytes.readUInt32LE(element + 12);
+      const keyEnd = start + bytes.readUInt32LE(element + 8);
+      const end = keyEnd + bytes.readUInt32LE(element + 12);
       if (end > bytes.length) {
         pages.report(id, 'an entry extends beyond the page');
         continue;
       }
-      const key = bytes.subarray(start, middle);
-      if (before.length > 0 && before.compare(key) >= 0) pages.report(id, 'its keys are out of order');
-      before = key;
-      visit(key, bytes.subarray(middle, end), (bytes.readUInt32LE(element) & 1) === 1);
+      const key = bytes.subarray(start, keyEnd);
+      if (previous.length > 0 && previous.compare(key) >= 0) pages.report(id, 'its keys are out of order');
+      previous = key;
+      visit(key, bytes.subarray(keyEnd, end), (bytes.readUInt32LE(element) & 1) === 1);
     }
-    last = Buffer.from(before);
+    last = Buffer.from(previous);
   };
+}
+
+type PageFault = { readonly page: number; readonly text: string };
+
+/** A page including its overflow pages. `bytes` is valid until the next page is read. */
+export type Page = { readonly kind: 'branch' | 'leaf' | 'freelist'; readonly count: number; readonly bytes: Buffer };
+
+/** Reads each page of a file at most once. */
+export type Pages = ReturnType<typeof openPages>;
+
+const kinds: Readonly<Record<number, Page['kind']>> = { 1: 'branch', 2: 'leaf', 16: 'freelist' };
+const maxRetainedFaults = 10;
+/** etcd limits requests to 1.5 MiB by default, and a page holds only a few values of that size. */
+const maxOverflowBytes = 64 * 1024 * 1024;
+
+const maxReadAheadBytes = 256 * 1024;
+
+export function openPages(source: BoltSource, { pageBytes, pages }: BoltMeta, fileBytes: number) {
+  const pagesInFile = Math.min(pages, Math.ceil(fileBytes / pageBytes));
+  /** One bit per referenced page. */
+  const claimed = new Uint8Array(Math.ceil(pagesInFile / 8));
+  const firstFaults: PageFault[] = [];
+  let buffer = Buffer.alloc(maxReadAheadBytes);
+  /** The file offset of the buffer, the number of valid bytes in it, and the size of the next read. */
+  let [bufferStart, buffered, readAhead] = [0, 0, pageBytes];
+  let [faults, used] = [0, 0];
+
+  const report = (page: number, text: string): void => {
+    faults += 1;
+    if (firstFaults.length < maxRetainedFaults) firstFaults.push({ page, text });
+  };
+
+  const claim = (page: number): boolean => {
+    const [offset, bit] = [Math.floor(page / 8), 1 << (page % 8)];
+    const bits = claimed[offset] ?? 0;
+    if (page < 2 || page >= pages) report(page, 'the page number is out of range');
+    else if (page >= pagesInFile) report(page, 'it is beyond the end of the file');
+    else if (bits & bit) report(page, 'it is referenced twice');
+    else {
+      claimed[offset] = bits | bit;
+      return true;
+    }
+    return false;
+  };
+
+  const readBytes = (page: number, length: number): Buffer | undefined => {
+    const offset = page * pageBytes;
+    if (offset < bufferStart || offset + length > bufferStart + buffered) {
+      // Double the read-ahead while access is sequential.
+      readAhead = offset === bufferStart + buffered ? Math.min(readAhead * 2, maxReadAheadBytes) : pageBytes;
+      const readLength = Math.max(length, readAhead);
+      if (readLength > buffer.length) buffer = Buffer.alloc(readLength);
+      bufferStart = offset;
+      buffered = readAt(source, buffer, readLength, offset);
+    }
+    return offset + length > bufferStart + buffered
+      ? undefined
+      : buffer.subarray(offset - bufferStart, offset - bufferStart + length);
+  };
+
+  return {
+    /** Marks a page as referenced. Returns false if it is out of range or already referenced. */
+    claim,
+    report,
+    /** Reports a fault and returns undefined if the page is corrupt. */
+    read: (page: number) => {
+      const start = readBytes(page, pageBytes);
+      if (start === undefined) return void report(page, 'it is truncated');
+      const kind = kinds[start.readUInt16LE(8)];
+      const count = start.readUInt16LE(10);
+      const length = (start.readUInt32LE(12) + 1) * pageBytes;
+      if (readNumber(start, 0) !== page || kind === undefined) return void report(page, 'it has an invalid header');
+      if (length > maxOverflowBytes) return void report(page, 'its length is invalid');
+      // Claiming overflow pages ensures that a corrupt file cannot make us read more than its size.
+      for (let i = 1; i < length / pageBytes; i += 1) if (!claim(page + i)) return undefined;
+      const bytes = length === pageBytes ? start : readBytes(page, length);
+      if (bytes === undefined) return void report(page, 'it is truncated');
+      used += length / pageBytes;
+      if (kind !== 'freelist' && pageHeader + count * 16 > length)
+        return void report(page, 'its entry count is invalid');
+      return { kind, count, bytes };
+    },
+    /** Counts every fault, but retains only the first few. */
+    faults: () => ({ count: faults, first: firstFaults }),
+    /** The number of pages read, including overflow pages. */
+    used: () => used,
+  };
+}
+
+/** An in-memory part of a database that starts at file offset `at`. */
+type BufferedPart = { readonly at: number; readonly bytes: Buffer };
+
+/** A file descriptor, or the parts of a database that are in memory. */
+export type BoltSource = number | readonly BufferedPart[];
+
+/** Returns the number of bytes read. */
+export function readAt(source: BoltSource, into: Buffer, length: number, offset: number): number {
+  if (typeof source === 'number') return readSync(source, into, 0, length, offset);
+  const part = source.findLast((candidate) => candidate.at <= offset);
+  return part === undefined ? 0 : part.bytes.subarray(offset - part.at, offset - part.at + length).copy(into);
 }

@@ -1,90 +1,91 @@
-/** What a meta page of a bbolt file says. */
 export type BoltMeta = {
   readonly pageBytes: number;
-  /** The page of the bucket that holds all others. */
+  /** The page of the root bucket. */
   readonly root: number;
-  /** Undefined when the free pages are not written down, as etcd has it. */
+  /** Undefined if the freelist is not persisted, which is how etcd configures bbolt. */
   readonly freelist: number | undefined;
-  /** The number of pages in use so far: a page of this number or a higher one was never written. */
+  /** The high-water mark. Pages from this ID on have never been written. */
   readonly pages: number;
-  /** Counts the transactions that wrote. */
+  /** The ID of the last write transaction. */
   readonly transaction: number;
 };
 
-/** Bytes of a page before its content: id u64, flags u16, count u16, overflow u32. */
+/** A page header is id u64, flags u16, count u16, overflow u32. */
 export const pageHeader = 16;
 
 const magic = 0xed0cdaed;
 const version = 2;
-const smallestPage = 1024;
-const largestPage = 65_536;
-/** The checksum stands behind these bytes of the meta and is made of them. */
+const minPageBytes = 1024;
+const maxPageBytes = 65_536;
+/** The checksum covers this many bytes of the meta and follows them. */
 const checkedBytes = 56;
 
-/** As much of the beginning of a file as the two meta pages can need. */
-export const metaBytes = 2 * largestPage;
+/** Covers both meta pages at any page size. */
+export const metaBytes = 2 * maxPageBytes;
 
-/** The valid metas among the first two pages, the newest first. Two are usual; none means that the file is no database, or broken at its beginning. */
-export function readMetas(beginning: Buffer): BoltMeta[] {
-  const first = readMeta(beginning, 0);
-  // Where the first page is broken, the second one can begin at any size of a page.
+/** Returns the valid meta pages, newest first. If there are none, the file is corrupt or not a database. */
+export function readMetas(head: Buffer): BoltMeta[] {
+  const first = readMeta(head, 0);
+  // If the first page is corrupt, the page size is unknown, so try each one.
   const sizes = first === undefined ? pageSizes : [first.pageBytes];
   const second = sizes
-    .map((size) => readMeta(beginning, size))
-    .find((meta, at) => meta !== undefined && meta.pageBytes === sizes[at]);
-  return [first, second]
-    .filter((meta) => meta !== undefined)
-    .toSorted((one, other) => other.transaction - one.transaction);
+    .map((size) => readMeta(head, size))
+    .find((meta, i) => meta !== undefined && meta.pageBytes === sizes[i]);
+  return [first, second].filter((meta) => meta !== undefined).toSorted((a, b) => b.transaction - a.transaction);
 }
 
-/** Whether these bytes begin as a database does, or have its pages in their places: so also one whose metas are broken. */
-export function hasBoltPages(beginning: Buffer): boolean {
-  const flagsOf = (page: number, size: number): number | undefined =>
-    page * size + 10 <= beginning.length && readNumber(beginning, page * size) === page
-      ? beginning.readUInt16LE(page * size + 8)
+/** Recognizes a bbolt file by its page headers, even if its meta pages are corrupt. */
+export function hasBoltPages(head: Buffer): boolean {
+  const readFlags = (page: number, size: number): number | undefined =>
+    page * size + 10 <= head.length && readNumber(head, page * size) === page
+      ? head.readUInt16LE(page * size + 8)
       : undefined;
-  const hasMagic = (at: number) =>
-    at + pageHeader + 4 <= beginning.length && beginning.readUInt32LE(at + pageHeader) === magic;
-  if (flagsOf(0, 0) === metaFlag || [0, ...pageSizes].some(hasMagic)) return true;
+  const hasMagic = (offset: number) =>
+    offset + pageHeader + 4 <= head.length && head.readUInt32LE(offset + pageHeader) === magic;
+  if (readFlags(0, 0) === metaFlag || [0, ...pageSizes].some(hasMagic)) return true;
   return pageSizes.some((size) => {
-    const pages = Array.from({ length: Math.ceil(beginning.length / size) }, (_, page) => page).slice(2);
-    // One alone may be chance.
-    return pages.filter((page) => branchAndLeaf.includes(flagsOf(page, size) ?? 0)).length >= 2;
+    const pages = Array.from({ length: Math.ceil(head.length / size) }, (_, page) => page).slice(2);
+    // A single match could be a coincidence.
+    return pages.filter((page) => branchAndLeaf.includes(readFlags(page, size) ?? 0)).length >= 2;
   });
 }
 
 const metaFlag = 4;
 const branchAndLeaf = [1, 2];
 
-const pageSizes = [1024, 2048, 4096, 8192, 16_384, 32_768, largestPage];
+const pageSizes = [1024, 2048, 4096, 8192, 16_384, 32_768, maxPageBytes];
 
-function readMeta(beginning: Buffer, at: number): BoltMeta | undefined {
-  const meta = beginning.subarray(at + pageHeader, at + pageHeader + checkedBytes + 8);
+function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
+  const meta = head.subarray(offset + pageHeader, offset + pageHeader + checkedBytes + 8);
   if (meta.length < checkedBytes + 8 || meta.readUInt32LE(0) !== magic || meta.readUInt32LE(4) !== version)
     return undefined;
   const pageBytes = meta.readUInt32LE(8);
-  if (pageBytes < smallestPage || pageBytes > largestPage || meta.readBigUInt64LE(checkedBytes) !== checksum(meta))
+  if (
+    pageBytes < minPageBytes ||
+    pageBytes > maxPageBytes ||
+    meta.readBigUInt64LE(checkedBytes) !== computeChecksum(meta)
+  )
     return undefined;
   const freelist = meta.readBigUInt64LE(32);
   return {
     pageBytes,
     root: readNumber(meta, 16),
-    freelist: freelist === unwritten ? undefined : Number(freelist),
+    freelist: freelist === noFreelist ? undefined : Number(freelist),
     pages: readNumber(meta, 40),
     transaction: readNumber(meta, 48),
   };
 }
 
-const unwritten = 0xffff_ffff_ffff_ffffn;
+const noFreelist = 0xffff_ffff_ffff_ffffn;
 
-/** FNV-1a of 64 bits. */
-function checksum(meta: Buffer): bigint {
+/** 64-bit FNV-1a. */
+function computeChecksum(meta: Buffer): bigint {
   let hash = 0xcbf2_9ce4_8422_2325n;
   for (const byte of meta.subarray(0, checkedBytes))
     hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100_0000_01b3n);
   return hash;
 }
 
-/** A u64 as a number: exact up to 2^53, which no page and no transaction reaches. */
-export const readNumber = (bytes: Buffer, at: number): number =>
-  bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
+/** Exact up to 2^53, which no page or transaction ID reaches. */
+export const readNumber = (bytes: Buffer, offset: number): number =>
+  bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 2 ** 32;
