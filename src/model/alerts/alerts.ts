@@ -2,42 +2,39 @@ import { formatDuration } from '../basics/format.ts';
 import { compareSeverity, worseSeverity } from '../basics/severity.ts';
 import type { Check } from '../checks/check.ts';
 import { checkById } from '../checks/own-limits.ts';
-import { tellsNothing } from '../sample/access.ts';
+import { answered, tellsNothing } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type AlertDelay, holdSeconds } from './alert-delay.ts';
-import { createFirstLook } from './first-look.ts';
 
-/** A change of one alert in one sample. */
 export type AlertChange = {
   readonly kind: AlertChangeKind;
   readonly alert: Alert;
   readonly check: Check;
-  /** How long the finding has held, or had held before it was gone, without a pause. */
+  /** How long the finding has been (or was) present without interruption. */
   readonly seconds: number;
 };
 
-/** Findings over time. A finding that has held long enough is an alert; the alert ends when the finding is gone. */
+/** Tracks findings over time. An alert fires once its finding has lasted long enough, and resolves with it. */
 export type Alerts = {
-  /** Takes the findings of the next sample, and its monotonic ms; returns what changed. */
-  update(facts: Facts, findings: readonly Finding[], mono: number, ownWait?: OwnWait): readonly AlertChange[];
-  /** Active alerts first, worst first; then ended ones, newest first. A new list whenever something changed. */
+  /** Takes the findings and the monotonic time (ms) of the next sample. */
+  update(facts: Facts, findings: readonly Finding[], mono: number, getDelay?: DelayLookup): readonly AlertChange[];
+  /** Active alerts, worst first, then resolved ones, newest first. Replaced on every change. */
   readonly list: readonly Alert[];
 };
 
-/** The seconds that the configuration wants a finding to last, where its check wants `usual`. */
-type OwnWait = (finding: Finding, usual: number) => number;
+/** Returns the configured alert delay in seconds. */
+type DelayLookup = (finding: Finding, defaultSeconds: number) => number;
 
-/** An alert that returns within this time after its end is the same alert. */
+/** An alert that fires again within this time counts as the same alert. */
 const mergeSeconds = 30;
-/** Ended alerts that are kept. */
-const keptEnded = 100;
+const maxResolvedAlerts = 100;
 
-/** Wall ms to show, and ms to count with, which a change of the wall clock does not move. */
+/** `at` is wall-clock time for display. `ms` is monotonic, for durations. */
 type Time = { readonly at: number; readonly ms: number };
 
-type State = {
+type TrackedFinding = {
   readonly check: Check;
   finding: Finding;
   /** The first sample of the finding, and the first one without it. */
@@ -45,27 +42,27 @@ type State = {
   goneSince?: Time | undefined;
   readonly wasFound: boolean;
   foundAt: number;
-  /** Undefined until the finding has held long enough. */
+  /** Undefined while the alert is pending. */
   alert?: Alert | undefined;
-  /** Of all values since the finding began, those before the alert included. */
+  /** Covers all values of the finding, including the pending phase. */
   range: Range;
 };
 
 type Range = Pick<Alert, 'min' | 'max'>;
 
-type Ended = { readonly alert: Alert; readonly ms: number };
+type ResolvedAlert = { readonly alert: Alert; readonly ms: number };
 
 export function createAlerts(delay: AlertDelay = 'none'): Alerts {
-  const states = new Map<string, State>();
-  let ended: readonly Ended[] = [];
+  const states = new Map<string, TrackedFinding>();
+  let resolved: readonly ResolvedAlert[] = [];
   let list: readonly Alert[] = [];
-  const isFirstLook = createFirstLook();
+  const isStartup = createFirstLook();
   let last = { at: Number.NaN, mono: Number.NEGATIVE_INFINITY, ms: 0 };
 
-  function timeOf(at: number, mono: number): Time {
-    // A recording may continue in another run, whose monotonic clock began anew: then the wall clock has to do.
-    const passed = mono >= last.mono ? mono - last.mono : Math.max(0, at - last.at);
-    last = { at, mono, ms: last.ms + (Number.isFinite(passed) ? passed : 0) };
+  function advanceClock(at: number, mono: number): Time {
+    // A recording can span several runs, each with its own monotonic clock. Use the wall clock between them.
+    const elapsedMs = mono >= last.mono ? mono - last.mono : Math.max(0, at - last.at);
+    last = { at, mono, ms: last.ms + (Number.isFinite(elapsedMs) ? elapsedMs : 0) };
     return last;
   }
 
@@ -74,29 +71,29 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     finding: Finding,
     facts: Facts,
     now: Time & { readonly isFirstLook: boolean },
-    ownWait?: OwnWait,
+    getDelay?: DelayLookup,
   ): AlertChange | undefined {
-    const state = states.get(key) ?? begin(finding, now, now.isFirstLook);
+    const state = states.get(key) ?? trackFinding(finding, now, now.isFirstLook);
     if (!state) return undefined;
     states.set(key, state);
     state.goneSince = undefined;
     state.finding = finding;
     if (!finding.isHeld) state.foundAt = now.at;
-    state.range = including(state.range, finding.value);
+    state.range = extendRange(state.range, finding.value);
     let before = state.alert;
-    if (before) state.alert = updated(before, state);
+    if (before) state.alert = updateAlert(before, state);
     else {
-      const usual = holdSeconds(state.check, finding.severity, facts, delay);
-      const hold = ownWait?.(finding, usual) ?? usual;
-      if (now.ms - state.since.ms < hold * 1000) return undefined;
-      before = takeEnded(key, state, now);
-      const begun = before && { ...before, clearedAt: undefined, hasLeft: undefined, flaps: before.flaps + 1 };
-      state.alert = updated(begun ?? newAlert(key, state, hold), state);
+      const defaultSeconds = holdSeconds(state.check, finding.severity, facts, delay);
+      const forSeconds = getDelay?.(finding, defaultSeconds) ?? defaultSeconds;
+      if (now.ms - state.since.ms < forSeconds * 1000) return undefined;
+      before = takeResolved(key, state, now);
+      const reopened = before && { ...before, clearedAt: undefined, hasLeft: undefined, flaps: before.flaps + 1 };
+      state.alert = updateAlert(reopened ?? createAlert(key, state, forSeconds), state);
     }
-    return change(before, state.alert, state, now);
+    return toChange(before, state.alert, state, now);
   }
 
-  function updateGone(key: string, state: State, now: Time, hasLeft: boolean): AlertChange | undefined {
+  function updateMissing(key: string, state: TrackedFinding, now: Time, hasLeft: boolean): AlertChange | undefined {
     state.goneSince ??= now;
     const before = state.alert;
     if (!before) {
@@ -107,41 +104,41 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
     if (now.ms - state.goneSince.ms < (state.check.clearSeconds ?? 0) * 1000) return undefined;
     const alert = { ...before, goneAt: undefined, clearedAt: state.goneSince.at, ...(hasLeft && { hasLeft }) };
     states.delete(key);
-    ended = [{ alert, ms: state.goneSince.ms }, ...ended].slice(0, keptEnded);
-    return change(before, alert, state, state.goneSince);
+    resolved = [{ alert, ms: state.goneSince.ms }, ...resolved].slice(0, maxResolvedAlerts);
+    return toChange(before, alert, state, state.goneSince);
   }
 
-  /** The alert of this key that ended a short time ago, if there is one; its range goes into that of `state`. */
-  function takeEnded(key: string, state: State, now: Time): Alert | undefined {
-    const found = ended.find(({ alert, ms }) => alert.key === key && now.ms - ms <= mergeSeconds * 1000);
+  /** Removes and returns the recently resolved alert with this key, and merges its range into `state`. */
+  function takeResolved(key: string, state: TrackedFinding, now: Time): Alert | undefined {
+    const found = resolved.find(({ alert, ms }) => alert.key === key && now.ms - ms <= mergeSeconds * 1000);
     if (!found) return undefined;
-    ended = ended.filter((other) => other !== found);
-    state.range = including(including(state.range, found.alert.min), found.alert.max);
+    resolved = resolved.filter((other) => other !== found);
+    state.range = extendRange(extendRange(state.range, found.alert.min), found.alert.max);
     return found.alert;
   }
 
   return {
-    update(facts, findings, mono, ownWait) {
-      const time = timeOf(facts.at, mono);
-      const now = { ...time, isFirstLook: isFirstLook(facts, findings, time.ms) };
+    update(facts, findings, mono, getDelay) {
+      const time = advanceClock(facts.at, mono);
+      const now = { ...time, isFirstLook: isStartup(facts, findings, time.ms) };
       const changes: AlertChange[] = [];
-      const had = states.size > 0;
+      const hadFindings = states.size > 0;
       const present = new Set<string>();
       for (const finding of findings) {
         const key = `${finding.check} ${finding.subject}`;
         present.add(key);
-        const change = updatePresent(key, finding, facts, now, ownWait);
+        const change = updatePresent(key, finding, facts, now, getDelay);
         if (change) changes.push(change);
       }
-      // A finding that cannot be measured now is not gone.
-      const noneTells = facts.members.every(({ sample }) => tellsNothing(sample));
+      // A finding that cannot be measured now has not resolved.
+      const hasNoData = facts.members.every(({ sample }) => tellsNothing(sample));
       for (const [key, state] of states) {
         const member = facts.members.find(({ id }) => id === state.finding.subject);
-        if (present.has(key) || noneTells || state.check.unknown?.(facts, member)) continue;
-        const change = updateGone(key, state, now, state.finding.subjectType === 'member' && member === undefined);
+        if (present.has(key) || hasNoData || state.check.unknown?.(facts, member)) continue;
+        const change = updateMissing(key, state, now, state.finding.subjectType === 'member' && member === undefined);
         if (change) changes.push(change);
       }
-      if (had || states.size > 0) list = listOf(states, ended);
+      if (hadFindings || states.size > 0) list = listAlerts(states, resolved);
       return changes;
     },
     get list() {
@@ -150,60 +147,105 @@ export function createAlerts(delay: AlertDelay = 'none'): Alerts {
   };
 }
 
-/** Whether the finding behind an alert is there in this view: an alert stays while it waits for its end, or cannot be measured. */
+/** An active alert has no finding while it is about to resolve, or while its check cannot be measured. */
 export function hasFinding({ check, subject }: Alert, { findings }: Pick<ClusterView, 'findings'>): boolean {
   return findings.some((finding) => finding.check === check && finding.subject === subject);
 }
 
-function begin(finding: Finding, since: Time, wasFound: boolean): State | undefined {
+function trackFinding(finding: Finding, since: Time, preexisting: boolean): TrackedFinding | undefined {
   const check = checkById(finding.check);
-  return check && { check, finding, since, wasFound, foundAt: since.at, range: {} };
+  return check && { check, finding, since, wasFound: preexisting, foundAt: since.at, range: {} };
 }
 
-function including(range: Range, value: number | undefined): Range {
+function extendRange(range: Range, value: number | undefined): Range {
   if (value === undefined) return range;
   return { min: Math.min(range.min ?? value, value), max: Math.max(range.max ?? value, value) };
 }
 
-function newAlert(key: string, { finding, since, wasFound }: State, forSeconds: number): Alert {
+function createAlert(
+  key: string,
+  { finding, since, wasFound: preexisting }: TrackedFinding,
+  forSeconds: number,
+): Alert {
   const { check, subject, subjectName, severity } = finding;
-  return { key, check, subject, subjectName, severity, raisedAt: since.at, wasFound, forSeconds, flaps: 0, finding };
+  return {
+    key,
+    check,
+    subject,
+    subjectName,
+    severity,
+    raisedAt: since.at,
+    wasFound: preexisting,
+    forSeconds,
+    flaps: 0,
+    finding,
+  };
 }
 
-function updated(alert: Alert, { finding, foundAt, range }: State): Alert {
+function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
   const severity = worseSeverity(alert.severity, finding.severity);
   return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
 }
 
-function change(before: Alert | undefined, alert: Alert, { check, since }: State, at: Time): AlertChange | undefined {
+function toChange(
+  before: Alert | undefined,
+  alert: Alert,
+  { check, since }: TrackedFinding,
+  at: Time,
+): AlertChange | undefined {
   const kind = changeOf(before, alert);
   return kind && { kind, alert, check, seconds: (at.ms - since.ms) / 1000 };
 }
 
-function listOf(states: ReadonlyMap<string, State>, ended: readonly Ended[]): readonly Alert[] {
+function listAlerts(states: ReadonlyMap<string, TrackedFinding>, resolved: readonly ResolvedAlert[]): readonly Alert[] {
   const active = [...states.values()].flatMap(({ alert }) => alert ?? []);
   active.sort((a, b) => compareSeverity(a.severity, b.severity) || b.raisedAt - a.raisedAt);
-  return [...active, ...ended.map(({ alert }) => alert)];
+  return [...active, ...resolved.map(({ alert }) => alert)];
 }
 
-/** What can happen to an alert. */
 export type AlertChangeKind = 'raised' | 'returned' | 'worse' | 'cleared';
 
 type AlertState = Pick<Alert, 'raisedAt' | 'severity' | 'clearedAt'>;
 
-/** What changed about the alert of one key since it was last looked at; undefined for nothing. The only place that decides it. */
+/** The only place that classifies alert transitions. Returns undefined if nothing changed. */
 export function changeOf(before: AlertState | undefined, now: AlertState): AlertChangeKind | undefined {
   if (now.clearedAt !== undefined) return before && before.clearedAt === undefined ? 'cleared' : undefined;
   if (before === undefined) return 'raised';
-  // An alert that returns keeps the time at which it was first raised.
+  // An alert that fires again keeps its original `raisedAt`.
   if (before.clearedAt !== undefined) return now.raisedAt === before.raisedAt ? 'returned' : 'raised';
   return compareSeverity(now.severity, before.severity) < 0 ? 'worse' : undefined;
 }
 
-/** Says in one sentence that an alert is over; `seconds` is how long it lasted. */
+/** `seconds` is how long the alert lasted. */
 export function clearedText(alert: Alert, seconds: number): string {
   if (alert.hasLeft) return 'is no longer a member';
   const check = checkById(alert.check);
   const after = `after ${alert.wasFound && alert.flaps === 0 ? 'at least ' : ''}${formatDuration(seconds)}`;
   return check?.cleared?.(alert, after) ?? `${check?.title ?? alert.check}: resolved ${after}`;
+}
+
+/** The first samples have no rates or durations, so they cannot show that the cluster is healthy. */
+const minStartupMs = 3000;
+/** Anything found later than this began while etcdoc was running. */
+const maxStartupMs = 15_000;
+
+/**
+ * Returns a function that takes each sample and reports whether its findings can predate etcdoc's start. The startup
+ * phase begins again whenever no member returns data.
+ */
+export function createFirstLook(): (facts: Facts, findings: readonly Finding[], ms: number) => boolean {
+  let firstMs: number | undefined;
+  let respondedBefore = 0;
+  let isOver = false;
+  return ({ members }, findings, ms) => {
+    const responding = members.filter(({ sample }) => answered(sample)).length;
+    firstMs ??= ms;
+    // A member that stops responding is an observed change.
+    isOver ||= responding < respondedBefore || ms - firstMs > maxStartupMs;
+    respondedBefore = responding;
+    const isStartup = !isOver;
+    isOver ||= ms - firstMs >= minStartupMs && findings.every(({ severity }) => severity === 'info');
+    if (members.every(({ sample }) => tellsNothing(sample))) [firstMs, isOver] = [undefined, false];
+    return isStartup;
+  };
 }

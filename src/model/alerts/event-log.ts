@@ -1,22 +1,23 @@
+import { firstFew } from '../basics/did-you-mean.ts';
 import { formatDuration, plural } from '../basics/format.ts';
 import { withDetails } from '../basics/message.ts';
-import { severityWords } from '../basics/severity-words.ts';
+import { severityWords } from '../basics/severity.ts';
 import { causeNote } from '../causes/cause-words.ts';
+import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import { lastRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { isLearner, unstarted } from '../sample/access.ts';
-import { labelAmong } from '../sample/labels.ts';
+import type { NodeSteps } from '../history/node-steps.ts';
+import { isLearner, labelAmong, unstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Cause } from '../view/cause.ts';
-import type { Alert, EventEntry } from '../view/finding.ts';
+import type { Alert, EventEntry, NodeStep } from '../view/finding.ts';
 import { leaderChanges } from '../view/leadership.ts';
 import { type AlertChange, clearedText } from './alerts.ts';
-import { nodeEventsOf } from './node-events.ts';
 
-/** An alert that returned more often than this has no more lines; the list of alerts goes on counting. */
-const loggedReturns = 3;
+/** An alert that flaps more often than this is no longer logged. The alert list keeps counting. */
+const maxLoggedFlaps = 3;
 
-/** The lines that a moment adds to the event log, first to last; `before` is the sample before it, `causes` are those of this one. */
+/** The events that a moment adds to the event log, in order. */
 export function eventsOf(
   moment: Moment,
   before: ClusterSample | undefined,
@@ -25,24 +26,23 @@ export function eventsOf(
 ): EventEntry[] {
   const { sample } = moment;
   return [
-    ...(before ? [] : [startOf(sample)]),
-    ...marksOf(sample),
-    ...allAbout('notice', noticesOf(sample, before)),
-    ...(before ? allAbout('membership', membershipOf(sample, before)) : []),
-    ...allAbout('restart', restartsOf(moment)),
-    ...allAbout('leader', leaderOf(moment)),
-    ...allAbout('node', nodeEventsOf(moment)),
-    ...changes.flatMap((change) => alertLine(sample, change, causes) ?? []),
+    ...(before ? [] : [toStartEvent(sample)]),
+    ...listMarkEvents(sample),
+    ...tagEvents('notice', listNoticeEvents(sample, before)),
+    ...(before ? tagEvents('membership', listMembershipEvents(sample, before)) : []),
+    ...tagEvents('restart', listRestartEvents(moment)),
+    ...tagEvents('leader', listLeaderEvents(moment)),
+    ...tagEvents('node', nodeEventsOf(moment)),
+    ...changes.flatMap((change) => toAlertEvent(sample, change, causes) ?? []),
   ];
 }
 
-/** The line for the end of a notice. */
 export const noticeOver = (text: string): string => `resolved: ${text}`;
 
-const allAbout = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
+const tagEvents = (about: EventEntry['about'], events: readonly EventEntry[]): EventEntry[] =>
   events.map((event) => ({ ...event, about }));
 
-function startOf(sample: ClusterSample): EventEntry {
+function toStartEvent(sample: ClusterSample): EventEntry {
   const count = sample.members.length;
   return {
     at: sample.at,
@@ -52,81 +52,84 @@ function startOf(sample: ClusterSample): EventEntry {
   };
 }
 
-function marksOf(sample: ClusterSample): EventEntry[] {
+function listMarkEvents(sample: ClusterSample): EventEntry[] {
   return (sample.marks ?? []).map(({ at, text }) => ({ at, kind: 'MARK', text }));
 }
 
-/** Every sample repeats a notice that still holds: only its begin and its end are lines. */
-function noticesOf({ at, notices = [] }: ClusterSample, before: ClusterSample | undefined): EventEntry[] {
-  const known = before?.notices ?? [];
+/** Every sample repeats its active notices, so only their start and end are logged. */
+function listNoticeEvents({ at, notices = [] }: ClusterSample, before: ClusterSample | undefined): EventEntry[] {
+  const previous = before?.notices ?? [];
   return [
-    ...notices.filter((text) => !known.includes(text)).map((text): EventEntry => ({ at, kind: 'WARN', text })),
-    ...known
+    ...notices.filter((text) => !previous.includes(text)).map((text): EventEntry => ({ at, kind: 'WARN', text })),
+    ...previous
       .filter((text) => !notices.includes(text))
       .map((text): EventEntry => ({ at, kind: 'OK', text: noticeOver(text) })),
   ];
 }
 
-function memberLine({ at, members }: ClusterSample, member: MemberSample, text: string, short = text): EventEntry {
+function toMemberEvent({ at, members }: ClusterSample, member: MemberSample, text: string, short = text): EventEntry {
   return { at, kind: 'INFO', subject: member.id, subjectName: labelAmong(members, member), text, shorter: [short] };
 }
 
-function membershipOf(sample: ClusterSample, before: ClusterSample): EventEntry[] {
-  // No member list at all: nobody answered, which says nothing about the members.
+function listMembershipEvents(sample: ClusterSample, before: ClusterSample): EventEntry[] {
+  // An empty member list means that no member responded, not that the membership changed.
   if (sample.members.length === 0 || before.members.length === 0) return [];
-  const line = (member: MemberSample, text: string, short?: string) => memberLine(sample, member, text, short);
+  const toEvent = (member: MemberSample, text: string, short?: string) => toMemberEvent(sample, member, text, short);
   const removed = before.members
     .filter(({ id }) => !sample.members.some((member) => member.id === id))
-    .map((member) => line(member, 'was removed from the cluster', 'was removed'));
+    .map((member) => toEvent(member, 'was removed from the cluster', 'was removed'));
   const others = sample.members.flatMap((member) => {
     const old = before.members.find(({ id }) => id === member.id);
     if (!old) {
-      const as = isLearner(member) ? ' as a learner' : '';
+      const role = isLearner(member) ? ' as a learner' : '';
       return [
-        line(member, `was added to the cluster${as}${unstarted(member) ? ', not started yet' : ''}`, 'was added'),
+        toEvent(member, `was added to the cluster${role}${unstarted(member) ? ', not started yet' : ''}`, 'was added'),
       ];
     }
-    const lines: EventEntry[] = [];
+    const events: EventEntry[] = [];
     if (isLearner(old) && !isLearner(member))
-      lines.push(line(member, 'was promoted from learner to voter', 'was promoted'));
+      events.push(toEvent(member, 'was promoted from learner to voter', 'was promoted'));
     if (old.name !== member.name) {
-      lines.push(line(member, old.name === '' ? `started as ${member.name}` : `was renamed from ${old.name}`));
+      events.push(toEvent(member, old.name === '' ? `started as ${member.name}` : `was renamed from ${old.name}`));
     }
-    return lines;
+    return events;
   });
   return [...removed, ...others];
 }
 
-function restartsOf(moment: Moment): EventEntry[] {
+function listRestartEvents(moment: Moment): EventEntry[] {
   return moment.sample.members.flatMap((member) => {
     const restart = lastRestart(moment, member.id);
     if (restart?.sampleNumber !== moment.sampleNumber) return [];
     const versions = restart.versions ? ` (${restart.versions.join(' -> ')})` : '';
-    return [memberLine(moment.sample, member, `restarted${versions}`)];
+    return [toMemberEvent(moment.sample, member, `restarted${versions}`)];
   });
 }
 
-function leaderOf(moment: Moment): EventEntry[] {
+function listLeaderEvents(moment: Moment): EventEntry[] {
   const changes = moment.changes('leader');
   if (changes.at(-1)?.sampleNumber !== moment.sampleNumber) return [];
-  const turn = leaderChanges(changes).at(-1);
-  if (turn?.to.sampleNumber !== moment.sampleNumber) return [];
-  const gap = changes.find((change) => change.sampleNumber > turn.from.sampleNumber && change.value.state === 'none');
-  const without = gap ? ` after ${formatDuration(Math.max(0, moment.at - gap.at) / 1000)} without a leader` : '';
-  const { from, to } = turn;
-  const who = from.value.id === to.value.id ? `${to.value.name} re-elected` : `${from.value.name} -> ${to.value.name}`;
+  const handover = leaderChanges(changes).at(-1);
+  if (handover?.to.sampleNumber !== moment.sampleNumber) return [];
+  const gap = changes.find(
+    (change) => change.sampleNumber > handover.from.sampleNumber && change.value.state === 'none',
+  );
+  const gapText = gap ? ` after ${formatDuration(Math.max(0, moment.at - gap.at) / 1000)} without a leader` : '';
+  const { from, to } = handover;
+  const names =
+    from.value.id === to.value.id ? `${to.value.name} re-elected` : `${from.value.name} -> ${to.value.name}`;
   const term = to.value.term === undefined ? '' : `, term ${to.value.term}`;
-  // A change without a pause is what maintenance does; too many of them are an alert.
-  const text = `leader changed: ${who}${without}`;
+  // A change without a leaderless gap is normal during maintenance. Frequent changes raise an alert.
+  const text = `leader changed: ${names}${gapText}`;
   return [{ at: moment.at, kind: gap ? 'WARN' : 'INFO', text: text + term, shorter: [text] }];
 }
 
-function alertLine(
+function toAlertEvent(
   sample: ClusterSample,
   { kind, alert, check, seconds }: AlertChange,
   causes: readonly Cause[],
 ): EventEntry | undefined {
-  if (check.silent || alert.flaps > loggedReturns) return undefined;
+  if (check.silent || alert.flaps > maxLoggedFlaps) return undefined;
   const subject = alert.subject === 'cluster' ? undefined : alert.subject;
   const base = { at: sample.at, subject, subjectName: subject && alert.subjectName, alertKey: alert.key };
   if (kind !== 'cleared') {
@@ -135,10 +138,80 @@ function alertLine(
     return { ...base, kind: severityWords[severity], text, shorter, cause };
   }
   if (alert.severity === 'info') return undefined;
-  return { ...base, kind: 'OK', text: `${clearedText(alert, seconds)}${returnsOf(alert)}` };
+  return { ...base, kind: 'OK', text: `${clearedText(alert, seconds)}${describeFlaps(alert)}` };
 }
 
-/** For an alert that returned: how often, and over what time; the text before it is about the last time only. */
-function returnsOf({ flaps, raisedAt, clearedAt = raisedAt }: Alert): string {
+/** Summarizes all firings of a flapping alert, because the preceding text covers only the last one. */
+function describeFlaps({ flaps, raisedAt, clearedAt = raisedAt }: Alert): string {
   return flaps === 0 ? '' : `; fired ${flaps + 1} times in ${formatDuration((clearedAt - raisedAt) / 1000)}`;
+}
+
+export const nodeEventsOf = (moment: Moment): EventEntry[] => [...listCordonEvents(moment), ...listStepEvents(moment)];
+
+/** The maintenance steps in order. Each text follows the member's name. */
+const stepTexts: Readonly<Record<NodeStep, string>> = {
+  cordoned: 'cordoned',
+  drained: 'drained',
+  down: 'went down while cordoned',
+  back: 'is back',
+  uncordoned: 'uncordoned',
+};
+
+function listStepEvents(moment: Moment): EventEntry[] {
+  const changes = moment.changes('nodeSteps');
+  const change = changes.at(-1);
+  if (change?.sampleNumber !== moment.sampleNumber) return [];
+  return change.value.flatMap((current) => {
+    const before = changes
+      .at(-2)
+      ?.value.find((steps) => steps.memberId === current.memberId && steps.seenAt === current.seenAt);
+    const member = moment.member(current.memberId);
+    const base = {
+      at: moment.at,
+      kind: 'INFO',
+      subject: current.memberId,
+      subjectName: member && labelAmong(moment.sample.members, member),
+    } as const;
+    return listNewSteps(current, before).map((step) => ({ ...base, text: stepTexts[step], step }));
+  });
+}
+
+/** Omits steps that happened before etcdoc started. */
+const listNewSteps = (current: NodeSteps, before: NodeSteps | undefined): NodeStep[] =>
+  (Object.keys(stepTexts) as NodeStep[]).filter((step) => {
+    const at = current[`${step}At`];
+    if (at === undefined || at === before?.[`${step}At`]) return false;
+    return step === 'down' ? !current.foundDown && !current.unplanned : before !== undefined || at === current.seenAt;
+  });
+
+/** Cordons and uncordons of nodes without a member, as read from the WAL. */
+function listCordonEvents(moment: Moment): EventEntry[] {
+  const changes = moment.changes('cordoned');
+  const change = changes.at(-1);
+  if (change?.sampleNumber !== moment.sampleNumber) return [];
+  const before = changes.at(-2)?.value ?? [];
+  const isAmong = (nodes: readonly CordonedNode[], { name }: CordonedNode) => nodes.some((node) => node.name === name);
+  const isDeleted = ({ name }: CordonedNode) =>
+    moment.sample.writes?.nodes?.findLast((node) => node.name === name)?.state === 'deleted';
+  const released = Map.groupBy(
+    before.filter((node) => !isAmong(change.value, node)),
+    isDeleted,
+  );
+  const memberNodes =
+    moment
+      .changes('nodeSteps')
+      .at(-1)
+      ?.value.map(({ node }) => node) ?? [];
+  const nodesByChange = {
+    // Skip nodes that were already cordoned when first seen.
+    cordoned: change.value.filter((node) => node.since !== undefined && !isAmong(before, node)),
+    uncordoned: released.get(false) ?? [],
+    deleted: released.get(true) ?? [],
+  };
+  return Object.entries(nodesByChange).flatMap(([kind, nodes]): EventEntry[] => {
+    const names = nodes.map(({ name }) => name).filter((name) => kind === 'deleted' || !memberNodes.includes(name));
+    const nodeChange = kind as keyof typeof nodesByChange;
+    const text = `${plural(names, 'node')} ${firstFew(names, 5)} ${kind}`;
+    return names.length === 0 ? [] : [{ at: moment.at, kind: 'INFO', text, nodeChange }];
+  });
 }

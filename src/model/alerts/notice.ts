@@ -3,40 +3,37 @@ import type { Cause } from '../view/cause.ts';
 import type { Alert } from '../view/finding.ts';
 import type { AlertChangeKind } from './alerts.ts';
 
-/** What the daemon reports of one alert at one moment: a log line, and a message to every output. */
+/** The daemon logs each notification and sends it to every output. */
 export type AlertNotice = {
   readonly kind: 'alert';
-  /** Wall ms. */
   readonly at: number;
   readonly state: 'firing' | 'resolved';
-  /** Why it is reported now: the alert changed, or it still fires and was last reported long enough ago. */
+  /** Why it is sent: the alert changed, or the repeat interval has passed. */
   readonly occasion: AlertChangeKind | 'repeated';
   readonly alert: Alert;
-  /** Whether the finding behind it is missing now: it cannot be measured, or is gone and the alert waits for its end. */
+  /** The finding cannot be measured, or it has disappeared and the alert is about to resolve. */
   readonly findingGone?: boolean | undefined;
-  /** Severity now; `alert.severity` is the worst it has reached. */
+  /** The current severity. `alert.severity` is the worst so far. */
   readonly severity: Severity;
-  /** The member it is about; undefined for the cluster, an endpoint, a file. */
+  /** Undefined if the subject is the cluster, an endpoint or a file. */
   readonly memberId?: string | undefined;
-  /** Where the member it is about was asked; undefined for the cluster. */
+  /** The member's client endpoint. Undefined for cluster alerts. */
   readonly endpoint?: string | undefined;
-  /** The likeliest cause that accounts for it. */
   readonly cause?: Cause | undefined;
 };
 
-/** A regular sign that the daemon runs, with the state of the cluster. */
+/** A periodic signal that the daemon is running. */
 export type Heartbeat = {
   readonly kind: 'heartbeat';
-  /** Wall ms. */
   readonly at: number;
   readonly status: 'initializing' | 'healthy' | 'unhealthy' | 'unknown' | 'stale';
-  /** Number of alerts that fire. */
+  /** The number of firing alerts. */
   readonly firing: number;
   /** The cluster in one line, as `top -b -o line` prints it. */
   readonly summary: string;
 };
 
-/** What is worth a line in the log and no alert: a planned reboot. */
+/** Logged without alerting, for example for a planned reboot. */
 export type QuietNotice = { readonly kind: 'quiet'; readonly at: number; readonly alert: Alert };
 
 export type Notice = AlertNotice | Heartbeat | QuietNotice;

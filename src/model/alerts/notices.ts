@@ -1,49 +1,50 @@
-import { isDue } from '../basics/due.ts';
+import { isDue } from '../basics/clock.ts';
 import { compareSeverity, type Severity } from '../basics/severity.ts';
 import { causeOf } from '../causes/cause-words.ts';
 import { quietChecks } from '../checks/checks.ts';
+import { statusLine } from '../summary/status-line.ts';
 import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
 import { changeOf, hasFinding } from './alerts.ts';
-import type { AlertNotice } from './notice.ts';
+import type { AlertNotice, Heartbeat, QuietNotice } from './notice.ts';
 
-/** Turns the alerts of each view into notices: one for each change, and one every `repeatSeconds` while an alert fires. */
-type Notices = {
-  /** Takes the next view and its monotonic ms; `isOurs` tells which alerts this daemon reports. */
+/** Produces a notification for each alert change, and one every `repeatSeconds` while an alert fires. */
+type Notifier = {
+  /** `mono` is monotonic ms. `isOurs` selects the alerts that this daemon reports. */
   update(view: ClusterView, mono: number, isOurs: (alert: Alert) => boolean): NewNotices;
-  /** Takes an alert of the daemon about itself, which fires until the next `update`. */
+  /** Raises an alert about the daemon itself, which fires until the next `update`. */
   updateOwn(alert: Alert, at: number, mono: number): NewNotices;
-  /** All alerts that fire, whichever daemon reports them; worst first. */
+  /** All firing alerts, worst first, including those reported by other daemons. */
   readonly firing: readonly AlertNotice[];
   setRepeat(seconds: number): void;
 };
 
 export type NewNotices = {
-  /** Every change, whichever daemon reports it. */
+  /** Includes changes reported by other daemons. */
   readonly changes: readonly AlertNotice[];
-  /** What this daemon reports now: changes and repeats. */
+  /** The changes and repeats that this daemon sends now. */
   readonly reported: readonly AlertNotice[];
 };
 
-/** An alert that returned more often than this ends only when it has been gone for the time of a repeat, five minutes at most. */
-const manyReturns = 3;
-const longestWaitSeconds = 300;
+/** After more flaps than this, an alert resolves only once it has been gone for a (capped) repeat interval. */
+const maxFlaps = 3;
+const maxResolveDelaySeconds = 300;
 
-type Firing = {
+type FiringAlert = {
   readonly notice: AlertNotice;
-  /** Severity at the last change or report; above it the alert is worse. */
+  /** The severity at the last change or report, used to detect escalation. */
   readonly severity: Severity;
-  /** Whether this daemon reported the alert at the last sample, and when that ended. */
+  /** Whether this daemon was responsible for the alert at the last sample. */
   readonly ours: boolean;
   readonly handedOverMono?: number | undefined;
   readonly reportedMono?: number | undefined;
   readonly goneMono?: number | undefined;
 };
 
-/** Knows of no alert yet. Alerts of severity info have no notices: they are on the screen and in reports. */
-export function createNotices(repeatSeconds: number): Notices {
-  let firing = new Map<string, Firing>();
-  /** Alerts that ended and that the view still lists: they may return. */
+/** Info alerts produce no notifications. They appear only on the screen and in reports. */
+export function createNotices(repeatSeconds: number): Notifier {
+  let firing = new Map<string, FiringAlert>();
+  /** Resolved alerts that the view still lists, and that can fire again. */
   let ended = new Map<string, Alert>();
   let repeat = repeatSeconds;
 
@@ -51,40 +52,46 @@ export function createNotices(repeatSeconds: number): Notices {
     const before = firing.get(alert.key);
     const { severity } = alert.finding;
     const last = before && { ...before.notice.alert, severity: before.severity };
-    const now = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
-    const change = changeOf(last ?? ended.get(alert.key), { ...now, severity });
+    const current = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
+    const change = changeOf(last ?? ended.get(alert.key), { ...current, severity });
     const takenOver = ours && before?.ours === false;
     const repeated = isDue(mono, before?.reportedMono, repeat, view.intervalSeconds);
     const reported = ours && (change !== undefined || takenOver || repeated);
     const occasion = change ?? (before?.reportedMono === undefined ? 'raised' : 'repeated');
-    const isNew = change !== undefined || reported;
-    const notice = firingNotice(view, now, before && !isNew ? before.notice.occasion : occasion);
+    const unchanged = change === undefined && !reported ? before : undefined;
+    const notification = toFiring(view, current, unchanged?.notice.occasion ?? occasion);
     firing.set(alert.key, {
-      notice,
-      severity: before && !isNew ? before.severity : severity,
+      notice: notification,
+      severity: unchanged?.severity ?? severity,
       ours,
       handedOverMono: before?.ours && !ours ? mono : before?.handedOverMono,
       reportedMono: reported ? mono : before?.reportedMono,
     });
-    return { changes: change ? [notice] : [], reported: reported ? [notice] : [] };
+    return toBatch(notification, change !== undefined, reported);
   }
 
-  /** Ends an alert that the view no longer has, or has as mere information. */
-  function updateGone(key: string, before: Firing, view: ClusterView, mono: number, isOurs: (alert: Alert) => boolean) {
-    const { notice, reportedMono, goneMono = mono } = before;
-    const wait = Math.min(repeat, longestWaitSeconds) * 1000;
-    if (notice.alert.flaps > manyReturns && mono - goneMono < wait) {
+  /** Resolves an alert that has left the view or dropped to info. */
+  function updateMissing(
+    key: string,
+    before: FiringAlert,
+    view: ClusterView,
+    mono: number,
+    isOurs: (alert: Alert) => boolean,
+  ) {
+    const { notice: notification, reportedMono, goneMono = mono } = before;
+    const delayMs = Math.min(repeat, maxResolveDelaySeconds) * 1000;
+    if (notification.alert.flaps > maxFlaps && mono - goneMono < delayMs) {
       firing.set(key, { ...before, goneMono });
-      return nothing;
+      return emptyBatch;
     }
-    const alert = endedOf(view, notice.alert);
+    const alert = toResolvedAlert(view, notification.alert);
     firing.delete(key);
     ended.set(key, alert);
-    const resolved: AlertNotice = { ...notice, at: view.at, state: 'resolved', occasion: 'cleared', alert };
-    // The daemon that took over may never have seen the alert: two notices of its end are better than none.
+    const resolved: AlertNotice = { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
+    // The daemon that took over might never have seen the alert. A duplicate resolution is better than none.
     const justHandedOver = mono - (before.handedOverMono ?? Number.NEGATIVE_INFINITY) <= 2000 * view.intervalSeconds;
     const ours = before.ours || justHandedOver || isOurs(alert);
-    return { changes: [resolved], reported: ours && reportedMono !== undefined ? [resolved] : [] };
+    return toBatch(resolved, true, ours && reportedMono !== undefined);
   }
 
   return {
@@ -98,28 +105,31 @@ export function createNotices(repeatSeconds: number): Notices {
       );
       const keys = new Set(present.map(({ key }) => key));
       const gone = [...firing].filter(([key]) => !keys.has(key));
-      const news = [
-        ...gone.map(([key, before]) => updateGone(key, before, view, mono, isOurs)),
+      const batches = [
+        ...gone.map(([key, before]) => updateMissing(key, before, view, mono, isOurs)),
         ...present.map((alert) => updatePresent(alert, view, mono, isOurs(alert))),
       ];
       const listed = new Set(view.alerts.map(({ key }) => key));
       ended = new Map([...ended].filter(([key]) => listed.has(key)));
-      return { changes: news.flatMap(({ changes }) => changes), reported: news.flatMap(({ reported }) => reported) };
+      return {
+        changes: batches.flatMap(({ changes }) => changes),
+        reported: batches.flatMap(({ reported }) => reported),
+      };
     },
     updateOwn(alert, at, mono) {
       const before = firing.get(alert.key);
-      if (before && mono - (before.reportedMono ?? mono) < repeat * 1000) return nothing;
+      if (before && mono - (before.reportedMono ?? mono) < repeat * 1000) return emptyBatch;
       const { severity } = alert.finding;
       const occasion = before ? 'repeated' : 'raised';
-      const notice: AlertNotice = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
-      // In front of the others, so that its end is reported before theirs.
+      const notification: AlertNotice = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
+      // Insert it first, so that its resolution is reported before the others.
       firing.delete(alert.key);
-      firing = new Map([[alert.key, { notice, severity, ours: true, reportedMono: mono }], ...firing]);
-      return { changes: before ? [] : [notice], reported: [notice] };
+      firing = new Map([[alert.key, { notice: notification, severity, ours: true, reportedMono: mono }], ...firing]);
+      return { changes: before ? [] : [notification], reported: [notification] };
     },
     get firing() {
       return [...firing.values()]
-        .map(({ notice }) => notice)
+        .map(({ notice: notification }) => notification)
         .sort((a, b) => compareSeverity(a.severity, b.severity) || a.alert.raisedAt - b.alert.raisedAt);
     },
     setRepeat(seconds) {
@@ -128,9 +138,13 @@ export function createNotices(repeatSeconds: number): Notices {
   };
 }
 
-const nothing: NewNotices = { changes: [], reported: [] };
+const emptyBatch: NewNotices = { changes: [], reported: [] };
 
-function firingNotice(view: ClusterView, alert: Alert, occasion: AlertNotice['occasion']): AlertNotice {
+function toBatch(notification: AlertNotice, isChange: boolean, isReported: boolean): NewNotices {
+  return { changes: isChange ? [notification] : [], reported: isReported ? [notification] : [] };
+}
+
+function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotice['occasion']): AlertNotice {
   return {
     kind: 'alert',
     at: view.at,
@@ -140,17 +154,48 @@ function firingNotice(view: ClusterView, alert: Alert, occasion: AlertNotice['oc
     findingGone: !hasFinding(alert, view),
     severity: alert.finding.severity,
     memberId: alert.finding.subjectType === 'member' ? alert.subject : undefined,
-    endpoint: endpointOf(view, alert),
+    endpoint: findEndpoint(view, alert),
     cause: causeOf(alert, view.causes),
   };
 }
 
-function endpointOf({ members, endpoints }: ClusterView, { check, subject }: Alert): string | undefined {
+function findEndpoint({ members, endpoints }: ClusterView, { check, subject }: Alert): string | undefined {
   if (check === 'endpoint-down') return endpoints[0]?.endpoint;
   return members.find(({ id }) => id === subject)?.sample.endpoint;
 }
 
-function endedOf(view: ClusterView, last: Alert): Alert {
+function toResolvedAlert(view: ClusterView, last: Alert): Alert {
   const ended = view.alerts.find((alert) => alert.key === last.key && alert.clearedAt !== undefined);
   return { ...last, ...ended, clearedAt: ended?.clearedAt ?? view.at, raisedAt: last.raisedAt };
+}
+
+/** `summary` defaults to the status line. */
+type DaemonStatus = Pick<Heartbeat, 'status' | 'firing'> & { readonly summary?: string };
+
+/** Produces a heartbeat on the first sample, and then at the given interval. */
+export function createHeartbeatClock(everySeconds: number) {
+  let seconds = everySeconds;
+  let lastMono: number | undefined;
+  return {
+    due(view: ClusterView, mono: number, status: DaemonStatus): Heartbeat | undefined {
+      if (!isDue(mono, lastMono, seconds, view.intervalSeconds)) return undefined;
+      lastMono = mono;
+      return { kind: 'heartbeat', at: view.at, summary: statusLine(view), ...status };
+    },
+    setEvery(newSeconds: number) {
+      seconds = newSeconds;
+    },
+  };
+}
+
+/** Returns a function that reports each alert of a quiet check once, if this daemon is responsible for it. */
+export function createQuietNotices(): (view: ClusterView, isOurs: (alert: Alert) => boolean) => readonly QuietNotice[] {
+  let sent: readonly Alert[] = [];
+  return ({ at, alerts }, isOurs) => {
+    const isSent = ({ key, raisedAt }: Alert) => sent.some((old) => old.key === key && old.raisedAt === raisedAt);
+    const quiet = alerts.filter(({ check }) => quietChecks.includes(check));
+    const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert) && isOurs(alert));
+    sent = [...quiet.filter(isSent), ...unsent];
+    return unsent.map((alert) => ({ kind: 'quiet', at, alert }));
+  };
 }

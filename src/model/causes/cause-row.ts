@@ -10,11 +10,11 @@ import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 
-/** One cause: a row of the table in causes.ts. */
+/** An entry in the table in causes.ts. */
 export type CauseRow = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
-  /** What it reads, for the documentation. */
+  /** The inputs of the cause, for the generated documentation. */
   readonly reads: string;
   /** At severity info, the screen shows the cause as a note. */
   readonly isNote?: true;
@@ -22,49 +22,48 @@ export type CauseRow = ProblemTraits & {
   readonly isInStatusLine?: true;
   /** The timeline omits the title, because the finding repeats it. */
   readonly isTitleRedundant?: true;
-  /** Checks whose finding already names this cause, so that it is not repeated behind the finding. */
+  /** Checks whose finding already names this cause, so that the cause is not appended to it. */
   readonly namedBy?: readonly CheckId[] | undefined;
-  /** Where it may apply now; `[]` when nowhere. */
+  /** Returns `[]` if the cause does not apply. */
   readonly find: (context: CauseContext) => PossibleCause | readonly PossibleCause[];
 };
 
 /** A possible cause, before evaluateCauses compares it with the others. */
 export type PossibleCause = {
-  /** The member or endpoint that it is about; the whole cluster unless given. */
+  /** The affected member or endpoint. Defaults to the whole cluster. */
   readonly about?: Pick<MemberView, 'id' | 'label'> | undefined;
   readonly confidence: Confidence;
-  /** Unless given, the worst severity of the findings that it explains. */
+  /** Defaults to the worst severity of the findings that it explains. */
   readonly severity?: Severity | undefined;
   /** See `Cause`. */
   readonly headline: string;
   readonly brief?: string | undefined;
   readonly effect?: string | undefined;
-  /** The reasons, the strongest first; those of the findings that support it when there are none. */
+  /** Strongest first. If empty, the texts of the supporting findings are used. */
   readonly evidence: readonly Optional<Detailed<string>>[];
   readonly against?: string | undefined;
   /** Names the measurement, if a host without idle CPU time would produce it too. */
   readonly canBeCpu?: Optional<string>;
-  /** What to do, the safe things first. */
+  /** Safest first. */
   readonly steps: readonly Optional<Detailed<Step>>[];
   readonly dont?: string | undefined;
-  /** The chart that shows it, where it is not that of the cause. */
+  /** Overrides the chart of the definition. */
   readonly chart?: ChartId | undefined;
-  /** Since when it can be seen, where no alert tells it. */
+  /** The start time (wall-clock ms), used if no alert provides one. */
   readonly since?: number | undefined;
-  /** Findings that make it likely. */
+  /** The findings that point to this cause. */
   readonly support: readonly Finding[];
-  /** Findings that follow from it: of these checks all, or that one. */
+  /** The findings that result from this cause. A check id stands for all findings of that check. */
   readonly consequences?: readonly (CheckId | Finding)[] | undefined;
-  /** Checks of whose findings only those about its own subject follow from it. */
+  /** Like `consequences`, but limited to findings about the same subject. */
   readonly ownConsequences?: readonly CheckId[] | undefined;
 };
 
-/** A reason or step; one that is marked as detail is told only where all is told. */
+/** Evidence or a step. Details appear only in the full output. */
 export type Detailed<T> = T | { readonly detail: T };
 
-export const detail = <T>(one: Optional<T>): Optional<{ readonly detail: T }> => isGiven(one) && { detail: one };
+export const detail = <T>(item: Optional<T>): Optional<{ readonly detail: T }> => isGiven(item) && { detail: item };
 
-/** What a cause may look at. */
 export type CauseContext = {
   readonly moment: Moment;
   readonly view: Facts;
@@ -75,7 +74,7 @@ export type CauseContext = {
 
 export const missingMember = listChecksTagged('absence');
 
-/** What clients of a member notice when it cannot do what they ask. */
+/** The symptoms that clients see when a member cannot serve their requests. */
 export const slowRequests = [
   'grpc-failed',
   'grpc-slow',
@@ -85,7 +84,7 @@ export const slowRequests = [
   'slow-apply',
 ] as const;
 
-/** What all members notice when the leader is slow, or the way to it. */
+/** The symptoms on all members when the leader or its network is slow. */
 export const slowLeader = [
   'leader-changes',
   'no-leader',

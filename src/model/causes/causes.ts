@@ -1,3 +1,5 @@
+import type { Cause } from '../view/cause.ts';
+import type { Alert, Finding } from '../view/finding.ts';
 import { addressUnknown } from './address-unknown.ts';
 import { busyHost } from './busy-host.ts';
 import type { CauseRow } from './cause-row.ts';
@@ -41,10 +43,7 @@ import { clientsGone, readBurst, writeBurst } from './unusual-load.ts';
 import { downgradeInProgress, upgradeInProgress } from './upgrade-downgrade.ts';
 import { wentBack } from './went-back.ts';
 
-/**
- * ★ The causes. Of two causes with equal severity the earlier one claims findings first, so a cause stands before
- * those that it can bring about.
- */
+/** At equal severity, the earlier cause claims findings first. List each cause before those it can trigger. */
 export const causes: readonly CauseRow[] = [
   certificate,
   peerCertificate,
@@ -97,3 +96,31 @@ export const causes: readonly CauseRow[] = [
   restart,
   earlierStall,
 ];
+
+export function causeOf(
+  { check, subject }: Pick<Alert, 'check' | 'subject'>,
+  active: readonly Cause[],
+): Cause | undefined {
+  return active.find(({ explains }) =>
+    explains.some((finding) => finding.check === check && finding.subject === subject),
+  );
+}
+
+/**
+ * The note printed after a finding: "slow disk", or "cp-3: slow disk" if another member is the cause. Empty for info
+ * findings, and if the finding already names the cause.
+ */
+export function causeNote({ check, subject, severity }: Finding, active: readonly Cause[]): string {
+  const cause = causeOf({ check, subject }, active);
+  if (!cause || severity === 'info' || findCauseRow(cause)?.namedBy?.includes(check)) return '';
+  const prefix = cause.subject === subject || cause.subject === 'cluster' ? '' : `${cause.subjectName}: `;
+  return `${prefix}${causeTitle(cause)}`;
+}
+
+export function causeTitle(cause: Cause): string {
+  const title = findCauseRow(cause)?.title ?? cause.cause;
+  return cause.confidence === 'low' ? `${title}?` : title;
+}
+
+export const findCauseRow = ({ cause }: Pick<Cause, 'cause'>): CauseRow | undefined =>
+  causes.find(({ id }) => id === cause);

@@ -1,9 +1,8 @@
 import { namesOf, plural } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import type { CauseRow } from './cause-row.ts';
-import { findingsOf, onlyOne } from './evidence.ts';
+import { findingsOf, listAffectedMembers, onlyOne } from './evidence.ts';
 
-/** Clocks of members that differ; leases and certificates depend on them. */
 export const clockDrift: CauseRow = {
   id: 'clock-drift',
   title: 'clock drift',
@@ -11,7 +10,7 @@ export const clockDrift: CauseRow = {
   namedBy: ['clock-skew'],
   find: (context) => {
     const support = findingsOf(context, ['clock-skew']);
-    const members = context.view.members.filter(({ id }) => support.some(({ subject }) => subject === id));
+    const members = listAffectedMembers(context, support);
     if (members.length === 0) return [];
     const names = namesOf(members);
     return {

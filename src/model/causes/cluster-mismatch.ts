@@ -17,7 +17,7 @@ import { type CauseContext, type CauseRow, detail, type PossibleCause } from './
 import { findingsOf, leaderOrVoter } from './evidence.ts';
 import { addSteps, joinAnew, joinFlags } from './join-steps.ts';
 
-/** Endpoints that belong to another cluster. Which one is the wrong one is said only where that is beyond doubt. */
+/** Endpoints belong to another cluster. One cluster is called the wrong one only if that is certain. */
 export const clusterMismatch: CauseRow = {
   id: 'cluster-mismatch',
   title: 'endpoint of another cluster',
@@ -25,15 +25,17 @@ export const clusterMismatch: CauseRow = {
   namedBy: ['cluster-mismatch'],
   find: (context) => {
     const others = foreignClustersOf(context.view);
-    const isClear = isThisClearlyMeant(context.view, others);
+    const isCertain = isThisClearlyMeant(context.view, others);
     return [
       ...findingsOf(context, ['cluster-mismatch']).map((finding) => {
         const other = others.find(({ endpoints: [first] }) => first.endpoint === finding.subject);
-        return other === undefined ? severalClusters(finding) : foreignEndpoint(context, finding, other, isClear);
+        return other === undefined
+          ? explainMultipleClusters(finding)
+          : explainForeignEndpoint(context, finding, other, isCertain);
       }),
       ...context.view.members.filter(isDisplaced).map((member) => {
         const other = others.find(({ seat }) => seat?.id === member.id);
-        return displacedMember(context, member, other, isClear);
+        return explainDisplacedMember(context, member, other, isCertain);
       }),
     ];
   },
@@ -41,7 +43,7 @@ export const clusterMismatch: CauseRow = {
 
 const changeNothing = 'remove a member or change a data directory until you know which cluster is in use';
 
-function severalClusters(finding: Finding): PossibleCause {
+function explainMultipleClusters(finding: Finding): PossibleCause {
   return {
     confidence: 'high',
     headline: `The endpoints belong to ${finding.value} different clusters.`,
@@ -55,27 +57,27 @@ function severalClusters(finding: Finding): PossibleCause {
   };
 }
 
-/** An endpoint of another cluster: a wrong line in the list, or an etcd that should have joined this cluster. */
-function foreignEndpoint(
+/** Either the endpoint list is wrong, or this etcd should have joined the cluster. */
+function explainForeignEndpoint(
   context: CauseContext,
   finding: Finding,
   { says, seat }: ForeignCluster,
-  isClear: boolean,
+  isCertain: boolean,
 ): PossibleCause {
-  const isEmpty = isClear && says !== undefined && neverWritten(says);
+  const isEmpty = isCertain && says !== undefined && neverWritten(says);
   const voter = leaderOrVoter(context.view);
   const isNamed = says?.name && !context.view.members.some(({ label }) => label === says.name);
-  // A voter that was added counts from that moment on.
-  const isWhatIsMissing = seat && !isLearner(seat.sample) && awayVoters(context.view).length === 1;
+  // A voter counts toward quorum as soon as it is added.
+  const isOnlyMissingVoter = seat && !isLearner(seat.sample) && awayVoters(context.view).length === 1;
   return {
     about: { id: finding.subject, label: finding.subjectName },
     confidence: 'high',
     headline: seat
       ? `${isNamed ? says.name : finding.subjectName} was added, but is running as a separate cluster.`
       : `${finding.subjectName} belongs to another cluster.`,
-    dont: isClear ? 'change anything on the members of this cluster' : changeNothing,
+    dont: isCertain ? 'change anything on the members of this cluster' : changeNothing,
     support: [finding],
-    consequences: isWhatIsMissing ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
+    consequences: isOnlyMissingVoter ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
     evidence: [
       seat && 'it was started with --initial-cluster-state new',
       says && `the other cluster: ${sizeText(says)}`,
@@ -87,28 +89,28 @@ function foreignEndpoint(
     steps: [
       seat === undefined && 'Remove it from --endpoints if it is meant to be a separate cluster',
       ...(isEmpty
-        ? joinSteps(context, finding.subject, says, seat)
+        ? listJoinSteps(context, finding.subject, says, seat)
         : [
             voter && {
               ...context.commands.etcdctl(voter, 'member list'),
               remark: 'shows whether it is a member of this cluster',
             },
-            keepsData(says),
+            adviseKeepingData(says),
           ]),
     ],
   };
 }
 
-/** A member that was started before, and now answers as another cluster: its data directory is empty, or not the one it had. */
-function displacedMember(
+/** An existing member now responds as another cluster, so its data directory was emptied or replaced. */
+function explainDisplacedMember(
   context: CauseContext,
   member: MemberView,
   other: ForeignCluster | undefined,
-  isClear: boolean,
+  isCertain: boolean,
 ): PossibleCause {
   const { says } = other ?? {};
   const { healthy, needed } = context.view.quorum;
-  const isEmpty = isClear && says !== undefined && neverWritten(says);
+  const isEmpty = isCertain && says !== undefined && neverWritten(says);
   const voter = leaderOrVoter(context.view);
   return {
     about: member,
@@ -129,35 +131,35 @@ function displacedMember(
         ? [
             'Only if that data is permanently lost, remove the member. The others keep quorum:',
             context.commands.etcdctl(voter, 'member remove', member.id),
-            emptyingOf(member.sample.endpoint),
+            adviseWipe(member.sample.endpoint),
             ...addSteps(context, member.sample.name, member.sample.peerUrls),
           ]
-        : [keepsData(says)]),
+        : [adviseKeepingData(says)]),
     ],
   };
 }
 
-/** It names the place: on another host the same words would cost the data. */
-const emptyingOf = (endpoint: string) =>
+/** Names the endpoint, because following this advice on another host would destroy data. */
+const adviseWipe = (endpoint: string) =>
   `Stop etcd at ${endpoint} and empty its data directory. No key was ever written to it (revision 1)`;
 
-/** How an etcd to which nothing was ever written becomes a member: `seat` is its place in the member list, where it has one. */
-function joinSteps(
+/** Steps to join an etcd that was never written to. `listed` is its member list entry, if any. */
+function listJoinSteps(
   context: CauseContext,
   endpoint: string,
-  says: OtherCluster,
-  seat: MemberView | undefined,
+  cluster: OtherCluster,
+  listed: MemberView | undefined,
 ): readonly Optional<Step>[] {
-  const { name = '', peerUrls = [] } = says;
-  const emptying = emptyingOf(endpoint);
-  if (seat === undefined)
-    return [`If it should be a member of this cluster: ${emptying}`, ...addSteps(context, name, peerUrls)];
-  if (context.commands.addsMembers) return [emptying, ...joinAnew(context)];
-  return [emptying, `Start it again with ${joinFlags(context, seat, name)}`];
+  const { name = '', peerUrls = [] } = cluster;
+  const wipe = adviseWipe(endpoint);
+  if (listed === undefined)
+    return [`If it should be a member of this cluster: ${wipe}`, ...addSteps(context, name, peerUrls)];
+  if (context.commands.addsMembers) return [wipe, ...joinAnew(context)];
+  return [wipe, `Start it again with ${joinFlags(context, listed, name)}`];
 }
 
-/** Who has written to a cluster may need it, whatever it was started for. */
-const keepsData = (says: OtherCluster | undefined): string =>
-  says?.revision === undefined
+/** A cluster that has been written to can be in use, even if it was started by mistake. */
+const adviseKeepingData = (cluster: OtherCluster | undefined): string =>
+  cluster?.revision === undefined
     ? 'Keep its data directory: its contents are unknown'
-    : `Keep its data directory and find out who writes to it: it has its own data (revision ${formatInteger(says.revision)})`;
+    : `Keep its data directory and find out who writes to it: it has its own data (revision ${formatInteger(cluster.revision)})`;

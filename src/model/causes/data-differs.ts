@@ -5,7 +5,7 @@ import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { findingsOf, onlyOne } from './evidence.ts';
 import { rejoinSteps } from './lost-data.ts';
 
-/** The members hold different data. Either etcd has noticed and refuses writes, or only their revisions show it. */
+/** Either etcd has raised the CORRUPT alarm and rejects writes, or only the revisions show the divergence. */
 export const dataDiffers: CauseRow = {
   id: 'data-differs',
   title: 'data inconsistency',
@@ -17,9 +17,9 @@ export const dataDiffers: CauseRow = {
     const support = findingsOf(context, ['alarm-corrupt']);
     if (support.length === 0) return explainDivergence(context);
     const { commands, view } = context;
-    const named = view.members.filter((member) => isOn(member, 'CORRUPT'));
+    const alarmed = view.members.filter((member) => isOn(member, 'CORRUPT'));
     return {
-      about: onlyOne(named),
+      about: onlyOne(alarmed),
       confidence: 'high',
       headline: 'The members hold different data: etcd rejects all writes.',
       brief: 'The members hold different data',

@@ -1,24 +1,33 @@
 import type { CheckId } from '../basics/check-id.ts';
-import { formatBytes, formatDuration, formatInteger, formatRatio, formatValue, namesOf } from '../basics/format.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
+import {
+  formatBytes,
+  formatDuration,
+  formatInteger,
+  formatRatio,
+  formatValue,
+  namesOf,
+  plural,
+} from '../basics/format.ts';
 import { hasNoQuota } from '../basics/reading.ts';
 import type { Step } from '../basics/step.ts';
+import { listChecksTagged } from '../checks/checks.ts';
 import { fragmentationBounds } from '../checks/database-size.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { alarmText, isOn, otherAlarms } from '../view/alarms.ts';
+import type { Finding } from '../view/finding.ts';
 import { awayVoters, mayStillFail } from '../view/quorum.ts';
-import { isBeyondRescue } from '../view/quota-room.ts';
+import { findQuotaMismatch, isBeyondRescue } from '../view/quota-room.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseContext, type CauseRow, detail } from './cause-row.ts';
-import { findingsOf, highestReading, onlyOne, readingText } from './evidence.ts';
-import { holdsKubernetes, limitObjects } from './limit-client.ts';
-import { explainSmallQuota } from './quota-differs.ts';
-import { fillerText } from './who-writes.ts';
+import { type CauseContext, type CauseRow, detail, type PossibleCause } from './cause-row.ts';
+import { findingsOf, highestReading, listAffectedMembers, onlyOne, readingText, readingTexts } from './evidence.ts';
+import { fillerText, holdsKubernetes, limitObjects } from './who-writes.ts';
 
 const spaceChecks: readonly CheckId[] = ['quota-used', 'growth-forecast', 'fragmentation', 'db-size'];
 
 const onlyLiveData = 'there are too few old revisions for a compaction to free enough';
 const deleteOrRaise = 'Delete unneeded keys, or raise --quota-backend-bytes on all members';
-const makeRoom = 'Find what fills the database, stop the writer and delete unneeded keys';
+const stopAndDelete = 'Find what fills the database, stop the writer and delete unneeded keys';
 
 /** The database was full and etcd refuses writes. Once there is free space, only the alarm has to be disarmed. */
 export const quotaExhausted: CauseRow = {
@@ -36,50 +45,50 @@ export const quotaExhausted: CauseRow = {
     const member = fullest?.member ?? context.view.members.find(({ access }) => access !== 'down');
     if (support.length === 0 || !member) return [];
     const hasSpace = fullest === undefined ? hasNoQuota(member.readings.quotaBytes) : fullest.value < 0.75;
-    const bySetting = hasSpace || afterOtherAlarm(context) ? undefined : explainSmallQuota(context, support);
-    if (bySetting) return bySetting;
-    const share = member.readings.dbInUseRatio.value;
-    const mostlyFree = share !== undefined && share < fragmentationBounds.inUseRatio;
-    const { commands } = context;
-    const whileAway = afterOtherAlarm(context) ?? roomWhileAway(context, true);
-    const isAllLive = whileAway === undefined && isBeyondRescue(member, context.view);
+    const smallQuota = hasSpace || adviseOtherAlarm(context) ? undefined : explainSmallQuota(context, support);
+    if (smallQuota) return smallQuota;
+    const overrideSteps = adviseOtherAlarm(context) ?? adviseWithVotersDown(context, true);
+    const advice = hasSpace ? adviseDisarm(context, overrideSteps) : adviseRescue(context, member, overrideSteps);
+    const details = [support[0]?.text, ...context.view.members.flatMap(describeSize)].map(detail);
     return {
+      ...advice,
       confidence: 'high',
-      headline: hasSpace
-        ? 'The database has space again, but etcd still rejects writes.'
-        : 'The database is full: etcd rejects all writes.',
-      brief: hasSpace ? 'etcd still rejects writes' : 'The database is full',
-      dont: hasSpace ? undefined : 'disarm before you defragment: the alarm comes back immediately',
       support,
       consequences: [...spaceChecks, 'grpc-failed', 'proposals-failed', 'compaction-stalled', 'write-load'],
-      evidence: [
-        ...(hasSpace
-          ? ['the NOSPACE alarm stays active until it is disarmed']
-          : [
-              fullText(member),
-              fillerText(context),
-              isAllLive ? onlyLiveData : 'only defragmentation frees unused space',
-            ]),
-        detail(support[0]?.text),
-        ...context.view.members.flatMap(databaseSizeText).map(detail),
-      ],
-      steps: hasSpace
-        ? [...(whileAway ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')]
-        : [
-            ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
-            ...(whileAway ?? [
-              commands.rescue(
-                `${isAllLive ? 'only after that; ' : ''}frees space member by member, then disarms the alarm`,
-              ),
-            ]),
-            // Defragmentation does not free live data, so the next writes would fill the database again.
-            ...(mostlyFree || isAllLive ? [] : [makeRoom, commands.keyspace()]),
-          ],
+      evidence: [...advice.evidence, ...details],
     };
   },
 };
 
-/** The database is nearly full, or will be soon at the rate at which it grows. */
+const adviseDisarm = ({ commands }: CauseContext, overrideSteps: readonly Step[] | undefined) => ({
+  headline: 'The database has space again, but etcd still rejects writes.',
+  brief: 'etcd still rejects writes',
+  evidence: ['the NOSPACE alarm stays active until it is disarmed'],
+  steps: [...(overrideSteps ?? [commands.disarm('restores writes')]), detail('Keep watching the database size')],
+});
+
+function adviseRescue(context: CauseContext, member: MemberView, overrideSteps: readonly Step[] | undefined) {
+  const { commands, view } = context;
+  const isAllLive = overrideSteps === undefined && isBeyondRescue(member, view);
+  const reason = isAllLive ? onlyLiveData : 'only defragmentation frees unused space';
+  const remark = `${isAllLive ? 'only after that; ' : ''}frees space member by member, then disarms the alarm`;
+  return {
+    headline: 'The database is full: etcd rejects all writes.',
+    brief: 'The database is full',
+    dont: 'disarm before you defragment: the alarm comes back immediately',
+    evidence: [describeQuotaUse(member), fillerText(context), reason],
+    steps: [
+      ...(isAllLive ? [deleteOrRaise, commands.keyspace()] : []),
+      ...(overrideSteps ?? [commands.rescue(remark)]),
+      // Defragmentation does not free live data, so the next writes would fill the database again.
+      ...(isMostlyFree(member) || isAllLive ? [] : [stopAndDelete, commands.keyspace()]),
+    ],
+  };
+}
+
+const isMostlyFree = ({ readings: { dbInUseRatio } }: MemberView): boolean =>
+  dbInUseRatio.value !== undefined && dbInUseRatio.value < fragmentationBounds.inUseRatio;
+
 export const quotaSoon: CauseRow = {
   id: 'quota-soon',
   title: 'quota almost exhausted',
@@ -91,19 +100,15 @@ export const quotaSoon: CauseRow = {
     const fullest = highestReading(context.view.members, 'quotaUsedRatio');
     if (support.length === 0 || !fullest || isOn(context.view, 'NOSPACE')) return [];
     const { member, value } = fullest;
-    const bySetting = support.some(({ check }) => check === 'quota-used') && explainSmallQuota(context, support);
-    if (bySetting) return bySetting;
-    const share = member.readings.dbInUseRatio.value;
+    const isUrgent = support.some(({ check }) => check === 'quota-used');
+    const smallQuota = isUrgent && explainSmallQuota(context, support);
+    if (smallQuota) return smallQuota;
     const left = member.readings.secondsToQuota.value;
-    const mostlyFree = share !== undefined && share < fragmentationBounds.inUseRatio;
+    const mostlyFree = isMostlyFree(member);
     const usedUp = value >= 1;
     const fullIn = !usedUp && left !== undefined && left > 0 ? `full in about ${formatDuration(left)}` : undefined;
     const { commands } = context;
-    const whileAway = roomWhileAway(
-      context,
-      support.some(({ check }) => check === 'quota-used'),
-    );
-
+    const overrideSteps = adviseWithVotersDown(context, isUrgent);
     return {
       about: onlyOne(support.length === 1 ? [member] : context.view.members),
       confidence: 'high',
@@ -119,10 +124,10 @@ export const quotaSoon: CauseRow = {
       support,
       consequences: spaceChecks,
       evidence: [
-        fullText(member),
+        describeQuotaUse(member),
         fullIn && `${fullIn} at the current growth rate`,
         fillerText(context),
-        ...context.view.members.flatMap(databaseSizeText).map(detail),
+        ...context.view.members.flatMap(describeSize).map(detail),
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
       steps: [
@@ -133,8 +138,8 @@ export const quotaSoon: CauseRow = {
               commands.keyspace(),
               ...limitObjects(context),
             ]),
-        // Without the API the alarm is not known; if it is not on yet, the next write raises it.
-        ...(whileAway ?? [
+        // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
+        ...(overrideSteps ?? [
           usedUp
             ? commands.rescue('frees space and disarms the alarm')
             : commands.defrag('one member at a time, the leader last'),
@@ -146,7 +151,6 @@ export const quotaSoon: CauseRow = {
   },
 };
 
-/** Nothing compacts old revisions, so the database grows with every write. */
 export const noCompaction: CauseRow = {
   id: 'no-compaction',
   title: 'no compaction',
@@ -158,7 +162,7 @@ export const noCompaction: CauseRow = {
     const support = findingsOf(context, ['compaction-stalled']);
     const { revision, compactRevision, members } = context.view;
     if (support.length === 0) return [];
-    const kept = revision === undefined ? undefined : Number(revision) - (compactRevision ?? 0);
+    const retained = revision === undefined ? undefined : Number(revision) - (compactRevision ?? 0);
     const growth = highestReading(members, 'dbGrowthBytesPerSecond');
     return {
       confidence: 'high',
@@ -169,20 +173,20 @@ export const noCompaction: CauseRow = {
       consequences: ['growth-forecast', 'db-size'],
       evidence: [
         support[0]?.text,
-        kept !== undefined && `${formatInteger(kept)} revisions retained`,
+        retained !== undefined && `${formatInteger(retained)} revisions retained`,
         growth && readingText(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
         holdsKubernetes(context)
           ? 'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0'
           : 'Start etcd with --auto-compaction-mode=periodic --auto-compaction-retention=1h. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead',
-        ...(roomWhileAway(context, false) ?? [context.commands.compact('compacts once')]),
+        ...(adviseWithVotersDown(context, false) ?? [context.commands.compact('compacts once')]),
       ],
     };
   },
 };
 
-/** Much of the database file is free space, which only a defragmentation returns to the disk. */
+/** Much of the database file is unused, and only defragmentation frees that space. */
 export const fragmentation: CauseRow = {
   id: 'fragmentation',
   title: 'fragmentation',
@@ -192,24 +196,23 @@ export const fragmentation: CauseRow = {
   namedBy: ['fragmentation'],
   find: (context) => {
     const support = findingsOf(context, ['fragmentation']);
-    const members = context.view.members.filter(({ id }) => support.some(({ subject }) => subject === id));
+    const members = listAffectedMembers(context, support);
     if (members.length === 0) return [];
     return {
       about: onlyOne(members),
       confidence: 'high',
       headline: `Most of the database file of ${namesOf(members)} is unused.`,
       support,
-      evidence: members.flatMap(databaseSizeText),
+      evidence: members.flatMap(describeSize),
       against: 'not live data: the size in use is far below the file size',
-      steps: roomWhileAway(context, false) ?? [
+      steps: adviseWithVotersDown(context, false) ?? [
         context.commands.defrag('one member at a time; its clients wait meanwhile'),
       ],
     };
   },
 };
 
-/** "cp-1 uses 8G of its quota of 8G; 39% of that is data". */
-function fullText({ label, readings }: MemberView): string | undefined {
+function describeQuotaUse({ label, readings }: MemberView): string | undefined {
   const { dbSizeBytes, quotaBytes, dbInUseRatio } = readings;
   if (dbSizeBytes.value === undefined) return undefined;
   const quota = quotaBytes.value === undefined ? '' : ` of its ${formatBytes(quotaBytes.value)} quota`;
@@ -217,7 +220,7 @@ function fullText({ label, readings }: MemberView): string | undefined {
   return `${label} uses ${formatBytes(dbSizeBytes.value)}${quota}${data}`;
 }
 
-function databaseSizeText(member: MemberView): string[] {
+function describeSize(member: MemberView): string[] {
   const { dbSizeBytes, dbInUseBytes, quotaBytes } = member.readings;
   if (dbSizeBytes.value === undefined) return [];
   const used = dbInUseBytes.value === undefined ? '' : `, ${formatBytes(dbInUseBytes.value)} in use`;
@@ -225,20 +228,67 @@ function databaseSizeText(member: MemberView): string[] {
   return [`${member.label}: ${formatValue(dbSizeBytes.value, 'bytes')}${used}${quota}`];
 }
 
-/** Nothing else is done while another alarm is on, too. */
-function afterOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
+/** Any other active alarm must be resolved first. */
+function adviseOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
   const [other] = otherAlarms(view);
   return other && [`Resolve ${alarmText(other)} first (see its finding)`];
 }
 
-/** How room is made while voters are away, when no member may be defragmented as at other times. Undefined while all are there. */
-function roomWhileAway({ view, commands }: CauseContext, isUrgent: boolean): readonly Step[] | undefined {
-  const away = awayVoters(view);
-  if (away.length === 0) return undefined;
-  const names = namesOf(away);
+/** Steps to free space while voters are down and a normal defragmentation is unsafe. Undefined if all are up. */
+function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolean): readonly Step[] | undefined {
+  const down = awayVoters(view);
+  if (down.length === 0) return undefined;
+  const names = namesOf(down);
   if (mayStillFail(view) < 0) return [`Bring ${names} back first: compaction needs quorum`];
   if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];
-  const without = away.map(({ label }) => shellWord(label)).join();
+  const without = down.map(({ label }) => shellWord(label)).join();
   const remark = `frees space on the other members and disarms the alarm; safer with ${names} back`;
   return [commands.etcdoc(`rescue nospace --without ${without}`, remark)];
+}
+
+export const quotaDiffers: CauseRow = {
+  id: 'quota-differs',
+  title: 'quotas differ',
+  chart: 'database',
+  reads: 'quotaBytes and dbSizeBytes of all members',
+  namedBy: ['member-differs'],
+  find: (context) => {
+    const support = findingsOf(context, ['member-differs']).filter(({ severity }) => severity !== 'info');
+    return (support.length > 0 && explainSmallQuota(context, support)) || [];
+  },
+};
+
+/** Blames a member's smaller quota, if raising it to match the other members would be enough. */
+export function explainSmallQuota(
+  { view, commands }: CauseContext,
+  support: readonly Finding[],
+): PossibleCause | undefined {
+  const mismatch = findQuotaMismatch(view);
+  if (!mismatch?.isCure) return undefined;
+  const { members, text, remedy } = mismatch;
+  const hasAlarm = isOn(view, 'NOSPACE');
+  const down = awayVoters(view);
+  return {
+    about: onlyOne(members),
+    confidence: 'high',
+    headline: `${text}${hasAlarm ? ` and ${plural(members, 'is', 'are')} full` : ''}.`,
+    brief: `The quota of ${namesOf(members)} is ${hasAlarm ? 'too small' : 'smaller'}`,
+    effect: 'Reads and writes work. At the smallest quota, all members reject writes.',
+    dont: hasAlarm ? 'delete keys or history: the data fits in the larger quota' : undefined,
+    support,
+    consequences: [
+      'member-differs',
+      'quota-used',
+      'growth-forecast',
+      ...(hasAlarm ? listChecksTagged('server-error') : []),
+    ],
+    evidence: members.map(
+      (member) => `${member.label}: ${readingTexts(member, ['dbSizeBytes', 'quotaBytes']).join(', ')}`,
+    ),
+    steps: [
+      down.length > 0 && `Bring ${namesOf(down)} back first`,
+      capitalised(remedy),
+      hasAlarm && commands.disarm('restores writes'),
+    ],
+  };
 }

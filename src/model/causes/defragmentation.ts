@@ -7,7 +7,7 @@ import { isDefragmenting } from '../history/log-progress.ts';
 import { trueForSeconds } from '../history/member-history.ts';
 import type { Finding } from '../view/finding.ts';
 import type { CauseContext, CauseRow } from './cause-row.ts';
-import { findingsOf, onlyOne, readingText } from './evidence.ts';
+import { findingsOf, listAffectedMembers, onlyOne, readingText } from './evidence.ts';
 /** A member that is being defragmented blocks its clients and stops applying entries, but still stores them. */
 export const defragmentation: CauseRow = {
   id: 'defragmentation',
@@ -19,7 +19,7 @@ export const defragmentation: CauseRow = {
   namedBy: ['defrag-in-flight'],
   find: (context) => {
     const support = findingsOf(context, ['defrag-in-flight']);
-    const members = context.view.members.filter(({ id }) => support.some(({ subject }) => subject === id));
+    const members = listAffectedMembers(context, support);
     const [first] = members;
     if (first === undefined) return [];
     const seconds = measureDefragSeconds(context, first.id) ?? 0;

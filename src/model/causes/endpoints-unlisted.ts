@@ -9,7 +9,7 @@ import { findingsOf, leaderOrVoter } from './evidence.ts';
 import { addSteps } from './join-steps.ts';
 import { explainExit, withExitReason } from './logged-exit.ts';
 
-/** Endpoints that a person gave, and at which no member answers: the list is wrong, or the cluster has forgotten members. */
+/** No member responds at some configured endpoints. Either the list is wrong or the cluster has dropped members. */
 export const endpointsUnlisted: CauseRow = {
   id: 'endpoints-unlisted',
   title: 'endpoints not in the member list',
@@ -24,48 +24,47 @@ export const endpointsUnlisted: CauseRow = {
     if (support.length === 0 || isAwaited()) return [];
     const unlisted = unlistedEndpoints(view, moment);
     const voter = leaderOrVoter(view);
-    // A name that does not resolve, or another program, is no sign of a member that has ended.
-    const mayHaveRun = unlisted.filter(({ error }) => ['refused', 'timeout', 'other'].includes(error.kind));
-    const told =
-      view.quorum.voters === 1 && voter?.role === 'leader' && mayHaveRun.length > 1
-        ? leftAlone(context, voter, unlisted)
-        : wrongList(context, voter, unlisted);
-    const cause: PossibleCause = { confidence: 'high', support, consequences: ['force-new-cluster'], ...told };
+    // A DNS error or a response from another program does not suggest a former member.
+    const possibleMembers = unlisted.filter(({ error }) => ['refused', 'timeout', 'other'].includes(error.kind));
+    const explanation =
+      view.quorum.voters === 1 && voter?.role === 'leader' && possibleMembers.length > 1
+        ? explainSoleVoter(context, voter, unlisted)
+        : explainWrongList(context, voter, unlisted);
+    const cause: PossibleCause = { confidence: 'high', support, consequences: ['force-new-cluster'], ...explanation };
     // After a forced new cluster, the other nodes can hold newer data, and that warning must stay.
-    return told.dont === undefined ? withExitReason(explainExit(context, []), cause) : cause;
+    return explanation.dont === undefined ? withExitReason(explainExit(context, []), cause) : cause;
   },
 };
 
-type Told = Pick<PossibleCause, 'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont'>;
+type Explanation = Pick<PossibleCause, 'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont'>;
 
-/** The cluster may be as it is meant to be. */
-function wrongList(
+function explainWrongList(
   { view, commands }: CauseContext,
   voter: MemberView | undefined,
   unlisted: readonly EndpointSample[],
-): Told {
-  const own = view.members.flatMap((member) => (member.role === 'learner' ? [] : (endpointOf(member) ?? [])));
+): Explanation {
+  const endpoints = view.members.flatMap((member) => (member.role === 'learner' ? [] : (endpointOf(member) ?? [])));
   return {
     headline: `${unlistedText(view, unlisted.length)}.`,
     evidence: [
-      ...errorsOf(unlisted),
+      ...listErrors(unlisted),
       'either the address is wrong, or its member was removed',
       detail('clients with the same endpoint list see delays or errors'),
     ],
     steps: [
-      `Correct the endpoint list, here and in your clients. The members are at ${own.join(',')}`,
+      `Correct the endpoint list, here and in your clients. The members are at ${endpoints.join(',')}`,
       voter && { ...commands.etcdctl(voter, 'member list'), remark: 'shows whether a member is missing' },
       'If a member is missing, keep its data directory until you are sure that this cluster has all data',
     ],
   };
 }
 
-/** One voter, where a person expects three or more. */
-function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly EndpointSample[]): Told {
+/** The cluster has one voter, but the endpoints suggest three or more. */
+function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: readonly EndpointSample[]): Explanation {
   const { view, commands } = context;
   const { label } = voter;
-  const places = unlisted.map(({ endpoint }) => ({ label: hostIn(endpoint) ?? endpoint, sample: { endpoint } }));
-  const [first] = places;
+  const hosts = unlisted.map(({ endpoint }) => ({ label: hostIn(endpoint) ?? endpoint, sample: { endpoint } }));
+  const [first] = hosts;
   return {
     headline: `${label} is the only member: ${unlistedText(view, unlisted.length)}.`,
     brief: `${label} is the only member`,
@@ -75,7 +74,7 @@ function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly 
       voter.sample.flags?.forcesNewCluster
         ? `${label} was started with --force-new-cluster`
         : `${label} was possibly started with --force-new-cluster, or restored from a snapshot`,
-      ...errorsOf(unlisted),
+      ...listErrors(unlisted),
       'or the other members were removed and the endpoint list is out of date',
     ],
     steps: [
@@ -84,22 +83,26 @@ function leftAlone(context: CauseContext, voter: MemberView, unlisted: readonly 
       commands.etcdoc('snapshot backup.db', undefined, voter),
       first && detail(commands.logs(first)),
       `Only if ${label} has all the data you need, move the data directories of the other nodes aside and add them one at a time`,
-      ...addAgain(context, voter, first?.sample.endpoint ?? ''),
+      ...listReAddSteps(context, voter, first?.sample.endpoint ?? ''),
     ],
   };
 }
 
-/** On a host of its own a member has the peer port that the voter has. */
-function addAgain(context: CauseContext, voter: MemberView, endpoint: string): readonly Optional<Detailed<Step>>[] {
+/** Assumes that a member on another host uses the same peer port as the voter. */
+function listReAddSteps(
+  context: CauseContext,
+  voter: MemberView,
+  endpoint: string,
+): readonly Optional<Detailed<Step>>[] {
   const [peerUrl = ''] = voter.sample.peerUrls;
-  const [own = '', host = ''] = [peerUrl, endpoint].map(hostIn);
-  const isPlain = own !== host && shellWord(host) === host && ![own, host].some((one) => one.includes(':'));
-  return addSteps(context, '', isPlain ? [peerUrl.replace(`//${own}`, `//${host}`)] : []).map(detail);
+  const [voterHost = '', host = ''] = [peerUrl, endpoint].map(hostIn);
+  const isPlain =
+    voterHost !== host && shellWord(host) === host && ![voterHost, host].some((name) => name.includes(':'));
+  return addSteps(context, '', isPlain ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : []).map(detail);
 }
 
-/** Most errors name the address themselves. */
-const errorsOf = (unlisted: readonly EndpointSample[]): readonly Optional<Detailed<string>>[] =>
-  unlisted.map(({ endpoint, error }, at) => {
+const listErrors = (unlisted: readonly EndpointSample[]): readonly Optional<Detailed<string>>[] =>
+  unlisted.map(({ endpoint, error }, index) => {
     const text = `${endpoint}: ${error.text}`;
-    return at < namedEndpoints ? text : detail(text);
+    return index < namedEndpoints ? text : detail(text);
   });

@@ -23,13 +23,14 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   const isSlow = cause.support.some(({ check }) => checkById(check)?.tags?.includes('latency'));
   const saturated = isSlow
     ? members.filter(
-        (one) => isSaturated(one) && (one === member || cause.support.some(({ subject }) => subject === one.id)),
+        (other) =>
+          isSaturated(other) && (other === member || cause.support.some(({ subject }) => subject === other.id)),
       )
     : [];
   const [host] = saturated;
-  const own = cause.evidence.some(isGiven) ? cause.evidence : cause.support.map(({ text }) => text);
+  const baseEvidence = cause.evidence.some(isGiven) ? cause.evidence : cause.support.map(({ text }) => text);
   const evidence = [
-    ...own,
+    ...baseEvidence,
     ...differences.map((text) => (member && cause.confidence === 'high' ? detail(text) : text)),
   ];
   if (host === undefined) return differences.length === 0 ? cause : { ...cause, evidence };
@@ -101,7 +102,7 @@ function describeFailedCalls({ moment }: CauseContext, { id }: MemberView): Opti
   return method && code && `${formatInteger(code.count)} ${method.name} calls failed with ${code.name}`;
 }
 
-/** Adds what a silent local etcd keeps logging. A known reason replaces a guess in the headline. */
+/** Adds the warning that an unresponsive local etcd keeps logging. A known reason replaces the guessed headline. */
 export function addLoggedWarning({ moment, view }: CauseContext, cause: PossibleCause): PossibleCause {
   const warning = moment.sample.diagnostics?.warnings?.find(
     ({ memberId }) => view.clusterId === undefined || cause.support.some(({ subject }) => subject === memberId),

@@ -1,32 +1,35 @@
-import { worseSeverity, worstFirst } from '../basics/severity.ts';
+import { toList } from '../basics/get-or-create.ts';
+import { compareSeverity, type Severity, worseSeverity, worstFirst } from '../basics/severity.ts';
+import { isGiven, withWaysByHand } from '../basics/step.ts';
 import { timings } from '../basics/timings.ts';
 import type { CheckTag } from '../basics/traits.ts';
 import { checkById, namingOwnLimit } from '../checks/own-limits.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
-import type { Cause } from '../view/cause.ts';
+import type { Cause, Confidence } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { describeEndedOutage, waitedForElection } from '../view/outage.ts';
 import { downSeconds, isRebooting, readDuringElection, rebootOf } from '../view/reboots.ts';
 import type { ClusterView } from '../view/view.ts';
-import type { CauseContext } from './cause-row.ts';
+import type { CauseContext, CauseRow, Detailed, PossibleCause } from './cause-row.ts';
+import { causes } from './causes.ts';
 import { followsFromDefrag } from './defragmentation.ts';
-import { evaluateCauses } from './evaluate-causes.ts';
-import { describeUnexplained } from './general-evidence.ts';
+import { findingsOf } from './evidence.ts';
+import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
 
-type JudgeOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
+type AssessOptions = { readonly thresholds: Thresholds | undefined; readonly hasRuleSet: boolean };
 
 /**
- * Applies the inhibit rules, finds the causes and sets every severity. All outputs read this result, and none changes it.
- * The findings of a rule set (--rules) are final, so they are not inhibited and they bound the severity of each cause.
+ * Applies the inhibit rules, finds the causes and sets every severity. No output changes the result. Findings from a
+ * rule set (--rules) are final: they are never inhibited, and they cap each cause's severity.
  */
 export function judgeFindings(
   context: CauseContext,
-  { thresholds, hasRuleSet }: JudgeOptions,
+  { thresholds, hasRuleSet }: AssessOptions,
 ): Pick<ClusterView, 'findings' | 'causes'> {
-  const judge = (finding: Finding) => namingOwnLimit(inhibit(finding, context), thresholds);
+  const assess = (finding: Finding) => namingOwnLimit(inhibit(finding, context), thresholds);
   const findings = hasRuleSet
     ? context.findings
-    : worstFirst([...context.findings.map(judge), ...holdFindings(context)]);
+    : worstFirst([...context.findings.map(assess), ...retainFindings(context)]);
   const { healthy, needed } = context.view.quorum;
   const causes = evaluateCauses({ ...context, findings }).map((cause): Cause => {
     const severities = cause.explains.map(({ severity }) => severity);
@@ -34,9 +37,10 @@ export function judgeFindings(
     const effectiveSeverity = worseSeverity(severity, severities[0] ?? 'info');
     return { ...cause, severity, effectiveSeverity, isInGracePeriod: severity === 'info' && healthy >= needed };
   });
-  const isOpen = (one: Finding) => one.severity !== 'info' && !causes.some(({ explains }) => explains.includes(one));
+  const isUnexplained = (finding: Finding) =>
+    finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding));
   return {
-    findings: findings.map((one) => (isOpen(one) ? describeUnexplained(context, one) : one)),
+    findings: findings.map((finding) => (isUnexplained(finding) ? describeUnexplained(context, finding) : finding)),
     causes: worstFirst(causes),
   };
 }
@@ -44,12 +48,15 @@ export function judgeFindings(
 /** Returns whether the rule applies, or a reason to append to the finding. */
 type InhibitRule = (finding: Finding, tags: readonly CheckTag[], context: CauseContext) => boolean | string | undefined;
 
-/** ★ The first rule that applies lowers a finding to info. */
+/** The first matching rule lowers a finding to info. */
 const inhibitRules: readonly (readonly [Finding['inhibitedBy'], InhibitRule])[] = [
   ['planned-reboot', (_, tags, { moment }) => waitedForElection(moment, tags)],
-  ['planned-reboot', followsFromReboot],
+  ['planned-reboot', isCausedByReboot],
   ['defragmentation', followsFromDefrag],
-  ['outage-over', (one, tags, { moment }) => one.severity !== 'info' && describeEndedOutage(moment, tags, one.subject)],
+  [
+    'outage-over',
+    (finding, tags, { moment }) => finding.severity !== 'info' && describeEndedOutage(moment, tags, finding.subject),
+  ],
 ];
 
 function inhibit(finding: Finding, context: CauseContext): Finding {
@@ -67,7 +74,7 @@ function inhibit(finding: Finding, context: CauseContext): Finding {
   return finding;
 }
 
-function followsFromReboot(
+function isCausedByReboot(
   { check, subject, severity }: Finding,
   tags: readonly CheckTag[],
   context: CauseContext,
@@ -82,16 +89,110 @@ function followsFromReboot(
   });
 }
 
-/** A late metrics page is missing from a sample or two. */
-const holdSeconds = 10;
+/** A slow metrics page can be missing from a sample or two. */
+const retainSeconds = 10;
 
 /** Keeps the recent findings of a member that responds but has no metrics in this sample. */
-function holdFindings({ view, findings, alerts }: CauseContext): readonly Finding[] {
+function retainFindings({ view, findings, alerts }: CauseContext): readonly Finding[] {
   return alerts.flatMap(({ check, subject, finding, foundAt = 0, goneAt, clearedAt }) => {
     if (clearedAt !== undefined || goneAt !== undefined || finding.severity === 'info') return [];
-    if (findings.some((one) => one.check === check && one.subject === subject)) return [];
+    if (findings.some((other) => other.check === check && other.subject === subject)) return [];
     const member = view.members.find(({ id }) => id === subject);
-    if (member?.access !== 'api-only' || view.at - foundAt > holdSeconds * 1000) return [];
+    if (member?.access !== 'api-only' || view.at - foundAt > retainSeconds * 1000) return [];
     return checkById(check)?.unknown?.(view, member) ? { ...finding, isHeld: true } : [];
   });
 }
+
+const confidenceRank: Readonly<Record<Confidence, number>> = { high: 0, medium: 1, low: 2 };
+
+/** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
+export function evaluateCauses(context: CauseContext): Cause[] {
+  const candidates = causes.flatMap((row, rank) =>
+    toList(row.find(context)).map((cause) => {
+      const consequences = findConsequences(context, cause);
+      return { row, rank, cause, consequences, severity: deriveSeverity(cause, consequences) };
+    }),
+  );
+  candidates.sort(
+    (a, b) =>
+      compareSeverity(a.severity, b.severity) ||
+      a.rank - b.rank ||
+      confidenceRank[a.cause.confidence] - confidenceRank[b.cause.confidence],
+  );
+  const explained = new Set<Finding>();
+  const isUnexplained = (finding: Finding) => !explained.has(finding);
+  const accepted = candidates.flatMap(({ row, cause, consequences }) => {
+    if (cause.support.length > 0 && !cause.support.some(isUnexplained)) return [];
+    // Findings that a worse cause explains do not raise the severity of this one.
+    const severity = deriveSeverity(cause, consequences.filter(isUnexplained));
+    const explains = [...new Set([...cause.support, ...consequences])].filter(isUnexplained);
+    for (const finding of explains) explained.add(finding);
+    return [toCause(context, row, addGeneralEvidence(context, cause), severity, explains)];
+  });
+  return accepted.sort((a, b) => compareSeverity(a.severity, b.severity) || Number(isGuess(a)) - Number(isGuess(b)));
+}
+
+const isGuess = ({ confidence }: Cause): boolean => confidence === 'low';
+
+function toCause(
+  context: CauseContext,
+  { id, chart }: CauseRow,
+  cause: PossibleCause,
+  severity: Severity,
+  explains: readonly Finding[],
+): Cause {
+  const { about, confidence, headline, brief, effect, dont, support, against } = cause;
+  const reasons = cause.evidence.filter(isGiven);
+  const evidence =
+    reasons.length > 0 ? [...describeCustomThreshold(support), ...reasons] : support.map((finding) => finding.text);
+  const { placed, exports } = context.commands;
+  const steps = cause.steps.filter(isGiven);
+  const mainSteps = steps.flatMap((step) => (isDetail(step) ? [] : placed(step)));
+  const since = context.alerts.flatMap(({ check, subject, clearedAt, raisedAt }) =>
+    clearedAt === undefined && support.some((finding) => finding.check === check && finding.subject === subject)
+      ? [raisedAt]
+      : [],
+  );
+  return {
+    cause: id,
+    severity,
+    subject: about?.id ?? 'cluster',
+    subjectName: about?.label ?? 'cluster',
+    confidence,
+    headline,
+    brief,
+    // During an alarm, the cluster state gives the effect, because requests that normally work can be rejected.
+    effect: context.view.alarms.length === 0 ? effect : undefined,
+    why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isGiven),
+    do: mainSteps,
+    exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,
+    dont,
+    chart: cause.chart ?? chart ?? 'load',
+    because: [...new Set(support.map(({ check }) => check))],
+    explains,
+    evidence: evidence.map((reason) => (isDetail(reason) ? reason.detail : reason)),
+    against,
+    next: withWaysByHand(steps.map((step) => placed(isDetail(step) ? step.detail : step))),
+    since: since.length === 0 ? cause.since : Math.min(...since),
+  };
+}
+
+/** If a cause rests only on custom thresholds, say so first: the cluster can be healthy by the defaults. */
+const describeCustomThreshold = (support: readonly Finding[]): readonly string[] =>
+  support.every(({ isOwnLimit }) => isOwnLimit) ? support.slice(0, 1).map(({ text }) => text) : [];
+
+const isDetail = <T>(item: Detailed<T>): item is { readonly detail: T } =>
+  typeof item === 'object' && item !== null && 'detail' in item;
+
+function findConsequences(
+  context: CauseContext,
+  { about, ownConsequences = [], consequences = [] }: PossibleCause,
+): readonly Finding[] {
+  const shared = context.findings.filter((finding) =>
+    [finding, finding.check].some((key) => consequences.includes(key)),
+  );
+  return about === undefined ? shared : [...findingsOf(context, ownConsequences, about.id), ...shared];
+}
+
+const deriveSeverity = ({ severity, support }: PossibleCause, consequences: readonly Finding[]): Severity =>
+  severity ?? [...support, ...consequences].map((finding) => finding.severity).reduce(worseSeverity, 'info');

@@ -8,13 +8,12 @@ import type { MemberView } from '../view/view.ts';
 import type { CauseContext, CauseRow } from './cause-row.ts';
 import { findingsOf, highestWithinBounds, readingText } from './evidence.ts';
 
-/** Leader changes are counted over this time. */
-const countedSeconds = 900;
+const windowSeconds = 900;
 
-/** Findings on what delays or loses heartbeats, and so brings elections. */
+/** Problems that delay or drop heartbeats, and so trigger elections. */
 const electionChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99', 'peer-rtt-p99', 'peer-disconnected'];
 
-/** The leader changes again and again, and no slow disk, slow link or missing member explains it. */
+/** The leader keeps changing, and no slow disk, slow link or missing member explains it. */
 export const leaderFlapping: CauseRow = {
   id: 'leader-flapping',
   title: 'leader flapping',
@@ -26,19 +25,19 @@ export const leaderFlapping: CauseRow = {
     const support = findingsOf(context, ['leader-changes']).filter(({ severity }) => severity !== 'info');
     if (support.length === 0) return [];
     const { view } = context;
-    const recent = view.leader.spans.filter(({ toAt }) => toAt > view.at - countedSeconds * 1000).slice(-6);
-    const nameOf = (id = 'nobody') => view.members.find((member) => member.id === id)?.label ?? id.slice(0, 8);
+    const recent = view.leader.spans.filter(({ toAt }) => toAt > view.at - windowSeconds * 1000).slice(-6);
+    const getName = (id = 'nobody') => view.members.find((member) => member.id === id)?.label ?? id.slice(0, 8);
     const recentLeaders = recent.map(
-      ({ id, fromAt }) => `${nameOf(id)} ${formatDuration(Math.max(0, view.at - fromAt) / 1000)} ago`,
+      ({ id, fromAt }) => `${getName(id)} ${formatDuration(Math.max(0, view.at - fromAt) / 1000)} ago`,
     );
     const disk = highestWithinBounds(view.members, 'walFsyncP99');
     const withoutMetrics = view.members.filter(({ access }) => access === 'api-only').map(({ label }) => label);
     const leader = view.members.find(({ role }) => role === 'leader');
     const former = view.members.find(({ label }) => label === view.leader.last?.from);
-    const reasons = reasonsOf(context);
+    const reasons = listElectionTriggers(context);
     // An unknown heartbeat counter does not prove that no heartbeat was late.
     const unexplained =
-      reasons.length === 0 && view.members.every((member) => lateHeartbeatsOf(context, member) !== undefined);
+      reasons.length === 0 && view.members.every((member) => countLateHeartbeats(context, member) !== undefined);
     return {
       confidence: withoutMetrics.length > 0 || unexplained ? 'low' : 'medium',
       headline: unexplained
@@ -47,9 +46,7 @@ export const leaderFlapping: CauseRow = {
       effect: 'Reads and writes work, with a short pause at each change.',
       dont: unexplained ? undefined : 'restart the leader: that causes another election',
       support,
-      consequences: [
-        ...(['no-leader', 'heartbeat-failures', 'proposals-failed', 'proposals-pending', 'linearizable-read'] as const),
-      ],
+      consequences: ['no-leader', 'heartbeat-failures', 'proposals-failed', 'proposals-pending', 'linearizable-read'],
       evidence: [
         unexplained && 'a person or a tool possibly moved it (etcdctl move-leader)',
         support[0]?.text,
@@ -72,31 +69,31 @@ export const leaderFlapping: CauseRow = {
   },
 };
 
-/** What was seen in the counted time and can bring elections. */
-function reasonsOf(context: CauseContext): string[] {
+/** Lists the events in the window that can trigger elections. */
+function listElectionTriggers(context: CauseContext): string[] {
   const { view, moment, alerts } = context;
-  const from = view.at - countedSeconds * 1000;
-  const ofMembers = view.members.flatMap((member) => {
+  const from = view.at - windowSeconds * 1000;
+  const memberEvents = view.members.flatMap((member) => {
     const { id, label } = member;
-    const late = lateHeartbeatsOf(context, member);
+    const late = countLateHeartbeats(context, member);
     const changes = moment.memberChanges(id, 'access');
-    const wasAway = changes.some(({ value }, at) => value === 'down' && (changes[at + 1]?.at ?? view.at) > from);
+    const wasDown = changes.some(({ value }, index) => value === 'down' && (changes[index + 1]?.at ?? view.at) > from);
     return [
-      secondsSinceRestart(moment, id) < countedSeconds && `${label} restarted`,
-      wasAway && `${label} was temporarily unreachable`,
+      secondsSinceRestart(moment, id) < windowSeconds && `${label} restarted`,
+      wasDown && `${label} was temporarily unreachable`,
       late && `${label} sent ${formatInteger(late)} late heartbeats`,
     ].filter((text) => typeof text === 'string');
   });
-  const over = alerts.filter(
+  const resolved = alerts.filter(
     ({ check, clearedAt, goneAt }) => electionChecks.includes(check) && (clearedAt ?? goneAt ?? 0) > from,
   );
-  const slow = [...findingsOf(context, electionChecks), ...over.map(({ finding }) => finding)].filter(
+  const slow = [...findingsOf(context, electionChecks), ...resolved.map(({ finding }) => finding)].filter(
     ({ severity }) => severity !== 'info',
   );
-  return [...ofMembers, ...slow.map(({ subjectName, text }) => `${subjectName}: ${text}`)];
+  return [...memberEvents, ...slow.map(({ subjectName, text }) => `${subjectName}: ${text}`)];
 }
 
-const lateHeartbeats = increase('etcd_server_heartbeat_send_failures_total', { exactly: countedSeconds });
+const lateHeartbeats = increase('etcd_server_heartbeat_send_failures_total', { exactly: windowSeconds });
 
-const lateHeartbeatsOf = ({ moment }: CauseContext, { sample }: MemberView): number | undefined =>
-  evaluate(lateHeartbeats, metricContextAt(moment, sample, countedSeconds)).value;
+const countLateHeartbeats = ({ moment }: CauseContext, { sample }: MemberView): number | undefined =>
+  evaluate(lateHeartbeats, metricContextAt(moment, sample, windowSeconds)).value;

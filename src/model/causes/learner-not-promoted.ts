@@ -1,16 +1,15 @@
-import { formatDuration, plural } from '../basics/format.ts';
+import { formatCount, formatDuration, plural } from '../basics/format.ts';
 import { forgottenSeconds } from '../checks/voters.ts';
-import { learnerWait } from '../history/learner-wait.ts';
+import { caughtUpEntries, learnerWait, trueForSeconds } from '../history/member-history.ts';
 import { seesLeader } from '../sample/access.ts';
 import { type CauseRow, detail } from './cause-row.ts';
-import { findingsOf } from './evidence.ts';
+import { findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
 import { noOtherLearner } from './join-steps.ts';
 
-/** Who adds a learner promotes it within this time; a distribution looks less often. */
+/** A tool that adds a learner normally promotes it within this time. Kubernetes distributions poll less often. */
 const joinSeconds = 10;
 const distributionSeconds = 60;
 
-/** A learner that has caught up, and that nobody makes a voter. */
 export const learnerNotPromoted: CauseRow = {
   id: 'learner-not-promoted',
   title: 'learner not promoted',
@@ -47,4 +46,54 @@ export const learnerNotPromoted: CauseRow = {
       };
     });
   },
+};
+
+/** A lagging learner that makes no progress for this long will not catch up on its own. */
+const minStallSeconds = 15;
+
+/** The raft index also stops advancing while a snapshot is being received. */
+const onlyWithoutSnapshot = 'Only if it stays stalled and its log shows no incoming snapshot, remove it:';
+
+export const learnerStalled: CauseRow = {
+  id: 'learner-stalled',
+  title: 'learner stalled',
+  diagnostic: 'health',
+  reads: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
+  chart: 'behind',
+  namedBy: ['learner-stuck'],
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const index = member.sample.status?.raftIndex;
+      const support = findingsOf(context, ['learner-stuck', 'learner'], member.id);
+      const stuck = support.some(({ check }) => check === 'learner-stuck');
+      if (member.role !== 'learner' || index === undefined) return [];
+      const lag = member.readings.raftIndexLag.value ?? 0;
+      const stalledFor = trueForSeconds(context.moment, member.id, ({ status }) => status?.raftIndex === index) ?? 0;
+      if (!stuck && (lag <= caughtUpEntries || stalledFor < minStallSeconds)) return [];
+      const { disconnectedPeers } = peerConnectionsOf(context, member.id);
+      const voter = leaderOrVoter(context.view);
+      return {
+        about: member,
+        confidence: stuck || stalledFor >= 4 * minStallSeconds || disconnectedPeers.length > 0 ? 'high' : 'medium',
+        severity: 'warning',
+        headline: `Learner ${member.label} is not catching up.`,
+        effect: 'Reads and writes work, because a learner does not vote. It cannot be promoted.',
+        support,
+        ownConsequences: ['follower-lag', 'revision-lag', 'peer-disconnected', 'member-unstarted'],
+        evidence: [
+          `its raft index has been ${index} for ${formatDuration(stalledFor)}`,
+          `it lags by ${formatCount(lag)} entries`,
+          disconnectedPeers.length > 0 && `${disconnectedPeers.join(', ')}: no active connection to it`,
+        ],
+        against: 'not just slow: its raft index is not advancing',
+        steps: [
+          context.commands.logs(member),
+          'Check its disk and its connection to the leader (port 2380)',
+          // A learner rejects `member remove`, so it must go to a voter.
+          voter && onlyWithoutSnapshot,
+          voter && context.commands.etcdctl(voter, 'member remove', member.id),
+          voter && detail('Add it again with an empty data directory: the voters have all data'),
+        ],
+      };
+    }),
 };

@@ -1,16 +1,18 @@
 import { formatCount, formatDuration, formatPerSecond, namesOf } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { pileOfLeases, pileText, spanText } from '../checks/lease-leak.ts';
+import { findLeaks } from '../checks/steady-growth.ts';
 import type { Moment } from '../history/moment.ts';
 import { pageSpanOf } from '../history/page-span.ts';
 import { grownIn } from '../history/spell.ts';
+import { registry } from '../metrics/registry.ts';
 import { handledCalls } from '../sample/client-errors.ts';
 import type { Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseRow, detail, type PossibleCause } from './cause-row.ts';
-import { findingsOf, leaderOrVoter } from './evidence.ts';
+import { findingsOf, leaderOrVoter, listAffectedMembers, onlyOne } from './evidence.ts';
 
-/** A client that takes new leases all the time and ends none. */
+/** A client keeps requesting leases and never revokes them. */
 export const leaseLeak: CauseRow = {
   id: 'lease-leak',
   title: 'lease leak',
@@ -22,29 +24,29 @@ export const leaseLeak: CauseRow = {
   find: (context) => {
     const { view, moment } = context;
     const support = findingsOf(context, ['lease-leak']);
-    const pile = support.length === 0 ? undefined : pileOfLeases(view, moment);
-    if (pile === undefined) return support.filter(({ severity }) => severity === 'info').map(leftOver);
-    const asked = askedForLeases(view.members, moment);
-    const member = asked[0] ?? leaderOrVoter(view);
-    const life = formatDuration(Math.round(pile.liveSeconds));
+    const leak = support.length === 0 ? undefined : pileOfLeases(view, moment);
+    if (leak === undefined) return support.filter(({ severity }) => severity === 'info').map(explainLeftovers);
+    const grantors = findGrantors(view.members, moment);
+    const member = grantors[0] ?? leaderOrVoter(view);
+    const ttl = formatDuration(Math.round(leak.liveSeconds));
     return {
       confidence: 'high',
-      headline: `A client is leaking leases: ${pileText(pile)}.`,
+      headline: `A client is leaking leases: ${pileText(leak)}.`,
       brief: 'A client is leaking leases',
       effect: 'Reads and writes work. Each lease uses memory on every member.',
       support,
       consequences: ['write-load', 'growth-forecast'],
       evidence: [
-        `leases grow by ${formatPerSecond(pile.perSecond)} with a TTL of ${life}, typical of one lease per request`,
-        `counted ${spanText(pile)}${asked.length > 0 ? `; requested from ${namesOf(asked)}` : ''}`,
+        `leases grow by ${formatPerSecond(leak.perSecond)} with a TTL of ${ttl}, typical of one lease per request`,
+        `counted ${spanText(leak)}${grantors.length > 0 ? `; requested from ${namesOf(grantors)}` : ''}`,
         detail(
-          `at this rate ${formatCount(pile.perSecond * pile.liveSeconds)} exist at once, or more if they are kept alive`,
+          `at this rate ${formatCount(leak.perSecond * leak.liveSeconds)} exist at once, or more if they are kept alive`,
         ),
       ],
       steps: [
         member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
         'Change the client to share one lease among keys, or to revoke each lease after use',
-        `Stop the client until then, if you can: its leases expire in ${life}`,
+        `Stop the client until then, if you can: its leases expire in ${ttl}`,
         detail('Avoid leader changes: a new leader resets every TTL unless lease checkpoints are enabled'),
       ],
       dont: revokeAll,
@@ -52,8 +54,8 @@ export const leaseLeak: CauseRow = {
   },
 };
 
-/** No more of them come, and they stay until they run out. */
-const leftOver = (finding: Finding): PossibleCause => ({
+/** The count has stopped growing, but the leases remain until they expire. */
+const explainLeftovers = (finding: Finding): PossibleCause => ({
   confidence: 'medium',
   headline: `${finding.text}.`,
   effect: 'The number of leases is not growing now. Each lease uses memory on every member.',
@@ -65,12 +67,43 @@ const leftOver = (finding: Finding): PossibleCause => ({
 
 const revokeAll = 'revoke all leases: that deletes the keys and locks of other clients too';
 
-const lastSeconds = 10;
+const grantWindowSeconds = 10;
 
-/** The members at which most of the leases are asked for. */
-function askedForLeases(members: readonly MemberView[], moment: Moment): readonly MemberView[] {
-  const grants = ({ id }: MemberView) =>
-    grownIn(pageSpanOf(moment, id, lastSeconds), handledCalls, { grpc_method: 'LeaseGrant', grpc_code: 'OK' });
-  const most = Math.max(...members.map(grants));
-  return members.filter((member) => grants(member) > most / 10);
+/** The members that handle most LeaseGrant calls. */
+function findGrantors(members: readonly MemberView[], moment: Moment): readonly MemberView[] {
+  const countGrants = ({ id }: MemberView) =>
+    grownIn(pageSpanOf(moment, id, grantWindowSeconds), handledCalls, { grpc_method: 'LeaseGrant', grpc_code: 'OK' });
+  const maxGrants = Math.max(...members.map(countGrants));
+  return members.filter((member) => countGrants(member) > maxGrants / 10);
 }
+
+export const resourceLeak: CauseRow = {
+  id: 'resource-leak',
+  title: 'possible leak',
+  diagnostic: 'clients',
+  states: ['notice'],
+  isTitleRedundant: true,
+  reads: 'the steady-growth finding',
+  namedBy: ['steady-growth'],
+  find: (context) => {
+    const support = findingsOf(context, ['steady-growth']);
+    const leaks = listAffectedMembers(context, support).flatMap((member) =>
+      findLeaks(context.moment, member, context.view.members).map((leak) => ({ ...leak, member })),
+    );
+    const [first] = leaks;
+    if (first === undefined) return [];
+    const members = leaks.filter(({ metric }) => metric === first.metric).map(({ member }) => member);
+    const brief = `Steady growth of ${registry[first.metric].title} on ${namesOf(members)}`;
+    return {
+      about: onlyOne(members),
+      confidence: 'medium',
+      headline: `${brief}: possibly ${first.suspect}.`,
+      brief,
+      effect: 'Reads and writes work for now.',
+      support,
+      ownConsequences: ['many-watchers', 'member-differs'],
+      evidence: leaks.map(({ member, text }) => `${member.label}: ${text}`),
+      steps: [onHost(first.member, `etcdoc diagnose ${first.diagnostic}`, 'helps to find the client'), first.remedy],
+    };
+  },
+};

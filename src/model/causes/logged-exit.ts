@@ -1,5 +1,6 @@
 import { formatDuration } from '../basics/format.ts';
 import { type Optional, onHost, type Step } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
 import { thisHost } from '../commands/asked-places.ts';
 import { shellWord } from '../commands/command-line.ts';
 import type { CommandPlace } from '../commands/endpoint.ts';
@@ -7,9 +8,9 @@ import type { LoggedExit } from '../sample/auto-diagnostics.ts';
 import type { SampleError } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from './cause-row.ts';
-import { rejoinSteps } from './lost-data.ts';
+import { rejoinSteps } from './join-steps.ts';
 
-/** What the local log says about a member that is down. */
+/** The local server log's account of why a member is down. */
 export type ExitReport = {
   readonly member: MemberView | undefined;
   readonly evidence: string;
@@ -17,7 +18,7 @@ export type ExitReport = {
   readonly failure?: { readonly brief: string; readonly reason: string; readonly steps: readonly Optional<Step>[] };
 };
 
-/** Explains the exit of one of these members, or of an unlisted one if there are none. A failure ranks above a stop. */
+/** Explains the exit of one of `members`, or of an unlisted member if empty. A failure outranks a clean stop. */
 export function explainExit(context: CauseContext, members: readonly MemberView[]): ExitReport | undefined {
   const { view, moment } = context;
   const reports = (moment.sample.diagnostics?.exits ?? []).flatMap((exit) => {
@@ -42,7 +43,7 @@ export function withExitReason(report: ExitReport | undefined, cause: PossibleCa
     confidence: 'high',
     headline: `${failure.brief}: ${failure.reason}.`,
     brief: `${failure.brief}: ${abbreviate(failure.reason, briefLength - failure.brief.length)}`,
-    evidence: [evidence, ...cause.evidence.map((one) => (typeof one === 'string' ? detail(one) : one))],
+    evidence: [evidence, ...cause.evidence.map((item) => (typeof item === 'string' ? detail(item) : item))],
     against: undefined,
     steps: failure.steps,
   };
@@ -77,7 +78,7 @@ function describeExit(incident: Incident): ExitReport {
   const { context, exit, member, place } = incident;
   const age = formatDuration(Math.max(0, context.moment.at - exit.at) / 1000);
   const evidence = `its log shows ${exit.count > 1 ? `${exit.count} exits, the last` : 'an exit'} ${age} ago: ${exit.text}`;
-  if (withoutReason.has(exit.kind)) return { member, evidence };
+  if (kindsWithoutReason.has(exit.kind)) return { member, evidence };
   const advise = (Object.hasOwn(remedies, exit.kind) && remedies[exit.kind]) || adviseUnknown;
   const { reason = exit.text, steps, isComplete } = advise(incident);
   const restart = exit.hitStartLimit
@@ -87,7 +88,7 @@ function describeExit(incident: Incident): ExitReport {
   return { member, evidence, failure: { brief, reason, steps: [...steps, restart, context.commands.logs(place)] } };
 }
 
-const withoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout']);
+const kindsWithoutReason = new Set(['stopped', 'killed', 'service-failed', 'service-timeout']);
 
 /** `reason` defaults to the logged text. `isComplete`: the steps also say when to start etcd. */
 type Remedy = (incident: Incident) => {
@@ -110,7 +111,7 @@ const inspectFiles =
     return { reason, steps: [onHost(place, `etcdoc inspect ${paths}`, 'shows how to recover')], isComplete: true };
   };
 
-/** ★ The fix for each kind of exit. */
+/** The fix for each kind of exit. */
 const remedies: Readonly<Record<string, Remedy>> = {
   'unknown-flag': ({ exit }) => {
     const { subject: flag = 'that flag', manifest = "etcd's arguments" } = exit;
@@ -187,3 +188,34 @@ const remedies: Readonly<Record<string, Remedy>> = {
     isComplete: true,
   }),
 };
+
+/** A start that takes too long looks like a frozen process. Its last log line shows what it waits for. */
+export function withUnfinishedStart(
+  { moment, view, commands }: CauseContext,
+  members: readonly MemberView[],
+  cause: PossibleCause,
+): PossibleCause {
+  const isTimeout = (error: SampleError | undefined) => error?.kind === 'timeout';
+  for (const { memberId, at, lastLine, title = lastLine, advice } of moment.sample.diagnostics?.starts ?? []) {
+    const member = members.find(({ id }) => id === memberId);
+    const isUnlisted = view.clusterId === undefined && view.endpoints.some(({ error }) => isTimeout(error));
+    const seconds = (moment.at - at) / 1000;
+    if (seconds < timings.startSeconds || !(isUnlisted || isTimeout(member?.sample.statusError))) continue;
+    const host = member ?? unlistedPlace;
+    const brief = `${member?.label ?? 'The local etcd'} has not finished starting`;
+    return {
+      ...cause,
+      confidence: 'high',
+      headline: `${brief}: ${title}.`,
+      brief,
+      evidence: [`it started ${formatDuration(seconds)} ago, and its log ends with: ${lastLine}`],
+      against: undefined,
+      steps: [
+        advice,
+        onHost(host, 'ps -o pid,stat,wchan:24,cmd -C etcd', 'T is stopped, D is waiting for the disk'),
+        commands.logs(host),
+      ],
+    };
+  }
+  return cause;
+}

@@ -20,7 +20,7 @@ import {
 import { findingsOf, peerConnectionsOf } from './evidence.ts';
 import { addLoggedWarning } from './general-evidence.ts';
 
-/** etcd serves no client before it has found its cluster, though its port is open: whatever keeps it from its peers looks like silence. */
+/** etcd opens its client port but serves nothing until it reaches its peers, so peer problems look like a hang. */
 export const memberStarting: CauseRow = {
   id: 'member-starting',
   title: 'waiting for peers',
@@ -32,45 +32,39 @@ export const memberStarting: CauseRow = {
     const { view } = context;
     if (view.endpoints.length === 0 && view.members.every((member) => !isStarting(member, 'waiting-for-peers')))
       return [];
-    const places = askedPlaces(view);
-    const waiting = places.filter((place) => isWaiting(context, place));
+    const targets = askedPlaces(view);
+    const waiting = targets.filter((target) => isWaiting(context, target));
     const [first] = waiting;
     if (first === undefined) return [];
-    const isServed = places.some((place) => !waiting.includes(place) && runs(place));
-    // Where others serve, a member that is gone is a cause of its own.
-    const gone = isServed ? [] : places.filter((place) => !waiting.includes(place));
-    const stopped = gone.filter(({ error }) => error?.kind === 'refused');
-    const isOrdinary = isServed && waiting.every((place) => hasJustStarted(context, place));
-    const isOne = waiting.length === 1;
+    const isServed = targets.some((target) => !waiting.includes(target) && isRunning(target));
+    // If other members are serving, a member that is down gets its own cause.
+    const down = isServed ? [] : targets.filter((target) => !waiting.includes(target));
+    const stopped = down.filter(({ error }) => error?.kind === 'refused');
+    const isNormalStart = isServed && waiting.every((target) => hasJustStarted(context, target));
+
     const lost = first.member ? peerConnectionsOf(context, first.id).disconnectedPeers : [];
     const cause: PossibleCause = {
-      about: isOne ? first.member : undefined,
-      confidence: isOrdinary ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
-      severity: isOrdinary ? 'info' : isServed ? undefined : 'critical',
-      headline: headlineOf(waiting, gone, places),
-      effect: isServed
-        ? undefined
-        : `${isOne ? 'It serves' : 'They serve'} no clients until a quorum of voters is connected.`,
-      dont: isServed
-        ? 'take another voter down'
-        : 'restore a snapshot or delete data before you have started the others',
-      support: isServed ? waiting.flatMap(({ id }) => findingsOf(context, ['member-down'], id)) : silences(context),
+      about: waiting.length === 1 ? first.member : undefined,
+      confidence: isNormalStart ? 'low' : first.peerPort?.members || lost.length > 0 ? 'high' : 'medium',
+      severity: isNormalStart ? 'info' : undefined,
+      headline: formatHeadline(waiting, down, targets),
+      ...(isServed ? describeDegraded(context, waiting) : describeOutage(context, waiting)),
       consequences: whatWaitingBrings(context, waiting),
       evidence: [
-        signOf(first),
-        ...gone.map(({ name, error }) => `${name}: ${error?.text}`),
+        describeLiveness(first),
+        ...down.map(({ name, error }) => `${name}: ${error?.text}`),
         lost.length > 0 && `${joinNames(lost)}: no connection to ${first.name}`,
-        knownPeersText(first),
-        waitedText(context, first),
-        first.peerPort?.certificate?.fitsHost === false ? certificateText(first) : detail(certificateText(first)),
+        describeKnownPeers(first),
+        describeWait(context, first),
+        first.peerPort?.certificate?.fitsHost === false ? describeCert(first) : detail(describeCert(first)),
       ],
-      steps: stopped.length > 0 ? startOthers(context, stopped) : findPeers(context, first, places),
+      steps: stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets),
     };
     return stopped.length > 0 ? cause : addLoggedWarning(context, cause);
   },
 };
 
-/** Without a member list a metrics page that tells of a start belongs to the endpoint that is silent, where that is one. */
+/** Without a member list, metrics pages that show a start are attributed to the endpoints that time out. */
 function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }: AskedPlace): boolean {
   if (member)
     return (
@@ -79,40 +73,51 @@ function isWaiting({ view, findings }: CauseContext, { member, peerPort, error }
       !isRebooting({ findings }, member)
     );
   if (waitsForPeers(peerPort)) return true;
-  const starting = view.members.filter((one) => isStarting(one, 'waiting-for-peers'));
+  const starting = view.members.filter((other) => isStarting(other, 'waiting-for-peers'));
   return (
-    error?.kind === 'timeout' && starting.length >= view.endpoints.filter((one) => one.error.kind === 'timeout').length
+    error?.kind === 'timeout' &&
+    starting.length >= view.endpoints.filter((other) => other.error.kind === 'timeout').length
   );
 }
 
-/** Who refuses our user or our certificate runs, too. */
-const runs = ({ error, member }: AskedPlace): boolean =>
+/** A member that rejects our credentials or certificate is running too. */
+const isRunning = ({ error, member }: AskedPlace): boolean =>
   error === undefined ||
   error.kind === 'auth' ||
   error.kind === 'tls' ||
   (member !== undefined && seesLeader(member.sample) === true);
 
-const silences = (context: CauseContext) => findingsOf(context, ['endpoint-down', 'member-down']);
+const describeDegraded = (context: CauseContext, waiting: readonly AskedPlace[]) => ({
+  dont: 'take another voter down',
+  support: waiting.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
+});
 
-/** The findings that follow when these members do not find their peers. A quorum is lost by them only where no other one is gone. */
+const describeOutage = (context: CauseContext, waiting: readonly AskedPlace[]) => ({
+  severity: 'critical' as const,
+  effect: `${waiting.length === 1 ? 'It serves' : 'They serve'} no clients until a quorum of voters is connected.`,
+  dont: 'restore a snapshot or delete data before you have started the others',
+  support: findingsOf(context, ['endpoint-down', 'member-down']),
+});
+
+/** The findings caused by members that wait for peers. Includes quorum loss only if no other member is down. */
 export function whatWaitingBrings(
   context: CauseContext,
   waiting: readonly AskedPlace[],
 ): PossibleCause['consequences'] {
   const failed = askedPlaces(context.view).filter(({ error }) => error !== undefined);
-  const areAll = waiting.length > 0 && failed.every(({ id }) => waiting.some((place) => place.id === id));
+  const noOtherFailed = waiting.length > 0 && failed.every(({ id }) => waiting.some((target) => target.id === id));
   return [
     ...missingMember,
     ...waiting.flatMap(({ id }) =>
-      context.findings.filter(({ subject, check }) => subject === id && ofWaiting.has(check)),
+      context.findings.filter(({ subject, check }) => subject === id && waitingChecks.has(check)),
     ),
-    ...(areAll ? (['quorum-lost', 'endpoint-down', 'split-view'] as const) : []),
-    ...(areAll && context.view.clusterId === undefined ? (['member-down'] as const) : []),
+    ...(noOtherFailed ? (['quorum-lost', 'endpoint-down', 'split-view'] as const) : []),
+    ...(noOtherFailed && context.view.clusterId === undefined ? (['member-down'] as const) : []),
     ...(waiting.length > 0 ? (['stale'] as const) : []),
   ];
 }
 
-const ofWaiting: ReadonlySet<string> = new Set([
+const waitingChecks: ReadonlySet<string> = new Set([
   'member-down',
   'linearizable-read',
   'no-new-entry',
@@ -120,49 +125,49 @@ const ofWaiting: ReadonlySet<string> = new Set([
   ...slowRequests,
 ]);
 
-function headlineOf(
+function formatHeadline(
   waiting: readonly AskedPlace[],
-  gone: readonly AskedPlace[],
-  places: readonly AskedPlace[],
+  down: readonly AskedPlace[],
+  targets: readonly AskedPlace[],
 ): string {
-  const who =
-    waiting.length > 1 && waiting.length === places.length ? `All ${places.length} members` : namesOfPlaces(waiting);
-  const waits = `${who} ${plural(waiting, 'is', 'are')} waiting for`;
-  const isNamed = gone.length > 0 && gone.length < 3 && gone.every(({ name, label }) => name === label);
-  if (!isNamed) return `${waits} ${plural(waiting, 'its', 'their')} peers.`;
-  const areDown = gone.every(({ error }) => error?.kind === 'refused');
-  return `${waits} ${namesOfPlaces(gone)}${areDown ? `, which ${plural(gone, 'is', 'are')} down` : ''}.`;
+  const subject =
+    waiting.length > 1 && waiting.length === targets.length ? `All ${targets.length} members` : namesOfPlaces(waiting);
+  const prefix = `${subject} ${plural(waiting, 'is', 'are')} waiting for`;
+  const isNamed = down.length > 0 && down.length < 3 && down.every(({ name, label }) => name === label);
+  if (!isNamed) return `${prefix} ${plural(waiting, 'its', 'their')} peers.`;
+  const areDown = down.every(({ error }) => error?.kind === 'refused');
+  return `${prefix} ${namesOfPlaces(down)}${areDown ? `, which ${plural(down, 'is', 'are')} down` : ''}.`;
 }
 
-/** For how long it was seen silent; undefined where it was so from the first look on. */
-function silentSeconds({ moment }: CauseContext, { id }: AskedPlace): number | undefined {
+/** Returns undefined if the member has been timing out since etcdoc started. */
+function measureTimeoutSeconds({ moment }: CauseContext, { id }: AskedPlace): number | undefined {
   const seconds = trueForSeconds(moment, id, ({ statusError }) => statusError?.kind === 'timeout');
   return seconds !== undefined && seconds < moment.historySeconds() ? seconds : undefined;
 }
 
-const waitedSeconds = (context: CauseContext, place: AskedPlace): number | undefined =>
-  place.member?.readings.uptimeSeconds.value ?? silentSeconds(context, place);
+const measureWaitSeconds = (context: CauseContext, target: AskedPlace): number | undefined =>
+  target.member?.readings.uptimeSeconds.value ?? measureTimeoutSeconds(context, target);
 
-const hasJustStarted = (context: CauseContext, place: AskedPlace): boolean =>
-  (waitedSeconds(context, place) ?? Number.POSITIVE_INFINITY) < timings.startSeconds;
+const hasJustStarted = (context: CauseContext, target: AskedPlace): boolean =>
+  (measureWaitSeconds(context, target) ?? Number.POSITIVE_INFINITY) < timings.startSeconds;
 
-function waitedText(context: CauseContext, place: AskedPlace): string | undefined {
-  const seconds = waitedSeconds(context, place);
-  return seconds ? `${place.name} has been waiting for at least ${formatDuration(seconds)}` : undefined;
+function describeWait(context: CauseContext, target: AskedPlace): string | undefined {
+  const seconds = measureWaitSeconds(context, target);
+  return seconds ? `${target.name} has been waiting for at least ${formatDuration(seconds)}` : undefined;
 }
 
-const signOf = ({ name, peerPort }: AskedPlace): string =>
+const describeLiveness = ({ name, peerPort }: AskedPlace): string =>
   peerPort && waitsForPeers(peerPort)
     ? `not frozen: ${name} responds on its peer port ${portOf(peerPort.url, 2380)} but does not serve clients yet`
     : `not frozen: ${name} serves metrics and has seen no leader since it started`;
 
-function knownPeersText({ member, peerPort, name }: AskedPlace): string | undefined {
-  const known = member ? undefined : peerPort?.members;
-  const listed = known?.map((peer) => `${peer.name} at ${peer.peerUrls.map(addressIn).join(' or ')}`.trimStart());
+function describeKnownPeers({ member, peerPort, name }: AskedPlace): string | undefined {
+  const peers = member ? undefined : peerPort?.members;
+  const listed = peers?.map((peer) => `${peer.name} at ${peer.peerUrls.map(addressIn).join(' or ')}`.trimStart());
   return listed && `member list of ${name}: ${listed.join(', ')}`;
 }
 
-function certificateText({ member, peerPort, name }: AskedPlace): string | undefined {
+function describeCert({ member, peerPort, name }: AskedPlace): string | undefined {
   const names = member ? undefined : peerPort?.certificate?.names;
   return (
     names &&
@@ -170,39 +175,29 @@ function certificateText({ member, peerPort, name }: AskedPlace): string | undef
   );
 }
 
-const startOthers = ({ commands }: CauseContext, gone: readonly AskedPlace[]): Step[] => [
-  `Start etcd on ${gone.length > 2 ? 'the other members' : namesOfPlaces(gone)} with ${plural(gone, 'its existing data directory', 'their existing data directories')}`,
-  ...gone.slice(0, 1).flatMap((place) => [commands.state(place), commands.logs(place)]),
+const adviseStart = ({ commands }: CauseContext, down: readonly AskedPlace[]): Step[] => [
+  `Start etcd on ${down.length > 2 ? 'the other members' : namesOfPlaces(down)} with ${plural(down, 'its existing data directory', 'their existing data directories')}`,
+  ...down.slice(0, 1).flatMap((target) => [commands.state(target), commands.logs(target)]),
 ];
 
-/** The others run, or nothing is known of them. */
-function findPeers({ commands }: CauseContext, place: AskedPlace, places: readonly AskedPlace[]): Step[] {
-  const own = peerUrlOf(place);
-  const others = [...places.map(peerUrlOf), ...(place.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0])];
-  const other = others.find((url) => url !== undefined && url !== own);
-  const isOpen = place.peerPort?.state === 'answers';
-  const suspects = [!isOpen && 'firewall rules', !own?.startsWith('http:') && 'peer certificates', 'peer URLs'];
+/** Advice for when the other members are running, or their state is unknown. */
+function advisePeerChecks({ commands }: CauseContext, target: AskedPlace, targets: readonly AskedPlace[]) {
+  const ownUrl = peerUrlOf(target);
+  const urls = [...targets.map(peerUrlOf), ...(target.peerPort?.members ?? []).map(({ peerUrls }) => peerUrls[0])];
+  const peerUrl = urls.find((url) => url !== undefined && url !== ownUrl);
+  const isOpen = target.peerPort?.state === 'answers';
+  const suspects = [!isOpen && 'firewall rules', !ownUrl?.startsWith('http:') && 'peer certificates', 'peer URLs'];
+  const inboundRemark = isOpen
+    ? 'the port is open from here; a timeout there means that the path is blocked'
+    : 'tests the connection from its peers';
   return [
-    ...(places.length === 1
-      ? [
-          'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
-        ]
-      : []),
-    ...(other === undefined ? [] : [onHost(place, connectTo(other), 'tests the connection to its peers')]),
-    ...(own === undefined
-      ? []
-      : [
-          onHost(
-            'from the other members',
-            connectTo(own),
-            isOpen
-              ? 'the port is open from here; a timeout there means that the path is blocked'
-              : 'tests the connection from its peers',
-          ),
-        ]),
-    commands.logs(place),
+    targets.length === 1 &&
+      'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',
+    peerUrl !== undefined && onHost(target, formatNetcat(peerUrl), 'tests the connection to its peers'),
+    ownUrl !== undefined && onHost('from the other members', formatNetcat(ownUrl), inboundRemark),
+    commands.logs(target),
     `Check ${joinNames(suspects.filter(isGiven))}. The member starts serving once it reaches a quorum`,
   ];
 }
 
-const connectTo = (url: string): string => `nc -vz ${shellWord(hostIn(url) ?? 'HOST')} ${portOf(url, 2380)}`;
+const formatNetcat = (url: string): string => `nc -vz ${shellWord(hostIn(url) ?? 'HOST')} ${portOf(url, 2380)}`;

@@ -11,7 +11,6 @@ import { type CauseContext, type CauseRow, detail, type PossibleCause, slowReque
 import { findingsOf, leaderOrVoter } from './evidence.ts';
 import { joinFlags, noOtherLearner } from './join-steps.ts';
 
-/** A member that stands in the member list, and has never joined. */
 export const neverStarted: CauseRow = {
   id: 'never-started',
   title: 'member never started',
@@ -20,16 +19,16 @@ export const neverStarted: CauseRow = {
   find: (context) =>
     findingsOf(context, ['member-unstarted']).flatMap((finding) => {
       const member = context.view.members.find(({ id }) => id === finding.subject);
-      return member === undefined || finding.severity === 'info' ? [] : unstartedMember(context, member, finding);
+      return member === undefined || finding.severity === 'info' ? [] : explainUnstarted(context, member, finding);
     }),
 };
 
-function unstartedMember(context: CauseContext, member: MemberView, finding: Finding): PossibleCause {
+function explainUnstarted(context: CauseContext, member: MemberView, finding: Finding): PossibleCause {
   const { view, moment, commands } = context;
   const { id, sample } = member;
   const isVoter = !isLearner(sample);
-  const isWhatIsMissing = isVoter && awayVoters(view).every(({ role }) => role === 'unstarted');
-  const stopsWrites = isWhatIsMissing && hasNoLeader(view);
+  const onlyUnstartedMissing = isVoter && awayVoters(view).every(({ role }) => role === 'unstarted');
+  const stopsWrites = onlyUnstartedMissing && hasNoLeader(view);
   const isJoining = isJustAdded(moment, id) && !stopsWrites;
   const { voters, needed } = view.quorum;
   const urls = sample.peerUrls.join(',');
@@ -45,7 +44,7 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
     dont: isVoter && !stopsWrites ? 'take another voter down' : undefined,
     support: [finding],
     consequences: [
-      ...(isWhatIsMissing ? (['quorum-margin', 'even-members'] as const) : []),
+      ...(onlyUnstartedMissing ? (['quorum-margin', 'even-members'] as const) : []),
       ...(stopsWrites ? (['quorum-lost', 'no-leader', 'linearizable-read', ...slowRequests] as const) : []),
       ...(areAllAwaited(view, moment) ? (['unlisted-endpoint'] as const) : []),
     ],
@@ -58,7 +57,7 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
       commands.addsMembers
         ? `Let the host at ${urls} finish joining`
         : `Start etcd at ${urls} with --initial-cluster-state existing`,
-      ...(stopsWrites ? [flags, ...newClusterSteps(context)] : [removal(context, member), detail(flags)]),
+      ...(stopsWrites ? [flags, ...listNewClusterSteps(context)] : [adviseRemoval(context, member), detail(flags)]),
       detail(
         commands.logs(
           host,
@@ -69,13 +68,13 @@ function unstartedMember(context: CauseContext, member: MemberView, finding: Fin
   };
 }
 
-function removal({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
+function adviseRemoval({ view, commands }: CauseContext, { id }: MemberView): Optional<Step> {
   const leader = view.members.find(({ role }) => role === 'leader');
   return leader && saidBefore('or, only if that member is not needed', commands.etcdctl(leader, 'member remove', id));
 }
 
-/** The only voter that has ever run has all data, and can go on alone. */
-function newClusterSteps({ view, commands }: CauseContext): readonly Optional<Step>[] {
+/** If only one voter has ever run, it has all the data and can continue alone. */
+function listNewClusterSteps({ view, commands }: CauseContext): readonly Optional<Step>[] {
   const voter = leaderOrVoter(view);
   const started = view.members.filter(({ role }) => role !== 'unstarted' && role !== 'learner');
   if (voter === undefined || started.length > 1) return [];

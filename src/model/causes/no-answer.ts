@@ -10,7 +10,7 @@ import { lacksOf } from './last-seen.ts';
 import { explainExit, withExitReason } from './logged-exit.ts';
 import { withUnfinishedStart } from './unfinished-start.ts';
 
-/** No member answers: either all are down or the network from here is cut. Quorum is unknown then, not lost. */
+/** No member responds: either all are down or this host is cut off. Quorum is therefore unknown, not lost. */
 export const noAnswer: CauseRow = {
   id: 'no-answer',
   title: 'cluster unreachable',
@@ -23,49 +23,54 @@ export const noAnswer: CauseRow = {
     const { members } = context.view;
     const started = members.filter(({ role }) => role !== 'unstarted');
     if (started.some(({ access }) => access !== 'down')) return [];
-    const asked = askedPlaces(context.view).filter(hasFailed);
+    const failed = askedPlaces(context.view).filter(hasFailed);
     const support = [
       ...findingsOf(context, ['endpoint-down']),
       ...started.flatMap(({ id }) => findingsOf(context, ['member-down'], id)),
     ];
-    // A member that refuses our certificate, password or scheme has answered; other causes report that.
-    if (support.length === 0 || !asked.some(({ error }) => countedErrors.has(error.kind))) return [];
-    const failure = failureKindOf(asked);
-    const lacks = lacksOf(context, started);
-    return withLocalExit(context, asked, {
+    // A member that rejects our certificate, password or scheme has responded. Other causes report that.
+    if (support.length === 0 || !failed.some(({ error }) => countedErrors.has(error.kind))) return [];
+    const failure = classifyFailure(failed);
+    const exhaustions = lacksOf(context, started);
+    return withLocalExit(context, failed, {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
-      headline: `${capitalised(whoDoesNotAnswer(context, asked))}.`,
+      headline: `${capitalised(describeUnreachable(context, failed))}.`,
       effect: 'The state of etcd is unknown.',
       dont: 'restore a snapshot or delete data before you have tried to start the members',
       support,
       consequences: [...missingMember, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
-      evidence: [...lacks.reasons, meaningOf(asked, failure), errorCounts(asked), lastAnswer(started)],
-      // Starting etcd is the cure only if known members refuse connections.
+      evidence: [
+        ...exhaustions.reasons,
+        explainFailure(failed, failure),
+        summarizeErrors(failed),
+        describeLastResponse(started),
+      ],
+      // Starting etcd is the fix only if known members refuse connections.
       steps:
         failure === 'refused' && context.view.clusterId !== undefined
-          ? [...lacks.steps, lastStep(context), ...stepsOf(context, asked, failure)]
-          : [...lacks.steps, ...stepsOf(context, asked, failure), lastStep(context)],
+          ? [...exhaustions.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
+          : [...exhaustions.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     });
   },
 };
 
 /** The local log explains one member. Any others still need the general advice. */
-function withLocalExit(context: CauseContext, asked: readonly FailedPlace[], cause: PossibleCause): PossibleCause {
+function withLocalExit(context: CauseContext, failed: readonly FailedPlace[], cause: PossibleCause): PossibleCause {
   const { members, clusterId, quorum } = context.view;
   const report = explainExit(context, members);
   const explained = withExitReason(report, cause);
   if (report?.failure === undefined) return withUnfinishedStart(context, members, explained);
   const isOnlyMember = clusterId !== undefined && quorum.voters === 1;
   const others =
-    asked.length > 1
+    failed.length > 1
       ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
       : 'If the cluster has other members, pass one with --endpoints to check quorum';
   return {
     ...explained,
     effect: isOnlyMember ? 'Reads and writes fail.' : cause.headline,
     dont: 'delete or restore anything before you have a copy of the data directory',
-    evidence: [report.evidence, errorCounts(asked)],
+    evidence: [report.evidence, summarizeErrors(failed)],
     steps: [...explained.steps, !isOnlyMember && others],
   };
 }
@@ -87,46 +92,46 @@ const meanings: Readonly<Record<FailureKind, string>> = {
   mixed: 'etcd is down or unreachable from this host',
 };
 
-/** Only a peer port that is silent, too, rules out a member that waits for its peers. */
-function meaningOf(asked: readonly FailedPlace[], failure: FailureKind): string {
-  const mayWait = asked.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
-  if (!mayWait) return meanings[failure];
+/** A member could be waiting for its peers unless its peer port times out too. */
+function explainFailure(failed: readonly FailedPlace[], failure: FailureKind): string {
+  const couldBeWaiting = failed.some(({ error, peerPort }) => error.kind === 'timeout' && peerPort?.state !== 'silent');
+  if (!couldBeWaiting) return meanings[failure];
   return failure === 'silent'
     ? 'connections time out, so this host is cut off, or etcd is frozen or waiting for its peers'
     : `${meanings[failure]}; a member that times out can be frozen or waiting for its peers`;
 }
 
-function failureKindOf(asked: readonly FailedPlace[]): FailureKind {
-  const all = new Set(asked.map(({ error }) => failureKinds[error.kind] ?? 'mixed'));
-  return (all.size === 1 && [...all][0]) || 'mixed';
+function classifyFailure(failed: readonly FailedPlace[]): FailureKind {
+  const kinds = new Set(failed.map(({ error }) => failureKinds[error.kind] ?? 'mixed'));
+  return (kinds.size === 1 && [...kinds][0]) || 'mixed';
 }
 
-function whoDoesNotAnswer({ view }: CauseContext, asked: readonly FailedPlace[]): string {
+function describeUnreachable({ view }: CauseContext, failed: readonly FailedPlace[]): string {
   if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
-    return asked.length === 1 ? 'the only member is unreachable' : `all ${asked.length} members are unreachable`;
-  return asked.length === 1
+    return failed.length === 1 ? 'the only member is unreachable' : `all ${failed.length} members are unreachable`;
+  return failed.length === 1
     ? 'the endpoint is unreachable, and other members are unknown'
-    : `all ${asked.length} endpoints are unreachable`;
+    : `all ${failed.length} endpoints are unreachable`;
 }
 
-/** "2 refused: connection refused (nothing listens on h:2379); 1 in silence: ...". */
-function errorCounts(asked: readonly FailedPlace[]): string {
-  const [only] = asked;
-  if (only !== undefined && asked.length === 1) return only.error.text;
-  const kinds = Map.groupBy(asked, ({ error }) => error.kind);
+/** For example, "2 refused: connection refused (...); 1 timed out: ...". */
+function summarizeErrors(failed: readonly FailedPlace[]): string {
+  const [only] = failed;
+  if (only !== undefined && failed.length === 1) return only.error.text;
+  const kinds = Map.groupBy(failed, ({ error }) => error.kind);
   return [...kinds]
-    .map(([kind, ones]) => `${ones.length} ${words[kind] ?? kind}: ${ones[0]?.error.text ?? ''}`)
+    .map(([kind, group]) => `${group.length} ${errorLabels[kind] ?? kind}: ${group[0]?.error.text ?? ''}`)
     .join('; ');
 }
 
-const words: Readonly<Partial<Record<ErrorKind, string>>> = {
+const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
   refused: 'refused',
   timeout: 'timed out',
   dns: 'unresolved',
   tls: 'with a TLS error',
 };
 
-function lastAnswer(members: readonly MemberView[]): string | undefined {
+function describeLastResponse(members: readonly MemberView[]): string | undefined {
   const ages = members.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   if (members.length === 0) return undefined;
   return ages.length === 0
@@ -134,30 +139,27 @@ function lastAnswer(members: readonly MemberView[]): string | undefined {
     : `last response ${formatDuration(Math.min(...ages))} ago`;
 }
 
-/**
- * When the host refuses the connection, look at its process first; otherwise find out first whether only we are cut
- * off.
- */
-function stepsOf(context: CauseContext, asked: readonly FailedPlace[], failure: FailureKind): Optional<Step>[] {
-  const [first] = asked;
+/** If connections are refused, check the process first. Otherwise, first check whether only this host is cut off. */
+function listSteps(context: CauseContext, failed: readonly FailedPlace[], failure: FailureKind): Optional<Step>[] {
+  const [first] = failed;
   if (first === undefined) return [];
   const { label, host, port } = first;
-  const process = [context.commands.state(first), context.commands.logs(first)];
-  const here = label === thisHost;
-  const path = {
+  const processSteps = [context.commands.state(first), context.commands.logs(first)];
+  const isLocal = label === thisHost;
+  const networkStep = {
     where: 'from here and from another host',
     command: `nc -vz ${host} ${port}`,
     remark: 'if only the other host connects, this host is cut off',
   };
-  if (failure === 'refused') return [...process, !here && path];
+  if (failure === 'refused') return [...processSteps, !isLocal && networkStep];
   if (failure === 'unresolved')
     return [
       { where: 'from here', command: `getent hosts ${host}`, remark: 'fix DNS, or pass IP addresses with --endpoints' },
     ];
-  return [!here && path, ...process];
+  return [!isLocal && networkStep, ...processSteps];
 }
 
-function lastStep({ view }: CauseContext): string {
+function adviseRecovery({ view }: CauseContext): string {
   const { needed, voters } = view.quorum;
   if (view.clusterId === undefined)
     return 'Try other members with --endpoints: one reachable member is enough to find the rest';

@@ -8,7 +8,7 @@ import type { MemberView } from '../view/view.ts';
 import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 
-/** A member that went down while its node was cordoned, and is not late. */
+/** A member went down while its node was cordoned, and is not overdue yet. */
 export const plannedReboot: CauseRow = {
   id: 'planned-reboot',
   title: 'planned reboot',
@@ -26,11 +26,12 @@ export const plannedReboot: CauseRow = {
         dont: 'cordon or reboot the node of another voter',
         support: [finding],
         consequences: context.findings.filter(
-          (one) =>
-            one.inhibitedBy === 'planned-reboot' || (one.check === 'peer-disconnected' && one.severity === 'info'),
+          (other) =>
+            other.inhibitedBy === 'planned-reboot' ||
+            (other.check === 'peer-disconnected' && other.severity === 'info'),
         ),
-        evidence: [cordonText(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
-        steps: ['Wait until it is back', uncordon(context, member)],
+        evidence: [describeCordon(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
+        steps: ['Wait until it is back', adviseUncordon(context, member)],
       };
     }),
 };
@@ -44,44 +45,44 @@ export const nodesCordoned: CauseRow = {
   namedBy: ['nodes-cordoned'],
   find: (context) => {
     const support = findingsOf(context, ['nodes-cordoned']);
-    const found = support.length > 0 ? secondCordon(context.view) : undefined;
-    if (found === undefined) return [];
+    const conflict = support.length > 0 ? secondCordon(context.view) : undefined;
+    if (conflict === undefined) return [];
     const { voters, needed } = context.view.quorum;
     return {
       confidence: 'high',
-      headline: `${found.text}.`,
+      headline: `${conflict.text}.`,
       dont: 'reboot any node now',
       support,
       evidence: [
         `a cordon usually precedes a reboot, and etcd needs ${needed} of its ${voters} voters`,
-        ...found.surplus.map((member) => cordonText(context, member)),
+        ...conflict.surplus.map((member) => describeCordon(context, member)),
       ],
       steps: [
-        ...found.surplus.map((member) => uncordon(context, member)),
+        ...conflict.surplus.map((member) => adviseUncordon(context, member)),
         'If nobody cordoned it by hand, stop the tool that upgrades or reboots the nodes',
       ],
     };
   },
 };
 
-/** The cause of a missing member, told as a reboot that is no longer in order where it is one. */
+/** If the member went down for a reboot, rewrites its cause as a reboot that is not going as planned. */
 export function asFailedReboot(context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause {
   const steps = rebootOf(context.view, member);
   if (steps === undefined) return cause;
-  const why = whyNotAlone(context.view, member) ?? 'it has not come back';
+  const reason = whyNotAlone(context.view, member) ?? 'it has not come back';
   return {
     ...cause,
     confidence: 'high',
     severity: undefined,
     headline: `${member.label} has been down ${downForText(context.view, steps)}.`,
-    evidence: [`its node is cordoned for a reboot, but ${why}`, ...cause.evidence],
+    evidence: [`its node is cordoned for a reboot, but ${reason}`, ...cause.evidence],
   };
 }
 
-function cordonText({ view }: CauseContext, member: MemberView): string {
+function describeCordon({ view }: CauseContext, member: MemberView): string {
   const at = stepsOf(view, member)?.cordonedAt;
   return `the node of ${member.label} ${at === undefined ? 'is cordoned' : `was cordoned at ${clockTime(at)}`}`;
 }
 
-const uncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
+const adviseUncordon = ({ commands, view }: CauseContext, member: MemberView): Step =>
   commands.uncordon(stepsOf(view, member)?.node ?? member.label);

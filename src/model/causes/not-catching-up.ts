@@ -1,14 +1,24 @@
+import { formatBytes, howOften } from '../basics/format.ts';
+import { worseSeverity } from '../basics/severity.ts';
+import { onHost } from '../basics/step.ts';
+import { listChecksTagged } from '../checks/checks.ts';
 import { isSendingSnapshot } from '../checks/in-flight.ts';
-import { isHeardByPeers } from '../checks/member-unstarted.ts';
+import { isHeardByPeers } from '../checks/voters.ts';
+import { pageSpanOf } from '../history/page-span.ts';
+import { grownIn } from '../history/spell.ts';
+import { snapshotFailures } from '../metrics/failure-counters.ts';
 import { isLearner } from '../sample/access.ts';
+import { freeBytesOf } from '../sample/host-sample.ts';
+import { total } from '../sample/series-index.ts';
 import { isStarting } from '../view/member-state.ts';
+import { awayVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
-import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
-import { missingMember } from './cause-row.ts';
+import { type CauseContext, type CauseRow, missingMember, type PossibleCause, slowRequests } from './cause-row.ts';
 import { listMtuSteps } from './entries-not-stored.ts';
 import { findingsOf } from './evidence.ts';
 import { addLoggedWarning } from './general-evidence.ts';
-/** A member serves clients only after it has applied the raft log, so one that receives no entries looks frozen or unstarted. */
+
+/** A member serves clients only after applying the raft log, so without entries it looks frozen or unstarted. */
 export const notCatchingUp: CauseRow = {
   id: 'not-catching-up',
   title: 'not catching up',
@@ -64,6 +74,82 @@ function explainDelay(
       ...listMtuSteps(leader, member),
       `If it is still behind after that fix, restart etcd on ${member.label} to reset its connections`,
       logs,
+    ],
+  };
+}
+
+/** A member needs a snapshot to catch up, and the leader keeps failing to send it. */
+export const snapshotFailing: CauseRow = {
+  id: 'snapshot-failing',
+  title: 'snapshot transfer fails',
+  chart: 'behind',
+  diagnostic: 'logs',
+  states: ['no-tolerance'],
+  reads: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
+  find: (context) => {
+    const { members } = context.view;
+    const leader = members.find(({ role }) => role === 'leader');
+    const set = leader?.sample.metrics?.set;
+    if (!leader || !set || !total(set, snapshotFailures)) return [];
+    return members.flatMap((member) => {
+      const failures = total(set, snapshotFailures, { To: member.id }) ?? 0;
+      const isBehind = member.sample.status === undefined || (member.readings.raftIndexLag.value ?? 0) > 0;
+      // A member that has exited fails its transfers too, and that is the better explanation.
+      const hasExited = member.state.kind === 'down' || member.state.kind === 'crash-looping';
+      if (failures < minFailures || !isBehind || hasExited) return [];
+      const isRising =
+        grownIn(pageSpanOf(context.moment, leader.id, recentSeconds), snapshotFailures, { To: member.id }) > 0;
+      const isRetrying = context.moment.historySeconds() < recentSeconds && isSendingSnapshot(leader, member);
+      return isRising || isRetrying ? explainFailures(context, { leader, member, failures, isRising }) : [];
+    });
+  },
+};
+
+const minFailures = 2;
+const recentSeconds = 120;
+
+type Transfer = {
+  readonly leader: MemberView;
+  readonly member: MemberView;
+  readonly failures: number;
+  readonly isRising: boolean;
+};
+
+function explainFailures(context: CauseContext, { leader, member, failures, isRising }: Transfer): PossibleCause {
+  const size = leader.readings.dbSizeBytes.value;
+  const free = freeBytesOf(member.sample.host);
+  const hasSpace = free === undefined || size === undefined ? undefined : free > size;
+  const isPortClosed = member.sample.peerPort?.state === 'refuses';
+  const support = findingsOf(
+    context,
+    ['member-down', 'member-unstarted', 'learner', 'learner-stuck', ...listChecksTagged('lag')],
+    member.id,
+  );
+  const isOnlyVoterDown = awayVoters(context.view).every((voter) => voter === member);
+  const guess = `something possibly cuts long transfers${hasSpace ? '' : `, or the disk of ${member.label} is full`}`;
+  return {
+    about: member,
+    confidence: isRising ? 'high' : 'medium',
+    severity: support.map(({ severity }) => severity).reduce(worseSeverity, 'warning'),
+    headline: `${member.label} needs a snapshot${size === undefined ? '' : ` of ${formatBytes(size)}`}, but sending it keeps failing.`,
+    brief: `Snapshots to ${member.label} keep failing`,
+    dont: 'replace the member: a new one needs the same snapshot',
+    support,
+    ownConsequences: [...slowRequests, 'linearizable-read', 'no-leader'],
+    consequences: ['snapshot-in-flight', 'failures-rising', ...(isOnlyVoterDown ? missingMember : [])],
+    evidence: [
+      `${leader.label} has failed to send it ${howOften(failures)} since its start`,
+      hasSpace === false && `only ${formatBytes(free ?? 0)} is free on the disk of ${member.label}`,
+      isPortClosed ? `its peer URL ${member.sample.peerPort?.url} refuses connections` : hasSpace !== false && guess,
+    ],
+    steps: [
+      isPortClosed && `Make ${member.label} listen on its peer URL, or correct the URL with etcdctl member update`,
+      hasSpace === false && `Free disk space on ${member.label}. Do not delete anything under member/`,
+      hasSpace !== false &&
+        !isPortClosed &&
+        `Remove size and time limits from any proxy or tunnel in front of ${member.sample.peerUrls.join(', ')}`,
+      hasSpace === undefined && onHost(member, 'df -h', 'the snapshot must fit beside the database'),
+      context.commands.logs(leader),
     ],
   };
 }

@@ -1,18 +1,18 @@
-import { formatBytes, formatSeconds } from '../basics/format.ts';
+import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { listChecksTagged } from '../checks/checks.ts';
 import { describeCalls, explainCpuUse } from '../checks/unusual-cpu.ts';
+import type { Finding } from '../view/finding.ts';
 import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
-import type { CauseRow } from './cause-row.ts';
+import type { MemberView } from '../view/view.ts';
+import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
 import { findingsOf, isOutOfBounds, readingTexts } from './evidence.ts';
 import { limitRate } from './limit-client.ts';
 import { stopWriter } from './who-writes.ts';
 
 export const loadChecks = listChecksTagged('load');
 
-/**
- * A member has more to do than it can although disk and network are fine: slow requests, large reads, or no CPU left.
- */
+/** A member cannot keep up although its disk and network are fine: slow requests, large reads or high CPU usage. */
 export const overload: CauseRow = {
   id: 'overload',
   title: 'overload',
@@ -24,79 +24,111 @@ export const overload: CauseRow = {
     context.view.members.flatMap((member) => {
       if (member.access !== 'full' || isOutOfBounds(member, 'walFsyncP99') || isOutOfBounds(member, 'peerRttP99'))
         return [];
-      const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores, walFsyncP99 } = member.readings;
+      const { slowApplyPerSecond, clientSentBytesPerSecond, cpuCores } = member.readings;
       const support = findingsOf(context, loadChecks, member.id);
-      const slow = (slowApplyPerSecond.value ?? 0) >= slowPerSecond || support.length > 0;
-      const [sent, cpu] = [clientSentBytesPerSecond.value ?? 0, cpuCores.value ?? 0];
-      const reads = sent >= largeReads;
-      const floods = sent >= floodReads;
-      if (
-        !(slow || floods) ||
-        !(
-          reads ||
-          cpu >= busyCores ||
-          findingsOf(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0
-        )
-      )
-        return [];
-      const leads = member.role === 'leader';
-      const writer = reads ? undefined : mainWriter(context.moment);
+      const slow = (slowApplyPerSecond.value ?? 0) >= minSlowAppliesPerSecond || support.length > 0;
+      const sent = clientSentBytesPerSecond.value ?? 0;
+      if (!(slow || sent >= gigabitBytesPerSecond)) return [];
+      const isBusy =
+        sent >= largeReadBytesPerSecond ||
+        (cpuCores.value ?? 0) >= busyCores ||
+        findingsOf(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
+      return isBusy ? explainOverload(context, member, support, slow) : [];
+    }),
+};
+
+function explainOverload(context: CauseContext, member: MemberView, support: Finding[], slow: boolean): PossibleCause {
+  const { clientSentBytesPerSecond, walFsyncP99 } = member.readings;
+  const sent = clientSentBytesPerSecond.value ?? 0;
+  const hasLargeReads = sent >= largeReadBytesPerSecond;
+  const isLeader = member.role === 'leader';
+  const writer = hasLargeReads ? undefined : mainWriter(context.moment);
+  return {
+    about: member,
+    confidence: slow && hasLargeReads && walFsyncP99.value !== undefined ? 'high' : 'medium',
+    severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
+    headline: hasLargeReads
+      ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
+      : `${member.label} is overloaded${writer ? `: ${writerText(writer)}` : ''}.`,
+    brief: `${member.label} is ${hasLargeReads ? 'busy with large reads' : 'overloaded'}`,
+    effect: slow
+      ? 'Reads and writes work, but requests take longer than 100 ms.'
+      : 'Reads and writes work. That rate exceeds a gigabit link.',
+    support,
+    ownConsequences: ['follower-lag', 'heartbeat-failures', 'linearizable-read', 'backend-commit-p99', 'grpc-failed'],
+    consequences: isLeader ? ['leader-changes', 'no-leader', 'proposals-pending', 'slow-read-index'] : [],
+    evidence: [
+      ...readingTexts(member, [
+        'slowApplyPerSecond',
+        'clientSentBytesPerSecond',
+        'rangesPerSecond',
+        'cpuCores',
+        'proposalsPending',
+      ]),
+      writer && `${writerText(writer)}: ${writerShare(writer)}`,
+      ...(explainCpuUse(context.moment, member, context.view)?.changed ?? []).slice(0, 2).map(describeCalls),
+    ],
+    against:
+      walFsyncP99.value !== undefined && walFsyncP99.level === 'ok'
+        ? `not its disk (fsync p99 ${formatSeconds(walFsyncP99.value)})`
+        : undefined,
+    steps: [
+      ...stopWriter(context, writer),
+      hasLargeReads
+        ? onHost(
+            member,
+            'etcdoc diagnose clients',
+            'shows the heavy readers, such as unpaginated lists or restarting caches',
+          )
+        : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),
+      context.commands.logs(member, '"apply request took too long" names the request'),
+      isLeader && 'Spread clients over all endpoints, and give etcd dedicated CPU',
+      ...limitRate(context),
+    ],
+  };
+}
+
+const minSlowAppliesPerSecond = 0.1;
+const largeReadBytesPerSecond = 8 * 2 ** 20;
+/** The capacity of a 1 Gbit/s link. More harms other traffic even if the member responds in time. */
+const gigabitBytesPerSecond = 120 * 2 ** 20;
+const busyCores = 1.5;
+
+/** Calls of one gRPC method use up a member's CPU, which then looks like a slow disk, network or host. */
+export const expensiveCalls: CauseRow = {
+  id: 'expensive-calls',
+  title: 'expensive calls',
+  chart: 'cpu',
+  diagnostic: 'clients',
+  states: ['notice'],
+  reads: 'the unusual-cpu finding',
+  namedBy: ['unusual-cpu'],
+  find: (context) =>
+    context.view.members.flatMap((member) => {
+      const support = findingsOf(context, ['unusual-cpu'], member.id);
+      const usage = support.length > 0 ? explainCpuUse(context.moment, member, context.view) : undefined;
+      if (usage?.culprit === undefined) return [];
+      const { culprit, changed } = usage;
+      const isLogin = culprit.name === 'Authenticate';
+      const brief = `${member.label} is busy with ${isLogin ? 'password logins' : `${culprit.name} calls`}`;
       return {
         about: member,
-        confidence: slow && reads && walFsyncP99.value !== undefined ? 'high' : 'medium',
-        severity: support.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
-        headline: reads
-          ? `${member.label} is busy with large reads: it sends ${formatBytes(sent)}/s to clients.`
-          : `${member.label} is overloaded${writer ? `: ${writerText(writer)}` : ''}.`,
-        brief: `${member.label} is ${reads ? 'busy with large reads' : 'overloaded'}`,
-        effect: slow
-          ? 'Reads and writes work, but requests take longer than 100 ms.'
-          : 'Reads and writes work. That rate exceeds a gigabit link.',
+        confidence: isLogin ? 'high' : 'medium',
+        headline: `${brief}: ${formatPerSecond(culprit.perSecond)}, at ${formatRatio(usage.cores)} of a CPU.`,
+        brief,
+        effect: 'Reads and writes work, but can be slow.',
         support,
-        ownConsequences: [
-          ...([
-            'follower-lag',
-            'heartbeat-failures',
-            'linearizable-read',
-            'backend-commit-p99',
-            'grpc-failed',
-          ] as const),
-        ],
-        consequences: leads ? ['leader-changes', 'no-leader', 'proposals-pending', 'slow-read-index'] : [],
+        ownConsequences: [...loadChecks, 'heartbeat-failures', 'linearizable-read'],
         evidence: [
-          ...readingTexts(member, [
-            'slowApplyPerSecond',
-            'clientSentBytesPerSecond',
-            'rangesPerSecond',
-            'cpuCores',
-            'proposalsPending',
-          ]),
-          writer && `${writerText(writer)}: ${writerShare(writer)}`,
-          ...(explainCpuUse(context.moment, member, context.view)?.changed ?? []).slice(0, 2).map(describeCalls),
+          isLogin && 'each login checks a bcrypt hash, which is slow by design',
+          ...[culprit, ...changed.filter((calls) => calls !== culprit).slice(0, 2)].map(describeCalls),
         ],
-        against:
-          walFsyncP99.value !== undefined && walFsyncP99.level === 'ok'
-            ? `not its disk (fsync p99 ${formatSeconds(walFsyncP99.value)})`
-            : undefined,
         steps: [
-          ...stopWriter(context, writer),
-          reads
-            ? onHost(
-                member,
-                'etcdoc diagnose clients',
-                'shows the heavy readers, such as unpaginated lists or restarting caches',
-              )
-            : onHost(member, 'top', 'check CPU and steal time; fewer or smaller requests help'),
-          context.commands.logs(member, '"apply request took too long" names the request'),
-          leads && 'Spread clients over all endpoints, and give etcd dedicated CPU',
-          ...limitRate(context),
+          isLogin
+            ? 'Change the clients to log in once and reuse the token, or to use client certificates'
+            : `Make the client call ${culprit.name} less often`,
+          onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
         ],
       };
     }),
 };
-
-const slowPerSecond = 0.1;
-const largeReads = 8 * 2 ** 20;
-/** What a link of 1 Gbit/s carries. More than this harms others on the link even when the member answers in time. */
-const floodReads = 120 * 2 ** 20;
-const busyCores = 1.5;

@@ -1,23 +1,24 @@
-import { joinNames } from '../basics/format.ts';
-import { onHost } from '../basics/step.ts';
+import { joinNames, namesOf } from '../basics/format.ts';
+import { isLoopback } from '../basics/loopback.ts';
+import { type CommandStep, onHost, remarked } from '../basics/step.ts';
 import { timings } from '../basics/timings.ts';
 import { unheardLinks } from '../checks/peer-disconnected.ts';
-import { clientPortOf, peerHostOf, pingLarge } from '../commands/endpoint.ts';
-import { lastedAt } from '../history/lasted.ts';
+import { addressIn } from '../commands/asked-places.ts';
+import { clientPortOf, hostIn, peerHostOf, pingLarge, portOf } from '../commands/endpoint.ts';
 import { secondsSinceRestart, secondsWithoutLeader, trueForSeconds } from '../history/member-history.ts';
+import { lastedAt } from '../history/spell.ts';
 import { seesLeader } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { currentState } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, missingMember, type PossibleCause } from './cause-row.ts';
-import { activeLinks, findingsOf, peerConnectionsOf } from './evidence.ts';
-import { measuredShortage } from './host-shortage.ts';
-import { fromOthers, peerAddress, unreachableAtPeerUrl } from './peer-address.ts';
+import { activeLinks, findingsOf, leaderOrVoter, peerConnectionsOf } from './evidence.ts';
+import { measuredShortage } from './shortage.ts';
 
 /** After this long without a leader, or without a peer, only a partition explains it. */
 const certainSeconds = 8;
 
-/** Members that some can reach and others cannot. A crashed member answers nobody. */
+/** A member is reachable from some hosts but not from others. A crashed member is reachable from none. */
 export const partition: CauseRow = {
   id: 'partition',
   title: 'partition',
@@ -27,24 +28,24 @@ export const partition: CauseRow = {
     'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
   find: (context) => {
-    if (context.view.quorum.state === 'lost') return votersWithoutLeader(context);
-    const alone = context.view.members.flatMap((member) => {
+    if (context.view.quorum.state === 'lost') return explainFailedElection(context);
+    const isolated = context.view.members.flatMap((member) => {
       if (member.role === 'learner' || ['starting', 'stopping'].includes(currentState(member).kind)) return [];
       return (
         unreachableAtPeerUrl(context, member) ??
-        cutOffMember(context, member) ??
-        unreachableFromHere(context, member) ??
+        explainIsolatedMember(context, member) ??
+        explainBlockedClientPort(context, member) ??
         []
       );
     });
-    return alone.length > 0 ? alone : cutOffFollowers(context);
+    return isolated.length > 0 ? isolated : explainSplitFollowers(context);
   },
 };
 
-/** A member that answers us, but sees no leader while others do, or that its peers have lost. */
-function cutOffMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
+/** The member responds to etcdoc, but it sees no leader while others do, or its peers have lost it. */
+function explainIsolatedMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
   if (member.access === 'down' || context.view.leader.id === undefined) return undefined;
-  // Who gets no time to run loses its leader and its peers on the best network.
+  // A starved member loses its leader and peers even on a perfect network.
   if (measuredShortage(context, member) !== undefined) return undefined;
   const leaderlessSeconds = secondsWithoutLeader(context.moment, member.id);
   const { disconnectedPeers, connectedPeers } = peerConnectionsOf(context, member.id);
@@ -55,8 +56,7 @@ function cutOffMember(context: CauseContext, member: MemberView): PossibleCause 
   if (leaderlessSeconds === undefined && (!lost || support.length === 0)) return undefined;
   return {
     about: member,
-    confidence:
-      leaderlessSeconds !== undefined ? (leaderlessSeconds >= certainSeconds || lost ? 'high' : 'medium') : 'medium',
+    confidence: leaderlessSeconds !== undefined && (leaderlessSeconds >= certainSeconds || lost) ? 'high' : 'medium',
     severity: member.role === 'leader' || leaderlessSeconds !== undefined ? 'critical' : 'warning',
     headline: `${member.label} is cut off from the other members.`,
     dont: 'take another voter down',
@@ -78,52 +78,48 @@ function cutOffMember(context: CauseContext, member: MemberView): PossibleCause 
   };
 }
 
-/**
- * Pairs of followers that see the same leader but not each other. Nothing stops now, but in an election neither gets
- * the vote of the other.
- */
-function cutOffFollowers(context: CauseContext): PossibleCause[] {
+/** Followers that see the leader but not each other work for now, but cannot vote for each other in an election. */
+function explainSplitFollowers(context: CauseContext): PossibleCause[] {
   const pairs = new Map<string, readonly [MemberView, MemberView]>();
-  for (const [from, to] of lostLinks(context)) pairs.set([from.id, to.id].sort().join(' '), [from, to]);
-  return [...pairs.values()].map(([one, other]) => ({
+  for (const [from, to] of findLostLinks(context)) pairs.set([from.id, to.id].sort().join(' '), [from, to]);
+  return [...pairs.values()].map(([first, second]) => ({
     confidence: 'medium',
-    headline: `${one.label} and ${other.label} cannot reach each other.`,
+    headline: `${first.label} and ${second.label} cannot reach each other.`,
     effect: 'Reads and writes work while the leader is up. An election could fail.',
     dont: 'stop the leader until they can reach each other',
     support: [
-      ...findingsOf(context, ['peer-disconnected'], one.id),
-      ...findingsOf(context, ['peer-disconnected'], other.id),
+      ...findingsOf(context, ['peer-disconnected'], first.id),
+      ...findingsOf(context, ['peer-disconnected'], second.id),
     ],
     evidence: findingsOf(context, ['peer-disconnected']).map(({ subjectName, text }) => `${subjectName}: ${text}`),
     against: 'not a crash: both respond and see the leader',
     steps: [
-      `Restore the network between ${one.label} and ${other.label}: check firewall rules, routes and peer certificates`,
-      onHost(one, `nc -vz ${peerAddress(other)}`),
-      onHost(other, `nc -vz ${peerAddress(one)}`),
+      `Restore the network between ${first.label} and ${second.label}: check firewall rules, routes and peer certificates`,
+      onHost(first, `nc -vz ${peerAddress(second)}`),
+      onHost(second, `nc -vz ${peerAddress(first)}`),
     ],
   }));
 }
 
-/** Pairs of followers of which one has lost the other: its connection stays closed, or heartbeats do not arrive. */
-function lostLinks(context: CauseContext): (readonly [MemberView, MemberView])[] {
+/** Pairs of followers whose connection stays closed or whose heartbeats do not arrive. */
+function findLostLinks(context: CauseContext): (readonly [MemberView, MemberView])[] {
   const { view, moment } = context;
   // A member that has just started is not connected to all peers yet.
-  const settled = ({ id }: MemberView) => secondsSinceRestart(moment, id) >= timings.startSeconds;
+  const isSettled = ({ id }: MemberView) => secondsSinceRestart(moment, id) >= timings.startSeconds;
   const followers = view.members.filter(
-    (member) => member.role === 'follower' && seesLeader(member.sample) === true && settled(member),
+    (member) => member.role === 'follower' && seesLeader(member.sample) === true && isSettled(member),
   );
   const closed = followers.flatMap((to) =>
     followers.flatMap((from) => {
-      const isClosed = (one: MemberSample) => activeLinks(one, from.id) === 0;
+      const isClosed = (sample: MemberSample) => activeLinks(sample, from.id) === 0;
       return (trueForSeconds(context.moment, to.id, isClosed) ?? 0) >= certainSeconds ? [[from, to] as const] : [];
     }),
   );
-  const silent = unheardLinks(moment, view).filter(({ from, to }) => settled(from) && settled(to));
+  const silent = unheardLinks(moment, view).filter(({ from, to }) => isSettled(from) && isSettled(to));
   return [...closed, ...silent.map(({ from, to }) => [from, to] as const)];
 }
 
-/** Its peers are connected to it, and only we cannot reach it. */
-function unreachableFromHere(context: CauseContext, member: MemberView): PossibleCause | undefined {
+function explainBlockedClientPort(context: CauseContext, member: MemberView): PossibleCause | undefined {
   if (!isReachableByPeersOnly(context, member)) return undefined;
   const { connectedPeers } = peerConnectionsOf(context, member.id);
   return {
@@ -146,10 +142,7 @@ function unreachableFromHere(context: CauseContext, member: MemberView): Possibl
   };
 }
 
-/**
- * Whether a member that we cannot connect to is still connected to its peers, for longer than they need to notice a
- * crash.
- */
+/** Peers must have stayed connected for longer than they need to notice a crash. */
 export function isReachableByPeersOnly(context: CauseContext, { state, ageSeconds, id, sample }: MemberView): boolean {
   const kind = sample.statusError?.kind;
   if (state.kind !== 'down' || (kind !== 'refused' && kind !== 'dns' && kind !== 'reset')) return false;
@@ -161,8 +154,8 @@ export function isReachableByPeersOnly(context: CauseContext, { state, ageSecond
   );
 }
 
-/** All voters answer us, but they elect no leader. */
-function votersWithoutLeader(context: CauseContext): PossibleCause | [] {
+/** All voters respond to etcdoc, but they elect no leader. */
+function explainFailedElection(context: CauseContext): PossibleCause | [] {
   const { members } = context.view;
   const voters = members.filter(({ role }) => role !== 'learner');
   if (voters.some(({ access }) => access === 'down') || voters.length < 2) return [];
@@ -184,4 +177,89 @@ function votersWithoutLeader(context: CauseContext): PossibleCause | [] {
       ...voters.slice(0, 1).map((member) => pingLarge('from the other members', member)),
     ],
   };
+}
+
+/** The host and port of the peer URL, as arguments for nc. */
+export const peerAddress = (member: MemberView): string =>
+  `${peerHostOf(member)} ${portOf(member.sample.peerUrls[0], 2380)}`;
+
+export const fromOthers = (member: MemberView, remark?: string): CommandStep =>
+  onHost('from the other members', `nc -vz ${peerAddress(member)}`, remark);
+
+/**
+ * The member reaches its peers, but none reaches it. Either it does not listen on its peer URL, or a firewall drops one
+ * direction. etcdoc's probe of the peer port distinguishes the two.
+ */
+export function unreachableAtPeerUrl(context: CauseContext, member: MemberView): PossibleCause | undefined {
+  const { commands, view } = context;
+  const { id, label, sample } = member;
+  const others = view.members.filter((other) => other.id !== id && other.sample.metrics !== undefined);
+  const { peerPort } = sample;
+  const refuses = peerPort?.state === 'refuses' && others.every((other) => !activeLinks(other.sample, id));
+  if (others.length === 0 || seesLeader(sample) !== true) return undefined;
+  if (!refuses && !hasStayedUnreachable(context, member, others)) return undefined;
+  const voter = leaderOrVoter(view);
+  const actualUrl = peerPort?.foundAt;
+  const showPorts = onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below');
+  const update = voter && commands.etcdctl(voter, 'member update', id, `--peer-urls=${guessPeerUrl(sample, refuses)}`);
+  const isMoved = refuses || actualUrl !== undefined;
+  return {
+    about: member,
+    confidence: 'high',
+    severity: 'warning',
+    headline: refuses
+      ? `${label} is running but not listening on its peer URL.`
+      : `Peers cannot reach ${label} at its peer URL.`,
+    effect: `Reads and writes work, but ${label} could not receive a snapshot.`,
+    support: others.flatMap((other) => findingsOf(context, ['peer-disconnected'], other.id)),
+    evidence: [
+      refuses && `${addressIn(peerPort.url)} refuses connections, although the client port responds`,
+      actualUrl && `etcd serves peers at ${actualUrl}`,
+      `${namesOf(others)}: no active connection to it at ${sample.peerUrls.join(', ')}`,
+      refuses ? 'it reaches them, and sees the leader' : 'it is connected to all of them, and sees the leader',
+    ],
+    against: refuses ? undefined : 'not down: it responds to etcdoc',
+    steps: [
+      !refuses &&
+        fromOthers(member, 'refused means it listens elsewhere; a timeout means a firewall drops this direction'),
+      !actualUrl &&
+        (refuses
+          ? showPorts
+          : onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls')),
+      update &&
+        remarked(update, `if it has moved permanently${isMoved ? '' : '; use the address that its peers can reach'}`),
+      isMoved && `Otherwise restore --listen-peer-urls of ${label}. If that is unchanged, check the firewall`,
+    ],
+  };
+}
+
+/** Whether the one-way connection has lasted longer than a normal start. */
+function hasStayedUnreachable(
+  { moment }: CauseContext,
+  { id, readings, sample }: MemberView,
+  others: readonly MemberView[],
+): boolean {
+  const hasLost = (peer: MemberSample) => activeLinks(peer, id) === 0;
+  return (
+    (readings.uptimeSeconds.value ?? 0) >= timings.startSeconds &&
+    others.every(
+      (other) =>
+        (activeLinks(sample, other.id) ?? 0) > 0 &&
+        (trueForSeconds(moment, other.id, hasLost) ?? 0) >= timings.electionSeconds,
+    )
+  );
+}
+
+/** Uses placeholders for unknown parts. If the API responds on the listed host, only the port can have changed. */
+function guessPeerUrl(
+  { peerPort, peerUrls: [listed = ''], clientUrls, endpoint }: MemberSample,
+  refuses: boolean,
+): string {
+  if (peerPort?.foundAt !== undefined) return peerPort.foundAt;
+  if (!refuses) return 'PEER_URL';
+  const stripPort = (url: string) => addressIn(url).replace(/:\d+\/?$/, '');
+  const hosts = [...clientUrls, endpoint].map(stripPort);
+  const remoteHost = hosts.find((host) => !isLoopback(hostIn(`http://${host}`) ?? ''));
+  const host = hosts.includes(stripPort(listed)) ? stripPort(listed) : (remoteHost ?? stripPort(listed));
+  return `${listed.split(':')[0]}://${host}:PORT`;
 }

@@ -86,8 +86,8 @@ function explainStalls(context: CauseContext, hasAge: (maxSeconds: number) => bo
 
 /** The time of the last sample before the count reached its current value, if that was recent. */
 function findLastStall(moment: Moment, id: string, { count }: Stalls): number | undefined {
-  const hasFewer = (then: Moment) =>
-    then.member(id)?.metrics !== undefined && (countStalls(then.member(id))?.count ?? 0) < count;
+  const hasFewer = (past: Moment) =>
+    past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
   // Without a new stall, one look-up is enough.
   if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
   return moment.last(hasFewer, recentSeconds)?.at;

@@ -2,7 +2,7 @@ import { joinNames } from '../basics/format.ts';
 import { compareVersions } from '../sample/versions.ts';
 import type { CauseRow } from './cause-row.ts';
 
-/** The cluster answers etcdoc, which uses no proxy. etcdctl in the same shell does, and that looks like a cluster that is down. */
+/** etcdoc ignores the shell's proxy but etcdctl uses it, so the cluster can look down to etcdctl. */
 export const proxySet: CauseRow = {
   id: 'proxy-set',
   title: 'proxy in the environment',
@@ -11,7 +11,7 @@ export const proxySet: CauseRow = {
   find: ({ commands: { proxied, exports }, view: { versions } }) => {
     if (proxied === undefined || exports === undefined) return [];
     const { variable, hosts } = proxied;
-    // etcdctl 3.4 opens its connections by itself, and knows no proxy.
+    // etcdctl 3.4 dials directly and ignores proxies.
     const isOld = versions[0] !== undefined && compareVersions(versions[0], '3.5.0') < 0;
     return {
       confidence: 'high',

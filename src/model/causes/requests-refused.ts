@@ -7,7 +7,6 @@ import type { Cause } from '../view/cause.ts';
 import { type CauseRow, detail } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 
-/** Clients whose requests etcd refuses, with the errors that they get. */
 export const requestsRefused: CauseRow = {
   id: 'requests-refused',
   title: 'requests rejected',
@@ -18,28 +17,28 @@ export const requestsRefused: CauseRow = {
   find: (context) => {
     const support = findingsOf(context, ['requests-refused']);
     const refused = support.length === 0 ? [] : refusedNow(context.view, context.moment);
-    const [most, ...others] = refused;
-    if (most === undefined) return [];
-    const errors = [...new Set(refused.flatMap((one) => one.errors))];
-    const [member] = most.members;
+    const [main, ...others] = refused;
+    if (main === undefined) return [];
+    const errors = [...new Set(refused.flatMap((group) => group.errors))];
+    const [member] = main.members;
     return {
-      confidence: rateConfidence(most),
+      confidence: rateConfidence(main),
       severity: 'info',
-      headline: `${refusedText(most)}.`,
+      headline: `${refusedText(main)}.`,
       support,
       evidence: [
-        ...errorTexts(most),
-        ...others.map((one) => `also ${refusedText(one, quoted)}`),
-        countText(most),
-        ...others.map((one) => detail(countText(one))),
-        ...refused.map((one) => detail(seldomText(one))),
+        ...describeErrors(main),
+        ...others.map((group) => `also ${refusedText(group, quoteError)}`),
+        describeCount(main),
+        ...others.map((group) => detail(describeCount(group))),
+        ...refused.map((group) => detail(describeRareErrors(group))),
       ],
-      against: most.isUnsure
+      against: main.isUnsure
         ? 'etcd does not record why a watch ends: clients can also cancel them, or send too many pings ("too_many_pings")'
         : undefined,
       steps: [
         member && onHost(member, 'etcdoc diagnose clients', 'shows the connected clients'),
-        ...errors.map((id) => advice[id]),
+        ...errors.map((id) => adviceByError[id]),
         detail(errors.includes('tooLarge') && raiseLimit),
       ],
     };
@@ -52,16 +51,16 @@ function rateConfidence({ isUnsure, errors }: Refused): Cause['confidence'] {
   return errors.length > 1 ? 'medium' : 'high';
 }
 
-const quoted = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
+const quoteError = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
 
-const errorTexts = ({ errors, isUnsure }: Refused): readonly string[] =>
-  errors.map((id, at) => `${at > 0 ? 'or' : `clients ${isUnsure ? 'probably get' : 'get'}`} ${quoted(id)}`);
+const describeErrors = ({ errors, isUnsure }: Refused): readonly string[] =>
+  errors.map((id, index) => `${index > 0 ? 'or' : `clients ${isUnsure ? 'probably get' : 'get'}`} ${quoteError(id)}`);
 
-const countText = ({ count, seconds, methods, members }: Refused): string =>
+const describeCount = ({ count, seconds, methods, members }: Refused): string =>
   `${formatInteger(count)} ${joinNames(methods)} calls in ${formatDuration(Math.round(seconds))} on ${namesOf(members)}`;
 
-function seldomText({ seldom }: Refused): string | undefined {
-  const messages = seldom.map(quoted);
+function describeRareErrors({ seldom }: Refused): string | undefined {
+  const messages = seldom.map(quoteError);
   return messages.length === 0
     ? undefined
     : `etcd counts ${joinNames(messages)} under the same code; the client's log shows which error it is`;
@@ -70,8 +69,7 @@ function seldomText({ seldom }: Refused): string | undefined {
 const raiseLimit =
   'Restart the members one at a time to apply a higher limit. A large request delays all others while it is written';
 
-/** ★ What helps against each error. */
-const advice: Readonly<Record<ClientErrorId, string>> = {
+const adviceByError: Readonly<Record<ClientErrorId, string>> = {
   tooLarge: 'Send smaller requests, or raise --max-request-bytes (default 1.5 MiB)',
   tooManyOperations: 'Split the transaction, or raise --max-txn-ops (default 128)',
   duplicateKey: 'Change the client to write each key only once per transaction',

@@ -1,16 +1,16 @@
-import { formatDuration, howOften, joinNames } from '../basics/format.ts';
+import { formatDuration, howOften, joinNames, namesOf } from '../basics/format.ts';
 import { onHost, type Step } from '../basics/step.ts';
+import { listRestartRisks } from '../checks/restart-risks.ts';
 import { type End, endsOf, lostOftenBy } from '../history/member-ends.ts';
 import { answeredSecondsBefore, type Restart, restartsOf } from '../history/member-history.ts';
 import { labelById } from '../sample/access.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, type CauseRow, detail, missingMember, type PossibleCause } from './cause-row.ts';
-import { findingsOf, readingText } from './evidence.ts';
+import { findingsOf, onlyOne, readingText } from './evidence.ts';
+import { rejoinSteps } from './join-steps.ts';
 import { findKill, lackOf } from './last-seen.ts';
-import { rejoinSteps } from './lost-data.ts';
 
-/** A member that restarted and answers again. */
 export const restart: CauseRow = {
   id: 'restart',
   title: 'restart',
@@ -23,7 +23,7 @@ export const restart: CauseRow = {
       const [finding] = support;
       const restarts = restartsOf(context.moment, member.id);
       if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
-      const lack = lackOf(context, member);
+      const exhaustion = lackOf(context, member);
       return {
         about: member,
         confidence: 'medium',
@@ -31,19 +31,19 @@ export const restart: CauseRow = {
         headline: `${member.label} restarted${restarts.length > 1 ? ` ${restarts.length} times` : ''} and is back.`,
         support,
         evidence: [
-          lack?.isNow === false && `it exited with ${lack.what}`,
+          exhaustion?.isNow === false && `it exited with ${exhaustion.what}`,
           finding.text,
-          ranForText(context, member, restarts.slice(-1)),
+          describeRunTimes(context, member, restarts.slice(-1)),
         ],
         steps: [context.commands.logs(member, 'if unplanned, look for an OOM kill, a panic or a failed probe')],
       };
     }),
 };
 
-/** A member whose process ends soon after each start. It is told alike whether the last sample has met it running or not. */
+/** The result is the same whether or not the process happened to be running at the last sample. */
 export function restartLoop(context: CauseContext, member: MemberView): PossibleCause {
   const { label, id, access } = member;
-  const lack = lackOf(context, member);
+  const exhaustion = lackOf(context, member);
   const { seen } = endsOf(context.moment, id);
   const restarts = restartsOf(context.moment, id).filter(({ mono }) => mono >= (seen[0]?.mono ?? 0));
   const missing = findingsOf(context, ['member-down'], id);
@@ -51,27 +51,27 @@ export function restartLoop(context: CauseContext, member: MemberView): Possible
     about: member,
     confidence: 'high',
     severity: missing.length > 0 ? undefined : 'warning',
-    headline: `${label} keeps restarting${lack === undefined ? '' : `${lack.isNow ? ':' : ', with'} ${lack.what}`}.`,
+    headline: `${label} keeps restarting${exhaustion === undefined ? '' : `${exhaustion.isNow ? ':' : ', with'} ${exhaustion.what}`}.`,
     brief: `${label} keeps restarting`,
     dont: 'take another voter down',
     support: [...missing, ...findingsOf(context, ['member-restarted'], id)],
     consequences: missingMember,
     ownConsequences: ['disk-space', 'fd-usage', 'metrics-unavailable', 'linearizable-read', 'follower-lag'],
     evidence: [
-      lack?.why,
+      exhaustion?.why,
       seen.length > 0 && endsText(context, seen),
       lostOftenText(context, member),
       seen.length === 0 && readingText(member, 'uptimeSeconds'),
-      restarts.length > 0 && detail(ranForText(context, member, restarts.slice(-mostRuns))),
+      restarts.length > 0 && detail(describeRunTimes(context, member, restarts.slice(-maxListedRuns))),
       access === 'down' && detail(member.sample.statusError?.text),
     ],
-    steps: lack ? [...lack.steps, context.commands.logs(member)] : lastWordsSteps(context, member),
+    steps: exhaustion ? [...exhaustion.steps, context.commands.logs(member)] : lastWordsSteps(context, member),
   };
 }
 
-/** What to do about a process that ends by itself, by what its log says last. */
+/** Advice for a crashing process, based on the last lines of its server log. */
 export function lastWordsSteps({ commands, view, moment }: CauseContext, member: MemberView): readonly Step[] {
-  // Without its log it ends at the first heartbeat.
+  // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
     (member.seenSeconds ?? 0) > 0 ||
     endsOf(moment, member.id).again.some(({ by, ranSeconds }) => by === 'answers' && ranSeconds > 0);
@@ -79,23 +79,22 @@ export function lastWordsSteps({ commands, view, moment }: CauseContext, member:
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),
     findKill(member, 'no error in the log suggests an OOM kill or a failed probe'),
-    ...(hasData ? [] : [saysDataIsLost, ...rejoinSteps(view, commands, member)]),
+    ...(hasData ? [] : [dataLossHint, ...rejoinSteps(view, commands, member)]),
   ];
 }
 
-const saysDataIsLost = 'If its log shows "tocommit" or "bootstrapped", it has lost its data';
+const dataLossHint = 'If its log shows "tocommit" or "bootstrapped", it has lost its data';
 
-/** "its process ended 4 times in 12s". */
-export function endsText({ moment }: CauseContext, seen: readonly End[]): string {
-  const [first = moment] = seen;
+export function endsText({ moment }: CauseContext, exits: readonly End[]): string {
+  const [first = moment] = exits;
   const seconds = moment.secondsSince(first) + moment.sample.intervalSeconds;
-  const often = `${howOften(seen.length)} in the last ${formatDuration(seconds)}`;
-  return seen.some(({ by }) => by === 'address')
-    ? `its port opened and closed again ${often}`
-    : `its process exited ${often}`;
+  const frequency = `${howOften(exits.length)} in the last ${formatDuration(seconds)}`;
+  return exits.some(({ by }) => by === 'address')
+    ? `its port opened and closed again ${frequency}`
+    : `its process exited ${frequency}`;
 }
 
-/** What the counters of its peers tell, also of the time before we looked. */
+/** Uses the peers' counters, which also cover the time before etcdoc started. */
 export function lostOftenText({ moment, view }: CauseContext, { id }: MemberView): string | undefined {
   const lost = lostOftenBy(moment, id);
   return (
@@ -104,7 +103,37 @@ export function lostOftenText({ moment, view }: CauseContext, { id }: MemberView
   );
 }
 
-const mostRuns = 5;
+const maxListedRuns = 5;
 
-const ranForText = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly Restart[]): string =>
+const describeRunTimes = ({ moment }: CauseContext, { id }: MemberView, restarts: readonly Restart[]): string =>
   `before that it ran for ${joinNames(restarts.map((restart) => formatDuration(answeredSecondsBefore(moment, id, restart))))}`;
+
+/** Members that share a risk are reported together. */
+export const restartRisk: CauseRow = {
+  id: 'restart-risk',
+  title: 'restart risk',
+  reads: "the open data files, mounts and CA files of each member's process",
+  namedBy: ['restart-risk'],
+  find: (context) => {
+    const { view, commands } = context;
+    const affected = findingsOf(context, ['restart-risk']).flatMap((finding) => {
+      const member = view.members.find(({ id }) => id === finding.subject);
+      const risk = member && listRestartRisks(member, view).find(({ check }) => check === 'restart-risk');
+      return member && risk ? { finding, member, risk } : [];
+    });
+    return [...Map.groupBy(affected, ({ risk }) => risk.id).values()].flatMap((group) => {
+      if (group[0] === undefined) return [];
+      const { member, risk } = group[0];
+      const members = group.map((entry) => entry.member);
+      return {
+        about: onlyOne(members),
+        confidence: 'high',
+        headline: `${members.length > 1 ? 'Each of ' : ''}${namesOf(members)}: ${risk.text}.`,
+        effect: risk.effect,
+        support: group.map(({ finding }) => finding),
+        evidence: [...new Set(group.map((entry) => entry.risk.why))],
+        steps: [risk.losesData && commands.snapshot(member), risk.remedy],
+      };
+    });
+  },
+};

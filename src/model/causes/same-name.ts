@@ -2,7 +2,7 @@ import { sharedNames } from '../checks/same-name.ts';
 import type { CauseRow } from './cause-row.ts';
 import { findingsOf } from './evidence.ts';
 
-/** Members that were set up from one file, or without --name. */
+/** Happens when members are set up from the same config file, or without --name. */
 export const sameName: CauseRow = {
   id: 'same-name',
   title: 'duplicate member name',
@@ -21,7 +21,7 @@ export const sameName: CauseRow = {
       support,
       evidence: [members.map(({ label, sample }) => `${label} is at ${sample.peerUrls.join(', ')}`).join('; ')],
       steps: ['Give each member a unique --name, and restart them one at a time'],
-      // The data directory is named for the member, unless it is given.
+      // The default data directory is named after the member.
       dont: 'change --name without setting --data-dir: etcd would not find its data',
     };
   },

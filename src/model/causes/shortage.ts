@@ -1,38 +1,306 @@
-import type { Step } from '../basics/step.ts';
+import { formatBytes, formatCount, formatRatio, formatSeconds } from '../basics/format.ts';
+import { type CommandStep, isGiven, onHost, type Step } from '../basics/step.ts';
+import { peerHostOf } from '../commands/endpoint.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
+import { evaluate, evaluateHostRate } from '../metrics/evaluate-recipe.ts';
+import { metricContextAt } from '../metrics/evaluation.ts';
+import { quantile, type Recipe, rate } from '../metrics/recipe.ts';
+import { registry } from '../metrics/registry.ts';
+import { hasLatePage, hasLateStatus, isLate } from '../sample/access.ts';
+import type { MemberSample } from '../sample/sample.ts';
+import type { MemberView } from '../view/view.ts';
+import type { CauseContext } from './cause-row.ts';
 
-/** What a member lacks to do its work in time. */
+/** A lack of CPU or memory that slows a member down. */
 export type Shortage = {
-  /** The reason in a few words. Members that have the same one are told of together. */
+  /** Members with the same summary are reported together. */
   readonly what: string;
-  /** What it is that lacks, and how that is known: the kernel has counted it, it is likely, or something else would look the same. */
-  readonly lacks: 'memory' | 'cpu' | 'cpu, probably' | 'cpu, or a network';
+  /** The scarce resource. `memory` and `cpu` are measured by the kernel, and the others are inferred. */
+  readonly lacks: 'memory' | 'cpu' | 'likely-cpu' | 'cpu-or-network';
   readonly evidence: readonly string[];
   readonly steps: readonly Step[];
-  /** Whether it accounts for the times that etcd measures of its disk. */
+  /** The shortage explains the disk latency that etcd reports. */
   readonly looksLikeSlowDisk?: boolean;
-  /** Whether it is so little that anything else that was measured says more. */
+  /** Any other measured problem takes precedence. */
   readonly isSlight?: boolean;
-  /** Whether late answers are enough to tell of it. A busy host, or a bad way from here, is no trouble before a check finds one. */
+  /** Slow responses are enough to report it. A busy host or a bad network path also needs a finding. */
   readonly needsNoFinding?: boolean;
-  /** How long ago it has ended; undefined while it lasts. */
+  /** Seconds since the shortage ended. Undefined while it lasts. */
   readonly endedSeconds?: number | undefined;
 };
 
-/** A shortage has pauses: so long it counts as lasting. */
-const pauseSeconds = 8;
-/** So long etcd's own numbers still show it: round trips are smoothed, and late heartbeats are counted over a minute. */
-const shownSeconds = 90;
+/** A shortage counts as ongoing through pauses up to this long. */
+const maxPauseSeconds = 8;
+/** How long etcd's metrics still show a shortage: RTTs are smoothed, and late heartbeats are counted per minute. */
+const lookbackSeconds = 90;
 
-/** Returns a function that finds the latest recent result of `judge`, and how long ago it ended. */
-export function lastFound<T>(judge: (then: Moment, id: string) => T | undefined) {
-  const foundColumn: ColumnDefinition = (then, id) => Number(judge(then, id) !== undefined);
+/** Memoizes `detect`. The returned function finds its latest recent result, and how long ago that ended. */
+export function lastFound<T>(detect: (past: Moment, id: string) => T | undefined) {
+  const foundColumn: ColumnDefinition = (past, id) => Number(detect(past, id) !== undefined);
   return (moment: Moment, id: string): { readonly found: T; readonly endedSeconds: number | undefined } | undefined => {
     const isFound = moment.column(foundColumn, id);
-    const last = moment.last(({ sampleNumber }) => isFound.at(sampleNumber) === 1, shownSeconds);
-    const found = last && judge(last, id);
+    const last = moment.last(({ sampleNumber }) => isFound.at(sampleNumber) === 1, lookbackSeconds);
+    const found = last && detect(last, id);
     if (last === undefined || found === undefined) return undefined;
     const seconds = moment.secondsSince(last);
-    return { found, endedSeconds: seconds > pauseSeconds ? seconds : undefined };
+    return { found, endedSeconds: seconds > maxPauseSeconds ? seconds : undefined };
   };
+}
+
+/** Detects throttling at the member's cgroup CPU limit, from the kernel's counters. */
+export function limitShortage(moment: Moment, member: MemberView): Shortage | undefined {
+  const light = member.sample.host && findLightThrottling(moment, member.id);
+  if (light === undefined) return undefined;
+  const heavy = findHeavyThrottling(moment, member.id);
+  // The last seconds of heavy throttling look like light throttling.
+  const isHeavy =
+    heavy !== undefined && (heavy.endedSeconds ?? 0) - (light.endedSeconds ?? 0) < 3 * throttleWindowSeconds;
+  const last = isHeavy ? heavy : light;
+  const { throttles, wait } = last.found;
+  return {
+    what: 'its CPU limit is too low',
+    lacks: 'cpu',
+    evidence: [
+      `the kernel throttles ${member.label} at its CPU limit ${formatCount(throttles)} times per second`,
+      ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
+    ],
+    steps: ["Remove etcd's CPU limit (resources.limits.cpu, CPUQuota or --cpus)"],
+    looksLikeSlowDisk: accountsForDisk(member, wait ?? 0),
+    isSlight: !isHeavy,
+    needsNoFinding: isHeavy,
+    endedSeconds: last.endedSeconds,
+  };
+}
+
+/** Whether this run-queue wait per timeslice explains the disk latency that etcd reports. */
+export const accountsForDisk = ({ readings }: MemberView, waitSeconds: number): boolean =>
+  (readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
+  (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
+
+/** A p99 write can wait for a CPU this many times as long as the average timeslice does. */
+const p99WaitFactor = 20;
+/** A disk with a higher average latency is slow regardless of the CPU. */
+export const fastFsyncSeconds = 0.01;
+
+/** Out of ten CFS periods per second. */
+const minThrottlesPerSecond = 2.5;
+const heavyThrottlesPerSecond = 5;
+/** Minimum total wait per second, so that a few timeslices of an idle or stopped process prove nothing. */
+export const leastWaitedSeconds = 0.2;
+
+/** Kept short, because earlier timeslices would outweigh the few that a throttled member gets. */
+const throttleWindowSeconds = 4;
+
+/** The seconds per second that the member's threads currently wait for a CPU. */
+export const waitedNow = (moment: Moment, { sample }: MemberView): number =>
+  evaluateHostRate('etcdWaitSeconds', metricContextAt(moment, sample, throttleWindowSeconds)).value ?? 0;
+
+const findLightThrottling = lastFound((moment, id) => measureThrottling(moment, id, minThrottlesPerSecond));
+const findHeavyThrottling = lastFound((moment, id) => measureThrottling(moment, id, heavyThrottlesPerSecond));
+
+function measureThrottling(moment: Moment, id: string, minPerSecond: number) {
+  const member = moment.member(id);
+  if (!member?.host?.etcdThrottles) return undefined;
+  const context = metricContextAt(moment, member, throttleWindowSeconds);
+  const [throttles = 0, waited, timeslices] = (['etcdThrottles', 'etcdWaitSeconds', 'etcdTurns'] as const).map(
+    (counter) => evaluateHostRate(counter, context).value,
+  );
+  if (throttles < minPerSecond || (waited !== undefined && waited < leastWaitedSeconds)) return undefined;
+  return { throttles, wait: waited !== undefined && timeslices ? waited / timeslices : undefined };
+}
+
+/** Detects from the kernel's per-process counters that a member waits for memory or CPU. */
+export function measuredShortage(context: CauseContext, member: MemberView): Shortage | undefined {
+  const limit = limitShortage(context.moment, member);
+  // Throttling explains the CPU waits in the window, even after it has ended.
+  if (limit?.endedSeconds !== undefined) return detectEtcdSwapping(member);
+  const waits = detectCpuWait(context, member);
+  return detectEtcdSwapping(member) ?? (limit && waits ? { ...limit, isSlight: false } : (limit ?? waits));
+}
+
+const thresholds = {
+  /** Per timeslice. On an oversubscribed host where etcd gets its share, the wait is a few ms at most. */
+  waitSeconds: 0.015,
+  stolenRatio: 0.5,
+  busyRatio: 0.95,
+  /** 1 MiB with 4 KiB pages. */
+  swapPagesPerSecond: 256,
+  faultsPerSecond: 10,
+};
+
+function detectCpuWait({ moment, view }: CauseContext, member: MemberView): Shortage | undefined {
+  const wait = member.readings.cpuWaitSeconds.value ?? 0;
+  if (wait < thresholds.waitSeconds) return undefined;
+  const waited = evaluateHostRate('etcdWaitSeconds', metricContextAt(moment, member.sample, view.windowSeconds));
+  if ((waited.value ?? 0) < leastWaitedSeconds) return undefined;
+  const busy = lacksProcessors(member, member.readings.hostCpuRatio.value);
+  return {
+    ...busy,
+    evidence: [`${member.label} waits ${formatSeconds(wait)} for a CPU each time it is runnable`, ...busy.evidence],
+    looksLikeSlowDisk: accountsForDisk(member, wait),
+  };
+}
+
+export function lacksProcessors(member: MemberView, busy: number | undefined): Shortage {
+  return {
+    what: 'the host is overloaded',
+    lacks: 'cpu',
+    evidence: busy === undefined ? [] : [`host CPU usage is ${formatRatio(busy)}`],
+    steps: [
+      'Move other work off the host, or give etcd priority (resources.requests.cpu for a pod, CPUWeight for a service)',
+      onHost(member, 'top', 'shows what uses the CPU'),
+    ],
+  };
+}
+
+function detectEtcdSwapping(member: MemberView): Shortage | undefined {
+  const { majorFaultsPerSecond, swappedBytes } = member.readings;
+  const [faults, bytes] = [majorFaultsPerSecond.value ?? 0, swappedBytes.value ?? 0];
+  const swaps = detectHostSwapping(member);
+  if (swaps === undefined || faults < thresholds.faultsPerSecond || bytes === 0) return undefined;
+  const swappedText = `${formatBytes(bytes)} of etcd's memory is swapped out, with ${formatCount(faults)} major page faults per second`;
+  return { ...swaps, evidence: [swappedText, ...swaps.evidence], looksLikeSlowDisk: true };
+}
+
+function detectHostSwapping(member: MemberView): Shortage | undefined {
+  const pages = member.readings.hostSwapPagesPerSecond.value ?? 0;
+  if (pages < thresholds.swapPagesPerSecond) return undefined;
+  return {
+    what: 'the host is swapping',
+    lacks: 'memory',
+    evidence: [`the host swaps ${formatCount(pages)} pages per second`],
+    steps: [
+      'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
+      onHost(member, 'top -o %MEM', 'shows what uses the memory'),
+    ],
+  };
+}
+
+/** Steal time never shows up as thread wait time. Other host metrics count only if etcd's are unreadable. */
+export function guessedShortage(member: MemberView): Shortage | undefined {
+  const { hostCpuStolenRatio, hostCpuRatio, cpuWaitSeconds, swappedBytes } = member.readings;
+  const [stolen, busy] = [hostCpuStolenRatio.value ?? 0, hostCpuRatio.value ?? 0];
+  if (stolen >= thresholds.stolenRatio)
+    return {
+      what: 'CPU steal is high',
+      lacks: 'cpu',
+      evidence: [`CPU steal time is ${formatRatio(stolen)}`],
+      steps: [
+        'Give this VM dedicated CPUs, or move it. In a cloud, check its CPU credits',
+        onHost(member, 'top', 'st is the steal time'),
+      ],
+    };
+  const swaps = swappedBytes.value === undefined ? detectHostSwapping(member) : undefined;
+  const isBusy = cpuWaitSeconds.value === undefined && isSaturated(member);
+  return swaps ?? (isBusy ? lacksProcessors(member, busy) : undefined);
+}
+
+export const isSaturated = ({ readings }: MemberView): boolean =>
+  (readings.hostCpuRatio.value ?? 0) + (readings.hostCpuStolenRatio.value ?? 0) >= thresholds.busyRatio;
+
+/**
+ * Infers CPU starvation of a remote member from slow Status and metrics responses, which need no disk or peer. Network
+ * distance would delay all responses equally, and would not affect etcd's internal timings.
+ */
+export function inferredShortage(moment: Moment, member: MemberView): Shortage | undefined {
+  const last = findSlowResponses(moment, member.id);
+  if (last === undefined) return undefined;
+  const { answers, inside } = last.found;
+  const variation = `response times of ${member.label} vary: ${answers}`;
+  const common = {
+    looksLikeSlowDisk: inside !== undefined || accountsForDisk(member, 0),
+    endedSeconds: last.endedSeconds,
+  };
+  if (inside !== undefined)
+    return {
+      ...common,
+      what: 'all responses are slow',
+      lacks: 'likely-cpu',
+      needsNoFinding: true,
+      evidence: [variation, ...inside],
+      steps: [showThrottling(member), removeCpuLimit, showBusyHost(member)],
+    };
+  const ping = {
+    where: 'from here',
+    command: `ping -c 20 ${peerHostOf(member)}`,
+    remark: 'loss or high latency points to the network',
+  };
+  return {
+    ...common,
+    what: 'CPU starvation or a bad network',
+    lacks: 'cpu-or-network',
+    evidence: [variation, 'its metrics, which would show the difference, time out'],
+    steps: [showThrottling(member), removeCpuLimit, ping, showBusyHost(member)],
+  };
+}
+
+const removeCpuLimit = "If etcd's count grows, remove its CPU limit (resources.limits.cpu, CPUQuota or --cpus)";
+
+/** Works with cgroup v1 and v2, and also shows a limit on the enclosing pod or slice. */
+const showThrottling = (member: MemberView): CommandStep =>
+  onHost(
+    member,
+    "grep -rs 'nr_throttled [1-9]' /sys/fs/cgroup --include=cpu.stat",
+    "run it twice; etcd's cgroup is in /proc/PID/cgroup",
+  );
+
+const showBusyHost = (member: MemberView): CommandStep =>
+  onHost(member, 'top', 'otherwise check CPU usage and steal time');
+
+const responseWindowSeconds = 20;
+/** A CPU limit throttles a process for the rest of a 100 ms period. */
+const minSpreadSeconds = 0.09;
+
+const findSlowResponses = lastFound((moment, id) => {
+  const member = moment.member(id);
+  // There is nothing to infer if the kernel reports the wait time.
+  if (member === undefined || member.host?.etcdWaitSeconds !== undefined || !isLate(member)) return undefined;
+  const history = moment.past(responseWindowSeconds).flatMap((past) => past.member(id) ?? []);
+  const samples = history.slice(history.findIndex(isLate));
+  const isMostly = (matches: (sample: MemberSample) => boolean, share: number) =>
+    samples.filter(matches).length >= share * samples.length;
+  // Require some responses, because a frozen or defragmenting member sends none.
+  const times = samples.flatMap(({ status }) => status?.rttSeconds ?? []);
+  if (times.length < 2 || !isMostly(hasLatePage, 0.7) || !isMostly(hasLateStatus, 0.4)) return undefined;
+  // The first response time can include connection setup.
+  const [shortest, longest] = [Math.min(...times), Math.max(...times.slice(1))];
+  if (longest < Math.max(2 * shortest, shortest + minSpreadSeconds)) return undefined;
+  const pages = samples.flatMap(({ metrics }) => metrics?.seconds ?? []);
+  const page = pages.length === 0 ? 'metrics timed out' : `metrics ${formatSeconds(Math.max(...pages))}`;
+  const answers = `Status ${formatSeconds(shortest)} to ${formatSeconds(longest)}, ${page}`;
+  const inside = describeInternalDelays(moment, id);
+  const isErratic = times.length >= 4 && longest >= 4 * shortest && isMostly(({ metrics }) => !metrics, 0.7);
+  return inside !== undefined || isErratic ? { answers, inside } : undefined;
+});
+
+const lateHeartbeats = rate('etcd_server_heartbeat_send_failures_total');
+const medianFsync = quantile(0.5, 'etcd_disk_wal_fsync_duration_seconds');
+/** Above these values, the member's own load is the problem. */
+const maxLoad = { cores: 1, sentBytesPerSecond: 8 * 2 ** 20 };
+const slowCommitSeconds = 0.05;
+
+/** Evidence of delays inside the process despite a fast disk and a light load. */
+function describeInternalDelays(moment: Moment, id: string): readonly string[] | undefined {
+  const scraped = moment.last((past) => past.member(id)?.metrics !== undefined, responseWindowSeconds);
+  const member = scraped?.member(id);
+  if (scraped === undefined || member === undefined) return undefined;
+  const context = metricContextAt(scraped, member, responseWindowSeconds);
+  const read = (query: Recipe) => evaluate(query, context).value;
+  const [cores, fsync] = [read(registry.cpuCores.recipe), read(medianFsync)];
+  const isBusy = (read(registry.clientSentBytesPerSecond.recipe) ?? 0) >= maxLoad.sentBytesPerSecond;
+  if (cores === undefined || cores >= maxLoad.cores || isBusy || (fsync ?? 0) > fastFsyncSeconds) return undefined;
+  const [heartbeats = 0, applies = 0, commit = 0] = [
+    lateHeartbeats,
+    registry.slowApplyPerSecond.recipe,
+    registry.backendCommitP99.recipe,
+  ].map(read);
+  const [delay] = [
+    heartbeats > 0 && `${formatCount(heartbeats)} heartbeats per second are late`,
+    applies > 0 && `${formatCount(applies)} requests per second are slow`,
+    commit >= slowCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
+  ].filter(isGiven);
+  const disk = fsync === undefined ? '' : `not its disk (fsync ${formatSeconds(fsync)}), `;
+  return delay === undefined
+    ? undefined
+    : [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
 }

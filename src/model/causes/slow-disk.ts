@@ -14,15 +14,12 @@ import { findingsOf, highestReading, highestWithinBounds, isOutOfBounds, reading
 
 export const diskChecks: readonly CheckId[] = ['wal-fsync-p99', 'backend-commit-p99'];
 
-/** What a slow disk does to its own member. */
 export const memberConsequences = [
   ...slowRequests,
   ...(['apply-backlog', 'follower-lag', 'revision-lag', 'heartbeat-failures', 'linearizable-read'] as const),
 ];
 
-/**
- * A disk that is slow to make writes durable. Round trips rule out the network, the disks of other members the load.
- */
+/** Normal RTTs rule out the network, and fast disks on the other members rule out the load. */
 export const slowDisk: CauseRow = {
   id: 'slow-disk',
   title: 'slow disk',
@@ -32,10 +29,11 @@ export const slowDisk: CauseRow = {
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => findingsOf(context, diskChecks, id).length > 0);
     const measured = context.view.members.filter(({ readings }) => readings.walFsyncP99.value !== undefined);
-    if (slow.length > 1 && slow.length === measured.length && !hasOutlier(slow)) return [allDisks(context, slow)];
+    if (slow.length > 1 && slow.length === measured.length && !hasOutlier(slow))
+      return [explainAllDisks(context, slow)];
     return [
-      ...slow.toSorted((a, b) => fsyncOf(b) - fsyncOf(a)).map((member) => diskOf(context, member, measured)),
-      ...diskWithoutMetrics(context),
+      ...slow.toSorted((a, b) => getFsync(b) - getFsync(a)).map((member) => explainSlowDisk(context, member, measured)),
+      ...explainLagWithoutMetrics(context),
     ];
   },
 };
@@ -43,46 +41,46 @@ export const slowDisk: CauseRow = {
 /** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
 const hasFastFsync = ({ readings }: MemberView): boolean => readings.walFsyncP99.level === 'ok';
 
-const fsyncOf = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
+const getFsync = ({ readings }: MemberView): number => readings.walFsyncP99.value ?? 0;
 
 const hasOutlier = (slow: readonly MemberView[]): boolean =>
   slow.some((member) => findOutlierBaseline(member, slow, 'walFsyncP99') !== undefined);
 
-function diskOf(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
+function explainSlowDisk(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
   const support = findingsOf(context, diskChecks, member.id);
   const others = highestWithinBounds(
     measured.filter(({ id }) => id !== member.id && findingsOf(context, diskChecks, id).length === 0),
     'walFsyncP99',
   );
-  const [fsync, commit] = [isOutOfBounds(member, 'walFsyncP99'), isOutOfBounds(member, 'backendCommitP99')];
+  const [slowFsync, slowCommit] = [isOutOfBounds(member, 'walFsyncP99'), isOutOfBounds(member, 'backendCommitP99')];
   const rtt = member.readings.peerRttP99;
   const ruledOut = [
     rtt.level === 'ok' && rtt.value !== undefined ? `the network (RTT ${formatSeconds(rtt.value)})` : undefined,
     others && 'the load (the other members keep up)',
-  ].filter((one) => one !== undefined);
-  const leads = member.role === 'leader';
-  const successor = leads ? pickHealthySuccessor(context.view) : undefined;
+  ].filter((text) => text !== undefined);
+  const isLeader = member.role === 'leader';
+  const successor = isLeader ? pickHealthySuccessor(context.view) : undefined;
   return {
     about: member,
-    confidence: confidenceOf(member, fsync, commit),
-    severity: isFewWrites(member) ? 'info' : undefined,
+    confidence: rateConfidence(member, slowFsync, slowCommit),
+    severity: hasFewWrites(member) ? 'info' : undefined,
     canBeCpu: hasFastFsync(member) && 'slow commits',
-    ...(isOnlyBeyondOwnLimit(support)
-      ? ownLimitWords(`The disk of ${member.label} is`)
+    ...(isWithinDefaults(support)
+      ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
           headline: hasFastFsync(member)
             ? `${member.label} commits slowly, although its fsync is fast.`
-            : `${member.label} ${confidenceOf(member, fsync, commit) === 'low' && commit !== fsync ? 'possibly ' : ''}has a slow disk.`,
-          effect: slowDiskEffect(context, member),
-          dont: dontDrain(context, member),
+            : `${member.label} ${rateConfidence(member, slowFsync, slowCommit) === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+          effect: describeEffect(context, member),
+          dont: warnAgainstDrain(context, member),
         }),
     support,
     ownConsequences: memberConsequences,
-    consequences: leads || ledRecently(context, member) ? slowLeader : [],
+    consequences: isLeader || wasRecentLeader(context, member) ? slowLeader : [],
     evidence: [
-      slowText(member, others?.value),
+      describeLatency(member, others?.value),
       ...readingTexts(member, ['walFsyncP99', 'backendCommitP99']).map(detail),
-      detail(writeCountText(member)),
+      detail(describeFsyncCount(member)),
     ],
     against: ruledOut.length === 0 ? undefined : `not ${ruledOut.join(', not ')}`,
     steps: [
@@ -99,42 +97,40 @@ function diskOf(context: CauseContext, member: MemberView, measured: readonly Me
   };
 }
 
-/** Whether the disks are as fast as etcd needs them, and only the configuration wants more. */
-const isOnlyBeyondOwnLimit = (support: readonly Finding[]): boolean =>
+/** Whether the disks meet the default thresholds and exceed only custom ones. */
+const isWithinDefaults = (support: readonly Finding[]): boolean =>
   support.every(({ check, value = 0, isOwnLimit }) => {
-    const usual = registry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'].levels?.warning ?? 0;
-    return isOwnLimit === true && value <= usual;
+    const threshold = registry[check === 'wal-fsync-p99' ? 'walFsyncP99' : 'backendCommitP99'].levels?.warning ?? 0;
+    return isOwnLimit === true && value <= threshold;
   });
 
-const ownLimitWords = (disksAre: string) => ({
-  headline: `${disksAre} slower than your threshold.`,
+const describeCustomBreach = (prefix: string) => ({
+  headline: `${prefix} slower than your threshold.`,
   effect: 'Reads and writes work.',
 });
 
 /** With fewer than five writes the p99 is just the slowest of them. */
-function isFewWrites({ readings }: MemberView): boolean {
+function hasFewWrites({ readings }: MemberView): boolean {
   const { observations } = readings.walFsyncP99;
   return observations !== undefined && observations < 5;
 }
 
-function confidenceOf(member: MemberView, fsync: boolean, commit: boolean): Confidence {
+function rateConfidence(member: MemberView, slowFsync: boolean, slowCommit: boolean): Confidence {
   const observations = member.readings.walFsyncP99.observations ?? 0;
-  if (!fsync || isFewWrites(member)) return 'low';
-  return commit && observations >= 20 && member.readings.peerRttP99.level !== 'warning' ? 'high' : 'medium';
+  if (!slowFsync || hasFewWrites(member)) return 'low';
+  return slowCommit && observations >= 20 && member.readings.peerRttP99.level !== 'warning' ? 'high' : 'medium';
 }
 
-function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
+function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
   const worst = highestReading(slow, 'walFsyncP99');
   const support = findingsOf(context, diskChecks);
-  const disksAre = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
+  const prefix = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
   return {
     confidence: 'medium',
-    ...(isOnlyBeyondOwnLimit(support)
-      ? ownLimitWords(disksAre)
+    ...(isWithinDefaults(support)
+      ? describeCustomBreach(prefix)
       : {
-          headline: slow.every(hasFastFsync)
-            ? 'The members commit slowly, although fsync is fast.'
-            : `${disksAre} slow.`,
+          headline: slow.every(hasFastFsync) ? 'The members commit slowly, although fsync is fast.' : `${prefix} slow.`,
           canBeCpu: slow.every(hasFastFsync) && 'slow commits',
           effect: 'Reads and writes work, but every write is slow.',
           dont: 'take a voter down until the disks recover',
@@ -154,8 +150,8 @@ function allDisks(context: CauseContext, slow: readonly MemberView[]): PossibleC
   };
 }
 
-/** A member without metrics that falls behind: its disk can only be guessed at, so the text says what would show it. */
-function diskWithoutMetrics(context: CauseContext): PossibleCause[] {
+/** Without metrics, a slow disk is only a guess, so the advice says how to confirm it. */
+function explainLagWithoutMetrics(context: CauseContext): PossibleCause[] {
   return context.view.members.flatMap((member) => {
     const support = findingsOf(context, ['apply-backlog', 'follower-lag'], member.id);
     if (member.access !== 'api-only' || support.length === 0) return [];
@@ -176,8 +172,7 @@ function diskWithoutMetrics(context: CauseContext): PossibleCause[] {
   });
 }
 
-/** "its fsync takes 38 ms, the others' at most 4 ms (p99)". */
-function slowText({ readings }: MemberView, others: number | undefined): Optional<string> {
+function describeLatency({ readings }: MemberView, others: number | undefined): Optional<string> {
   const { walFsyncP99, backendCommitP99 } = readings;
   if (walFsyncP99.value === undefined || walFsyncP99.level === 'ok')
     return backendCommitP99.value !== undefined && `commit p99 is ${formatSeconds(backendCommitP99.value)}`;
@@ -185,28 +180,27 @@ function slowText({ readings }: MemberView, others: number | undefined): Optiona
   return `fsync p99 is ${formatSeconds(walFsyncP99.value)}${compared}`;
 }
 
-/** Whether the other voters can go on without it when one more of them fails. */
-function slowDiskEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
+function describeEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
   if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
   if (member.role === 'learner') return 'Reads and writes work, because a learner does not vote.';
-  const fast = otherVoters(members, member).filter((one) => !isOutOfBounds(one, 'walFsyncP99')).length;
+  const fast = otherVoters(members, member).filter((voter) => !isOutOfBounds(voter, 'walFsyncP99')).length;
   if (fast < quorum.needed) return 'Reads work. Every write waits for a slow disk.';
   return fast - 1 < quorum.needed
     ? 'Reads and writes work. If another member fails, every write waits for this disk.'
     : 'Reads and writes work without this disk.';
 }
 
-function dontDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
+function warnAgainstDrain({ view: { members } }: CauseContext, member: MemberView): string | undefined {
   const others = otherVoters(members, member);
   const names = others.length > 3 ? 'another voter' : namesOf(others, 'or');
   return others.length === 0 ? undefined : `drain or restart ${names} until ${member.label} recovers`;
 }
 
-function ledRecently({ view }: CauseContext, { id }: MemberView): boolean {
+function wasRecentLeader({ view }: CauseContext, { id }: MemberView): boolean {
   return view.leader.spans.some((span) => span.id === id && span.toAt > view.at - 900_000);
 }
 
-function writeCountText({ readings }: MemberView): string | undefined {
+function describeFsyncCount({ readings }: MemberView): string | undefined {
   const { observations, windowSeconds } = readings.walFsyncP99;
   if (observations === undefined) return undefined;
   return `${observations} fsyncs in ${windowSeconds === undefined ? 'the window' : `${Math.round(windowSeconds)} s`}`;

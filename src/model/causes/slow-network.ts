@@ -9,10 +9,7 @@ import { findingsOf, highestWithinBounds } from './evidence.ts';
 
 type Link = { readonly from: MemberView; readonly to: MemberView; readonly rtt: Reading };
 
-/**
- * Slow round trips between members, as they measure them. The disks rule out a slow disk; the pairs show which member
- * it is.
- */
+/** High peer RTT, as the members measure it. Fsync latency rules out the disks, and the pairs locate the member. */
 export const slowNetwork: CauseRow = {
   id: 'slow-network',
   title: 'slow network',
@@ -20,17 +17,17 @@ export const slowNetwork: CauseRow = {
   reads: 'peer RTT of every pair of members, walFsyncP99',
   chart: 'round-trip',
   find: (context) => {
-    const links = linksOf(context);
+    const links = listLinks(context);
     const slow = links.filter(({ rtt }) => isBeyondBound(rtt.level));
     if (slow.length === 0 || findingsOf(context, ['peer-rtt-p99']).length === 0) return [];
-    const { headline, ...subject } = slowPart(context, slow, links);
-    const ends = new Set(slow.flatMap(({ from, to }) => [from.id, to.id]));
+    const { headline, ...subject } = locateSlowLinks(context, slow, links);
+    const affected = new Set(slow.flatMap(({ from, to }) => [from.id, to.id]));
     const observations = Math.max(...slow.map(({ rtt }) => rtt.observations ?? 0));
     const disk = highestWithinBounds(
-      context.view.members.filter(({ id }) => ends.has(id)),
+      context.view.members.filter(({ id }) => affected.has(id)),
       'walFsyncP99',
     );
-    const diskSlow = findingsOf(context, ['wal-fsync-p99']).some(({ subject }) => ends.has(subject));
+    const diskSlow = findingsOf(context, ['wal-fsync-p99']).some(({ subject }) => affected.has(subject));
     return {
       ...subject,
       confidence: observations < 2 ? 'low' : observations < 4 || diskSlow ? 'medium' : 'high',
@@ -40,7 +37,7 @@ export const slowNetwork: CauseRow = {
       support: findingsOf(context, ['peer-rtt-p99']),
       severity: slow.some(({ rtt }) => rtt.level === 'critical') ? 'critical' : 'warning',
       consequences: [...slowLeader, 'peer-disconnected', 'follower-lag', 'revision-lag'],
-      evidence: slow.slice(0, 4).map(rttText),
+      evidence: slow.slice(0, 4).map(describeRtt),
       against: disk ? `not the disks (fsync p99 at most ${formatSeconds(disk.value)})` : undefined,
       steps: [
         ...slow
@@ -57,8 +54,8 @@ export const slowNetwork: CauseRow = {
   },
 };
 
-/** Pairs of members that both answer: a member goes on reporting round trips to a peer that is gone. */
-function linksOf({ view }: CauseContext): Link[] {
+/** Both ends must be up, because a member keeps reporting the RTT of a peer that is down. */
+function listLinks({ view }: CauseContext): Link[] {
   const present = view.members.filter(({ access }) => access !== 'down');
   return present.flatMap((from) =>
     present.flatMap((to) => {
@@ -68,8 +65,8 @@ function linksOf({ view }: CauseContext): Link[] {
   );
 }
 
-/** Which links are slow, and the member they have in common, if there is one. */
-function slowPart({ view }: CauseContext, slow: readonly Link[], links: readonly Link[]) {
+/** Names the slow link, or the member that all slow links share. */
+function locateSlowLinks({ view }: CauseContext, slow: readonly Link[], links: readonly Link[]) {
   const pairs = new Set(slow.map(({ from, to }) => [from.id, to.id].sort().join(' ')));
   const common = view.members.filter(({ id }) => slow.every(({ from, to }) => from.id === id || to.id === id));
   const [first] = slow;
@@ -81,5 +78,5 @@ function slowPart({ view }: CauseContext, slow: readonly Link[], links: readonly
   return { headline: 'The network between the members is slow.' };
 }
 
-const rttText = ({ from, to, rtt }: Link): string =>
+const describeRtt = ({ from, to, rtt }: Link): string =>
   `peer RTT ${from.label} to ${to.label} ${formatSeconds(rtt.value ?? 0)}${rtt.observations === undefined ? '' : ` (${rtt.observations} observations)`}`;

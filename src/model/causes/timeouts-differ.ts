@@ -2,15 +2,15 @@ import { namesOf } from '../basics/format.ts';
 import { onHost } from '../basics/step.ts';
 import { seesLeader } from '../sample/access.ts';
 import { type CauseRow, detail } from './cause-row.ts';
-import { findingsOf, onlyOne } from './evidence.ts';
+import { findingsOf, listAffectedMembers, onlyOne } from './evidence.ts';
 
-/** `sort` ends well also where neither flag is given. */
+/** `sort` makes the pipeline exit with 0 even if neither flag is set. */
 const showFlags = "ps -o args= -C etcd | grep -oE '(heartbeat|election)-\\w+.[0-9]+' | sort";
 
-/** What is found of a member at each loss. Its restart would else be taken for the reason. */
-const ofLoss = ['no-leader', 'proposals-failed', 'slow-read-index', 'member-restarted'] as const;
+/** The findings that come with each leader loss. Includes the restart, which would otherwise be blamed. */
+const leaderLossChecks = ['no-leader', 'proposals-failed', 'slow-read-index', 'member-restarted'] as const;
 
-/** Members that lose a leader which the others keep: they wait for a shorter time than there is between its heartbeats. */
+/** Some members keep losing the leader because their election timeout is shorter than its heartbeat interval. */
 export const timeoutsDiffer: CauseRow = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
@@ -20,31 +20,31 @@ export const timeoutsDiffer: CauseRow = {
   chart: 'round-trip',
   namedBy: ['leader-lost', 'election-timeout'],
   find: (context) => {
-    const [byFlags, losses] = [findingsOf(context, ['election-timeout']), findingsOf(context, ['leader-lost'])];
-    const support = [...byFlags, ...losses];
-    const isSure = byFlags.length > 0;
+    const [flagFindings, losses] = [findingsOf(context, ['election-timeout']), findingsOf(context, ['leader-lost'])];
+    const support = [...flagFindings, ...losses];
+    const isCertain = flagFindings.length > 0;
     const { members } = context.view;
-    const losing = members.filter(({ id }) => support.some(({ subject }) => subject === id));
+    const losing = listAffectedMembers(context, support);
     const leader = members.find(({ role }) => role === 'leader');
     if (losing.length === 0 || leader === undefined) return [];
     const names = namesOf(losing);
-    const one = onlyOne(losing);
-    const isWithout = losing.some(({ sample }) => seesLeader(sample) === false);
+    const soleMember = onlyOne(losing);
+    const isLeaderless = losing.some(({ sample }) => seesLeader(sample) === false);
     return {
-      about: one,
-      confidence: isSure && losses.length > 0 ? 'high' : 'medium',
-      headline: `${names} ${losses.length === 0 ? 'can lose' : one ? 'keeps losing' : 'keep losing'} the leader: ${isSure ? 'the timeouts differ' : 'the timeouts possibly differ'}.`,
+      about: soleMember,
+      confidence: isCertain && losses.length > 0 ? 'high' : 'medium',
+      headline: `${names} ${losses.length === 0 ? 'can lose' : soleMember ? 'keeps losing' : 'keep losing'} the leader: ${isCertain ? 'the timeouts differ' : 'the timeouts possibly differ'}.`,
       effect: `Reads and writes work. Requests through ${names} stall at each loss.`,
       support,
       consequences: [
         'leader-changes',
-        ...(isWithout ? (['quorum-margin', 'split-view'] as const) : []),
-        ...losing.flatMap(({ id }) => findingsOf(context, ofLoss, id)),
+        ...(isLeaderless ? (['quorum-margin', 'split-view'] as const) : []),
+        ...losing.flatMap(({ id }) => findingsOf(context, leaderLossChecks, id)),
       ],
       evidence: [
         ...support.map(({ subjectName, text }) => `${subjectName} ${text}`),
-        !isSure && `its election timeout is possibly shorter than the heartbeat interval of ${leader.label}`,
-        !isSure && `or the network of ${names} drops packets`,
+        !isCertain && `its election timeout is possibly shorter than the heartbeat interval of ${leader.label}`,
+        !isCertain && `or the network of ${names} drops packets`,
       ],
       against: losses.length === 0 ? undefined : `not an election: ${leader.label} is still the leader`,
       steps: [

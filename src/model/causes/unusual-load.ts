@@ -1,26 +1,32 @@
-import { capitalised } from '../basics/capitalised.ts';
 import { clockTime } from '../basics/clock.ts';
-import { formatBytes, formatPerSecond, formatSeconds } from '../basics/format.ts';
-import { runawayRate } from '../checks/unusual-writes.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
+import { formatBytes, formatPerSecond, formatRatio, formatSeconds } from '../basics/format.ts';
+import { hasNoQuota } from '../basics/reading.ts';
+import { onHost } from '../basics/step.ts';
+import { isRepeating, runawayRate } from '../checks/unusual-writes.ts';
 import { rateOverTime, rateText, secondsWhile } from '../history/rate-over-time.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
+import { mostObjects } from '../sample/writes-sample.ts';
 import type { Cause } from '../view/cause.ts';
-import { mainWriter } from '../view/main-writer.ts';
+import type { Finding } from '../view/finding.ts';
+import { mainWriter, writerShare, writerText } from '../view/main-writer.ts';
 import { revisionOf } from '../view/revision.ts';
-import { whatIsWritten } from '../view/writes-view.ts';
-import { activityAt } from './activity.ts';
-import { burstOf } from './burst.ts';
-import type { CauseContext, CauseRow, PossibleCause } from './cause-row.ts';
-import { highestReading } from './evidence.ts';
+import type { MemberView } from '../view/view.ts';
+import { type WriterView, whatIsWritten } from '../view/writes-view.ts';
+import { activityAt, burstOf } from './burst.ts';
+import { type CauseContext, type CauseRow, detail, type PossibleCause } from './cause-row.ts';
+import { findingsOf, highestReading } from './evidence.ts';
+import { loadChecks } from './overload.ts';
+import { limitObjects, limitRate, stopWriter } from './who-writes.ts';
 
 /**
- * Kubernetes renews leases every few seconds, so its clients are taken for gone only when there are this few writes
- * per second for this long, and a tenth of the usual rate.
+ * Kubernetes renews leases every few seconds. Its clients count as gone only if the write rate stays this long below
+ * both `maxIdleRate` (per second) and a tenth of the baseline.
  */
-const silentSeconds = 20;
-const silentFactor = 10;
-const silentWrites = 0.2;
+const minIdleSeconds = 20;
+const idleFactor = 10;
+const maxIdleRate = 0.2;
 
 /** More writes than usual, for example while nodes are drained. */
 export const writeBurst: CauseRow = {
@@ -29,20 +35,20 @@ export const writeBurst: CauseRow = {
   diagnostic: 'writers',
   isNote: true,
   reads: 'revisions per second now and before, walFsyncP99',
-  find: (context) => (runawayRate(context.moment, context.alerts) ? [] : burst(context, formatPerSecond, 'writes')),
+  find: (context) =>
+    runawayRate(context.moment, context.alerts) ? [] : explainBurst(context, formatPerSecond, 'writes'),
 };
 
-/** More data read than usual, for example by a client that lists everything again and again. */
+/** More data read than usual, for example by a client that repeatedly lists everything. */
 export const readBurst: CauseRow = {
   id: 'read-burst',
   title: 'read burst',
   diagnostic: 'clients',
   isNote: true,
   reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
-  find: (context) => burst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
+  find: (context) => explainBurst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
 };
 
-/** The headline of `clientsGone` when the watchers are gone too. */
 /** Whether all watchers left together with the writers. Only then is `clients-gone` certain. */
 export const isUnusedCluster = ({ cause, confidence }: Cause): boolean =>
   cause === 'clients-gone' && confidence === 'high';
@@ -55,11 +61,11 @@ export const clientsGone: CauseRow = {
   reads: 'revisions per second now and before, watchers',
   find: (context) => {
     const rate = rateOverTime(context.moment, revisionOf);
-    if (rate === undefined || rate.now >= silentWrites || hasWarnings(context)) return [];
-    // Without watchers it holds also when the silence has become the usual thing.
-    const isUnused = lostAllWatchers(context);
-    const seconds = secondsWhile(rate, (one) => one < silentWrites && (isUnused || one < rate.usual / silentFactor));
-    if (seconds < silentSeconds || (rate.usual < 1 && !isUnused)) return [];
+    if (rate === undefined || rate.now >= maxIdleRate || hasWarnings(context)) return [];
+    // Without watchers, this applies even after the idle rate has become the baseline.
+    const isUnused = hasLostAllWatchers(context);
+    const seconds = secondsWhile(rate, (value) => value < maxIdleRate && (isUnused || value < rate.usual / idleFactor));
+    if (seconds < minIdleSeconds || (rate.usual < 1 && !isUnused)) return [];
     return {
       severity: 'info',
       support: [],
@@ -74,65 +80,118 @@ export const clientsGone: CauseRow = {
   },
 };
 
-function burst(context: CauseContext, format: (value: number) => string, what: 'writes' | 'reads'): PossibleCause | [] {
-  const found = burstOf(context.moment, what);
-  if (found === undefined) return [];
-  const { rate, since } = found;
-  const times = found.times === undefined ? '' : ` (${found.times}x the usual rate)`;
+function explainBurst(
+  context: CauseContext,
+  format: (value: number) => string,
+  kind: 'writes' | 'reads',
+): PossibleCause | [] {
+  const burst = burstOf(context.moment, kind);
+  if (burst === undefined) return [];
+  const { rate, since } = burst;
+  const times = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
   const disk = highestReading(context.view.members, 'walFsyncP99');
-  const activity = what === 'writes' ? activityAt(context.moment)?.text : undefined;
-  const writer = what === 'writes' && activity === undefined ? mainWriter(context.moment) : undefined;
+  const activity = kind === 'writes' ? activityAt(context.moment)?.text : undefined;
+  const writer = kind === 'writes' && activity === undefined ? mainWriter(context.moment) : undefined;
   const mostly = writer && `mostly ${whatIsWritten(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
+  const name = capitalised(activity ?? (kind === 'writes' ? 'write burst' : 'read burst'));
+  const stats = `${capitalised(kind)} at ${format(rate.now)}${times} since ${clockTime(since).slice(0, 5)}`;
+  const fsync = disk ? ` WAL fsync p99 is ${formatSeconds(disk.value)}.` : '';
   return {
     severity: 'info',
     support: [],
     confidence: 'high',
-    headline: burstHeadline({
-      activity,
-      mostly,
-      what,
-      rate: format(rate.now),
-      times,
-      since,
-      fsync: disk?.value,
-      takes: !hasWarnings(context),
-    }),
+    // The verdict comes first, because a narrow screen drops sentences from the end.
+    headline: `${name}${hasWarnings(context) ? '' : ': no impact'}. ${stats}${mostly ? `, ${mostly}` : ''}.${fsync}`,
     since,
     evidence: [rateText(rate, format), disk && `WAL fsync p99 ${formatSeconds(disk.value)} at most`],
     steps: ['No action is needed during a drain, rollout or backup. Otherwise find the client'],
   };
 }
 
-type Headline = {
-  readonly activity: string | undefined;
-  readonly mostly: string | undefined;
-  readonly what: string;
-  readonly rate: string;
-  readonly times: string;
-  readonly since: number;
-  readonly fsync: number | undefined;
-  readonly takes: boolean;
-};
-
-/** The verdict comes first, because a narrow screen drops sentences from the end: "Drain of w-01: no impact. Writes at 131/s ..." */
-function burstHeadline({ activity, mostly, what, rate, times, since, fsync, takes }: Headline): string {
-  const name = capitalised(activity ?? (what === 'writes' ? 'write burst' : 'read burst'));
-  const who = mostly === undefined ? '' : `, ${mostly}`;
-  const disk = fsync === undefined ? '' : ` WAL fsync p99 is ${formatSeconds(fsync)}.`;
-  const figures = `${capitalised(what)} at ${rate}${times} since ${clockTime(since).slice(0, 5)}${who}`;
-  return `${name}${takes ? ': no impact' : ''}. ${figures}.${disk}`;
-}
-
 const hasWarnings = ({ findings }: CauseContext): boolean => findings.some(({ severity }) => severity !== 'info');
 
-/** An API server has a watcher for each resource: dozens. */
-const leastWatchers = 10;
-/** How many seconds back watchers are looked for. */
-const lookedBack = [30, 60, 120, 300, 600, 1200, 2400, Number.POSITIVE_INFINITY];
+/** An API server has dozens of watchers, one per resource. */
+const minWatchers = 10;
+const lookbackSeconds = [30, 60, 120, 300, 600, 1200, 2400, Number.POSITIVE_INFINITY];
 
-/** Whether there is no watcher on any member, and there were many. */
-function lostAllWatchers({ view, moment }: CauseContext): boolean {
+function hasLostAllWatchers({ view, moment }: CauseContext): boolean {
   const hasMany = ({ metrics }: MemberSample) =>
-    metrics !== undefined && (total(metrics.set, 'etcd_debugging_mvcc_watcher_total') ?? 0) >= leastWatchers;
-  return view.totals.watchers === 0 && lookedBack.some((seconds) => moment.since(seconds).sample.members.some(hasMany));
+    metrics !== undefined && (total(metrics.set, 'etcd_debugging_mvcc_watcher_total') ?? 0) >= minWatchers;
+  return (
+    view.totals.watchers === 0 && lookbackSeconds.some((seconds) => moment.since(seconds).sample.members.some(hasMany))
+  );
+}
+
+export const runawayWriter: CauseRow = {
+  id: 'runaway-writer',
+  title: 'runaway writer',
+  diagnostic: 'writers',
+  reads: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
+  find: (context) => {
+    const load = findingsOf(context, ['write-load']);
+    const support = [...load, ...findingsOf(context, ['unusual-writes'])];
+    const runaway = runawayRate(context.moment, context.alerts);
+    const rate = runaway ?? rateOverTime(context.moment, revisionOf);
+    const repeats = rate !== undefined && isRepeating(context.moment, rate);
+    const jumped = runaway !== undefined;
+    if (!jumped && load.every(({ severity }) => severity === 'info')) return [];
+    const leader = context.view.members.find(({ role }) => role === 'leader');
+    const growth = highestReading(context.view.members, 'dbGrowthBytesPerSecond');
+    const busiest = highestReading(context.view.members, 'clientReceivedBytesPerSecond');
+    const writer = mainWriter(context.moment);
+    const stopSteps = stopWriter(context, writer);
+    const showClients = busiest && onHost(busiest.member, 'etcdoc diagnose clients', 'shows the connected clients');
+    const baseline = rate && formatPerSecond(rate.usual);
+    return {
+      confidence: jumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
+      severity: 'warning',
+      headline: writer ? `${writerText(writer)}: ${writerShare(writer)}.` : describeWriteRate(runaway, load),
+      brief: writer && writerText(writer),
+      effect: 'Reads and writes work. Every write grows the database.',
+      support,
+      consequences: [...loadChecks, 'growth-forecast'],
+      evidence: [
+        writer && baseline !== undefined && `the usual rate is ${baseline}`,
+        writer && describeKeys(writer, repeats),
+        leader && describeQuota(leader),
+        detail(rate && rateText(rate, formatPerSecond, ' revisions')),
+        detail(load[0]?.text),
+        detail(busiest && `${busiest.member.label} receives the most client traffic, ${formatBytes(busiest.value)}/s`),
+        detail(growth && growth.value > 0 && `the database grows by ${formatBytes(growth.value * 60)}/min`),
+      ],
+      steps: [
+        ...(stopSteps.length > 0
+          ? [...stopSteps, detail(showClients)]
+          : [
+              leader && context.commands.writers(leader),
+              showClients,
+              'Throttle or stop that client before the database is full',
+            ]),
+        ...limitRate(context),
+        ...(repeats ? [] : limitObjects(context)),
+      ],
+    };
+  },
+};
+
+/** At this rate an object counts as rewritten repeatedly, regardless of the key count. */
+const minRewritesPerSecond = 0.5;
+
+/** For example, "50 objects repeatedly, such as /registry/configmaps/ci/labels-7". */
+function describeKeys({ objects, keys: [first] }: WriterView, repeats: boolean): string | undefined {
+  if (first === undefined) return undefined;
+  const amount = objects >= mostObjects ? `${mostObjects} objects or more` : `${objects} objects`;
+  const count = repeats || first.writesPerSecond >= minRewritesPerSecond ? `${amount} repeatedly` : amount;
+  return objects === 1 ? `always the same object: ${first.key}` : `${count}, such as ${first.key}`;
+}
+
+function describeWriteRate(rate: ReturnType<typeof runawayRate>, load: readonly Finding[]): string {
+  if (rate) return `The write rate is ${formatPerSecond(rate.now)}, up from ${formatPerSecond(rate.usual)}.`;
+  return `The write rate is above ${load.some(({ isOwnLimit }) => isOwnLimit) ? 'your threshold' : 'what etcd is designed for'}.`;
+}
+
+function describeQuota({ readings }: MemberView): string {
+  const { value } = readings.quotaUsedRatio;
+  if (hasNoQuota(readings.quotaUsedRatio)) return 'no quota is set: the database can fill the disk';
+  return `${value === undefined ? 'an unknown share' : formatRatio(value)} of the quota is used`;
 }

@@ -17,10 +17,10 @@ export const upgradeInProgress: CauseRow = {
     const direction = versionDirectionOf(context.moment, context.view);
     if (direction === 'downgrade') return [];
     const [lowest = 'the old version'] = context.view.versions;
-    const against = advisoryAgainstUpgrade(context.view.versions);
-    return versionChangeInProgress(context, {
-      against,
-      text: `upgrade in progress${direction === undefined ? ', or a downgrade' : ''}: ${membersAt(context, lowest)}`,
+    const advisory = advisoryAgainstUpgrade(context.view.versions);
+    return explainVersionChange(context, {
+      against: advisory,
+      text: `upgrade in progress${direction === undefined ? ', or a downgrade' : ''}: ${describeRemaining(context, lowest)}`,
       next:
         direction === undefined
           ? 'Continue in the same direction, one member at a time. Wait until each is healthy'
@@ -39,16 +39,16 @@ export const downgradeInProgress: CauseRow = {
   find: (context) => {
     const direction = versionDirectionOf(context.moment, context.view);
     const highest = context.view.versions.at(-1) ?? 'the newer version';
-    if (direction !== 'downgrade') return unusedDowngrade(context);
-    const running = versionChangeInProgress(context, {
-      text: `downgrade in progress: ${membersAt(context, highest)}`,
+    if (direction !== 'downgrade') return explainUnusedDowngrade(context);
+    const running = explainVersionChange(context, {
+      text: `downgrade in progress: ${describeRemaining(context, highest)}`,
       next: 'Continue one member at a time, and wait until each is healthy. Do not upgrade the finished ones',
     });
-    return [unusedDowngrade(context), running].flat();
+    return [explainUnusedDowngrade(context), running].flat();
   },
 };
 
-function unusedDowngrade(context: CauseContext): PossibleCause | [] {
+function explainUnusedDowngrade(context: CauseContext): PossibleCause | [] {
   const support = findingsOf(context, ['downgrade-enabled']);
   const target = minorOf(downgradeTarget(context.view) ?? '');
   const member = context.view.members.find(({ access }) => access !== 'down');
@@ -72,11 +72,14 @@ function unusedDowngrade(context: CauseContext): PossibleCause | [] {
 type VersionChange = { readonly text: string; readonly next: string; readonly against?: Advisory | undefined };
 
 /** When an advisory warns against this upgrade, its remedy is the next step and its findings set the severity. */
-function versionChangeInProgress(context: CauseContext, { text, next, against }: VersionChange): PossibleCause | [] {
+function explainVersionChange(
+  context: CauseContext,
+  { text, next, against: advisory }: VersionChange,
+): PossibleCause | [] {
   const support = findingsOf(context, ['version-skew']);
   if (support.length === 0) return [];
   const supported = support.every(({ severity }) => severity === 'info');
-  const advised = against === undefined ? [] : findingsOf(context, ['version-advisory']);
+  const advised = advisory === undefined ? [] : findingsOf(context, ['version-advisory']);
   return {
     confidence: supported ? 'high' : 'medium',
     severity: advised.map(({ severity }) => severity).reduce(worseSeverity, supported ? 'info' : 'warning'),
@@ -85,15 +88,14 @@ function versionChangeInProgress(context: CauseContext, { text, next, against }:
     support,
     consequences: ['member-restarted', 'version-advisory'],
     evidence: [
-      against?.text,
+      advisory?.text,
       ...context.view.members.flatMap(({ label, version }) => (version === undefined ? [] : [`${label}: ${version}`])),
     ],
-    steps: against === undefined ? [next] : [...new Set([against, ...advised].map(({ remedy }) => remedy))],
+    steps: advisory === undefined ? [next] : [...new Set([advisory, ...advised].map(({ remedy }) => remedy))],
   };
 }
 
-/** "a and b still run 3.5.16". */
-function membersAt({ view }: CauseContext, version: string): string {
-  const left = view.members.filter((member) => member.version === version).map(({ label }) => label);
-  return `${joinNames(left)} still ${plural(left, 'runs', 'run')} ${version}`;
+function describeRemaining({ view }: CauseContext, version: string): string {
+  const remaining = view.members.filter((member) => member.version === version).map(({ label }) => label);
+  return `${joinNames(remaining)} still ${plural(remaining, 'runs', 'run')} ${version}`;
 }

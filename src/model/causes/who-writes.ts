@@ -1,38 +1,34 @@
 import { formatBytes, formatDuration, formatRatio, plural } from '../basics/format.ts';
-import type { Step } from '../basics/step.ts';
+import type { Optional, Step } from '../basics/step.ts';
 import { shellWord } from '../commands/command-line.ts';
 import type { KeyspaceSample } from '../sample/auto-diagnostics.ts';
 import { leastShare } from '../view/main-writer.ts';
 import { writesOver } from '../view/writes.ts';
 import { type WriterView, whatIsWritten } from '../view/writes-view.ts';
-import type { CauseContext } from './cause-row.ts';
+import { type CauseContext, type Detailed, detail } from './cause-row.ts';
 
-/** Kubernetes itself, which writes for others and is not to be stopped. */
-const ownWriters = /^(kubelet|kube-|k3s|rke2|cloud-controller-manager)/;
-/** Anybody who may write an object gives the name: nothing else is put into what a person is told to do. */
+/** Kubernetes components write on behalf of others and must not be stopped. */
+const systemWriters = /^(kubelet|kube-|k3s|rke2|cloud-controller-manager)/;
+/** Any client can choose its writer name, so only plain names appear in advice. */
 const plainName = /^[A-Za-z0-9][\w.@/-]{0,62}$/;
 
-/**
- * What to do about a writer whose name is known; nothing when it is not, or when Kubernetes itself writes. Objects in a namespace are those of
- * Kubernetes.
- */
-export function stopWriter({ commands }: CauseContext, found: WriterView | undefined): readonly Step[] {
-  if (found?.writer === undefined || ownWriters.test(found.writer)) return [];
-  if (!plainName.test(found.writer)) return ['Stop or throttle that client'];
+/** Returns no steps for an unnamed writer or a Kubernetes component. Namespaced objects imply Kubernetes. */
+export function stopWriter({ commands }: CauseContext, client: WriterView | undefined): readonly Step[] {
+  if (client?.writer === undefined || systemWriters.test(client.writer)) return [];
+  if (!plainName.test(client.writer)) return ['Stop or throttle that client'];
   return [
-    `Stop or throttle ${found.writer}`,
-    ...(found.namespaces.length > 0
-      ? [commands.kubectl(`get all -A | grep ${shellWord(found.writer)}`, 'finds where it runs')]
+    `Stop or throttle ${client.writer}`,
+    ...(client.namespaces.length > 0
+      ? [commands.kubectl(`get all -A | grep ${shellWord(client.writer)}`, 'finds where it runs')]
       : []),
   ];
 }
 
-/** How far back what filled the database is looked for. */
-const fillSeconds = 600;
-/** In less time a single large object would look like what fills the database. */
-const leastFillSeconds = 4;
+const writeWindowSeconds = 600;
+/** In a shorter window, a single large object would appear to be filling the database. */
+const minWriteWindowSeconds = 4;
 
-/** What fills the database, if known: what it holds, then what is being written. */
+/** Describes the largest contents of the database and its main writer, if known. */
 export function fillerText(context: CauseContext): string | undefined {
   const keyspace = context.moment.sample.diagnostics?.keyspace;
   return [keyspace && describeContents(keyspace), describeMainWriter(context)].filter(Boolean).join('; ') || undefined;
@@ -51,16 +47,36 @@ function describeContents({ resource, keys, bytes, totalBytes, secrets, inUseByt
   return `current keys take ${share(totalBytes)}, so the rest is probably old revisions${unread}`;
 }
 
-/** "configmaps in ci by label-sync: 13M a minute, 81% of what was written in 10m". */
+/** For example, "configmaps in ci by label-sync: 13M/min, 81% of the bytes written in 10m". */
 function describeMainWriter({ moment }: CauseContext): string | undefined {
-  const writes = writesOver(moment, fillSeconds);
-  // Deletes give space back.
-  const filling = writes?.writers.filter((one) => one.deletesPerSecond <= one.writesPerSecond / 2) ?? [];
+  const writes = writesOver(moment, writeWindowSeconds);
+  // Deletes free space.
+  const filling = writes?.writers.filter((writer) => writer.deletesPerSecond <= writer.writesPerSecond / 2) ?? [];
   const [first] = filling.toSorted((a, b) => b.bytesPerSecond - a.bytesPerSecond);
-  if (writes === undefined || first === undefined || writes.seconds < leastFillSeconds) return undefined;
+  if (writes === undefined || first === undefined || writes.seconds < minWriteWindowSeconds) return undefined;
   const filled = filling.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
   const share = first.bytesPerSecond / filled;
   if (share < leastShare) return undefined;
-  const who = first.writer === undefined ? '' : ` by ${first.writer}`;
-  return `${whatIsWritten(first)}${who}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;
+  const byWriter = first.writer === undefined ? '' : ` by ${first.writer}`;
+  return `${whatIsWritten(first)}${byWriter}: ${formatBytes(first.bytesPerSecond * 60)}/min, ${formatRatio(share)} of the bytes written in ${formatDuration(writes.seconds)}`;
 }
+
+type Steps = readonly Optional<Detailed<Step>>[];
+
+export const limitRate = (context: CauseContext): Steps => [
+  detail(
+    holdsKubernetes(context)
+      ? 'To throttle a Kubernetes client, give its service account a FlowSchema whose PriorityLevelConfiguration has few shares (API Priority and Fairness)'
+      : 'Limit the rate in the client, because etcd has no per-client rate limit. On Kubernetes, use a FlowSchema (API Priority and Fairness)',
+  ),
+];
+
+export const limitObjects = (context: CauseContext): Steps => [
+  holdsKubernetes(context) &&
+    detail('To limit the objects in a namespace, add a ResourceQuota such as count/configmaps: 1000'),
+];
+
+export const holdsKubernetes = ({ view }: CauseContext): boolean =>
+  view.members.some(({ sample }) => sample.node !== undefined) || (view.writes?.writers.some(isNamespaced) ?? false);
+
+const isNamespaced = ({ namespaces }: WriterView): boolean => namespaces.length > 0;

@@ -8,58 +8,58 @@ import type { Finding } from '../view/finding.ts';
 import { isRecent, type Now, type Thread, type Threads, type Words, worsen } from './thread.ts';
 import { fewNames, pauseSince, wholeSeconds, wordsOf, writesText } from './words.ts';
 
-/** The topic of members that are down, hang or restart, and of the quorum that goes with them. */
+/** The topic for members that are down, hung or restarting, and for the resulting quorum loss. */
 export const absent = 'absent';
 
-/** What was seen in one thread. Members stand by their names. */
-type Absence = {
+/** The observations for one timeline entry. Members are identified by name. */
+type Downtime = {
   readonly names: Set<string>;
   readonly restarts: Map<string, number>;
   readonly causes: Set<CauseId>;
-  /** Whether it had begun before the first sample. */
+  /** The downtime began before the first sample. */
   readonly wasFound: boolean;
-  /** Whether too few voters were healthy in a sample; the others may still name a leader then. */
+  /** Too few voters were healthy in some sample, even if the rest still reported a leader. */
   lostQuorum?: boolean | undefined;
   version?: string | undefined;
-  /** Of the absences that it is made of. */
+  /** The number of downtimes merged into this one. */
   count: number;
   longestSeconds: number;
   pauseSeconds: number | undefined;
 };
 
-/** Members that go one after the other within this time are one restart of the cluster. */
-const inTurnMs = 180_000;
+/** Members that go down one after another within this time count as one rolling restart. */
+const rollingRestartMs = 180_000;
 
-/** Gives its words to the thread of absent members, with each sample up to its end. `findings` are those in force in it. */
-export function createAbsences(threads: Threads): (thread: Thread, findings: readonly Finding[], now: Now) => void {
-  const absences = new WeakMap<Thread, Absence>();
-  return (thread, findings, now) => {
-    const absence = getOrCreate(absences, thread, () => noAbsence(thread.at === now.moment.earlier(0)?.at));
+/** Returns a function that updates a downtime entry from its active findings, on every sample until it ends. */
+export function createAbsences(entries: Threads): (entry: Thread, findings: readonly Finding[], tick: Now) => void {
+  const downtimes = new WeakMap<Thread, Downtime>();
+  return (entry, findings, tick) => {
+    const downtime = getOrCreate(downtimes, entry, () => createDowntime(entry.at === tick.moment.earlier(0)?.at));
     const down = findings.filter(isMemberDown).map(({ subjectName }) => subjectName);
-    record(absence, thread, down, now);
-    if (thread.endedAt === undefined) {
-      thread.words = goingOnWords(down, findings, now);
+    recordSample(downtime, entry, down, tick);
+    if (entry.endedAt === undefined) {
+      entry.words = describeOngoing(down, findings, tick);
       return;
     }
-    absence.longestSeconds = (thread.endedAt - thread.at) / 1000;
-    absence.pauseSeconds =
-      absence.wasFound || absence.causes.has('no-answer') ? undefined : pauseOf(thread, absence, now);
-    const earlier = [...threads.all].findLast((one) => one.topic === absent && one !== thread);
-    const before = earlier && isRecent(earlier, thread.at, inTurnMs) ? absences.get(earlier) : undefined;
-    if (!earlier || !before || !isInTurn(before, absence)) {
-      thread.words = endedWords(absence, now) ?? thread.words;
+    downtime.longestSeconds = (entry.endedAt - entry.at) / 1000;
+    downtime.pauseSeconds =
+      downtime.wasFound || downtime.causes.has('no-answer') ? undefined : measurePause(entry, downtime, tick);
+    const earlier = [...entries.all].findLast((other) => other.topic === absent && other !== entry);
+    const before = earlier && isRecent(earlier, entry.at, rollingRestartMs) ? downtimes.get(earlier) : undefined;
+    if (!earlier || !before || !canMerge(before, downtime)) {
+      entry.words = describeEnded(downtime, tick) ?? entry.words;
       return;
     }
-    add(before, absence);
-    threads.merge(thread, earlier);
-    worsen(earlier, thread.severity);
-    earlier.endedAt = thread.endedAt;
-    earlier.words = endedWords(before, now) ?? earlier.words;
+    mergeDowntime(before, downtime);
+    entries.merge(entry, earlier);
+    worsen(earlier, entry.severity);
+    earlier.endedAt = entry.endedAt;
+    earlier.words = describeEnded(before, tick) ?? earlier.words;
   };
 }
 
-const noAbsence = (wasFound: boolean): Absence => ({
-  wasFound,
+const createDowntime = (preexisting: boolean): Downtime => ({
+  wasFound: preexisting,
   names: new Set(),
   restarts: new Map(),
   causes: new Set(),
@@ -70,80 +70,84 @@ const noAbsence = (wasFound: boolean): Absence => ({
 
 const isMemberDown = ({ check, subjectType }: Finding): boolean => check === 'member-down' && subjectType === 'member';
 
-function record(absence: Absence, { events }: Thread, down: readonly string[], now: Now): void {
-  absence.lostQuorum ||= now.view.quorum.healthy + (now.view.quorum.unknown ?? 0) < now.view.quorum.needed;
-  for (const name of down) absence.names.add(name);
-  for (const { cause } of now.view.causes) if (findCauseRow({ cause })?.isAbsence) absence.causes.add(cause);
-  for (const { about, subject = '', subjectName = '' } of now.events.filter((event) => events.includes(event))) {
+function recordSample(downtime: Downtime, { events }: Thread, down: readonly string[], tick: Now): void {
+  downtime.lostQuorum ||= tick.view.quorum.healthy + (tick.view.quorum.unknown ?? 0) < tick.view.quorum.needed;
+  for (const name of down) downtime.names.add(name);
+  for (const { cause } of tick.view.causes) if (findCauseRow({ cause })?.isAbsence) downtime.causes.add(cause);
+  for (const { about, subject = '', subjectName = '' } of tick.events.filter((event) => events.includes(event))) {
     if (about !== 'restart') continue;
-    absence.names.add(subjectName);
-    absence.restarts.set(subjectName, (absence.restarts.get(subjectName) ?? 0) + 1);
-    absence.version = lastRestart(now.moment, subject)?.versions?.[1] ?? absence.version;
+    downtime.names.add(subjectName);
+    downtime.restarts.set(subjectName, (downtime.restarts.get(subjectName) ?? 0) + 1);
+    downtime.version = lastRestart(tick.moment, subject)?.versions?.[1] ?? downtime.version;
   }
 }
 
-/** An election between two samples stops the writes unseen: then it is not known that they went on. */
-function pauseOf({ at, events }: Thread, { lostQuorum }: Absence, { moment }: Now): number | undefined {
+/** An election between two samples pauses writes unnoticed, so a measured pause of zero then means unknown. */
+function measurePause({ at, events }: Thread, { lostQuorum }: Downtime, { moment }: Now): number | undefined {
   const seconds = pauseSince(at, moment);
   return seconds === 0 && (lostQuorum || at === moment.at || events.some(({ about }) => about === 'leader'))
     ? undefined
     : seconds;
 }
 
-const isOutage = ({ causes }: Absence): boolean => causes.has('quorum-lost') || causes.has('no-answer');
+const isOutage = ({ causes }: Downtime): boolean => causes.has('quorum-lost') || causes.has('no-answer');
 
-/** Whether one more member went alone, or the only one again. */
-function isInTurn(before: Absence, next: Absence): boolean {
+/** Whether `next` continues a rolling restart with one new member, or repeats the same single member. */
+function canMerge(before: Downtime, next: Downtime): boolean {
   const [name, other] = next.names;
   if (name === undefined || other !== undefined || isOutage(before) || isOutage(next)) return false;
   return !before.wasFound && before.names.size === (before.names.has(name) ? 1 : before.count);
 }
 
-function add(whole: Absence, part: Absence): void {
-  for (const name of part.names) whole.names.add(name);
-  for (const cause of part.causes) whole.causes.add(cause);
-  for (const [name, times] of part.restarts) whole.restarts.set(name, (whole.restarts.get(name) ?? 0) + times);
-  whole.version = part.version ?? whole.version;
-  whole.count += 1;
-  whole.longestSeconds = Math.max(whole.longestSeconds, part.longestSeconds);
-  const pauses = [whole.pauseSeconds, part.pauseSeconds];
-  const sum = (whole.pauseSeconds ?? 0) + (part.pauseSeconds ?? 0);
-  whole.pauseSeconds = sum === 0 && pauses.includes(undefined) ? undefined : sum;
+function mergeDowntime(target: Downtime, source: Downtime): void {
+  for (const name of source.names) target.names.add(name);
+  for (const cause of source.causes) target.causes.add(cause);
+  for (const [name, times] of source.restarts) target.restarts.set(name, (target.restarts.get(name) ?? 0) + times);
+  target.version = source.version ?? target.version;
+  target.count += 1;
+  target.longestSeconds = Math.max(target.longestSeconds, source.longestSeconds);
+  const pauses = [target.pauseSeconds, source.pauseSeconds];
+  const sum = (target.pauseSeconds ?? 0) + (source.pauseSeconds ?? 0);
+  target.pauseSeconds = sum === 0 && pauses.includes(undefined) ? undefined : sum;
 }
 
-function goingOnWords(down: readonly string[], findings: readonly Finding[], { view }: Now): Words {
+function describeOngoing(down: readonly string[], findings: readonly Finding[], { view }: Now): Words {
   const causes = view.causes.filter(({ cause }) => findCauseRow({ cause })?.isAbsence);
-  const has = (id: CauseId) => causes.some(({ cause }) => cause === id);
-  const who = fewNames(down, 'members');
-  if (has('no-answer')) return wordsOf('cluster unreachable', []);
-  if (has('quorum-lost')) return wordsOf('quorum lost', [down.length > 0 && `${who} down`, 'no writes']);
+  const hasCause = (id: CauseId) => causes.some(({ cause }) => cause === id);
+  const subject = fewNames(down, 'members');
+  if (hasCause('no-answer')) return wordsOf('cluster unreachable', []);
+  if (hasCause('quorum-lost')) return wordsOf('quorum lost', [down.length > 0 && `${subject} down`, 'no writes']);
   if (down.length === 0) return wordsOf(trimPeriod(causes[0]?.headline ?? findings[0]?.text ?? ''), []);
-  const state = has('member-down') ? 'down' : 'not responding';
+  const state = hasCause('member-down') ? 'down' : 'not responding';
   const finding = findings.find(isMemberDown);
-  return wordsOf(`${who} ${state}`, [finding?.shorter?.[0] ?? finding?.text]);
+  return wordsOf(`${subject} ${state}`, [finding?.shorter?.[0] ?? finding?.text]);
 }
 
-function endedWords(absence: Absence, { view }: Now): Words | undefined {
-  const { names, restarts, causes, version, count, longestSeconds } = absence;
+function describeEnded(downtime: Downtime, { view }: Now): Words | undefined {
+  const { names, restarts, causes } = downtime;
   const isAll = names.size > 1 && view.members.every(({ label }) => names.has(label));
-  const who = isAll ? `all ${names.size} members` : fewNames(names, 'members');
+  const subject = isAll ? `all ${names.size} members` : fewNames(names, 'members');
   const hasRestarted = names.size > 0 && restarts.size === names.size;
   const writes =
-    causes.has('quorum-lost') && !absence.pauseSeconds ? 'writes stopped' : writesText(absence.pauseSeconds);
-  if (isOutage(absence) && !(isAll && hasRestarted)) {
-    if (!causes.has('quorum-lost')) return wordsOf(hasRestarted ? `${who} restarted` : 'cluster was unreachable', []);
-    return wordsOf('quorum was lost', [names.size > 0 && `${who} down`, writes]);
+    causes.has('quorum-lost') && !downtime.pauseSeconds ? 'writes stopped' : writesText(downtime.pauseSeconds);
+  if (isOutage(downtime) && !(isAll && hasRestarted)) {
+    if (!causes.has('quorum-lost'))
+      return wordsOf(hasRestarted ? `${subject} restarted` : 'cluster was unreachable', []);
+    return wordsOf('quorum was lost', [names.size > 0 && `${subject} down`, writes]);
   }
-  if (names.size === 0) return undefined;
-  const gone = causes.has('member-down')
-    ? `${plural(names.size, 'was', 'were')} down`
-    : `${plural(names.size, 'was', 'were')} unresponsive`;
+  return names.size === 0 ? undefined : describeRecovered(downtime, subject, writes);
+}
+
+function describeRecovered(downtime: Downtime, subject: string, writes: string | undefined): Words {
+  const { names, restarts, causes, version, count, longestSeconds } = downtime;
+  const hasRestarted = restarts.size === names.size;
+  const state = `${plural(names.size, 'was', 'were')} ${causes.has('member-down') ? 'down' : 'unresponsive'}`;
   const times = names.size > 1 ? 1 : hasRestarted ? Math.max(...restarts.values()) : count;
-  const short = `${who} ${hasRestarted ? 'restarted' : gone}${times > 1 ? ` ${times} times` : ''}`;
-  const how = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
-  const away =
+  const short = `${subject} ${hasRestarted ? 'restarted' : state}${times > 1 ? ` ${times} times` : ''}`;
+  const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
+  const duration =
     longestSeconds > 0 &&
     times <= count &&
-    `${hasRestarted ? 'down' : 'lasted'} ${absence.wasFound ? 'at least ' : count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
-  return wordsOf(short, [version && `now ${version}`, away, writes], `${short}${how}`);
+    `${hasRestarted ? 'down' : 'lasted'} ${downtime.wasFound ? 'at least ' : count > 1 ? 'up to ' : ''}${wholeSeconds(longestSeconds)}`;
+  return wordsOf(short, [version && `now ${version}`, duration, writes], `${short}${manner}`);
 }

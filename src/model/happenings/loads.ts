@@ -1,153 +1,216 @@
-import { activityAt } from '../causes/activity.ts';
-import { type Burst, burstOf } from '../causes/burst.ts';
+import { formatBytes, formatCount } from '../basics/format.ts';
+import { type Activity, activityAt, type Burst, burstOf } from '../causes/burst.ts';
 import { isUnusedCluster } from '../causes/unusual-load.ts';
 import type { CauseId } from '../view/cause.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { mainWriter } from '../view/main-writer.ts';
-import { type Load, loadWords } from './load-words.ts';
-import { isRecent, type Now, type Thread, type Threads, worsen } from './thread.ts';
-import { wordsOf } from './words.ts';
+import { type WriterView, whatIsWritten } from '../view/writes-view.ts';
+import { isRecent, type Now, type Thread, type Threads, type Words, worsen } from './thread.ts';
+import { fewNames, wordsOf } from './words.ts';
 
-/** The threads of what clients do: drains, rollouts, bursts, and their silence. */
+/** Tracks client activity: drains, rollouts, bursts and idle periods. */
 export type Loads = {
-  /** Returns the thread of more writes than usual, while there are. */
-  update(now: Now): Thread | undefined;
-  /** The drain that the cordon or uncordon of a node without a member is a part of. */
-  threadOf(event: EventEntry, now: Now): Thread | undefined;
-  /** Gives them their words, once it is known whether something is wrong in this sample. */
-  tell(now: Now, hasTrouble: boolean): void;
+  /** Returns the entry of the ongoing write burst, if any. */
+  update(tick: Now): Thread | undefined;
+  /** Finds the entry for the cordon or uncordon of a node without a member. */
+  threadOf(event: EventEntry, tick: Now): Thread | undefined;
+  /** Updates the labels. Call it once the incidents of this sample are known. */
+  tell(tick: Now, hasIncident: boolean): void;
 };
 
-/** An uncordon so soon after the drain is its last step. */
+/** An uncordon within this time after a drain counts as its last step. */
 const uncordonMs = 120_000;
-/** What a burst is may show only this much after its begin. */
-const unclearMs = 45_000;
-const togetherMs = 10_000;
+/** A burst can be reclassified for this long after it starts. */
+const reclassifyMs = 45_000;
+const simultaneousMs = 10_000;
 
-export function createLoads(threads: Threads): Loads {
+export function createLoads(entries: Threads): Loads {
   let writes: Load | undefined;
   let reads: Load | undefined;
   let drain: Load | undefined;
-  let silence: Thread | undefined;
+  let idle: Thread | undefined;
 
-  function begin(kind: Load['kind'], at: number, before: Load | undefined): Load {
-    if (before) end(before);
-    const thread = threads.open('load', 'load', at);
-    return { thread, kind, names: new Set(), lastAt: at, hadTrouble: false };
+  function beginLoad(kind: Load['kind'], at: number, before: Load | undefined): Load {
+    if (before) endLoad(before);
+    const entry = entries.open('load', 'load', at);
+    return { thread: entry, kind, names: new Set(), lastAt: at, hadTrouble: false };
   }
 
-  function followCordons({ events, moment, view }: Now): void {
+  function trackCordons({ events, moment, view }: Now): void {
     if (!events.some(({ nodeChange }) => nodeChange === 'cordoned')) return;
     if (writes?.kind === 'writes' && view.at - writes.thread.at <= view.intervalSeconds * 2000) writes.kind = 'drain';
-    if (writes?.kind !== 'drain' || !isRecent(writes.thread, view.at)) writes = begin('drain', view.at, writes);
+    if (writes?.kind !== 'drain' || !isRecent(writes.thread, view.at)) writes = beginLoad('drain', view.at, writes);
     drain = writes;
     drain.lastAt = view.at;
-    const [now, before] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value ?? []);
-    for (const { name, since } of now ?? [])
-      if (since !== undefined && !before?.some((one) => one.name === name)) drain.names.add(name);
+    const [current, before] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value ?? []);
+    for (const { name, since } of current ?? [])
+      if (since !== undefined && !before?.some((node) => node.name === name)) drain.names.add(name);
   }
 
-  function followWrites(burst: Burst, now: Now): void {
-    const runaway = causeIn(now, 'runaway-writer');
-    const activity = runaway ? undefined : activityAt(now.moment);
-    const kind = runaway ? 'runaway' : (activity?.kind ?? 'writes');
-    const isGoingOn = writes !== undefined && writes.thread.endedAt === undefined;
-    if (writes && isGoingOn && turnsOutAs(writes, kind, now.view.at)) {
+  function continueOrBegin(kind: Load['kind'], burst: Burst, tick: Now): Load {
+    const isOngoing = writes !== undefined && writes.thread.endedAt === undefined;
+    if (writes && isOngoing && shouldReclassify(writes, kind, tick.view.at)) {
       writes.kind = kind;
       writes.names.clear();
     }
     // A new drain begins with its cordon.
-    const goesOn = isGoingOn && kind !== 'rollout' && kind !== 'runaway';
-    if (!writes || !(goesOn || (writes.kind === kind && isRecent(writes.thread, burst.since))))
-      writes = begin(kind, Math.max(burst.since, Math.min(writes?.lastAt ?? 0, now.view.at)), writes);
-    else if (!writes.peak && writes.thread.at - burst.since < 10_000)
+    const continues = isOngoing && kind !== 'rollout' && kind !== 'runaway';
+    if (!writes || !(continues || (writes.kind === kind && isRecent(writes.thread, burst.since))))
+      return beginLoad(kind, Math.max(burst.since, Math.min(writes?.lastAt ?? 0, tick.view.at)), writes);
+    if (!writes.peak && writes.thread.at - burst.since < 10_000)
       writes.thread.at = Math.min(writes.thread.at, burst.since);
+    return writes;
+  }
+
+  function trackWrites(burst: Burst, tick: Now): void {
+    const runaway = getCause(tick, 'runaway-writer');
+    const activity = runaway ? undefined : activityAt(tick.moment);
+    const kind = runaway ? 'runaway' : (activity?.kind ?? 'writes');
+    writes = continueOrBegin(kind, burst, tick);
     if (writes.kind === kind) {
       if (writes !== drain) for (const name of activity?.names ?? []) writes.names.add(name);
-      writes.writer = activity?.writer ?? mainWriter(now.moment) ?? writes.writer;
+      writes.writer = activity?.writer ?? mainWriter(tick.moment) ?? writes.writer;
     }
     if (runaway) worsen(writes.thread, runaway.severity);
-    measure(writes, burst);
+    recordBurst(writes, burst);
   }
 
-  function followReads(now: Now): void {
-    const burst = causeIn(now, 'read-burst') && burstOf(now.moment, 'reads');
-    if (reads && !burst) end(reads);
+  function trackReads(tick: Now): void {
+    const burst = getCause(tick, 'read-burst') && burstOf(tick.moment, 'reads');
+    if (reads && !burst) endLoad(reads);
     if (!burst) return;
     if (!reads || !isRecent(reads.thread, burst.since)) {
-      if (writes && explainsReads(writes, burst)) return;
-      reads = begin('reads', burst.since, reads);
+      if (writes && canExplainReads(writes, burst)) return;
+      reads = beginLoad('reads', burst.since, reads);
     }
-    measure(reads, burst);
+    recordBurst(reads, burst);
   }
 
-  function followSilence(now: Now): void {
-    const { at } = now.view;
-    const cause = causeIn(now, 'clients-gone');
-    if (silence && !cause) silence.endedAt ??= at;
+  function trackIdle(tick: Now): void {
+    const { at } = tick.view;
+    const cause = getCause(tick, 'clients-gone');
+    if (idle && !cause) idle.endedAt ??= at;
     if (!cause) return;
-    if (!silence || !isRecent(silence, Math.max(cause.since ?? at, silence.endedAt ?? at))) {
-      silence = threads.open('silence', 'load', cause.since ?? at);
-      silence.words = wordsOf('clients gone', ['almost no writes']);
+    if (!idle || !isRecent(idle, Math.max(cause.since ?? at, idle.endedAt ?? at))) {
+      idle = entries.open('silence', 'load', cause.since ?? at);
+      idle.words = wordsOf('clients gone', ['almost no writes']);
     }
-    silence.endedAt = undefined;
-    if (isUnusedCluster(cause)) silence.words = wordsOf('clients gone', ['no watchers', 'no writes']);
+    idle.endedAt = undefined;
+    if (isUnusedCluster(cause)) idle.words = wordsOf('clients gone', ['no watchers', 'no writes']);
   }
 
   return {
-    update(now) {
-      followCordons(now);
-      const burst = (causeIn(now, 'write-burst') ?? causeIn(now, 'runaway-writer')) && burstOf(now.moment, 'writes');
-      if (burst) followWrites(burst, now);
-      else if (writes) end(writes);
-      followReads(now);
-      followSilence(now);
+    update(tick) {
+      trackCordons(tick);
+      const burst =
+        (getCause(tick, 'write-burst') ?? getCause(tick, 'runaway-writer')) && burstOf(tick.moment, 'writes');
+      if (burst) trackWrites(burst, tick);
+      else if (writes) endLoad(writes);
+      trackReads(tick);
+      trackIdle(tick);
       return burst && writes?.thread;
     },
     threadOf(event, { view, moment }) {
       if (event.nodeChange === 'cordoned') return drain?.thread;
       if (event.nodeChange !== 'uncordoned') return undefined;
-      const [now = [], before = []] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value);
-      const names = before.map(({ name }) => name).filter((name) => !now.some((one) => one.name === name));
+      const [current = [], before = []] = [-1, -2].map((at) => moment.changes('cordoned').at(at)?.value);
+      const names = before.map(({ name }) => name).filter((name) => !current.some((node) => node.name === name));
       const isLastStep = drain && isRecent(drain.thread, view.at, uncordonMs);
       if (isLastStep && names.some((name) => drain?.names.has(name))) return drain?.thread;
       if (writes?.kind !== 'uncordon' || !isRecent(writes.thread, view.at)) {
         if (writes && writes.thread.endedAt === undefined) return undefined;
-        writes = begin('uncordon', view.at, writes);
+        writes = beginLoad('uncordon', view.at, writes);
       }
       for (const name of names) writes.names.add(name);
       return writes.thread;
     },
-    tell({ view }, hasTrouble) {
+    tell({ view }, hasIncident) {
       for (const load of [writes, reads]) {
         if (!load) continue;
-        load.hadTrouble ||= hasTrouble && load.thread.endedAt === undefined && load.lastAt === view.at;
+        load.hadTrouble ||= hasIncident && load.thread.endedAt === undefined && load.lastAt === view.at;
         load.thread.words = loadWords(load);
       }
     },
   };
 }
 
-const causeIn = ({ view }: Now, id: CauseId) => view.causes.find(({ cause }) => cause === id);
+const getCause = ({ view }: Now, id: CauseId) => view.causes.find(({ cause }) => cause === id);
 
-/** Kubernetes reads what it moves. Where the log does not tell what is written, both have to begin together. */
-const explainsReads = ({ names, thread }: Load, { since, lastAt }: Burst): boolean =>
-  (names.size > 0 || Math.abs(since - thread.at) <= togetherMs) && isRecent(thread, lastAt, togetherMs);
+/** Kubernetes reads the objects it moves. If the WAL does not identify the writes, both bursts must start together. */
+const canExplainReads = ({ names, thread }: Load, { since, lastAt }: Burst): boolean =>
+  (names.size > 0 || Math.abs(since - thread.at) <= simultaneousMs) && isRecent(thread, lastAt, simultaneousMs);
 
-/** Whether a burst that goes on has been of this kind from its begin. */
-function turnsOutAs({ kind: soFar, thread }: Load, kind: Load['kind'], at: number): boolean {
-  if (soFar === 'writes' && kind === 'runaway') return true;
-  const isUnclear = soFar === 'writes' || (soFar === 'uncordon' && thread.events.length === 0);
-  return isUnclear && kind !== 'writes' && kind !== soFar && at - thread.at <= unclearMs;
+/** Whether an ongoing burst turns out to have been of this kind from the start. */
+function shouldReclassify({ kind: previous, thread }: Load, kind: Load['kind'], at: number): boolean {
+  if (previous === 'writes' && kind === 'runaway') return true;
+  const isUnclear = previous === 'writes' || (previous === 'uncordon' && thread.events.length === 0);
+  return isUnclear && kind !== 'writes' && kind !== previous && at - thread.at <= reclassifyMs;
 }
 
-function measure(load: Load, { rate, times, lastAt }: Burst): void {
+function recordBurst(load: Load, { rate, times, lastAt }: Burst): void {
   if (rate.now > (load.peak?.rate ?? 0)) load.peak = { rate: rate.now, times };
   load.lastAt = Math.max(load.thread.at, lastAt);
   load.thread.endedAt = undefined;
 }
 
-function end(load: Load): void {
+function endLoad(load: Load): void {
   load.thread.endedAt = load.lastAt;
   load.thread.words = loadWords(load);
+}
+
+/** The observations for one write or read burst. */
+export type Load = {
+  readonly thread: Thread;
+  kind: Activity['kind'] | 'writes' | 'runaway' | 'reads';
+  /** The nodes of a drain or an uncordon, the namespaces of a rollout. */
+  readonly names: Set<string>;
+  /** The main writer, or the one that started the rollout. */
+  writer?: WriterView | undefined;
+  /** The peak rate and its multiple of the baseline. Undefined for a cordon without a burst. */
+  peak?: { readonly rate: number; readonly times: number | undefined } | undefined;
+  /** The time of the last sample above the baseline. */
+  lastAt: number;
+  hadTrouble: boolean;
+};
+
+/** "w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate" */
+export function loadWords(load: Load): Words {
+  const { kind, peak, writer } = load;
+  const [short, title = short] = titles[kind](load);
+  if (peak === undefined) return { short, text: title };
+  const size = kind === 'reads' ? `${formatBytes(peak.rate)}B/s` : `${formatCount(peak.rate)} writes/s`;
+  const times = peak.times === undefined ? '' : `, ${peak.times}x the usual rate`;
+  const isHarmless = !load.hadTrouble && kind !== 'runaway';
+  const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${whatIsWritten(writer)}` : '';
+  // The verdict comes first, so that every shorter form keeps it.
+  const verdict = isHarmless ? 'no impact, ' : '';
+  const main = `${title}: ${verdict}${size}`;
+  const shortest = isHarmless ? [`${title}: no impact`, `${short}: no impact`] : [];
+  return { short, text: main + times + written, shorter: [main + times, main, ...shortest] };
+}
+
+/** The short and the full title of each kind. */
+const titles: Readonly<Record<Load['kind'], (load: Load) => readonly [short: string, full?: string]>> = {
+  drain: ({ names, peak, thread }) =>
+    formatNodeTitles(names, peak === undefined ? 'cordoned' : thread.endedAt === undefined ? 'draining' : 'drained'),
+  uncordon: ({ names }) => formatNodeTitles(names, 'uncordoned'),
+  rollout: ({ names, writer, thread }) => {
+    const where = names.size === 0 ? '' : ` in ${fewNames(names, 'namespaces')}`;
+    return [
+      `rollout${where}`,
+      `${writer?.resource} ${thread.endedAt === undefined ? 'rolling' : 'rolled'} out${where}`,
+    ];
+  },
+  writes: ({ writer }) => ['write burst', `write burst${writer?.writer ? ` by ${writer.writer}` : ''}`],
+  runaway: ({ writer }) => [writer?.writer ? `runaway writer ${writer.writer}` : 'runaway writer'],
+  reads: () => ['read burst'],
+};
+
+/** Long cloud node names would crowd out the verb. */
+const maxNamesLength = 16;
+
+function formatNodeTitles(names: ReadonlySet<string>, verb: string): readonly [string, string] {
+  const listed = fewNames(names, 'nodes');
+  const counted = names.size === 1 ? 'a node' : `${names.size} nodes`;
+  return [`${listed.length > maxNamesLength ? counted : listed} ${verb}`, `${fewNames(names, 'nodes', 3)} ${verb}`];
 }

@@ -4,12 +4,12 @@ import type { EventEntry } from '../view/finding.ts';
 import type { Happening } from '../view/happening.ts';
 import type { ClusterView } from '../view/view.ts';
 
-/** One sample: its view, and the events that it adds to the log. */
+/** One sample with its view and its new events. */
 export type Now = { readonly moment: Moment; readonly view: ClusterView; readonly events: readonly EventEntry[] };
 
 export type Words = Pick<Happening, 'text' | 'shorter' | 'short' | 'cause'>;
 
-/** A happening while later samples may still change it. What has the same `topic` at the same time is one thread. */
+/** A timeline entry that later samples can still change. Concurrent events with the same `topic` share one. */
 export type Thread = {
   readonly id: string;
   readonly topic: string;
@@ -23,19 +23,18 @@ export type Thread = {
 };
 
 export type Threads = {
-  /** In the order in which they were opened. */
+  /** In order of creation. */
   readonly all: ReadonlySet<Thread>;
-  /** A new thread that takes no time so far. */
+  /** Creates an entry with zero duration. */
   open(topic: string, kind: Thread['kind'], at: number): Thread;
-  /** The last thread of a topic, if it goes on or ended at most `ms` before `at`. */
+  /** The topic's last entry, if it is ongoing or ended at most `ms` before `at`. */
   recent(topic: string, at: number, ms?: number): Thread | undefined;
-  /** Makes one thread a part of another. */
-  merge(part: Thread, whole: Thread): void;
+  merge(source: Thread, target: Thread): void;
 };
 
-const keptThreads = 500;
-/** What returns within this time is the same thing. */
-const sameThingMs = 30_000;
+const maxEntries = 500;
+/** A recurrence within this time continues the same entry. */
+const mergeWindowMs = 30_000;
 
 export function createThreads(): Threads {
   const all = new Set<Thread>();
@@ -43,37 +42,46 @@ export function createThreads(): Threads {
   return {
     all,
     open(topic, kind, at) {
-      const oldest = all.size < keptThreads ? undefined : [...all].find(({ endedAt }) => endedAt !== undefined);
+      const oldest = all.size < maxEntries ? undefined : [...all].find(({ endedAt }) => endedAt !== undefined);
       if (oldest) all.delete(oldest);
       count += 1;
-      const words = { text: '', short: '' };
-      const thread: Thread = { id: String(count), topic, kind, at, endedAt: at, severity: 'info', words, events: [] };
-      all.add(thread);
-      return thread;
+      const label = { text: '', short: '' };
+      const entry: Thread = {
+        id: String(count),
+        topic,
+        kind,
+        at,
+        endedAt: at,
+        severity: 'info',
+        words: label,
+        events: [],
+      };
+      all.add(entry);
+      return entry;
     },
-    recent(topic, at, ms = sameThingMs) {
-      const last = [...all].findLast((thread) => thread.topic === topic);
+    recent(topic, at, ms = mergeWindowMs) {
+      const last = [...all].findLast((entry) => entry.topic === topic);
       return last && isRecent(last, at, ms) ? last : undefined;
     },
-    merge(part, whole) {
-      all.delete(part);
-      addEvents(whole, part.events);
+    merge(source, target) {
+      all.delete(source);
+      addEvents(target, source.events);
     },
   };
 }
 
-/** Whether it goes on, or ended at most `ms` before `at`. The wall clock may have been set back. */
-export const isRecent = ({ endedAt }: Thread, at: number, ms = sameThingMs): boolean =>
+/** Whether the entry is ongoing or ended within `ms` of `at`, in either direction because clocks can be set back. */
+export const isRecent = ({ endedAt }: Thread, at: number, ms = mergeWindowMs): boolean =>
   endedAt === undefined || Math.abs(at - endedAt) <= ms;
 
-/** Of more events than this a thread keeps the first and the last ones. */
-const keptEvents = 100;
+/** Beyond this count, an entry drops events from the middle. */
+const maxEvents = 100;
 
-export function addEvents(thread: Thread, events: readonly EventEntry[]): void {
-  const all = [...thread.events, ...events].sort((a, b) => a.at - b.at);
-  thread.events = all.toSpliced(keptEvents / 2, Math.max(0, all.length - keptEvents));
+export function addEvents(entry: Thread, events: readonly EventEntry[]): void {
+  const sorted = [...entry.events, ...events].sort((a, b) => a.at - b.at);
+  entry.events = sorted.toSpliced(maxEvents / 2, Math.max(0, sorted.length - maxEvents));
 }
 
-export function worsen(thread: Thread, severity: Severity): void {
-  thread.severity = worseSeverity(thread.severity, severity);
+export function worsen(entry: Thread, severity: Severity): void {
+  entry.severity = worseSeverity(entry.severity, severity);
 }

@@ -1,34 +1,113 @@
+import type { CheckId } from '../basics/check-id.ts';
 import { formatDuration, joinNames } from '../basics/format.ts';
-import { withDetails } from '../basics/message.ts';
+import { listForms, trimPeriod, withDetails } from '../basics/message.ts';
+import { compareSeverity } from '../basics/severity.ts';
 import type { Optional } from '../basics/step.ts';
+import { causeTitle, findCauseRow } from '../causes/causes.ts';
+import { checkById } from '../checks/own-limits.ts';
 import type { Moment } from '../history/moment.ts';
 import { writesPause } from '../history/writes-pause.ts';
+import type { Cause, CauseId } from '../view/cause.ts';
+import type { Finding } from '../view/finding.ts';
 import type { Words } from './thread.ts';
 
-/** "cp-2 restarted: away 50s, writes went on": what it was, then what is known of it. */
-export function wordsOf(short: string, details: readonly Optional<string>[], what = short): Words {
-  return { short, ...withDetails(what, details) };
+/** Joins a title and its details: "cp-2 restarted: down 50s, writes continued". */
+export function wordsOf(short: string, details: readonly Optional<string>[], title = short): Words {
+  return { short, ...withDetails(title, details) };
 }
 
-/** "cp-1 and cp-2"; more than `most` are counted: "3 members". */
-export function fewNames(names: Iterable<string>, noun: string, most = 2): string {
+/** "cp-1 and cp-2", or a count such as "3 members" if there are more than `max`. */
+export function fewNames(names: Iterable<string>, noun: string, max = 2): string {
   const sorted = [...new Set(names)].sort();
-  return sorted.length > most ? `${sorted.length} ${noun}` : joinNames(sorted);
+  return sorted.length > max ? `${sorted.length} ${noun}` : joinNames(sorted);
 }
 
-/** Samples come seconds apart: tenths would say more than is known. */
+/** Samples are seconds apart, so fractions would be false precision. */
 export const wholeSeconds = (seconds: number): string => formatDuration(Math.max(1, Math.round(seconds)));
 
-/** For how many seconds writes have failed since a wall time; undefined when a part of that time was not seen. */
+/** The seconds of failed writes since wall-clock time `at`. Undefined if part of that time was not observed. */
 export function pauseSince(at: number, moment: Moment): number | undefined {
   const { failedSeconds, unknownSeconds } = writesPause(moment, at, moment.at);
-  // The sample before a pause is often unclear: followers still name the leader that has ended.
-  const unclearSeconds = failedSeconds > 0 ? 2 * moment.sample.intervalSeconds : 0;
-  return unknownSeconds > unclearSeconds ? undefined : failedSeconds;
+  // The sample before a pause is often inconclusive, because followers still report the exited leader.
+  const toleranceSeconds = failedSeconds > 0 ? 2 * moment.sample.intervalSeconds : 0;
+  return unknownSeconds > toleranceSeconds ? undefined : failedSeconds;
 }
 
-/** What became of the writes, by the seconds of their pause; nothing where that is not known. */
 export function writesText(pauseSeconds: number | undefined): string | undefined {
   if (pauseSeconds === undefined) return undefined;
   return pauseSeconds === 0 ? 'writes continued' : `no writes for ${wholeSeconds(pauseSeconds)}`;
 }
+
+/** Covers the latest sample while the incident is ongoing, and all its samples afterwards. */
+export type Trouble = {
+  readonly cause: Cause | undefined;
+  readonly names: readonly string[];
+  /** The worst finding of each check. */
+  readonly findings: readonly Finding[];
+};
+
+/** Summarizes the causes and findings of one sample, merged with `before`. */
+export function troubleOf(causes: readonly Cause[], findings: readonly Finding[], before?: Trouble): Trouble {
+  const worst = new Map<CheckId, Finding>();
+  for (const finding of [...(before?.findings ?? []), ...findings]) {
+    const other = worst.get(finding.check);
+    if (!other || !isMilder(finding, other)) worst.set(finding.check, finding);
+  }
+  const memberCauses = causes.filter(({ subject }) => subject !== 'cluster');
+  const relevant = findings.filter(({ check }) => causes[0]?.because.includes(check) ?? !before?.cause);
+  const subjects =
+    memberCauses.length > 0 ? memberCauses : relevant.filter(({ subjectType }) => subjectType === 'member');
+  const isLessSure = before?.cause !== undefined && causes[0]?.confidence === 'low';
+  return {
+    cause: isLessSure ? before.cause : (causes[0] ?? before?.cause),
+    names: [...new Set([...(before?.names ?? []), ...subjects.map(({ subjectName }) => subjectName)])],
+    findings: [...worst.values()],
+  };
+}
+
+function isMilder(finding: Finding, other: Finding): boolean {
+  const getExcess = ({ value = 0, threshold = value }: Finding) => Math.abs(value - threshold);
+  return (compareSeverity(finding.severity, other.severity) || getExcess(other) - getExcess(finding)) > 0;
+}
+
+/** Fixed labels that are clearer than the title plus the findings. */
+const fixedLabels: Readonly<Partial<Record<CauseId, Words>>> = {
+  'quota-exhausted': {
+    short: 'database full',
+    text: 'database full: no writes (alarm NOSPACE)',
+    shorter: ['database full: no writes'],
+  },
+};
+
+/** For example, "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense, as it outlives the incident. */
+export function troubleWords({ cause, names, findings }: Trouble): Words {
+  const sorted = [...new Set(names)].sort();
+  const memberPrefix =
+    sorted.length === 0 ? '' : `${sorted.length > 2 ? `${sorted.length} members` : sorted.join(', ')}: `;
+  if (cause === undefined) {
+    const [first] = findings;
+    const prefix =
+      first?.subjectType === 'endpoint' || first?.subjectType === 'file' ? `${first.subjectName}: ` : memberPrefix;
+    return {
+      // A title such as "linearizable read" does not say what is wrong.
+      short: `${memberPrefix}${first?.shorter?.at(-1) ?? checkTitle(first?.check)}`,
+      text: `${prefix}${first?.text}`,
+      shorter: first?.shorter?.map((form) => prefix + form),
+    };
+  }
+  const rank = ({ check }: Finding) => Number(!cause.because.includes(check));
+  const [first, second] = findings.toSorted((a, b) => rank(a) - rank(b));
+  const short = `${memberPrefix}${causeTitle(cause)}`;
+  const label = { short, cause: cause.cause, ...fixedLabels[cause.cause] };
+  if (first === undefined) return { text: trimPeriod(cause.headline), ...label };
+  const lead = findCauseRow(cause)?.isTitleRedundant
+    ? memberPrefix
+    : `${short}${cause.confidence === 'low' ? '' : ','} `;
+  const both = second && [`${first.text}; ${second.text}`, `${abbreviate(first)}; ${abbreviate(second)}`];
+  const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((form) => lead + form);
+  return { text, shorter, ...label };
+}
+
+const abbreviate = ({ text, shorter }: Finding): string => shorter?.[0] ?? text;
+
+export const checkTitle = (check: CheckId | undefined): string => (check && checkById(check)?.title) ?? '';

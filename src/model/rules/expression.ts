@@ -1,6 +1,6 @@
 import type { Where } from '../sample/metric-set.ts';
 
-/** The expression of a rule as data: the part of PromQL that the rule sets need. Times are in seconds. */
+/** A syntax tree for the subset of PromQL that the rule sets use. Times are in seconds. */
 export type Expression =
   | Selector
   /** rate, increase or last_over_time of a range, with counter resets and extrapolation as in Prometheus. */
@@ -28,7 +28,7 @@ export type Expression =
       readonly how: Comparison;
       readonly left: Expression;
       readonly right: Expression | number;
-      /** Returns 0 or 1 instead of leaving out series for which it does not hold. */
+      /** Returns 0 or 1 instead of filtering, like PromQL's `bool` modifier. */
       readonly bool?: boolean | undefined;
     }
   | {
@@ -63,16 +63,21 @@ export const select = (name: string, where?: Where, offset?: number): Selector =
 });
 
 const overRange =
-  (how: 'rate' | 'increase' | 'last') =>
-  (of: Selector, seconds: number): Expression => ({ kind: 'over', how, of, seconds });
+  (op: 'rate' | 'increase' | 'last') =>
+  (operand: Selector, seconds: number): Expression => ({ kind: 'over', how: op, of: operand, seconds });
 
 export const rateOf = overRange('rate');
 export const increaseOver = overRange('increase');
 export const lastOf = overRange('last');
 
 const aggregate =
-  (how: 'sum' | 'max' | 'count', which: 'by' | 'without') =>
-  (of: Expression, ...labels: readonly string[]): Expression => ({ kind: 'aggregate', how, of, [which]: labels });
+  (op: 'sum' | 'max' | 'count', grouping: 'by' | 'without') =>
+  (operand: Expression, ...labels: readonly string[]): Expression => ({
+    kind: 'aggregate',
+    how: op,
+    of: operand,
+    [grouping]: labels,
+  });
 
 export const sumBy = aggregate('sum', 'by');
 export const countBy = aggregate('count', 'by');
@@ -80,53 +85,58 @@ export const sumWithout = aggregate('sum', 'without');
 export const countWithout = aggregate('count', 'without');
 export const maxWithout = aggregate('max', 'without');
 
-export const histogramQuantile = (q: number, of: Expression): Expression => ({ kind: 'quantile', q, of });
+export const histogramQuantile = (q: number, operand: Expression): Expression => ({ kind: 'quantile', q, of: operand });
 
-/** The p99 of a histogram over so many seconds, as it was `offset` seconds ago. */
 export const p99 = (family: string, seconds: number, offset?: number): Expression =>
   histogramQuantile(0.99, rateOf(select(`${family}_bucket`, undefined, offset), seconds));
 
-type Compared = Extract<Expression, { kind: 'compare' }>;
+type CompareExpression = Extract<Expression, { kind: 'compare' }>;
 
-export const compare = (left: Expression, how: Comparison, right: Expression | number): Compared => ({
+export const compare = (left: Expression, op: Comparison, right: Expression | number): CompareExpression => ({
   kind: 'compare',
-  how,
+  how: op,
   left,
   right,
 });
 
-export const isTrue = (...sides: Parameters<typeof compare>): Compared => ({ ...compare(...sides), bool: true });
+export const isTrue = (...sides: Parameters<typeof compare>): CompareExpression => ({
+  ...compare(...sides),
+  bool: true,
+});
 
-export const calculate = (left: Expression, how: Operator, right: Expression | number): Expression => ({
+export const calculate = (left: Expression, op: Operator, right: Expression | number): Expression => ({
   kind: 'calculate',
-  how,
+  how: op,
   left,
   right,
 });
 
-/** The expressions from which an expression is computed. */
-function partsOf(expression: Expression): readonly Expression[] {
-  if ('of' in expression) return [expression.of];
-  if (!('left' in expression)) return [];
+function listOperands(expression: Expression): readonly Expression[] {
+  if (expression.kind === 'select') return [];
+  if (!('left' in expression)) return [expression.of];
   const { left, right } = expression;
   return typeof right === 'number' ? [left] : [left, right];
 }
 
 /** For each series name, how many seconds of history the expression needs. */
-export function lookbackOf(expression: Expression, beyond = 0, found = new Map<string, number>()): Map<string, number> {
+export function lookbackOf(
+  expression: Expression,
+  outerSeconds = 0,
+  byName = new Map<string, number>(),
+): Map<string, number> {
   if (expression.kind === 'select') {
-    const seconds = beyond + (expression.offset ?? 0) + lookbackSeconds;
-    found.set(expression.name, Math.max(found.get(expression.name) ?? 0, seconds));
+    const seconds = outerSeconds + (expression.offset ?? 0) + lookbackSeconds;
+    byName.set(expression.name, Math.max(byName.get(expression.name) ?? 0, seconds));
   }
   const range = 'seconds' in expression ? expression.seconds : 0;
-  for (const part of partsOf(expression)) lookbackOf(part, beyond + range, found);
-  return found;
+  for (const part of listOperands(expression)) lookbackOf(part, outerSeconds + range, byName);
+  return byName;
 }
 
 /** Whether all series that the expression needs exist; for `or` one side is enough. */
-export function isReadable(expression: Expression, has: (name: string) => boolean): boolean {
-  if (expression.kind === 'select') return has(expression.name);
+export function isReadable(expression: Expression, hasSeries: (name: string) => boolean): boolean {
+  if (expression.kind === 'select') return hasSeries(expression.name);
   if (expression.kind === 'absent') return true;
-  const parts = partsOf(expression).map((part) => isReadable(part, has));
+  const parts = listOperands(expression).map((part) => isReadable(part, hasSeries));
   return expression.kind === 'or' ? parts.includes(true) : !parts.includes(false);
 }

@@ -47,6 +47,28 @@ const changesSeen: Expression = {
   right: calculate({ kind: 'absent', of: changes }, '*', 0),
 };
 
+const unaryLatency = select('grpc_server_handling_seconds_bucket', {
+  grpc_type: 'unary',
+  grpc_method: { not: ['Defragment'] },
+});
+
+const failedRequestsRule = (severity: Rule['severity'], percent: number, forSeconds: number): Rule => ({
+  alert: 'etcdHighNumberOfFailedGRPCRequests',
+  check: 'grpc-failed',
+  severity,
+  forSeconds,
+  when: compare(failedPercent, '>', percent),
+  valueText: 'percent of gRPC calls that failed',
+});
+
+const slowFsyncRule = (severity: Rule['severity'], seconds: number): Rule => ({
+  alert: 'etcdHighFsyncDurations',
+  check: 'wal-fsync-p99',
+  severity,
+  forSeconds: 10 * minute,
+  when: compare(p99('etcd_disk_wal_fsync_duration_seconds', 5 * minute), '>', seconds),
+});
+
 /** The rules of the etcd mixin, as on the main branch of etcd and in 3.6 and 3.7. */
 export const mixinRules: readonly Rule[] = [
   {
@@ -85,40 +107,14 @@ export const mixinRules: readonly Rule[] = [
     when: compare({ kind: 'increaseOf', of: changesSeen, seconds: 15 * minute, step: minute }, '>=', 4),
     valueText: 'leader changes in 15 min',
   },
-  ...(
-    [
-      ['warning', 1, 10],
-      ['critical', 5, 5],
-    ] as const
-  ).map(
-    ([severity, percent, minutes]): Rule => ({
-      alert: 'etcdHighNumberOfFailedGRPCRequests',
-      check: 'grpc-failed',
-      severity,
-      forSeconds: minutes * minute,
-      when: compare(failedPercent, '>', percent),
-      valueText: 'percent of gRPC calls that failed',
-    }),
-  ),
+  failedRequestsRule('warning', 1, 10 * minute),
+  failedRequestsRule('critical', 5, 5 * minute),
   {
     alert: 'etcdGRPCRequestsSlow',
     check: 'grpc-slow',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(
-      histogramQuantile(
-        0.99,
-        sumWithout(
-          rateOf(
-            select('grpc_server_handling_seconds_bucket', { grpc_type: 'unary', grpc_method: { not: ['Defragment'] } }),
-            5 * minute,
-          ),
-          'grpc_type',
-        ),
-      ),
-      '>',
-      0.15,
-    ),
+    when: compare(histogramQuantile(0.99, sumWithout(rateOf(unaryLatency, 5 * minute), 'grpc_type')), '>', 0.15),
   },
   {
     alert: 'etcdMemberCommunicationSlow',
@@ -136,20 +132,8 @@ export const mixinRules: readonly Rule[] = [
     forSeconds: 15 * minute,
     when: compare(rateOf(select('etcd_server_proposals_failed_total'), 15 * minute), '>', 5),
   },
-  ...(
-    [
-      ['warning', 0.5],
-      ['critical', 1],
-    ] as const
-  ).map(
-    ([severity, seconds]): Rule => ({
-      alert: 'etcdHighFsyncDurations',
-      check: 'wal-fsync-p99',
-      severity,
-      forSeconds: 10 * minute,
-      when: compare(p99('etcd_disk_wal_fsync_duration_seconds', 5 * minute), '>', seconds),
-    }),
-  ),
+  slowFsyncRule('warning', 0.5),
+  slowFsyncRule('critical', 1),
   {
     alert: 'etcdHighCommitDurations',
     check: 'backend-commit-p99',
@@ -170,7 +154,7 @@ export const mixinRules: readonly Rule[] = [
     check: 'growth-forecast',
     severity: 'warning',
     forSeconds: 10 * minute,
-    // A quota of -1 is none; the mixin itself would call every database too large for it.
+    // A quota of -1 means no quota. The upstream rule would always fire in that case.
     when: compare({ kind: 'predict', of: size, seconds: 4 * hour, ahead: 4 * hour }, '>', compare(quota, '>', 0)),
     valueText: 'database size in four hours',
     unit: 'bytes',

@@ -3,17 +3,11 @@ import type { Rule } from './rule.ts';
 
 const minute = 60;
 /** Most of these rules read series with an offset of five minutes. */
-const then = (name: string, where?: Selector['where']): Selector => select(name, where, 5 * minute);
+const delayed = (name: string, where?: Selector['where']): Selector => select(name, where, 5 * minute);
 
-const failedShare = calculate(
-  sumBy(
-    rateOf(then('grpc_server_handled_total', { grpc_code: { not: ['OK'] } }), minute),
-    'grpc_service',
-    'grpc_method',
-  ),
-  '/',
-  sumBy(rateOf(then('grpc_server_handled_total'), minute), 'grpc_service', 'grpc_method'),
-);
+const callRate = (where?: Selector['where']) =>
+  sumBy(rateOf(delayed('grpc_server_handled_total', where), minute), 'grpc_service', 'grpc_method');
+const failedShare = calculate(callRate({ grpc_code: { not: ['OK'] } }), '/', callRate());
 
 /** The rules that Platform9 publishes for etcd. */
 export const platform9Rules: readonly Rule[] = [
@@ -22,7 +16,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'member-down',
     severity: 'critical',
     forSeconds: 10 * minute,
-    when: compare(then('up'), '==', 0),
+    when: compare(delayed('up'), '==', 0),
     valueText: 'member up',
   },
   {
@@ -30,9 +24,9 @@ export const platform9Rules: readonly Rule[] = [
     check: 'even-members',
     severity: 'critical',
     forSeconds: minute,
-    when: compare(calculate(countBy(then('etcd_server_id'), 'cluster'), '%', 2), '==', 0),
+    when: compare(calculate(countBy(delayed('etcd_server_id'), 'cluster'), '%', 2), '==', 0),
     valueText: 'an even number of members expose metrics; members modulo 2 is',
-    // The rule counts those that answer: it also holds when one of three is down, where a fourth would cost the quorum.
+    // The rule counts responding members, so it also fires with one of three down. Adding one then breaks quorum.
     remedy:
       'If a member is down, bring it back and do not add one meanwhile. Only if all are healthy, add or remove one to get an odd number of voters.',
   },
@@ -41,7 +35,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'no-leader',
     severity: 'critical',
     forSeconds: minute,
-    when: compare(then('etcd_server_has_leader'), '==', 0),
+    when: compare(delayed('etcd_server_has_leader'), '==', 0),
     valueText: 'leader seen',
   },
   {
@@ -49,7 +43,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'leader-changes',
     severity: 'high',
     forSeconds: 0,
-    when: compare(increaseOver(then('etcd_server_leader_changes_seen_total'), 10 * minute), '>', 2),
+    when: compare(increaseOver(delayed('etcd_server_leader_changes_seen_total'), 10 * minute), '>', 2),
     valueText: 'leader changes in 10 min',
   },
   {
@@ -88,7 +82,7 @@ export const platform9Rules: readonly Rule[] = [
     check: 'metrics-unavailable',
     severity: 'high',
     forSeconds: 0,
-    when: compare(then('kube_job_status_failed'), '>', 0),
+    when: compare(delayed('kube_job_status_failed'), '>', 0),
     valueText: 'backup jobs failed',
   },
 ];

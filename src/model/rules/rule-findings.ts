@@ -14,42 +14,42 @@ import { createSeriesStore, labelsKey, type SeriesStore } from './series-store.t
 /** The findings of a rule set at one moment, and the rules that lack data. */
 export type RuleJudgement = { readonly findings: readonly Finding[]; readonly unmeasured: readonly UnmeasuredCheck[] };
 
-/** The usual interval of Prometheus for scrapes and rules. */
+/** A typical Prometheus scrape and evaluation interval. */
 const defaultStepSeconds = 30;
 
-/** Returns a function that takes each sample as it comes. The rules are evaluated once per step; until then it returns the last result. */
+/** Returns a function that takes each sample. It evaluates the rules once per step and caches the result. */
 export function createRuleEvaluator(set: RuleSet, stepSeconds = defaultStepSeconds) {
-  const reach = new Map<string, number>();
-  for (const rule of set.rules) lookbackOf(rule.when, 0, reach);
-  let store = createSeriesStore(reach);
-  let alertsAt = createRuleAlerts(set.rules);
+  const lookbacks = new Map<string, number>();
+  for (const rule of set.rules) lookbackOf(rule.when, 0, lookbacks);
+  let store = createSeriesStore(lookbacks);
+  let evaluateRules = createRuleAlerts(set.rules);
   let lastAt = Number.NEGATIVE_INFINITY;
   let latest: RuleJudgement = { findings: [], unmeasured: [] };
   return (sample: ClusterSample): RuleJudgement => {
     if (sample.at < lastAt) {
-      store = createSeriesStore(reach);
-      alertsAt = createRuleAlerts(set.rules);
+      store = createSeriesStore(lookbacks);
+      evaluateRules = createRuleAlerts(set.rules);
     } else if (sample.at - lastAt < stepSeconds * 900) return latest;
     lastAt = sample.at;
     store.push(toScrape(sample));
     const seconds = (sample.at - (store.since ?? sample.at)) / 1000;
     latest = {
-      findings: worstPerSubject(alertsAt(store, sample.at).map((alert) => findingOf(set, alert, sample))),
-      unmeasured: set.rules.flatMap((rule) => unmeasuredRule(rule, seconds, (name) => store.of(name).length > 0)),
+      findings: keepWorst(evaluateRules(store, sample.at).map((alert) => toFinding(set, alert, sample))),
+      unmeasured: set.rules.flatMap((rule) => findUnmeasured(rule, seconds, (name) => store.of(name).length > 0)),
     };
     return latest;
   };
 }
 
-/** A pending rule is information; a firing one has the severity of its rule set. */
-function findingOf(set: RuleSet, { rule, labels, value, activeAt, state }: RuleAlert, sample: ClusterSample): Finding {
+/** A pending alert has severity info. A firing alert has the severity of its rule. */
+function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleAlert, sample: ClusterSample): Finding {
   const member = sample.members.find(({ id }) => id === labels.instance);
-  const held = (sample.at - activeAt) / 1000;
-  const about = Object.entries(labels)
+  const activeSeconds = (sample.at - activeAt) / 1000;
+  const labelTexts = Object.entries(labels)
     .filter(([label]) => label !== 'instance' && label !== 'job')
     .map(([label, text]) => `${label} ${text}`);
   const { title, unit } = titleAndUnitOf(rule);
-  const threshold = boundOf(rule.when);
+  const threshold = getThreshold(rule.when);
   return {
     check: rule.check,
     severity: state === 'pending' ? 'info' : rule.severity === 'critical' ? 'critical' : 'warning',
@@ -62,25 +62,26 @@ function findingOf(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
     text: [
       `${rule.alert}: ${title} ${formatValue(value, unit)}`,
       threshold === undefined ? '' : ` (threshold ${formatValue(threshold, unit)})`,
-      about.length > 0 ? `, ${about.join(', ')}` : '',
+      labelTexts.length > 0 ? `, ${labelTexts.join(', ')}` : '',
       state === 'firing'
-        ? ` for ${formatDuration(held)}`
-        : `; pending for ${formatDuration(held)} of ${formatDuration(rule.forSeconds)}`,
+        ? ` for ${formatDuration(activeSeconds)}`
+        : `; pending for ${formatDuration(activeSeconds)} of ${formatDuration(rule.forSeconds)}`,
     ].join(''),
     remedy: remedyOf(rule),
     source: `${set.title} ${rule.alert}`,
   };
 }
 
-/** The bound that a rule compares its value with; undefined where it compares with another value, or asks whether there is any at all. */
-function boundOf(when: Expression): number | undefined {
-  if (when.kind === 'and') return boundOf(when.left);
-  const isBound = when.kind === 'compare' && when.how !== '==' && when.right !== 0 && typeof when.right === 'number';
-  return isBound ? when.right : undefined;
+/** Returns undefined if the rule compares two series, tests for equality or compares with zero. */
+function getThreshold(when: Expression): number | undefined {
+  if (when.kind === 'and') return getThreshold(when.left);
+  const isThreshold =
+    when.kind === 'compare' && when.how !== '==' && when.right !== 0 && typeof when.right === 'number';
+  return isThreshold ? when.right : undefined;
 }
 
-/** Keeps the worst finding for each check and subject, for example when the warning and the critical rule both hold. */
-function worstPerSubject(findings: readonly Finding[]): readonly Finding[] {
+/** Keeps the worst finding per check and subject, for example if both the warning and the critical rule fire. */
+function keepWorst(findings: readonly Finding[]): readonly Finding[] {
   const sorted = findings.toSorted(
     (a, b) => compareSeverity(a.severity, b.severity) || (b.value ?? 0) - (a.value ?? 0),
   );
@@ -91,36 +92,36 @@ function worstPerSubject(findings: readonly Finding[]): readonly Finding[] {
   });
 }
 
-/** A rule without its series or without enough history: no finding from it does not mean that it passed. */
-function unmeasuredRule(rule: Rule, seconds: number, has: (name: string) => boolean): UnmeasuredCheck[] {
-  const reach = lookbackOf(rule.when);
-  const about = { check: rule.check, subject: 'cluster', subjectName: 'cluster' };
-  if (!isReadable(rule.when, has)) {
-    const missing = [...reach.keys()].filter((name) => !has(name));
-    return [{ ...about, text: `${rule.alert}: no member exposes ${missing.join(', ')}` }];
+/** A rule that lacks series or history produces no finding, but it has not passed. */
+function findUnmeasured(rule: Rule, seconds: number, hasSeries: (name: string) => boolean): UnmeasuredCheck[] {
+  const lookbacks = lookbackOf(rule.when);
+  const base = { check: rule.check, subject: 'cluster', subjectName: 'cluster' };
+  if (!isReadable(rule.when, hasSeries)) {
+    const missing = [...lookbacks.keys()].filter((name) => !hasSeries(name));
+    return [{ ...base, text: `${rule.alert}: no member exposes ${missing.join(', ')}` }];
   }
-  const left = Math.max(...reach.values()) - lookbackSeconds + rule.forSeconds - seconds;
-  return left > 0 ? [{ ...about, text: `${rule.alert}: ${needsHistory(left).text}` }] : [];
+  const secondsLeft = Math.max(...lookbacks.values()) - lookbackSeconds + rule.forSeconds - seconds;
+  return secondsLeft > 0 ? [{ ...base, text: `${rule.alert}: ${needsHistory(secondsLeft).text}` }] : [];
 }
 
-/** A rule that holds for one set of labels: pending, until it has held for `forSeconds`, then firing. */
+/** A rule that matches one label set. It is pending for `forSeconds`, then firing. */
 export type RuleAlert = {
   readonly rule: Rule;
   readonly labels: Labels;
   readonly value: number;
-  /** Wall time (ms) since which it has held at every evaluation. */
+  /** Wall-clock ms since which the rule has matched at every evaluation. */
   readonly activeAt: number;
   readonly state: 'pending' | 'firing';
 };
 
-/** Returns a function that evaluates the rules at wall ms `at`. As in Prometheus, one evaluation without a result starts the waiting time again. */
+/** Returns a function that evaluates the rules. As in Prometheus, one miss resets the pending time. */
 export function createRuleAlerts(rules: readonly Rule[]) {
   let active = new Map<string, number>();
   return (store: SeriesStore, at: number): readonly RuleAlert[] => {
     const next = new Map<string, number>();
-    const alerts = rules.flatMap((rule, number) =>
+    const alerts = rules.flatMap((rule, index) =>
       evaluateExpression(rule.when, store, at).map(({ labels, value }): RuleAlert => {
-        const key = `${number} ${labelsKey(labels)}`;
+        const key = `${index} ${labelsKey(labels)}`;
         const activeAt = active.get(key) ?? at;
         next.set(key, activeAt);
         const state = at - activeAt >= rule.forSeconds * 1000 ? 'firing' : 'pending';

@@ -7,7 +7,7 @@ import { mixinRules } from './mixin.ts';
 import { platform9Rules } from './platform9.ts';
 import type { RuleSet } from './rule.ts';
 
-/** ★ The rule sets that can replace the checks (--rules). */
+/** The rule sets that can replace the checks (--rules). */
 export const ruleSets: readonly RuleSet[] = [
   { id: 'mixin', title: 'etcd mixin', rules: mixinRules },
   { id: 'platform9', title: 'Platform9', rules: platform9Rules },
@@ -15,19 +15,19 @@ export const ruleSets: readonly RuleSet[] = [
 ];
 
 export const ruleSetOf = (id: RuleSetId): RuleSet => {
-  const found = ruleSets.find((set) => set.id === id);
-  if (!found) throw new Error(`no rule set ${id}`);
-  return found;
+  const ruleSet = ruleSets.find((set) => set.id === id);
+  if (!ruleSet) throw new Error(`no rule set ${id}`);
+  return ruleSet;
 };
 
-/** The checks that do not run, and why: switched off, or not part of the chosen rule set. */
+/** Maps each check that does not run to the reason. */
 export function checksOff(thresholds: Thresholds | undefined, rules: RulesOption): ReadonlyMap<CheckId, string> {
-  const all = checksWith(thresholds?.metrics).map(({ id }) => id);
-  const asked = rules === 'etcdoc' ? all : ruleSetOf(rules).rules.map(({ check }) => check);
-  const off = new Map<CheckId, string>();
-  for (const id of all) {
-    if (!asked.includes(id)) off.set(id, `the rule set ${rules} has no such rule`);
-    else if (thresholds?.checks?.[id] === false) off.set(id, 'disabled in the config file');
+  const allIds = checksWith(thresholds?.metrics).map(({ id }) => id);
+  const selected = rules === 'etcdoc' ? allIds : ruleSetOf(rules).rules.map(({ check }) => check);
+  const disabled = new Map<CheckId, string>();
+  for (const id of allIds) {
+    if (!selected.includes(id)) disabled.set(id, `the rule set ${rules} has no such rule`);
+    else if (thresholds?.checks?.[id] === false) disabled.set(id, 'disabled in the config file');
   }
-  return off;
+  return disabled;
 }

@@ -5,19 +5,18 @@ import { remedies } from '../checks/check.ts';
 import { type MetricEntry, metricIds, registry } from '../metrics/registry.ts';
 import type { Expression } from './expression.ts';
 
-/** One alerting rule of a rule set. */
 export type Rule = {
   readonly alert: string;
-  /** The check that reports the same fault. */
+  /** The check that reports the same problem. */
   readonly check: CheckId;
-  /** The severity as the rule set calls it. */
+  /** The severity label in the original rule. */
   readonly severity: 'warning' | 'critical' | 'high';
   readonly forSeconds: number;
   readonly when: Expression;
-  /** What the value of the expression is, where it is not the check's metric, and its unit, where that is not a count. */
+  /** Names the expression's value if it differs from the check's metric. `unit` then defaults to a count. */
   readonly valueText?: string | undefined;
   readonly unit?: Unit | undefined;
-  /** Where that of the check does not fit. */
+  /** Overrides the remedy of the check. */
   readonly remedy?: string | undefined;
 };
 
@@ -28,28 +27,26 @@ export type RuleSet = {
   readonly rules: readonly Rule[];
 };
 
-/** Remedies for rules. The last three replace those of the check, which names members or durations that a rule does not know. */
+/** The overrides replace remedies that name members or durations, which a rule does not know. */
 const ruleRemedies: Readonly<Partial<Record<CheckId, string>>> = {
   ...remedies,
   'no-leader': 'If it lasts longer than an election, check the peer network and the voters that are down.',
   'peer-disconnected': 'Check the peer port between the members in both directions.',
-  // For the rule of Platform9 on failed backup jobs.
+  // For Platform9's rule on failed backup jobs.
   'metrics-unavailable': 'Check the log of the job.',
 };
 
-/** What to do about a rule that reports the same fault as `check`. */
 export const remedyFor = (check: CheckId): string =>
-  ruleRemedies[check] ?? metricOf(check)?.check?.remedy ?? 'Check the members that it names.';
+  ruleRemedies[check] ?? findMetric(check)?.check?.remedy ?? 'Check the members that it names.';
 
 export const remedyOf = ({ remedy, check }: Rule): string => remedy ?? remedyFor(check);
 
-/** What the value of a rule is, and its unit. */
 export function titleAndUnitOf({ check, valueText, unit }: Rule): { readonly title: string; readonly unit: Unit } {
-  const metric = valueText === undefined ? metricOf(check) : undefined;
+  const metric = valueText === undefined ? findMetric(check) : undefined;
   return { title: valueText ?? metric?.title ?? check, unit: unit ?? metric?.unit ?? 'count' };
 }
 
-function metricOf(check: CheckId): MetricEntry | undefined {
+function findMetric(check: CheckId): MetricEntry | undefined {
   const metric = metricIds.find((id) => registry[id].check?.id === check);
   return metric && registry[metric];
 }

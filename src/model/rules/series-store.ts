@@ -1,5 +1,7 @@
 import { getOrCreate } from '../basics/get-or-create.ts';
+import { answered, seesLeader, unstarted } from '../sample/access.ts';
 import { type Labels, type MetricSet, seriesOf } from '../sample/metric-set.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 /** One scraped target: its labels, its metrics page, and values from other sources. */
 export type Target = {
@@ -28,34 +30,34 @@ export type SeriesStore = {
 
 type MutableSeries = { labels: Labels; times: number[]; values: (number | undefined)[]; seen: number };
 
-/** Creates a store for the series names in `reach`, each kept for that many seconds. */
-export function createSeriesStore(reach: ReadonlyMap<string, number>): SeriesStore {
-  const byName = new Map<string, Map<string, MutableSeries>>([...reach.keys()].map((name) => [name, new Map()]));
+/** `retention` maps each series name to the seconds of history to keep. */
+export function createSeriesStore(retention: ReadonlyMap<string, number>): SeriesStore {
+  const byName = new Map<string, Map<string, MutableSeries>>([...retention.keys()].map((name) => [name, new Map()]));
   let since: number | undefined;
   let scrapes = 0;
 
   function add(name: string, labels: Labels, at: number, value: number) {
     const series = byName.get(name);
     if (!series) return;
-    const found = getOrCreate(series, labelsKey(labels), () => ({ labels, times: [], values: [], seen: 0 }));
-    found.times.push(at);
-    found.values.push(value);
-    found.seen = scrapes;
+    const stored = getOrCreate(series, labelsKey(labels), () => ({ labels, times: [], values: [], seen: 0 }));
+    stored.times.push(at);
+    stored.values.push(value);
+    stored.seen = scrapes;
   }
 
-  function endAndForget(at: number) {
+  function markStaleAndPrune(at: number) {
     for (const [name, series] of byName) {
-      const oldest = at - ((reach.get(name) ?? 0) + 60) * 1000;
-      for (const [key, one] of series) {
-        if (one.seen !== scrapes && one.values.at(-1) !== undefined) {
-          one.times.push(at);
-          one.values.push(undefined);
+      const oldest = at - ((retention.get(name) ?? 0) + 60) * 1000;
+      for (const [key, stored] of series) {
+        if (stored.seen !== scrapes && stored.values.at(-1) !== undefined) {
+          stored.times.push(at);
+          stored.values.push(undefined);
         }
-        const keep = one.times.findIndex((time) => time >= oldest);
-        if (keep < 0) series.delete(key);
-        else if (keep > 64) {
-          one.times.splice(0, keep);
-          one.values.splice(0, keep);
+        const firstKept = stored.times.findIndex((time) => time >= oldest);
+        if (firstKept < 0) series.delete(key);
+        else if (firstKept > 64) {
+          stored.times.splice(0, firstKept);
+          stored.values.splice(0, firstKept);
         }
       }
     }
@@ -73,7 +75,7 @@ export function createSeriesStore(reach: ReadonlyMap<string, number>): SeriesSto
             add(name, withTargetLabels(labels, target.labels), at, value);
         }
       }
-      endAndForget(at);
+      markStaleAndPrune(at);
     },
     of: (name) => [...(byName.get(name)?.values() ?? [])],
     get since() {
@@ -82,7 +84,7 @@ export function createSeriesStore(reach: ReadonlyMap<string, number>): SeriesSto
   };
 }
 
-/** Labels as one text, equal for equal labels. */
+/** Equal label sets have equal keys. */
 export function labelsKey(labels: Labels): string {
   const key = () =>
     Object.keys(labels)
@@ -92,7 +94,7 @@ export function labelsKey(labels: Labels): string {
   return getOrCreate(labelKeys, labels, key);
 }
 
-/** The labels of a series and its target. They are kept, because pages share their label objects for hours. */
+/** Cached, because metrics pages reuse their label objects for hours. */
 function withTargetLabels(labels: Labels, target: Labels): Labels {
   const perTarget = getOrCreate(joinedLabels, labels, () => new Map());
   return getOrCreate(perTarget, labelsKey(target), () => ({ ...labels, ...target }));
@@ -100,3 +102,32 @@ function withTargetLabels(labels: Labels, target: Labels): Labels {
 
 const labelKeys = new WeakMap<Labels, string>();
 const joinedLabels = new WeakMap<Labels, Map<string, Labels>>();
+
+/** Mimics a Prometheus scrape: one target per started member, with the member id as `instance`. */
+export function toScrape(sample: ClusterSample): Scrape {
+  return { at: sample.at, targets: sample.members.filter((member) => !unstarted(member)).map(toTarget) };
+}
+
+/** Any response counts as up, because on RKE2 and K3s a healthy member's metrics can be unreachable. */
+function toTarget(member: MemberSample): Target {
+  const up = { name: 'up', value: Number(answered(member)) };
+  return {
+    labels: { instance: member.id, job: 'etcd' },
+    set: member.metrics?.set,
+    values: [up, ...(member.metrics ? [] : listStatusValues(member))],
+  };
+}
+
+/** Values from Status that stand in for series of a metrics page that cannot be read. */
+function listStatusValues(member: MemberSample): Target['values'] {
+  const { status } = member;
+  if (!status) return [];
+  return [
+    { name: 'etcd_server_has_leader', value: Number(seesLeader(member) ?? 0) },
+    { name: 'etcd_server_is_learner', value: Number(status.learner) },
+    { name: 'etcd_server_id', labels: { server_id: member.id }, value: 1 },
+    { name: 'etcd_mvcc_db_total_size_in_bytes', value: status.dbSizeBytes },
+    ...(status.dbInUseBytes ? [{ name: 'etcd_mvcc_db_total_size_in_use_in_bytes', value: status.dbInUseBytes }] : []),
+    ...(status.quotaBytes ? [{ name: 'etcd_server_quota_backend_bytes', value: status.quotaBytes }] : []),
+  ];
+}

@@ -3,7 +3,7 @@ import type { Level } from '../basics/severity.ts';
 import type { ClusterStateId } from '../basics/traits.ts';
 import type { ClusterView } from '../view/view.ts';
 
-/** ★ The states of a cluster for its clients, worst first. */
+/** The cluster states from a client's point of view, worst first. */
 export const badgeWords = [
   'NO ANSWER',
   'NO WRITES',
@@ -16,7 +16,6 @@ export const badgeWords = [
   'HEALTHY',
 ] as const;
 
-/** The state of the cluster for its clients, in one or two words; `why` gives the reason. */
 export type Badge = {
   readonly word: (typeof badgeWords)[number];
   readonly level: Level;
@@ -27,12 +26,12 @@ export type BadgeRow = Badge & {
   readonly holds: (view: ClusterView) => boolean;
   /** Checks and causes that explain this state name it by this id. */
   readonly id?: ClusterStateId;
-  /** Whether its own headline says more than whatever else is found. */
+  /** The state's headline takes precedence over problems that do not explain the state. */
   readonly tellsItself?: true;
   /** The headline if no problem is found. */
   readonly headline: (view: ClusterView) => string;
-  /** What still works. */
+  /** Describes the requests that still work. */
   readonly works: string | ((view: ClusterView) => string);
-  /** What fails, and the check whose alert tells since when. */
+  /** Describes the requests that fail. The alert of the `since` check gives the start time. */
   readonly fails?: { readonly what: string; readonly since: CheckId } | undefined;
 };

@@ -16,7 +16,7 @@ import { healthy, rowFor } from './badge.ts';
 import type { Badge, BadgeRow } from './badge-row.ts';
 import { type Problem, rankProblems } from './problems.ts';
 
-/** What a screen and a report say first: the state, what is wrong, what still works, why, and what to do. */
+/** The summary at the top of the screen and of reports: state, problem, impact, evidence and advice. */
 export type Diagnosis = {
   readonly badge: Badge;
   /** One sentence. */
@@ -24,78 +24,77 @@ export type Diagnosis = {
   /** The headline without its details, then in a few words. */
   readonly brief?: string | undefined;
   readonly short?: string | undefined;
-  /** What still works and since when the rest does not; '' when all is well. */
+  /** Says which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
   readonly effect: string;
   readonly why: readonly string[];
   readonly do: readonly Step[];
   /** See `Cause`. */
   readonly exports?: string | undefined;
   readonly dont?: string | undefined;
-  /** The chart that shows it best. */
   readonly chart: AnyChart;
   /** Member id, or 'cluster'. */
   readonly subject: string;
-  /** What else is wrong, worst first. */
+  /** The remaining problems, worst first. */
   readonly others: readonly Problem[];
-  /** What happens and is no trouble: a burst of writes, an upgrade; each one sentence. */
+  /** One sentence for each harmless activity, such as a write burst or an upgrade. */
   readonly notes: readonly string[];
-  /** While nodes are in maintenance: whether to go on with it. */
+  /** During node maintenance, whether it is safe to continue. */
   readonly goOn?: GoOn | undefined;
 };
 
-/** The diagnosis of a view. The badge is never greener than the truth, and the headline tells what the badge is about. */
+/** The badge never understates a problem, and the headline always explains the badge. */
 export const diagnosisOf: (view: ClusterView) => Diagnosis = rememberRecent(diagnose);
 
 function diagnose(view: ClusterView): Diagnosis {
-  const row = rowFor(view);
+  const state = rowFor(view);
   const stage = stageOf(view);
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && findCauseRow({ cause })?.isNote ? [headline] : [],
   );
-  const calm = { ...noProblem, notes };
-  if (row === undefined) {
+  const base = { ...noProblem, notes };
+  if (state === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
-    const special = unused ?? endedText(view);
-    const words = special === undefined ? calmHeadline(view) : { headline: special };
-    return { ...calm, badge: healthy, ...words, effect: '', notes: notes.filter((note) => note !== unused) };
+    const override = unused ?? endedText(view);
+    const heading = override === undefined ? describeHealthy(view) : { headline: override };
+    return { ...base, badge: healthy, ...heading, effect: '', notes: notes.filter((note) => note !== unused) };
   }
-  if (row.level !== 'ok') return { ...diagnoseProblems(view, row, notes), goOn: stage?.goOn };
-  const effect = [stage?.detail, effectOf(row, view)].filter(Boolean).join(' ');
-  const badge = { word: row.word, level: row.level };
+  if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn: stage?.goOn };
+  const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
+  const badge = { word: state.word, level: state.level };
   return {
-    ...calm,
+    ...base,
     badge,
-    headline: stage?.headline ?? row.headline(view),
+    headline: stage?.headline ?? state.headline(view),
     brief: stage?.brief,
     effect,
     goOn: stage?.goOn,
   };
 }
 
-function diagnoseProblems(view: ClusterView, row: BadgeRow, notes: readonly string[]): Diagnosis {
-  const badge: Badge = { word: row.word, level: row.level, why: row.why };
-  const problems = rankProblems(view, row.id);
+function diagnoseProblems(view: ClusterView, state: BadgeRow, notes: readonly string[]): Diagnosis {
+  const badge: Badge = { word: state.word, level: state.level, why: state.why };
+  const problems = rankProblems(view, state.id);
   const [first] = problems;
-  // The state says more than the problem does when requests fail or a voter is lost.
-  const effect = (row.fails || row.word === 'AT RISK' ? undefined : first?.effect) ?? effectOf(row, view);
-  if (first === undefined) return { ...noProblem, badge, headline: row.headline(view), effect, notes };
+  // If requests fail or a voter is lost, the state describes the effect better than the problem does.
+  const effect = (state.fails || state.word === 'AT RISK' ? undefined : first?.effect) ?? describeEffect(state, view);
+  if (first === undefined) return { ...noProblem, badge, headline: state.headline(view), effect, notes };
   // Several unreachable members share one headline.
-  const isSilence = ({ isAbsence, subject }: Problem) =>
+  const isUnreachable = ({ isAbsence, subject }: Problem) =>
     isAbsence && view.members.some((member) => member.id === subject && member.access === 'down');
-  const silent = isSilence(first) ? problems.filter(isSilence) : [];
-  const others = problems.filter((one) => one !== first && !silent.includes(one) && one.severity !== 'info');
+  const down = isUnreachable(first) ? problems.filter(isUnreachable) : [];
+  const others = problems.filter((other) => other !== first && !down.includes(other) && other.severity !== 'info');
   const { why, do: steps, exports, dont, chart, subject, headline, brief, short } = first;
   const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, others, notes };
-  if (row.tellsItself && !first.explainsState) return { ...diagnosis, headline: row.headline(view) };
-  if (silent.length < 2) return { ...diagnosis, headline, brief, short };
-  const names = joinNames(silent.map((one) => labelById(view.members, one.subject)));
+  if (state.tellsItself && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
+  if (down.length < 2) return { ...diagnosis, headline, brief, short };
+  const names = joinNames(down.map((other) => labelById(view.members, other.subject)));
   return { ...diagnosis, headline: `${names} are unreachable.` };
 }
 
 const noProblem = { why: [], do: [], chart: 'load', subject: 'cluster', others: [] } as const;
 
 /** "3/3 members up. Tolerates 1 failure." */
-function calmHeadline(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
+function describeHealthy(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> {
   const { members, clusterId } = view;
   if (clusterId === undefined) return { headline: 'The metrics show no problem.' };
   const brief = `${members.filter(({ access }) => access !== 'down').length}/${members.length} ${plural(members, 'member')} up`;
@@ -104,33 +103,35 @@ function calmHeadline(view: ClusterView): Pick<Diagnosis, 'headline' | 'brief'> 
 
 function describeTolerance(view: ClusterView): string {
   const { members, quorum } = view;
-  const silent = members.filter(({ access }) => access === 'down');
-  if (silent.length > 0) return `Waiting for ${nameList(silent)}`;
+  const down = members.filter(({ access }) => access === 'down');
+  if (down.length > 0) return `Waiting for ${formatMembers(down)}`;
   const unknown = members.filter(
     ({ access, readings }) => access !== 'full' && readings.walFsyncP99.value === undefined,
   );
   if (unknown.length > 0)
-    return `Disk latency${unknown.length === members.length ? '' : ` of ${nameList(unknown)}`} is unknown`;
+    return `Disk latency${unknown.length === members.length ? '' : ` of ${formatMembers(unknown)}`} is unknown`;
   if (quorum.canLose === 0) return 'No fault tolerance';
-  const drains = listDrains(view).filter(({ memberId }) => members.some((one) => one.id === memberId && isVoter(one)));
+  const drains = listDrains(view).filter(({ memberId }) =>
+    members.some((member) => member.id === memberId && isVoter(member)),
+  );
   const refusal = drains.every((drain) => drain.answer === 'no') ? drains[0] : undefined;
   return refusal ? `Not safe to take one down: ${refusal.brief}` : `Tolerates ${plural(quorum.canLose, '# failure')}`;
 }
 
-const nameList = (members: readonly MemberView[]): string =>
+const formatMembers = (members: readonly MemberView[]): string =>
   members.length > 3 ? `${members.length} members` : members.map(({ label }) => label).join(', ');
 
 /** "No writes since 14:01:20 (51s). Reads and deletes still work." */
-function effectOf(row: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
-  const { fails } = row;
-  const works = typeof row.works === 'string' ? row.works : row.works(view);
+function describeEffect(state: Pick<BadgeRow, 'works' | 'fails'>, view: ClusterView): string {
+  const { fails } = state;
+  const works = typeof state.works === 'string' ? state.works : state.works(view);
   if (fails === undefined) return works;
   const alert = view.alerts.find(({ check, clearedAt }) => check === fails.since && clearedAt === undefined);
-  return `${fails.what}${alert === undefined ? '' : sinceText(alert, view.at)}. ${works}`.trimEnd();
+  return `${fails.what}${alert === undefined ? '' : formatSince(alert, view.at)}. ${works}`.trimEnd();
 }
 
-/** What was so when etcdoc began to look may have been so for hours. */
-function sinceText({ raisedAt, wasFound }: Alert, at: number): string {
+/** A problem that predates etcdoc's start could be hours old. */
+function formatSince({ raisedAt, wasFound }: Alert, at: number): string {
   const seconds = Math.round((at - raisedAt) / 1000);
   if (!wasFound) return ` since ${clockTime(raisedAt)} (${formatDuration(seconds)})`;
   return seconds === 0 ? '' : ` for at least ${formatDuration(seconds)}`;

@@ -1,20 +1,22 @@
-import { capitalised } from '../basics/capitalised.ts';
 import { type CheckId, isLimitId, limitedMetric } from '../basics/check-id.ts';
 import type { DiagnosticId } from '../basics/diagnostic.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
 import { formatDuration, formatValue } from '../basics/format.ts';
 import { trimPeriod } from '../basics/message.ts';
 import { worstFirst } from '../basics/severity.ts';
 import { isGiven } from '../basics/step.ts';
 import type { ClusterStateId, ProblemTraits } from '../basics/traits.ts';
 import { slowRequests } from '../causes/cause-row.ts';
-import { causeTitle, findCauseRow } from '../causes/cause-words.ts';
+import { causeOf, causeTitle, findCauseRow } from '../causes/causes.ts';
 import { checkById } from '../checks/own-limits.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import type { AnyChart, Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
+import type { Happening } from '../view/happening.ts';
 import type { ClusterView } from '../view/view.ts';
+import { rowFor } from './states.ts';
 
-/** One thing that is wrong, ready to be told: a cause, or a finding that no cause explains. */
+/** A cause, or a finding that no cause explains, prepared for display. */
 export type Problem = Pick<
   Cause,
   'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'severity' | 'subject'
@@ -29,8 +31,8 @@ export type Problem = Pick<
 };
 
 /**
- * Lists the causes and the unexplained findings: first the one that explains the cluster state, then the worst. Beside a
- * more specific problem, a symptom is listed only if it is critical, and then last.
+ * Ranks the problem that explains the cluster state first, then the rest by severity. If there is a more specific
+ * problem, symptoms are listed last, and only if they are critical.
  */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const causes = view.causes
@@ -42,39 +44,40 @@ export function rankProblems(view: ClusterView, state: ClusterStateId | undefine
       short: nameProblem(cause, causeTitle(cause)),
     }))
     .filter(({ severity, explainsState }) => severity !== 'info' || explainsState);
-  const open = view.findings.filter(
-    (one) => one.severity !== 'info' && !causes.some(({ explains }) => explains.includes(one)),
+  const unexplained = view.findings.filter(
+    (finding) => finding.severity !== 'info' && !causes.some(({ explains }) => explains.includes(finding)),
   );
-  const problems = worstFirst([...causes, ...open.map((finding) => problemOf(finding, view, state))]);
+  const problems = worstFirst([...causes, ...unexplained.map((finding) => toProblem(finding, view, state))]);
   const specific = problems.filter(({ id }) => !symptoms.has(id));
   const critical = problems.filter(({ id, severity }) => symptoms.has(id) && severity === 'critical');
   const ranked = specific.some(({ severity }) => severity !== 'info') ? [...specific, ...critical] : problems;
   const first = ranked.find(({ explainsState }) => explainsState);
-  return first ? [first, ...ranked.filter((one) => one !== first)] : ranked;
+  return first ? [first, ...ranked.filter((problem) => problem !== first)] : ranked;
 }
 
 const pickTraits = (traits: ProblemTraits | undefined, state: ClusterStateId | undefined) => ({
   diagnostic: traits?.diagnostic,
   isAbsence: traits?.isAbsence,
-  explainsState: traits?.states?.some((one) => one === state) ?? false,
+  explainsState: traits?.states?.some((id) => id === state) ?? false,
 });
 
-/** Requests are slow or fail for a while whatever else is wrong. */
+/** Almost any problem makes requests slow down or fail for a while. */
 const symptoms: ReadonlySet<string> = new Set([...slowRequests, 'linearizable-read', 'heartbeat-failures']);
 
-function problemOf(finding: Finding, { members, waits }: ClusterView, state: ClusterStateId | undefined): Problem {
+function toProblem(finding: Finding, { members, waits }: ClusterView, state: ClusterStateId | undefined): Problem {
   const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
-  const wait = waits?.[check];
+  const delay = waits?.[check];
   const traits = checkById(check);
   const names = members.map(({ label }) => label);
-  const say = (form: string) => (subject === 'cluster' ? capitalised(form, names) : `${subjectName}: ${form}`);
+  const addSubject = (message: string) =>
+    subject === 'cluster' ? capitalised(message, names) : `${subjectName}: ${message}`;
   return {
     ...pickTraits(traits, state),
     id: check,
     severity,
     subject,
-    headline: `${trimPeriod(say(text))}.`,
-    brief: finding.shorter?.slice(0, 1).map(say)[0],
+    headline: `${trimPeriod(addSubject(text))}.`,
+    brief: finding.shorter?.slice(0, 1).map(addSubject)[0],
     short: nameProblem(finding, traits?.title ?? check),
     effect: traits?.effect,
     why: [
@@ -82,7 +85,7 @@ function problemOf(finding: Finding, { members, waits }: ClusterView, state: Clu
         ? []
         : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
       ...(finding.unexplained?.evidence ?? []),
-      ...(wait ? [waitText(wait)] : []),
+      ...(delay ? [waitText(delay)] : []),
     ],
     do: [finding.unexplained?.step, remedy !== '' && remedy].filter(isGiven),
     chart: isLimitId(check) ? (limitedMetric(check) as AnyMetricId) : (traits?.chart ?? 'load'),
@@ -92,5 +95,42 @@ function problemOf(finding: Finding, { members, waits }: ClusterView, state: Clu
 const nameProblem = ({ subject, subjectName }: Pick<Finding, 'subject' | 'subjectName'>, title: string): string =>
   subject === 'cluster' ? capitalised(title) : `${subjectName}: ${title}`;
 
-/** Said of a finding whose alert the configuration holds back. */
 export const waitText = (seconds: number): string => `alerts after ${formatDuration(seconds)}`;
+
+export type FittingDiagnostic = {
+  readonly id: DiagnosticId;
+  /** The affected member's id, or 'cluster'. */
+  readonly subject: string;
+  /** The diagnostic loads etcd but has no prompt of its own, so the user must see its cost first. */
+  readonly isCostly: boolean;
+};
+
+export const isCostlyDiagnostic = (id: string | undefined): boolean => id === 'hashkv' || id === 'keyspace';
+
+/** Uses the highest-ranked problem that has a diagnostic, or else an ongoing burst. */
+export function diagnosticForView(view: ClusterView): FittingDiagnostic | undefined {
+  const notes = view.causes.filter((cause) => findCauseRow(cause)?.isNote).map(withDiagnostic);
+  return pickFirst([...rankProblems(view, rowFor(view)?.id), ...notes]);
+}
+
+/** Uses the entry's cause, or else the checks of its alerts. A resolved problem can no longer be diagnosed. */
+export function diagnosticForHappening(entry: Happening, view: ClusterView): FittingDiagnostic | undefined {
+  if (entry.endedAt !== undefined || entry.severity === 'info') return undefined;
+  const alerts = view.alerts.filter(({ key, clearedAt }) => clearedAt === undefined && entry.alertKeys?.includes(key));
+  const causes = [
+    ...alerts.flatMap((alert) => causeOf(alert, view.causes) ?? []),
+    // A cause based only on readings has no alert, so the entry names it directly.
+    ...view.causes.filter(({ cause }) => cause === entry.cause),
+  ];
+  return pickFirst([
+    ...causes.map(withDiagnostic),
+    ...alerts.map(({ check, subject }) => ({ diagnostic: checkById(check)?.diagnostic, subject })),
+  ]);
+}
+
+const withDiagnostic = (cause: Cause) => ({ diagnostic: findCauseRow(cause)?.diagnostic, subject: cause.subject });
+
+function pickFirst(problems: readonly Pick<Problem, 'diagnostic' | 'subject'>[]): FittingDiagnostic | undefined {
+  for (const { diagnostic: id, subject } of problems) if (id) return { id, subject, isCostly: isCostlyDiagnostic(id) };
+  return undefined;
+}

@@ -1,13 +1,13 @@
-import { capitalised } from '../basics/capitalised.ts';
+import { capitalised } from '../basics/did-you-mean.ts';
 import { plural } from '../basics/format.ts';
-import { findCauseRow } from '../causes/cause-words.ts';
+import { findCauseRow } from '../causes/causes.ts';
 import { worksWhileFull } from '../checks/alarms.ts';
 import { runningMaintenance } from '../maintenance/progress.ts';
 import { isHidden } from '../sample/access.ts';
 import { whyRefused } from '../sample/refusal.ts';
 import { describeUnasked, hasNoLeader, listUnaskedVoters } from '../view/quorum.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
-import type { BadgeRow } from './badge-row.ts';
+import type { Badge, BadgeRow } from './badge-row.ts';
 import { judge } from './verdict.ts';
 
 const withoutLeader = {
@@ -16,14 +16,14 @@ const withoutLeader = {
 } as const;
 
 /**
- * ★ The states, worst first. Of several reasons for refused writes the one that must be fixed first stands first:
- * without quorum no alarm can be disarmed, and free space does not repair data that differs.
+ * The states, worst first. Reasons for rejected writes are in the order in which they must be fixed: disarming an alarm
+ * needs quorum, and free space does not repair inconsistent data.
  */
 export const badges: readonly BadgeRow[] = [
   {
     word: 'NO ANSWER',
     level: 'critical',
-    // Who refuses our user has answered.
+    // A member that rejects our credentials has responded.
     holds: (view) => view.members.every(({ access }) => access === 'down') && whyRefused(view) === undefined,
     id: 'unreachable',
     headline: () => 'All members are unreachable.',
@@ -35,8 +35,8 @@ export const badges: readonly BadgeRow[] = [
     why: 'no quorum',
     holds: ({ quorum }) => quorum.state === 'lost',
     id: 'no-quorum',
-    headline: ({ quorum: { healthy: well, needed } }) =>
-      `Quorum is lost: ${plural(well, '# voter is', '# voters are')} healthy, ${needed} needed.`,
+    headline: ({ quorum: { healthy, needed } }) =>
+      `Quorum is lost: ${plural(healthy, '# voter is', '# voters are')} healthy, ${needed} needed.`,
     ...withoutLeader,
     fails: { ...withoutLeader.fails, since: 'quorum-lost' },
   },
@@ -44,7 +44,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'no leader',
-    // A member that is asked alone may be cut off from a leader that the others have.
+    // A member queried on its own can be cut off from a leader that the others still see.
     holds: (view) => view.clusterId !== undefined && hasNoLeader(view),
     id: 'no-leader',
     headline: () => 'The cluster has no leader. An election is running.',
@@ -64,7 +64,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'members disagree on data',
-    holds: alarmed('CORRUPT'),
+    holds: hasAlarm('CORRUPT'),
     id: 'corrupt',
     headline: () => 'The members disagree on data.',
     works: 'Reads work, but results can differ between members.',
@@ -74,7 +74,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'NO WRITES',
     level: 'critical',
     why: 'database full',
-    holds: alarmed('NOSPACE'),
+    holds: hasAlarm('NOSPACE'),
     id: 'nospace',
     headline: () => 'The database is full: etcd rejects all writes.',
     works: (view) => `${capitalised(worksWhileFull(view))}.`,
@@ -84,7 +84,7 @@ export const badges: readonly BadgeRow[] = [
     word: 'AT RISK',
     level: 'critical',
     why: 'unknown alarm',
-    holds: alarmed('UNKNOWN'),
+    holds: hasAlarm('UNKNOWN'),
     id: 'unknown-alarm',
     headline: () => 'An unknown alarm is active.',
     works: 'Whether writes work is unknown.',
@@ -92,37 +92,37 @@ export const badges: readonly BadgeRow[] = [
   {
     word: 'AT RISK',
     level: 'critical',
-    // A moment later it is known whether the quorum is lost, or that a leader is there which only others reach.
-    holds: ({ clusterId, members, quorum: { healthy: well, unknown = 0, needed } }) =>
+    // Transient: the next samples show whether quorum is lost, or whether a leader exists that etcdoc cannot reach.
+    holds: ({ clusterId, members, quorum: { healthy, unknown = 0, needed } }) =>
       clusterId !== undefined &&
       members.length > 0 &&
-      well + unknown < needed &&
+      healthy + unknown < needed &&
       !members.some(({ sample }) => isHidden(sample)),
     id: 'too-few-voters',
     tellsItself: true,
-    headline: ({ quorum: { healthy: well, voters, needed } }) =>
-      `Only ${well} of ${voters} voters ${plural(well, 'is', 'are')} healthy, ${needed} needed.`,
+    headline: ({ quorum: { healthy, voters, needed } }) =>
+      `Only ${healthy} of ${voters} voters ${plural(healthy, 'is', 'are')} healthy, ${needed} needed.`,
     works: 'Whether writes work is unknown.',
   },
   {
     word: 'MAINTENANCE',
     level: 'ok',
-    // It stands before the states that a planned reboot alone would bring.
-    holds: (view) => runningMaintenance(view) !== undefined && isWellButForReboot(view),
+    // Listed before the states that a planned reboot alone would trigger.
+    holds: (view) => runningMaintenance(view) !== undefined && isHealthyExceptReboot(view),
     headline: () => 'Nodes are in maintenance.',
-    works: ({ quorum: { canLose, healthy: well, voters } }) =>
-      `Reads and writes work.${canLose === 0 && well < voters ? ' If one more node fails, writes stop.' : ''}`,
+    works: ({ quorum: { canLose, healthy, voters } }) =>
+      `Reads and writes work.${canLose === 0 && healthy < voters ? ' If one more node fails, writes stop.' : ''}`,
   },
   {
     word: 'AT RISK',
     level: 'warning',
-    // A cluster of one voter can never lose one.
+    // Excludes clusters that are too small to ever tolerate a failure.
     holds: (view) => {
-      const { healthy: well, unknown = 0, voters, needed } = view.quorum;
-      return well + unknown <= needed && well + unknown >= needed && needed < voters;
+      const { healthy, unknown = 0, voters, needed } = view.quorum;
+      return healthy + unknown <= needed && healthy + unknown >= needed && needed < voters;
     },
     id: 'no-tolerance',
-    headline: ({ quorum: { healthy: well, voters } }) => `Only ${well} of ${voters} voters are healthy.`,
+    headline: ({ quorum: { healthy, voters } }) => `Only ${healthy} of ${voters} voters are healthy.`,
     works: 'Reads and writes work. If one more voter fails, writes stop.',
   },
   {
@@ -136,7 +136,7 @@ export const badges: readonly BadgeRow[] = [
   },
   {
     word: 'UNHEALTHY',
-    // Red is for what clients feel.
+    // Red is reserved for problems that affect clients.
     level: 'warning',
     holds: (view) => judge(view).verdict === 'unhealthy',
     id: 'unhealthy',
@@ -184,14 +184,24 @@ export const badges: readonly BadgeRow[] = [
   },
 ];
 
-function isWellButForReboot(view: ClusterView): boolean {
+function isHealthyExceptReboot(view: ClusterView): boolean {
   const findings = view.findings.filter(({ check }) => check !== 'planned-reboot');
   const causes = view.causes.filter(({ cause }) => cause !== 'planned-reboot');
   const rebooting = view.findings.length - findings.length;
-  const { healthy: well, voters } = view.quorum;
-  return well + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
+  const { healthy, voters } = view.quorum;
+  return healthy + rebooting >= voters && judge({ ...view, findings, causes }).verdict === 'healthy';
 }
 
-function alarmed(type: Alarm['type']) {
+function hasAlarm(type: Alarm['type']) {
   return ({ alarms }: ClusterView): boolean => alarms.some((alarm) => alarm.type === type);
 }
+
+export function badgeOf(view: ClusterView): Badge {
+  const { word, level, why } = rowFor(view) ?? healthy;
+  return { word, level, why };
+}
+
+/** The worst state that applies. Returns undefined for a healthy cluster. */
+export const rowFor = (view: ClusterView): BadgeRow | undefined => badges.find(({ holds }) => holds(view));
+
+export const healthy: Badge = { word: 'HEALTHY', level: 'ok' };

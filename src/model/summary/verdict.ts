@@ -4,30 +4,30 @@ import { hasIssue } from '../view/member-state.ts';
 import { listUnaskedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
-/** The state of the cluster in one word; `unknown` when no member could be measured. */
 export type Verdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
 
 /** The lowest severity that leads to exit code 1. */
 export type FailOn = 'warning' | 'critical';
 
-/** Exit codes of all commands that judge a cluster. Code 2 means wrong usage and never comes from here. */
+/** Exit codes of the commands that assess a cluster. Code 2 (usage error) is set elsewhere. */
 export type ExitCode = 0 | 1 | 3;
 
 export type Judgement = { readonly verdict: Verdict; readonly exitCode: ExitCode };
 
-/**
- * The verdict on a view: unhealthy with an alarm of etcd, a critical finding or cause, degraded with a warning, unknown when no member
- * could be measured.
- */
+/** An alarm or a critical problem means unhealthy, a warning degraded, and too little data unknown. */
 export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'): Judgement {
   if (view === undefined || !view.members.some(wasMeasured)) return { verdict: 'unknown', exitCode: 3 };
-  const worst = worstSeverity(view);
-  if (worst !== 'critical' && !(couldAskEnough(view) && tellsAlarms(view))) return { verdict: 'unknown', exitCode: 3 };
+  const worst = findWorstSeverity(view);
+  if (worst !== 'critical' && !(hasEnoughVoters(view) && canReadAlarms(view)))
+    return { verdict: 'unknown', exitCode: 3 };
   const fails = worst === 'critical' || (worst === 'warning' && failOn === 'warning');
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/** Whether the next samples will tell a partition from an election, diverged data from a race, or slow reads from chance. */
+/**
+ * Whether more samples are needed to tell a partition from an election, divergence from a race, or slow reads from
+ * noise.
+ */
 export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
@@ -39,27 +39,27 @@ export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
         !hasIssue(member, 'cut-off')),
   );
 
-/** A refusal, and a metrics page without numbers, are answers that tell nothing. */
+/** A rejected request or an empty metrics page is a response without data. */
 const wasMeasured = ({ sample }: MemberView): boolean => seesLeader(sample) !== undefined;
 
-/** Whether enough voters could be asked, or the missing ones failed by themselves and not because of our own system. */
-const couldAskEnough = ({ quorum, members, unasked }: ClusterView): boolean =>
+/** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
+const hasEnoughVoters = ({ quorum, members, unasked }: ClusterView): boolean =>
   listUnaskedVoters({ unasked }).length === 0 &&
   ((quorum.state === 'ok' ? quorum.healthy + (quorum.unknown ?? 0) : quorum.healthy) >= quorum.needed ||
     !members.some(({ sample }) => isHidden(sample)));
 
-/** With an alarm on, a cluster with a leader and fast disks refuses every write. */
-const tellsAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));
+/** Alarms must be readable, because an alarm blocks all writes in a cluster that otherwise looks healthy. */
+const canReadAlarms = ({ members }: ClusterView): boolean => !hidesAlarms(members.map(({ sample }) => sample));
 
-/** A cause can be more severe than its findings, so causes count too. Alarms and divergence count under every rule set. */
-const worstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
+/** Causes count because they can outrank their findings. Alarms and divergence count under every rule set. */
+const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>
   alarms.length > 0 || members.some((member) => hasIssue(member, 'diverged'))
     ? 'critical'
     : [...findings, ...causes].map(({ severity }) => severity).reduce(worseSeverity, 'info');
 
 const verdicts: Readonly<Record<Severity, Verdict>> = { critical: 'unhealthy', warning: 'degraded', info: 'healthy' };
 
-/** The exit code for the results of several diagnostics: 1 when one is at or above `failOn`, 3 when all are unknown. */
+/** The exit code for several diagnostics: 1 if any reaches `failOn`, 3 if all are unknown. */
 export function judgeLevels(levels: readonly Level[], failOn: FailOn = 'critical'): ExitCode {
   if (levels.includes('critical') || (failOn === 'warning' && levels.includes('warning'))) return 1;
   return levels.every((level) => level === 'unknown') ? 3 : 0;

@@ -13,7 +13,7 @@ import type { MetricSet } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { createSpans, type Spans } from './spans.ts';
 
-/** The metrics whose worst value a report names. */
+/** A report lists the worst value of these metrics. */
 export const latencyMetrics: readonly MetricId[] = [
   'walFsyncP99',
   'backendCommitP99',
@@ -22,10 +22,9 @@ export const latencyMetrics: readonly MetricId[] = [
   'grpcP99',
 ];
 
-/** The metrics that a report draws. */
 export const chartMetrics: readonly MetricId[] = ['writesPerSecond', 'walFsyncP99', 'backendCommitP99', 'dbSizeBytes'];
 
-/** The metrics whose events a report counts, and what one event is called. */
+/** The failures that a report counts, with the noun for each. */
 export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
   ['proposalsFailedPerSecond', 'proposal'],
   ['grpcFailedRatio', 'request'],
@@ -34,14 +33,13 @@ export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
 /** The values of the series `state`. A column with several samples shows the highest. */
 export const memberStates = { answers: 0, leads: 1, away: 2 } as const;
 
-/** The name of a member's series in a column. */
-export const seriesKey = (memberId: string, what: MetricId | 'state'): string => `${what} ${memberId}`;
+export const seriesKey = (memberId: string, series: MetricId | 'state'): string => `${series} ${memberId}`;
 
-/** One member over a period. A metric that it never gave has no entry. */
+/** One member's statistics over a period. Metrics that it never reported have no entry. */
 export type MemberPeriod = {
   readonly id: string;
   readonly label: string;
-  /** Undefined when it could never be asked. */
+  /** Undefined if the member could never be queried. */
   readonly away: Spans | undefined;
   readonly restarts: number;
   readonly worst: ReadonlyMap<MetricId, { readonly value: number; readonly at: number }>;
@@ -51,18 +49,18 @@ export type MemberPeriod = {
 /** `add` returns the values of the member's series at that moment. */
 export type MemberCounter = { add(moment: Moment): [key: string, value: number][]; result(): MemberPeriod };
 
-const readMetrics: ReadonlySet<MetricId> = new Set([...latencyMetrics, ...chartMetrics]);
+const trackedMetrics: ReadonlySet<MetricId> = new Set([...latencyMetrics, ...chartMetrics]);
 
 export function createMemberPeriod(id: string): MemberCounter {
-  const away = createSpans();
+  const downtime = createSpans();
   const worst = new Map<MetricId, { value: number; at: number }>();
   const failures = new Map<MetricId, number>();
   let label = '';
-  let wasAsked = false;
+  let wasQueried = false;
   let restarts = 0;
   let page: { readonly set: MetricSet; readonly at: number } | undefined;
 
-  /** From page to page, however far apart: a counter also tells what failed while nobody looked. */
+  /** Compares consecutive metrics pages however far apart, so that failures during a gap are counted too. */
   function countFailures(moment: Moment, member: MemberSample): void {
     if (!member.metrics) return;
     const [before, to] = [page, member.metrics.set];
@@ -79,9 +77,9 @@ export function createMemberPeriod(id: string): MemberCounter {
     }
   }
 
-  function read(moment: Moment, member: MemberSample): [string, number][] {
+  function readValues(moment: Moment, member: MemberSample): [string, number][] {
     const context = metricContextAt(moment, member, usualWindow);
-    return [...readMetrics].flatMap((metric): [string, number][] => {
+    return [...trackedMetrics].flatMap((metric): [string, number][] => {
       const { value } = evaluate(registry[metric].recipe, context);
       if (value === undefined || !Number.isFinite(value)) return [];
       if (value > (worst.get(metric)?.value ?? -1)) worst.set(metric, { value, at: moment.at });
@@ -93,23 +91,23 @@ export function createMemberPeriod(id: string): MemberCounter {
     add(moment) {
       const member = moment.member(id);
       const state = member && stateOf(moment, member);
-      away.add(moment, state && state === 'away');
+      downtime.add(moment, state && state === 'away');
       if (member) label = labelAmong(moment.sample.members, member);
       if (!member || !state) return [];
-      wasAsked = true;
+      wasQueried = true;
       if (lastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
       countFailures(moment, member);
-      return [[seriesKey(id, 'state'), memberStates[state]], ...read(moment, member)];
+      return [[seriesKey(id, 'state'), memberStates[state]], ...readValues(moment, member)];
     },
-    result: () => ({ id, label, away: wasAsked ? away.result() : undefined, restarts, worst, failures }),
+    result: () => ({ id, label, away: wasQueried ? downtime.result() : undefined, restarts, worst, failures }),
   };
 }
 
-/** Undefined where the member could not be asked. */
+/** Returns undefined if the member could not be queried. */
 export function stateOf(moment: Moment, member: MemberSample): keyof typeof memberStates | undefined {
   if (unstarted(member) || isHidden(member)) return undefined;
   const steps = moment.changes('nodeSteps').at(-1)?.value ?? [];
-  if (!answered(member) || steps.some((one) => one.memberId === member.id && isDown(one))) return 'away';
+  if (!answered(member) || steps.some((node) => node.memberId === member.id && isDown(node))) return 'away';
   const leader = moment.changes('leader').at(-1)?.value;
   return leader?.state === 'leader' && leader.id === member.id ? 'leads' : 'answers';
 }

@@ -1,29 +1,30 @@
 import { getOrCreate } from '../../basics/get-or-create.ts';
+import { compareSeverity } from '../../basics/severity.ts';
 import { createHistory, isContinuous } from '../../history/history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeSteps } from '../../history/node-steps.ts';
 import { writesState } from '../../history/writes-pause.ts';
+import { alarmsIn } from '../../sample/alarms.ts';
 import { reportedLeader } from '../../sample/reported-leader.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
+import type { Happening } from '../../view/happening.ts';
 import { leaderChanges } from '../../view/leadership.ts';
+import { revisionOf } from '../../view/revision.ts';
 import type { ClusterView } from '../../view/view.ts';
-import { type Column, createColumns } from './columns.ts';
-import { createKeptHappenings, type KeptHappenings } from './kept-happenings.ts';
 import { createMemberPeriod, type MemberCounter, type MemberPeriod, stateOf } from './member-period.ts';
-import { createRevisionWatch, type DataVerdict } from './revisions.ts';
 import { createSpans, noSpans, type Spans, withSpan } from './spans.ts';
 
-/** What a report says of the time from one sample to another. Times are wall ms. */
+/** The statistics of a time range, for reports. Times are wall-clock ms. */
 export type Period = KeptHappenings & {
   readonly from: number;
   readonly to: number;
   readonly samples: number;
-  /** The elapsed time, and the part of it without samples. A clock that was set changes neither. */
+  /** The elapsed time, and the part of it without samples. Clock adjustments affect neither. */
   readonly seconds: number;
   readonly missingSeconds: number;
-  /** The longest interval that was set. */
+  /** The longest configured poll interval. */
   readonly intervalSeconds: number;
-  /** Where samples are missing. One that ends before it begins is a clock that was set back. */
+  /** Spans without samples. A gap that ends before it begins means that the clock was set back. */
   readonly gaps: Spans;
   readonly clusterId: string | undefined;
   readonly members: readonly MemberPeriod[];
@@ -36,35 +37,35 @@ export type Period = KeptHappenings & {
   readonly columns: readonly Column[];
 };
 
-/** When the cluster was without something, and when that is not known. */
+/** The spans in which the leader or writes were unavailable, and those in which that is unknown. */
 export type Availability = { readonly without: Spans; readonly unknown: Spans; readonly wasKnown: boolean };
 
 /** The series that is 1 while writes fail, and 0 while they work. */
 export const writesKey = 'writes';
 
 export type PeriodCounter = {
-  /** Takes each sample in order, also those before the period: rates need them. */
+  /** Takes every sample in order, including those before the period, which rates need. */
   add(sample: ClusterSample): void;
-  /** Takes what a view tells of the past. A view forgets the oldest, so a long period needs each one. */
+  /** Records the view's timeline. Views evict old entries, so a long period needs every view. */
   note(view: ClusterView): void;
   /** Undefined while the period has no sample. */
   result(): Period | undefined;
 };
 
-/** The longest window read here, of seven members at the shortest interval. */
-const heldMemberSamples = 2000;
+/** Covers the longest window used here, for seven members at the shortest interval. */
+const maxMemberSamples = 2000;
 
-/** Sums up the samples from wall ms `since` on, in memory that does not grow with their number. */
+/** Aggregates the samples from `since` (wall-clock ms) on, in constant memory. */
 export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
-  const history = createHistory(heldMemberSamples);
+  const history = createHistory(maxMemberSamples);
   const members = new Map<string, MemberCounter>();
   const [leader, writes] = [createAvailability(), createAvailability()];
-  const [revisions, columns, happenings] = [createRevisionWatch(), createColumns(), createKeptHappenings(since)];
+  const [revisions, columns, archive] = [createRevisionWatch(), createColumns(), createKeptHappenings(since)];
   const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
   let nodeSteps: readonly NodeSteps[] = [];
   let last: ClusterSample | undefined;
 
-  function count(moment: Moment): void {
+  function countSample(moment: Moment): void {
     counts.samples += 1;
     counts.intervalSeconds = Math.max(counts.intervalSeconds, moment.sample.intervalSeconds);
     if (last) {
@@ -83,42 +84,42 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodCounter {
     add(sample) {
       const moment = history.push(sample);
       if (sample.at < since) return;
-      count(moment);
+      countSample(moment);
       revisions.add(sample);
       const fails = { work: false, fail: true, unknown: undefined }[writesState(moment)];
       writes.add(moment, fails);
-      leader.add(moment, lacksLeader(moment));
+      leader.add(moment, isLeaderless(moment));
       for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
       const values = new Map([...members.values()].flatMap((member) => member.add(moment)));
       columns.add(moment, fails === undefined ? values : values.set(writesKey, Number(fails)));
     },
     note(view) {
-      happenings.add(view.happenings ?? []);
+      archive.add(view.happenings ?? []);
       nodeSteps = view.nodeSteps ?? [];
     },
     result() {
-      const all = columns.result();
-      const [from, to] = [all[0]?.at, all.at(-1)?.lastAt];
+      const chart = columns.result();
+      const [from, to] = [chart[0]?.at, chart.at(-1)?.lastAt];
       if (from === undefined || to === undefined) return undefined;
       return {
         ...counts,
-        ...happenings.result(),
+        ...archive.result(),
         from,
         to,
         clusterId: last?.clusterId,
-        members: [...members.values()].map((one) => one.result()).sort((a, b) => a.label.localeCompare(b.label)),
+        members: [...members.values()].map((member) => member.result()).sort((a, b) => a.label.localeCompare(b.label)),
         nodeSteps: nodeSteps.filter(({ uncordonedAt = to, backAt = 0 }) => Math.max(uncordonedAt, backAt) >= from),
         leader: leader.result(),
         writes: writes.result(),
         data: revisions.result(),
-        columns: all,
+        columns: chart,
       };
     },
   };
 }
 
-/** Followers name a leader that has ended until they elect another: one that does not answer may lead or not. */
-function lacksLeader(moment: Moment): boolean | undefined {
+/** Followers report an exited leader until the next election, so an unreachable leader means unknown. */
+function isLeaderless(moment: Moment): boolean | undefined {
   const leader = reportedLeader(moment.sample);
   if (leader.state !== 'leader') return leader.state === 'none' ? true : undefined;
   const member = moment.member(leader.id);
@@ -126,14 +127,147 @@ function lacksLeader(moment: Moment): boolean | undefined {
 }
 
 function createAvailability() {
-  const [without, unknown] = [createSpans(), createSpans()];
+  const [unavailable, unknown] = [createSpans(), createSpans()];
   let wasKnown = false;
   return {
-    add(moment: Moment, isWithout: boolean | undefined): void {
-      without.add(moment, isWithout);
-      unknown.add(moment, isWithout === undefined);
-      wasKnown ||= isWithout !== undefined;
+    add(moment: Moment, isUnavailable: boolean | undefined): void {
+      unavailable.add(moment, isUnavailable);
+      unknown.add(moment, isUnavailable === undefined);
+      wasKnown ||= isUnavailable !== undefined;
     },
-    result: (): Availability => ({ without: without.result(), unknown: unknown.result(), wasKnown }),
+    result: (): Availability => ({ without: unavailable.result(), unknown: unknown.result(), wasKnown }),
   };
+}
+
+export type KeptHappening = Omit<Happening, 'events'>;
+
+/** The timeline of a period, oldest first, and the number of entries dropped to bound its size. */
+export type KeptHappenings = { readonly happenings: readonly KeptHappening[]; readonly leftOut: number };
+
+type TimelineArchive = { add(entries: readonly Happening[]): void; result(): KeptHappenings };
+
+const maxArchivedEntries = 500;
+
+/** Retains timeline entries after the view evicts them. Skips entries that ended before `since` (wall-clock ms). */
+export function createKeptHappenings(since: number): TimelineArchive {
+  let latest: readonly Happening[] = [];
+  let archived: KeptHappening[] = [];
+  let leftOut = 0;
+  const isInPeriod = ({ endedAt = since }: KeptHappening): boolean => endedAt >= since;
+  return {
+    add(entries) {
+      if (entries === latest) return;
+      const ids = new Set(entries.map(({ id }) => id));
+      const evicted = latest.filter((entry) => !ids.has(entry.id) && isInPeriod(entry) && !wasMerged(entry, entries));
+      latest = entries;
+      if (evicted.length === 0) return;
+      const merged = [...archived, ...evicted.map(({ events, ...entry }) => entry)];
+      archived = merged
+        .sort((a, b) => compareSeverity(a.severity, b.severity) || b.at - a.at)
+        .slice(0, maxArchivedEntries);
+      leftOut += merged.length - archived.length;
+    },
+    result() {
+      const byId = new Map([...archived, ...latest.filter(isInPeriod).toReversed()].map((entry) => [entry.id, entry]));
+      return { happenings: [...byId.values()].sort((a, b) => a.at - b.at), leftOut };
+    },
+  };
+}
+
+/** An entry also leaves the view when it is merged into another. */
+const wasMerged = ({ endedAt, events }: Happening, entries: readonly Happening[]): boolean =>
+  endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
+
+/** Whether the revisions of a period show data loss. `untold` means too few revisions. Times are wall-clock ms. */
+export type DataVerdict =
+  | { readonly kind: 'kept' | 'behind'; readonly from: bigint; readonly to: bigint }
+  | { readonly kind: 'went-back'; readonly at: number; readonly from: bigint; readonly to: bigint }
+  | { readonly kind: 'other-cluster' | 'corrupt'; readonly at: number }
+  | { readonly kind: 'untold' };
+
+type RevisionTracker = { add(sample: ClusterSample): void; result(): DataVerdict };
+
+/** Checks that the cluster retains every revision that any member has reported. */
+export function createRevisionWatch(): RevisionTracker {
+  let clusterId: string | undefined;
+  let first: bigint | undefined;
+  let last: bigint | undefined;
+  let highest = 0n;
+  let suspected: DataVerdict | undefined;
+  let rollback: DataVerdict | undefined;
+  let anomaly: DataVerdict | undefined;
+  return {
+    add(sample) {
+      const { at } = sample;
+      clusterId ??= sample.clusterId;
+      if ((sample.clusterId ?? clusterId) !== clusterId) anomaly ??= { kind: 'other-cluster', at };
+      if (alarmsIn(sample).some(({ type }) => type === 'CORRUPT')) anomaly ??= { kind: 'corrupt', at };
+      const revision = revisionOf(sample);
+      last = first === undefined ? undefined : revision;
+      first ??= revision;
+      if (revision === undefined) return;
+      const isLower = revision < highest && isLeaderCaughtUp(sample);
+      // Require two samples in a row, because a new leader learns the commit index only with its first entry.
+      if (isLower) rollback ??= suspected;
+      suspected = isLower ? { kind: 'went-back', at, from: highest, to: revision } : undefined;
+      if (revision > highest) highest = revision;
+    },
+    result() {
+      const problem = rollback ?? anomaly;
+      if (problem) return problem;
+      if (first === undefined || last === undefined) return { kind: 'untold' };
+      return last < highest ? { kind: 'behind', from: highest, to: last } : { kind: 'kept', from: first, to: last };
+    },
+  };
+}
+
+/** A follower can lag, and so can a leader that is still applying entries. */
+const isLeaderCaughtUp = ({ members }: ClusterSample): boolean =>
+  members.some(({ id, status }) => status?.leaderId === id && status.appliedIndex === status.raftIndex);
+
+/** One chart column: the times of its first and last sample (wall-clock ms), and the maximum of each series. */
+export type Column = {
+  readonly at: number;
+  readonly lastAt: number;
+  readonly followsGap: boolean;
+  readonly values: ReadonlyMap<string, number>;
+};
+
+export const mostColumns = 700;
+
+type Downsampler = { add(moment: Moment, values: Column['values']): void; result(): readonly Column[] };
+
+/** Downsamples to a bounded number of columns by doubling their width whenever there are too many. */
+export function createColumns(): Downsampler {
+  let columns: Column[] = [];
+  let widthMs = 250;
+  let followsGap = false;
+  const append = (column: Column): void => {
+    const last = columns.at(-1);
+    if (last && Math.floor(last.at / widthMs) === Math.floor(column.at / widthMs))
+      columns.splice(-1, 1, mergeColumns(last, column));
+    else columns.push(column);
+  };
+  return {
+    add({ at, before }, values) {
+      followsGap ||= before === undefined;
+      // After the clock is set back, skip the time range that is already covered.
+      if (at < (columns.at(-1)?.lastAt ?? at)) return;
+      append({ at, lastAt: at, followsGap, values });
+      followsGap = false;
+      while (columns.length > mostColumns) {
+        const narrow = columns;
+        columns = [];
+        widthMs *= 2;
+        narrow.forEach(append);
+      }
+    },
+    result: () => [...columns],
+  };
+}
+
+function mergeColumns(first: Column, second: Column): Column {
+  const values = new Map(first.values);
+  for (const [key, value] of second.values) values.set(key, Math.max(value, values.get(key) ?? value));
+  return { at: first.at, lastAt: second.lastAt, followsGap: first.followsGap || second.followsGap, values };
 }

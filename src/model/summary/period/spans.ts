@@ -1,20 +1,19 @@
 import type { Moment } from '../../history/moment.ts';
 
-/** A time in which something was so, in wall ms: from the first sample with it to the first without. */
+/** An interval in wall-clock ms, from the first sample that meets a condition to the first that does not. */
 export type Span = {
   readonly at: number;
   readonly endedAt: number;
-  /** Its beginning or its end was not seen: it lasted at least this long. */
+  /** The start or end was not observed, so the duration is a lower bound. */
   readonly isCut: boolean;
 };
 
-/** All times in which something was so. */
 export type Spans = {
   readonly count: number;
   readonly seconds: number;
-  /** The longest of them, longest first. */
+  /** The longest spans, in descending order. */
   readonly longest: readonly Span[];
-  /** Whether it was so at the last sample. */
+  /** The condition was still true at the last sample. */
   readonly goesOn: boolean;
 };
 
@@ -22,30 +21,30 @@ export const noSpans: Spans = { count: 0, seconds: 0, longest: [], goesOn: false
 
 export const secondsOf = ({ at, endedAt }: Span): number => Math.max(0, endedAt - at) / 1000;
 
-const mostKept = 50;
+const maxSpans = 50;
 
 export const withSpan = (spans: Spans, span: Span): Spans => ({
   ...spans,
   count: spans.count + 1,
   seconds: spans.seconds + secondsOf(span),
-  longest: [...spans.longest, span].sort((a, b) => secondsOf(b) - secondsOf(a)).slice(0, mostKept),
+  longest: [...spans.longest, span].sort((a, b) => secondsOf(b) - secondsOf(a)).slice(0, maxSpans),
 });
 
-type SpanCounter = { add(moment: Moment, isSo: boolean | undefined): void; result(): Spans };
+type SpanTracker = { add(moment: Moment, isActive: boolean | undefined): void; result(): Spans };
 
-/** Is told at each moment whether something is so, or undefined where that is not known. No span reaches over that, or over a gap. */
-export function createSpans(): SpanCounter {
+/** Tracks a condition over time. An unknown value or a gap in the samples ends the current span. */
+export function createSpans(): SpanTracker {
   let ended = noSpans;
   let open: Span | undefined;
-  let was: boolean | undefined;
+  let wasActive: boolean | undefined;
   return {
-    add({ at, before }, isSo) {
-      if (open && (!before || !isSo)) {
-        ended = withSpan(ended, before && isSo === false ? { ...open, endedAt: at } : { ...open, isCut: true });
+    add({ at, before }, isActive) {
+      if (open && (!before || !isActive)) {
+        ended = withSpan(ended, before && isActive === false ? { ...open, endedAt: at } : { ...open, isCut: true });
         open = undefined;
       }
-      if (isSo) open = { at, isCut: !before || was === undefined, ...open, endedAt: at };
-      was = isSo;
+      if (isActive) open = { at, isCut: !before || wasActive === undefined, ...open, endedAt: at };
+      wasActive = isActive;
     },
     result: () => (open ? { ...withSpan(ended, { ...open, isCut: true }), goesOn: true } : ended),
   };
