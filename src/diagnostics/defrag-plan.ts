@@ -2,7 +2,6 @@ import { formatBytes } from '../model/basics/format.ts';
 import { type DefragPlan, planDefrag } from '../model/maintenance/defrag-plan.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
 
-/** What a rolling defragmentation would return, member by member, and in which order. */
 export const defragPlan: Diagnostic = {
   id: 'defrag-plan',
   title: 'Defragmentation plan',
@@ -12,17 +11,17 @@ export const defragPlan: Diagnostic = {
   run: async ({ view }) => conclude(planDefrag(view)),
 };
 
-const size = (bytes: number | undefined) => (bytes === undefined ? '-' : formatBytes(bytes));
+const toCell = (bytes: number | undefined) => (bytes === undefined ? '-' : formatBytes(bytes));
 
 function conclude(plan: DefragPlan): Conclusion {
   const { steps, skipped, warnings } = plan;
-  const returned = steps.reduce((sum, step) => sum + step.returnsBytes, 0);
-  const known = steps.length + skipped.length > 0;
+  const freedBytes = steps.reduce((sum, step) => sum + step.returnsBytes, 0);
+  const hasMembers = steps.length + skipped.length > 0;
   return {
-    verdict: !known ? 'unknown' : steps.length > 0 || warnings.length > 0 ? 'warning' : 'ok',
+    verdict: !hasMembers ? 'unknown' : steps.length > 0 || warnings.length > 0 ? 'warning' : 'ok',
     summary:
       steps.length > 0
-        ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(returned)}`
+        ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(freedBytes)}`
         : 'no member needs defragmentation',
     table: {
       columns: ['STEP', 'MEMBER', 'SIZE', 'IN USE', 'RETURNS', 'WHY'],
@@ -35,7 +34,13 @@ function conclude(plan: DefragPlan): Conclusion {
           formatBytes(step.returnsBytes),
           step.because,
         ]),
-        ...skipped.map((skip) => ['-', skip.label, size(skip.sizeBytes), size(skip.inUseBytes), '-', skip.because]),
+        ...skipped.map((skip) => [
+          '-',
+          skip.label,
+          ...[skip.sizeBytes, skip.inUseBytes].map(toCell),
+          '-',
+          skip.because,
+        ]),
       ],
     },
     notes: [

@@ -14,8 +14,7 @@ import { object } from './object/object.ts';
 import { perf } from './perf/perf.ts';
 import { writers } from './writers.ts';
 
-/** ★ The diagnostics. */
-const table: Readonly<Record<DiagnosticId, Diagnostic | DiagnosticWithArgument>> = {
+const diagnosticsById: Readonly<Record<DiagnosticId, Diagnostic | DiagnosticWithArgument>> = {
   health,
   hashkv: hashKv,
   network,
@@ -31,19 +30,18 @@ const table: Readonly<Record<DiagnosticId, Diagnostic | DiagnosticWithArgument>>
   backup,
 };
 
-/** All of them as they are listed. */
-export const diagnosticEntries: readonly DiagnosticEntry[] = diagnosticIds.map((id) => table[id]);
+/** In display order. */
+export const diagnosticEntries: readonly DiagnosticEntry[] = diagnosticIds.map((id) => diagnosticsById[id]);
 
-/** Those that run without being told anything. */
+/** The diagnostics that take no argument. */
 export const diagnostics: readonly Diagnostic[] = diagnosticIds.flatMap((id) => {
-  const entry = table[id];
-  return 'of' in entry ? [] : [entry];
+  const entry = diagnosticsById[id];
+  return 'run' in entry ? [entry] : [];
 });
 
-/** A diagnostic as a person asked for it. */
 export type WantedDiagnostic = { readonly id: DiagnosticId; readonly argument?: string | undefined };
 
 export function diagnosticFor({ id, argument = '' }: WantedDiagnostic, options: ArgumentOptions): Diagnostic {
-  const entry = table[id];
-  return 'of' in entry ? entry.of(argument, options) : entry;
+  const entry = diagnosticsById[id];
+  return 'run' in entry ? entry : entry.of(argument, options);
 }

@@ -1,16 +1,17 @@
 import { EtcdError } from '../collector/wire/etcd-error.ts';
 import { plural } from '../model/basics/format.ts';
-import type { MemberView } from '../model/view/view.ts';
+import { refusesStatus } from '../model/sample/access.ts';
+import type { MemberView, Role } from '../model/view/view.ts';
 import { answerWithin } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
 import { type DiagnosticContext, type Progress, progress } from './diagnostic.ts';
 
-/** What came of one call. `refused`: the member answered and rejected our user or password. */
+/** `refused` means that the member responded but rejected the credentials. */
 export type Asked<T> =
   | { readonly value: T; readonly error?: undefined; readonly refused?: undefined }
   | { readonly value?: undefined; readonly error: string; readonly refused: boolean };
 
-/** Calls a member within the deadline, and does not reject. */
+/** Runs the call with a deadline. Never rejects. */
 export async function ask<T>(
   { deadlineMs, signal }: Pick<DiagnosticContext, 'deadlineMs' | 'signal'>,
   call: () => Promise<T>,
@@ -25,27 +26,53 @@ export async function ask<T>(
 export type MemberAnswer<T> = { readonly member: MemberView; readonly value: T };
 
 /**
- * Asks all members at the same time and yields progress as each one answers. Returns the answers in the order of the
- * members, or undefined when the run is cancelled. `ask` must not reject, and keeps its own deadline.
+ * Calls all members in parallel and yields progress as they respond. Returns the results in member order, or undefined
+ * if canceled. `call` must not reject and must enforce its own deadline.
  */
 export async function* eachMember<T>(
   members: readonly MemberView[],
   { signal }: Pick<DiagnosticContext, 'signal'>,
-  ask: (member: MemberView) => Promise<T>,
+  call: (member: MemberView) => Promise<T>,
 ): AsyncGenerator<Progress, readonly MemberAnswer<T>[] | undefined> {
   const total = members.length;
-  const answers = new Map<string, MemberAnswer<T>>();
+  const results = new Map<string, MemberAnswer<T>>();
   const pending = new Map(
-    members.map((member) => [member.id, ask(member).then((value): MemberAnswer<T> => ({ member, value }))]),
+    members.map((member) => [member.id, call(member).then((value): MemberAnswer<T> => ({ member, value }))]),
   );
   yield progress(0, total, `querying ${plural(total, '# member')}`);
   while (pending.size > 0 && !signal.aborted) {
-    const answer = await Promise.race(pending.values());
-    pending.delete(answer.member.id);
-    answers.set(answer.member.id, answer);
+    const result = await Promise.race(pending.values());
+    pending.delete(result.member.id);
+    results.set(result.member.id, result);
     if (signal.aborted) break;
-    yield progress(answers.size, total, `${answer.member.label} is done`);
+    yield progress(results.size, total, `${result.member.label} is done`);
   }
   if (signal.aborted) return undefined;
-  return members.flatMap((member) => answers.get(member.id) ?? []);
+  return members.flatMap((member) => results.get(member.id) ?? []);
+}
+
+/** Followers are less busy than the leader, and learners can lag. A member that denies Status has no known role. */
+const rolePreference: readonly Role[] = ['follower', 'leader', 'learner', 'unknown'];
+
+/** Tries the members in order until a call succeeds. Rejects with the last error. */
+export async function* anyMember<T>(
+  { view, signal }: Pick<DiagnosticContext, 'view' | 'signal'>,
+  call: (member: MemberView) => AsyncGenerator<Progress, T>,
+): AsyncGenerator<Progress, T> {
+  const members = view.members
+    .filter(
+      ({ access, role, sample }) =>
+        (access === 'full' || access === 'api-only' || refusesStatus(sample)) && rolePreference.includes(role),
+    )
+    .toSorted((a, b) => rolePreference.indexOf(a.role) - rolePreference.indexOf(b.role));
+  let lastError: unknown = new Error('all members are unreachable');
+  for (const member of members) {
+    try {
+      return yield* call(member);
+    } catch (error) {
+      signal.throwIfAborted();
+      lastError = error;
+    }
+  }
+  throw lastError;
 }

@@ -4,13 +4,14 @@ import type { MemberView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
 import { type Asked, ask, eachMember, type MemberAnswer } from './each-member.ts';
 
-/** The answer of a member to HashKV. */
 type Hash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
 
-/** Members whose hashes may be compared: for each hash the labels of those that have it. More than one is a mismatch. */
+type HashResult = MemberAnswer<Asked<Hash>>;
+
+/** The labels of members with comparable hashes, grouped by hash. More than one entry is a mismatch. */
 type HashGroup = readonly (readonly string[])[];
 
-/** A member reads its whole database for the hash, so the call may take this many times the usual deadline. */
+/** HashKV reads the whole database, so it gets a multiple of the normal deadline. */
 const hashDeadlineFactor = 12;
 
 /** Compares the hashes of all voters at the highest revision that every one of them has. */
@@ -22,78 +23,78 @@ export const hashKv: Extract<Diagnostic, { needs: 'members'; effect: 'read' }> =
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   async *run(context) {
     const voters = context.view.members.filter((member) => member.role !== 'learner' && member.role !== 'unstarted');
-    const revisions = yield* eachMember(voters, context, (member) => ask(context, () => revisionOf(member, context)));
+    const revisions = yield* eachMember(voters, context, (member) =>
+      ask(context, () => fetchRevision(member, context)),
+    );
     if (!revisions) return undefined;
-    const revision = revisions.reduce<bigint | undefined>((least, { value }) => {
-      if (value.error !== undefined) return least;
-      return least === undefined || value.value < least ? value.value : least;
+    const revision = revisions.reduce<bigint | undefined>((min, { value }) => {
+      if (value.error !== undefined) return min;
+      return min === undefined || value.value < min ? value.value : min;
     }, undefined);
-    if (revision === undefined) return unreachable(revisions);
+    if (revision === undefined) return concludeUnreachable(revisions);
     const reached = revisions.filter(({ value }) => value.error === undefined).map(({ member }) => member);
     const longContext = { ...context, deadlineMs: context.deadlineMs * hashDeadlineFactor };
     const hashes = yield* eachMember(reached, context, (member) =>
       ask(longContext, () => context.client(member.id).hashKv(revision, longContext.deadlineMs, context.signal)),
     );
     if (!hashes) return undefined;
-    const silent = revisions.filter(({ value }) => value.error !== undefined);
-    const found = conclude(revision, [...hashes, ...silent] as MemberAnswer<Asked<Hash>>[], context);
-    return found.verdict === 'ok' && isOn(context.view, 'CORRUPT') ? withLastWrites(found, revisions) : found;
+    const failed = revisions.filter(({ value }) => value.error !== undefined);
+    const conclusion = conclude(revision, [...hashes, ...failed] as HashResult[], context);
+    return conclusion.verdict === 'ok' && isOn(context.view, 'CORRUPT')
+      ? checkLostWrites(conclusion, revisions)
+      : conclusion;
   },
 };
 
-/** A member that lacks the last writes has the same hash up to there. That shows only while nothing can be written. */
-function withLastWrites(found: Conclusion, revisions: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
+/** A member that lost its latest writes still has a matching hash. The gap shows only while writes are blocked. */
+function checkLostWrites(conclusion: Conclusion, revisions: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
   const sides = [...Map.groupBy(revisions, ({ value }) => value.value)].map(
-    ([revision, same]) => `${namesOf(same.map(({ member }) => member))} at ${revision}`,
+    ([revision, matching]) => `${namesOf(matching.map(({ member }) => member))} at ${revision}`,
   );
-  if (sides.length === 1) return found;
+  if (sides.length === 1) return conclusion;
   return {
-    ...found,
+    ...conclusion,
     verdict: 'warning',
     summary: `members are at different revisions although the CORRUPT alarm blocks all writes: ${sides.join(' vs ')}`,
     notes: [
-      ...found.notes,
+      ...conclusion.notes,
       'If a member has just joined, run this again after it has caught up. A member that stays behind has lost writes.',
     ],
   };
 }
 
-async function revisionOf(member: MemberView, { client, deadlineMs, signal }: DiagnosticContext): Promise<bigint> {
+async function fetchRevision(member: MemberView, { client, deadlineMs, signal }: DiagnosticContext): Promise<bigint> {
   return (await client(member.id).status(deadlineMs, signal)).status.revision;
 }
 
-function unreachable(answers: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
+function concludeUnreachable(results: readonly MemberAnswer<Asked<bigint>>[]): Conclusion {
   return {
     verdict: 'unknown',
     summary: 'no voter reported its revision',
-    notes: answers.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
+    notes: results.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
     data: { revision: null, members: [] },
   };
 }
 
-function conclude(
-  revision: bigint,
-  answers: readonly MemberAnswer<Asked<Hash>>[],
-  { view }: DiagnosticContext,
-): Conclusion {
+function conclude(revision: bigint, results: readonly HashResult[], { view }: DiagnosticContext): Conclusion {
   const groups = compareHashes(
-    answers.flatMap(({ member, value }) =>
+    results.flatMap(({ member, value }) =>
       value.error === undefined ? [{ label: member.label, ...value.value }] : [],
     ),
     revision,
   );
-  const failed = answers.filter(({ value }) => value.error !== undefined);
+  const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
   return {
-    verdict: verdictOf(mismatched, groups, failed.length),
-    summary: summaryOf(revision, mismatched, groups, failed),
+    verdict: decideVerdict(mismatched, groups, failed.length),
+    summary: summarize(revision, mismatched, groups, failed),
     table: {
       columns: ['MEMBER', 'HASH', 'REVISION', 'COMPACTED'],
-      rows: answers.map(({ member, value }) =>
+      rows: results.map(({ member, value }) =>
         value.error === undefined
           ? [
               member.label,
-              hex(value.value.hash),
+              toHex(value.value.hash),
               String(value.value.hashRevision || revision),
               value.value.compactRevision > 0n ? String(value.value.compactRevision) : 'never',
             ]
@@ -110,17 +111,17 @@ function conclude(
         .filter(({ role }) => role === 'learner')
         .map(({ label }) => `${label} is a learner, which rejects this request, and is skipped.`),
     ],
-    data: { revision: String(revision), members: answers.map(dataOf) },
+    data: { revision: String(revision), members: results.map(toMemberData) },
   };
 }
 
-function verdictOf(mismatched: readonly HashGroup[], groups: readonly HashGroup[], failed: number) {
+function decideVerdict(mismatched: readonly HashGroup[], groups: readonly HashGroup[], failed: number) {
   if (mismatched.length > 0) return 'critical';
   if (groups.length === 0) return 'unknown';
   return failed > 0 || groups.length > 1 ? 'warning' : 'ok';
 }
 
-function summaryOf(
+function summarize(
   revision: bigint,
   mismatched: readonly HashGroup[],
   groups: readonly HashGroup[],
@@ -137,22 +138,19 @@ function summaryOf(
   return `${plural(count, '# member returned a hash', '# members have the same hash')} at revision ${revision}${missing}`;
 }
 
-function dataOf({ member, value }: MemberAnswer<Asked<Hash>>) {
+function toMemberData({ member, value }: HashResult) {
   const identity = { member: member.id, name: member.label };
   if (value.error !== undefined) return { ...identity, error: value.error };
   const { hash, hashRevision, compactRevision } = value.value;
   return { ...identity, hash, hashRevision: String(hashRevision), compactRevision: String(compactRevision) };
 }
 
-const hex = (hash: number) => hash.toString(16).padStart(8, '0');
+const toHex = (hash: number) => hash.toString(16).padStart(8, '0');
 
-/**
- * Two hashes can be compared only when hash revision and compacted revision are the same. Servers that do not report
- * the hash revision used the revision that was `asked` for.
- */
-function compareHashes(answers: readonly (Hash & { readonly label: string })[], asked: bigint): readonly HashGroup[] {
-  const groups = Map.groupBy(answers, (one) => `${one.hashRevision || asked}/${one.compactRevision}`);
+/** Hashes are comparable only at equal hash and compacted revisions. The former defaults to the requested one. */
+function compareHashes(results: readonly (Hash & { readonly label: string })[], requested: bigint): HashGroup[] {
+  const groups = Map.groupBy(results, (result) => `${result.hashRevision || requested}/${result.compactRevision}`);
   return [...groups.values()].map((group) =>
-    [...Map.groupBy(group, ({ hash }) => hash).values()].map((same) => same.map(({ label }) => label)),
+    [...Map.groupBy(group, ({ hash }) => hash).values()].map((matching) => matching.map(({ label }) => label)),
   );
 }

@@ -6,16 +6,15 @@ import type { MemberView } from '../model/view/view.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
 import { type Asked, ask, eachMember, type MemberAnswer } from './each-member.ts';
 
-type Health = {
+type MemberHealth = {
   readonly status: Asked<StatusSample>;
   readonly serializable: Asked<number>;
-  /** Undefined for learners, which refuse such reads. */
+  /** Undefined for learners, which reject linearizable reads. */
   readonly linearizable: Asked<number> | undefined;
-  /** Those of Status, or the alarm list where Status is refused; undefined when neither was told. */
+  /** From Status, or from the alarm list if Status is denied. Undefined if neither call succeeded. */
   readonly errors: readonly string[] | undefined;
 };
 
-/** Asks each member for its status, a read from its own data and a read through the leader. */
 export const health: Diagnostic = {
   id: 'health',
   title: 'Member health',
@@ -24,61 +23,61 @@ export const health: Diagnostic = {
   help: 'Sends each member a Status call, a serializable read and a linearizable read (one round of heartbeats each). No key is read. If Status is denied, it requests the alarm list (one raft entry each).',
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
-    const answers = yield* eachMember(started, context, (member) => examine(member, context));
-    return answers && conclude(answers, context);
+    const results = yield* eachMember(started, context, (member) => probeMember(member, context));
+    return results && conclude(results, context);
   },
 };
 
-async function examine(member: MemberView, context: DiagnosticContext): Promise<Health> {
+async function probeMember(member: MemberView, context: DiagnosticContext): Promise<MemberHealth> {
   const { client, deadlineMs, signal } = context;
-  const read = (how: 'serializable' | 'linearizable') =>
-    ask(context, async () => (await client(member.id).read(how, deadlineMs, signal)).seconds);
+  const read = (consistency: 'serializable' | 'linearizable') =>
+    ask(context, async () => (await client(member.id).read(consistency, deadlineMs, signal)).seconds);
   const [status, serializable, linearizable] = await Promise.all([
     ask(context, async () => (await client(member.id).status(deadlineMs, signal)).status),
     read('serializable'),
     member.role === 'learner' ? undefined : read('linearizable'),
   ]);
-  const listed = status.refused ? await ask(context, () => client(member.id).alarmList(deadlineMs, signal)) : undefined;
-  return { status, serializable, linearizable, errors: status.value?.errors ?? listed?.value };
+  const alarms = status.refused ? await ask(context, () => client(member.id).alarmList(deadlineMs, signal)) : undefined;
+  return { status, serializable, linearizable, errors: status.value?.errors ?? alarms?.value };
 }
 
-function conclude(answers: readonly MemberAnswer<Health>[], { view }: DiagnosticContext): Conclusion {
+function conclude(results: readonly MemberAnswer<MemberHealth>[], { view }: DiagnosticContext): Conclusion {
   const unstarted = view.members.filter((member) => member.role === 'unstarted');
-  const withProblems = answers.filter(({ value }) => problemsOf(value).length > 0);
-  const rejecting = withProblems.filter(({ value }) => isOnlyRefused(value));
-  const unhealthy = withProblems.filter((answer) => !rejecting.includes(answer));
-  const reached = answers.filter(({ value }) => value.errors !== undefined || value.serializable.value !== undefined);
+  const withProblems = results.filter(({ value }) => listProblems(value).length > 0);
+  const rejecting = withProblems.filter(({ value }) => hasOnlyAuthErrors(value));
+  const unhealthy = withProblems.filter((result) => !rejecting.includes(result));
+  const reached = results.filter(({ value }) => value.errors !== undefined || value.serializable.value !== undefined);
   return {
-    verdict: verdictOf(reached.length, unhealthy.length, rejecting.length, unstarted.length),
-    summary: summaryOf(answers.length, reached.length, unhealthy, rejecting, unstarted.length),
+    verdict: decideVerdict(reached.length, unhealthy.length, rejecting.length, unstarted.length),
+    summary: summarize(results.length, reached.length, unhealthy, rejecting, unstarted.length),
     table: {
       columns: ['MEMBER', 'STATUS', 'LOCAL READ', 'LEADER READ', 'ERRORS'],
-      rows: answers.map(({ member, value }) => [
+      rows: results.map(({ member, value }) => [
         member.label,
         value.status.value ? formatSeconds(value.status.value.rttSeconds) : 'failed',
-        durationText(value.serializable),
-        value.linearizable === undefined ? '-' : durationText(value.linearizable),
+        formatLatency(value.serializable),
+        value.linearizable === undefined ? '-' : formatLatency(value.linearizable),
         value.errors?.map((text) => alarmWords(text, view.members)).join('; ') || '-',
       ]),
     },
     notes: [
       ...withProblems.flatMap(({ member, value }) =>
-        problemsOf(value, view.members).map((text) => `${member.label}: ${text}`),
+        listProblems(value, view.members).map((text) => `${member.label}: ${text}`),
       ),
       rejecting.some(({ value }) => value.status.refused && value.errors !== undefined) && 'The alarm list is empty.',
-      ...answers
+      ...results
         .filter(({ value }) => !value.linearizable)
         .map(({ member }) => `${member.label} is a learner and serves only serializable reads.`),
       ...unstarted.map((member) => `${member.label} was added but never started.`),
     ],
-    data: answers.map(({ member, value }) => dataOf(member, value)),
+    data: results.map(({ member, value }) => toMemberData(member, value)),
   };
 }
 
-const durationText = ({ value }: Asked<number>) => (value === undefined ? 'failed' : formatSeconds(value));
+const formatLatency = ({ value }: Asked<number>) => (value === undefined ? 'failed' : formatSeconds(value));
 
-function problemsOf(
-  { status, serializable, linearizable, errors = [] }: Health,
+function listProblems(
+  { status, serializable, linearizable, errors = [] }: MemberHealth,
   members: readonly MemberView[] = [],
 ): string[] {
   const reported = errors.map((text) => `reports ${alarmWords(text, members)}`);
@@ -92,35 +91,37 @@ function problemsOf(
   ].filter((text) => text !== undefined);
 }
 
-/** Whether every failure is a rejected user or password, which says nothing about the health of the member. */
-function isOnlyRefused({ status, serializable, linearizable, errors }: Health): boolean {
-  const failed = [status, serializable, linearizable].filter((asked) => asked?.error !== undefined);
-  return failed.length > 0 && failed.every((asked) => asked?.refused === true) && !errors?.length;
+/** Rejected credentials say nothing about the health of a member. */
+function hasOnlyAuthErrors({ status, serializable, linearizable, errors }: MemberHealth): boolean {
+  const failed = [status, serializable, linearizable].filter((call) => call?.error !== undefined);
+  return failed.length > 0 && failed.every((call) => call?.refused === true) && !errors?.length;
 }
 
-function verdictOf(reached: number, troubled: number, refusing: number, unstarted: number): Level {
-  if (troubled > 0) return reached === 0 ? 'unknown' : 'critical';
-  if (reached === 0 || refusing > 0) return 'unknown';
+function decideVerdict(reached: number, unhealthy: number, rejecting: number, unstarted: number): Level {
+  if (unhealthy > 0) return reached === 0 ? 'unknown' : 'critical';
+  if (reached === 0 || rejecting > 0) return 'unknown';
   return unstarted > 0 ? 'warning' : 'ok';
 }
 
-function summaryOf(
-  asked: number,
+function summarize(
+  total: number,
   reached: number,
-  troubled: readonly MemberAnswer<Health>[],
-  refusing: readonly MemberAnswer<Health>[],
+  unhealthy: readonly MemberAnswer<MemberHealth>[],
+  rejecting: readonly MemberAnswer<MemberHealth>[],
   unstarted: number,
 ): string {
-  const labels = (answers: readonly MemberAnswer<Health>[]) => answers.map(({ member }) => member.label).join(', ');
-  if (asked === 0) return 'no member is known';
-  if (troubled.length > 0) return reached === 0 ? 'all members are unreachable' : `${labels(troubled)}: not healthy`;
-  if (refusing.length > 0) return `${labels(refusing)}: health unknown, access denied`;
+  const joinLabels = (results: readonly MemberAnswer<MemberHealth>[]) =>
+    results.map(({ member }) => member.label).join(', ');
+  if (total === 0) return 'no member is known';
+  if (unhealthy.length > 0)
+    return reached === 0 ? 'all members are unreachable' : `${joinLabels(unhealthy)}: not healthy`;
+  if (rejecting.length > 0) return `${joinLabels(rejecting)}: health unknown, access denied`;
   const others = unstarted > 0 ? `; ${unstarted} never started` : '';
-  const who = asked === 1 ? 'the only member serves' : `all ${asked} members serve`;
-  return `${who} serializable and linearizable reads${others}`;
+  const subject = total === 1 ? 'the only member serves' : `all ${total} members serve`;
+  return `${subject} serializable and linearizable reads${others}`;
 }
 
-function dataOf(member: MemberView, { status, serializable, linearizable, errors = [] }: Health) {
+function toMemberData(member: MemberView, { status, serializable, linearizable, errors = [] }: MemberHealth) {
   return {
     member: member.id,
     name: member.label,

@@ -22,7 +22,6 @@ import { otherError } from './server-log/pattern-of.ts';
 import { dataLost, started } from './server-log/patterns.ts';
 import { endOf, isOfCluster, missingNotes, readingData, readingNotes } from './server-log/reading-words.ts';
 
-/** What etcd has written to its own log on this host, counted by kinds of messages; how it has ended; what was slow for the API server. */
 export const logs: Diagnostic = {
   id: 'logs',
   title: 'Server log analysis',
@@ -35,69 +34,68 @@ export const logs: Diagnostic = {
   },
 };
 
-const mostErrors = 5;
-const mostEndings = 20;
-const mostShares = 7;
+const maxErrors = 5;
+const maxExits = 20;
+const maxMemberRows = 7;
 
 function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
   const { kinds, errors, apiServer, read } = evidence;
   const { log } = context;
-  const isOwn = isOfCluster(read, context);
-  const view = isOwn ? context.view : undefined;
-  const members = evidence.members.map((one) => ({ ...one, label: labelOf(one, view) }));
-  const down = members.filter((one) => one.lastEnd !== undefined && !runsNow(one, view, context));
-  const lasts = [...kinds.values()].map(({ last }) => last);
-  const rows = rowsOf({ ...evidence, members }, endOf(read, log, lasts), down);
-  const judged = verdictOn(rows, evidence, down);
-  const isUnexplained = judged.verdict === 'ok' && members.some((one) => isGone(one, view, context));
-  const { verdict, summary } = isUnexplained ? unexplained : judged;
-  const whose = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
-  const endings = members
-    .flatMap((one) => one.endings.map((ending) => ({ ...ending, member: whose(one) })))
+  const isSameCluster = isOfCluster(read, context);
+  const view = isSameCluster ? context.view : undefined;
+  const members = evidence.members.map((member) => ({ ...member, label: formatLabel(member, view) }));
+  const down = members.filter((member) => member.lastEnd !== undefined && !isRunning(member, view, context));
+  const lastTimes = [...kinds.values()].map(({ last }) => last);
+  const rows = rowsOf({ ...evidence, members }, endOf(read, log, lastTimes), down);
+  const assessment = verdictOn(rows, evidence, down);
+  const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
+  const { verdict, summary } = isUnexplained ? unexplained : assessment;
+  const getMemberName = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
+  const exits = members
+    .flatMap((member) => member.endings.map((exit) => ({ ...exit, member: getMemberName(member) })))
     .toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0));
-  const isOneDown = view === undefined || view.members.some(({ access }) => access === 'down');
-  const rowNotes = (row: Row): readonly Step[] => {
+  const isAnyDown = view === undefined || view.members.some(({ access }) => access === 'down');
+  const buildRowNotes = (row: Row): readonly Step[] => {
     const { pattern, severity, example, last, isRecent: isNow } = row;
-    const told = `${pattern.title}: ${explainRow(row, view)}`;
+    const explanation = `${pattern.title}: ${explainRow(row, view)}`;
     if (pattern === suppressed) return [];
-    if (pattern === restarted || pattern === started) return [told];
-    if (pattern === slowInApiServer) return [told, ...apiServerNotes(apiServer)];
-    const seen = severity === 'info' ? '' : seenThen(view, last);
-    const lost = pattern === dataLost && isNow ? members.find((one) => one.kinds.has(dataLost)) : undefined;
-    const steps = rejoinNotes(view, lost?.id, context);
-    if (pattern !== otherError) return [`${told}${seen} Example: ${exampleText(example, view)}`, ...steps];
-    const each = errors
-      .slice(0, mostErrors)
-      .map((one) => `error, ${timesText(one.count)}: ${exampleText(one.example, view)}`);
+    if (pattern === restarted || pattern === started) return [explanation];
+    if (pattern === slowInApiServer) return [explanation, ...apiServerNotes(apiServer)];
+    const nearbyEvent = severity === 'info' ? '' : seenThen(view, last);
+    const lost = pattern === dataLost && isNow ? members.find((member) => member.kinds.has(dataLost)) : undefined;
+    const steps = adviseRejoin(view, lost?.id, context);
+    if (pattern !== otherError)
+      return [`${explanation}${nearbyEvent} Example: ${exampleText(example, view)}`, ...steps];
+    const examples = errors
+      .slice(0, maxErrors)
+      .map((error) => `error, ${timesText(error.count)}: ${exampleText(error.example, view)}`);
     return [
-      errors.length > mostErrors ? `${told} The ${mostErrors} most frequent follow; -o json has more.` : told,
-      ...each,
+      errors.length > maxErrors
+        ? `${explanation} The ${maxErrors} most frequent follow; -o json has more.`
+        : explanation,
+      ...examples,
     ];
   };
   return {
     verdict,
-    summary: summary + lastEndText(endings.at(-1)),
+    summary: summary + describeLastExit(exits.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: rows.flatMap((row) => [
-        cellsOf(row.pattern.title, row),
-        ...row.shares.slice(0, mostShares).map((share) => cellsOf(`  on ${share.label}`, share)),
+        toCells(row.pattern.title, row),
+        ...row.shares.slice(0, maxMemberRows).map((share) => toCells(`  on ${share.label}`, share)),
       ]),
     },
     notes: [
       ...missingNotes(read),
-      ...rows.flatMap(rowNotes),
+      ...rows.flatMap(buildRowNotes),
       ...(kinds.has(slowInApiServer) ? [] : apiServerNotes(apiServer)),
-      isOneDown &&
-        endings.length === 0 &&
+      isAnyDown &&
+        exits.length === 0 &&
         log.files === undefined &&
         'systemd, the container runtime and the kernel report no exit of the local etcd. Most hosts let only root read that.',
-      ...readingNotes(
-        read,
-        members.map(({ label }) => label),
-        log,
-      ),
-      isOwn && nowLine(view),
+      ...readingNotes(read, members, log),
+      isSameCluster && nowLine(view),
     ],
     data: {
       lines: read.lines,
@@ -120,12 +118,12 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
         last: isoTime(last),
         example: exampleText(example, view),
       })),
-      endings: endings.slice(-mostEndings).map((ending) => ({
-        at: isoTime(ending.at),
-        id: ending.kind.id,
-        exitCode: ending.exitCode ?? null,
-        told: endingText(ending),
-        member: ending.member,
+      endings: exits.slice(-maxExits).map((exit) => ({
+        at: isoTime(exit.at),
+        id: exit.kind.id,
+        exitCode: exit.exitCode ?? null,
+        told: endingText(exit),
+        member: exit.member,
       })),
       endsDown: down.length > 0,
       apiServer: apiServerData(apiServer),
@@ -135,53 +133,53 @@ function conclude(evidence: LogEvidence, context: HostContext): Conclusion {
 
 function explainRow({ pattern, example, explainedBy }: Row, view: ClusterView | undefined): string {
   const { variant, withPeers } = pattern;
-  const means = variant?.says.test(joinError(example)) ? variant.means : pattern.means;
-  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${means}`;
-  return withPeers === undefined || view?.quorum.voters === 1 ? means : `${means} ${withPeers}`;
+  const meaning = variant?.says.test(joinError(example)) ? variant.means : pattern.means;
+  if (explainedBy !== undefined) return `Probably an effect of "${explainedBy.title}" at the same time. ${meaning}`;
+  return withPeers === undefined || view?.quorum.voters === 1 ? meaning : `${meaning} ${withPeers}`;
 }
 
-const longestLabel = 22;
+const maxLabelLength = 22;
 
-/** The name that the cluster has for it, or else the end of what the log has. */
-function labelOf({ id, label }: MemberEvidence, view: ClusterView | undefined): string {
-  const name = view?.members.find((one) => one.id === id)?.label ?? label;
-  return name.length > longestLabel ? `...${name.slice(3 - longestLabel)}` : name;
+/** Prefers the member's name in the cluster to its label in the log. Long labels keep their end. */
+function formatLabel({ id, label }: MemberEvidence, view: ClusterView | undefined): string {
+  const name = view?.members.find((member) => member.id === id)?.label ?? label;
+  return name.length > maxLabelLength ? `...${name.slice(3 - maxLabelLength)}` : name;
 }
 
-/** A log may end before a start: that of a container does, and etcd may be told to write no more than warnings. */
-function runsNow({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
-  const member = view?.members.find((one) => one.id === id);
+/** A restart can be missing from the log: a new container has a new log, and the log level can hide a start. */
+function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+  const member = view?.members.find((other) => other.id === id);
   if (member !== undefined && member.access !== 'down') return true;
   if (log.files !== undefined) return false;
   return place.pid !== undefined || (view?.members.every(({ access }) => access !== 'down') ?? false);
 }
 
-/** SIGKILL and a loss of power leave no line. */
+/** SIGKILL and power loss leave no log line. */
 const unexplained = {
   verdict: 'unknown',
   summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
 } as const;
 
-/** Whether the etcd of this log gives no answer, and is not seen to run. */
-function isGone({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
+/** Whether the etcd that wrote this log is unreachable and has no visible process. */
+function isDown({ id }: MemberEvidence, view: ClusterView | undefined, { log, place }: HostContext): boolean {
   const isOfHost = log.files === undefined;
   if (isOfHost && place.pid !== undefined) return false;
-  const member = view?.members.find((one) => one.id === id);
+  const member = view?.members.find((other) => other.id === id);
   if (member !== undefined) return member.access === 'down';
   return isOfHost && (view?.members.every(({ access }) => access === 'down') ?? true);
 }
 
-const cellsOf = (title: string, { count, first, last, seconds }: Counted): readonly string[] => [
+const toCells = (title: string, { count, first, last, seconds }: Counted): readonly string[] => [
   title,
   String(count),
-  time(first),
-  time(last),
+  formatTime(first),
+  formatTime(last),
   seconds === undefined ? '-' : formatSeconds(seconds),
 ];
 
-/** Only for a member that is still listed under the id in its log, and does not run. */
-function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly Step[] {
-  const member = view?.members.find((one) => one.id === id && one.sample.status === undefined);
+/** Applies only to a member that is down and still listed under the ID in its log. */
+function adviseRejoin(view: ClusterView | undefined, id: string | undefined, { place }: HostContext): readonly Step[] {
+  const member = view?.members.find((other) => other.id === id && other.sample.status === undefined);
   if (view === undefined || member === undefined) return [];
   const steps = rejoinSteps(view, commandsFor(place.distribution, {}, view), member);
   const needsExports = steps.some((step) => typeof step === 'object' && step.needsExports);
@@ -191,9 +189,9 @@ function rejoinNotes(view: ClusterView | undefined, id: string | undefined, { pl
   ];
 }
 
-function lastEndText(ending: Ending | undefined): string {
-  if (ending?.exitCode === undefined) return '';
-  return `; the process last exited with code ${ending.exitCode}${ending.at === undefined ? '' : ` at ${dayTime(ending.at)}`}`;
+function describeLastExit(exit: Ending | undefined): string {
+  if (exit?.exitCode === undefined) return '';
+  return `; the process last exited with code ${exit.exitCode}${exit.at === undefined ? '' : ` at ${dayTime(exit.at)}`}`;
 }
 
-const time = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));
+const formatTime = (at: number | undefined) => (at === undefined ? '-' : dayTime(at));

@@ -9,65 +9,66 @@ import { errorMessage } from '../text/errors.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
 import { eachMember, type MemberAnswer } from './each-member.ts';
 
-/** Durations of the Status calls, and of the fastest read through the leader; learners refuse such reads. */
+/** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */
 type RoundTrips = {
   readonly seconds: readonly number[];
   readonly read?: number | undefined;
   readonly error?: string | undefined;
-  /** Whether the member has answered and rejected our user. */
+  /** Whether the member rejected the credentials. */
   readonly refused?: boolean | undefined;
 };
 
-const rounds = 5;
-const reads = 3;
+type RttResult = MemberAnswer<RoundTrips>;
 
-/** Measures round trips from here to each member, and shows those that the members measured between each other. */
+const statusCalls = 5;
+const readCalls = 3;
+
 export const network: Diagnostic = {
   id: 'network',
   title: 'Network latency',
   effect: 'read',
   needs: 'members',
-  help: `Sends each member ${rounds} Status calls and ${reads} linearizable reads (one round of heartbeats each; no key is read), and shows the peer RTTs that the members measured.`,
+  help: `Sends each member ${statusCalls} Status calls and ${readCalls} linearizable reads (one round of heartbeats each; no key is read), and shows the peer RTTs that the members measured.`,
   async *run(context) {
     const started = context.view.members.filter((member) => member.role !== 'unstarted');
-    const inTurn = createTurns();
-    const answers = yield* eachMember(started, context, (member) => measure(member, context, inTurn));
-    return answers && conclude(answers, context.view);
+    const enqueue = createSerialQueue();
+    const results = yield* eachMember(started, context, (member) => measureRtt(member, context, enqueue));
+    return results && conclude(results, context.view);
   },
 };
 
-type RunInTurn = <T>(work: () => Promise<T>) => Promise<T>;
+type Enqueue = <T>(work: () => Promise<T>) => Promise<T>;
 
-/** Runs one task after the other: reads through the leader that run at the same time would delay each other. */
-function createTurns(): RunInTurn {
+/** Runs tasks one at a time, because concurrent linearizable reads would delay each other. */
+function createSerialQueue(): Enqueue {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {
-    const turn = last.then(work);
-    last = turn.catch(() => undefined);
-    return turn;
+    const result = last.then(work);
+    last = result.catch(() => undefined);
+    return result;
   };
 }
 
-async function measure(member: MemberView, context: DiagnosticContext, inTurn: RunInTurn): Promise<RoundTrips> {
+async function measureRtt(member: MemberView, context: DiagnosticContext, enqueue: Enqueue): Promise<RoundTrips> {
   const { client, deadlineMs, signal } = context;
-  const isServed = member.role !== 'learner' && context.view.leader.id !== undefined;
+  const canRead = member.role !== 'learner' && context.view.leader.id !== undefined;
   const seconds: number[] = [];
   let read: number | undefined;
   try {
     // The first call also opens the connection, so it is not counted.
-    for (let round = 0; round <= rounds; round += 1) {
-      const answer = await answerWithin(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
-      if (round > 0) seconds.push(answer.status.rttSeconds);
+    for (let round = 0; round <= statusCalls; round += 1) {
+      const response = await answerWithin(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
+      if (round > 0) seconds.push(response.status.rttSeconds);
     }
-    if (isServed)
-      await inTurn(async () => {
-        for (let round = 0; round < reads; round += 1) {
-          const asked = client(member.id).read('linearizable', deadlineMs, signal);
-          const { seconds: took } = await answerWithin(asked, deadlineMs, signal);
-          read = Math.min(read ?? took, took);
+    if (canRead)
+      await enqueue(async () => {
+        for (let round = 0; round < readCalls; round += 1) {
+          const request = client(member.id).read('linearizable', deadlineMs, signal);
+          const { seconds: elapsed } = await answerWithin(request, deadlineMs, signal);
+          read = Math.min(read ?? elapsed, elapsed);
         }
       }).catch((error) => {
-        // With authentication on, etcd answers Status without a user but refuses the read: the network is fine.
+        // With auth enabled, etcd serves Status without a user but denies the read. That is not a network problem.
         if (!isDenied(error)) throw error;
       });
     return { seconds, read };
@@ -76,29 +77,29 @@ async function measure(member: MemberView, context: DiagnosticContext, inTurn: R
   }
 }
 
-function conclude(answers: readonly MemberAnswer<RoundTrips>[], view: ClusterView): Conclusion {
-  const voters = answers.map(({ member }) => member);
-  const links = linksToLeader(answers);
-  const slowest = [...links, ...peerLinks(view, voters)].toSorted((a, b) => b.seconds - a.seconds)[0];
-  const failed = answers.filter(({ value }) => value.error !== undefined);
+function conclude(results: readonly RttResult[], view: ClusterView): Conclusion {
+  const voters = results.map(({ member }) => member);
+  const links = estimateLeaderLinks(results);
+  const slowest = [...links, ...listPeerLinks(view, voters)].toSorted((a, b) => b.seconds - a.seconds)[0];
+  const failed = results.filter(({ value }) => value.error !== undefined);
   return {
-    verdict: verdictOf(answers, failed.length, view, links),
-    summary: summaryOf(answers, failed, slowest),
+    verdict: decideVerdict(results, failed.length, view, links),
+    summary: summarize(results, failed, slowest),
     table: {
       columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...voters.map((member) => `>${member.label}`)],
-      rows: answers.map(({ member, value }) => [
+      rows: results.map(({ member, value }) => [
         member.label,
-        ...minMedianMax(value.seconds).map(cell),
-        cell(links.find(({ from }) => from === member.label)?.seconds),
-        ...voters.map((peer) => (peer.id === member.id ? '' : cell(view.rtt[member.id]?.[peer.id]?.value))),
+        ...getMinMedianMax(value.seconds).map(toCell),
+        toCell(links.find(({ from }) => from === member.label)?.seconds),
+        ...voters.map((peer) => (peer.id === member.id ? '' : toCell(view.rtt[member.id]?.[peer.id]?.value))),
       ]),
     },
     notes: [
-      `MIN, MEDIAN and MAX are from ${rounds} Status calls from this host. LEADER is the current RTT between the member and the leader; for the leader, it is the RTT to the nearest quorum.`,
+      `MIN, MEDIAN and MAX are from ${statusCalls} Status calls from this host. LEADER is the current RTT between the member and the leader; for the leader, it is the RTT to the nearest quorum.`,
       '>NAME is the RTT that the member last recorded for that peer. It records one every 30 seconds, so use --window 35 to see it.',
       ...failed.map(({ member, value }) => `${member.label}: ${value.error}`),
     ],
-    data: answers.map(({ member, value }) => ({
+    data: results.map(({ member, value }) => ({
       member: member.id,
       name: member.label,
       statusSeconds: value.seconds,
@@ -111,39 +112,37 @@ function conclude(answers: readonly MemberAnswer<RoundTrips>[], view: ClusterVie
   };
 }
 
-const cell = (seconds: number | undefined) => (seconds === undefined ? '-' : formatSeconds(seconds));
+const toCell = (seconds: number | undefined) => (seconds === undefined ? '-' : formatSeconds(seconds));
 
-/** Minimum, median and maximum. */
-function minMedianMax(seconds: readonly number[]): (number | undefined)[] {
+function getMinMedianMax(seconds: readonly number[]): (number | undefined)[] {
   const sorted = seconds.toSorted((a, b) => a - b);
   return [sorted[0], sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
 }
 
-/** A link between members, by their labels. */
 type Link = { readonly from: string; readonly to: string; readonly seconds: number };
 
 /**
- * A read through the leader takes three round trips: from here to the member, from the member to the leader, and from
- * the leader to a quorum. Status gives the first, the leader's own read the last; the rest is the second.
+ * A linearizable read takes three round trips: client to member, member to leader, and leader to quorum. Status
+ * measures the first, and the leader's own read measures the last. The remainder is the second.
  */
-function linksToLeader(answers: readonly MemberAnswer<RoundTrips>[]): Link[] {
-  const beyond = ({ value }: MemberAnswer<RoundTrips>) =>
+function estimateLeaderLinks(results: readonly RttResult[]): Link[] {
+  const getReadOverhead = ({ value }: RttResult) =>
     value.read === undefined ? undefined : Math.max(0, value.read - Math.min(...value.seconds));
-  const leader = answers.find(({ member }) => member.role === 'leader');
-  const quorum = leader && beyond(leader);
+  const leader = results.find(({ member }) => member.role === 'leader');
+  const quorum = leader && getReadOverhead(leader);
   if (leader === undefined || quorum === undefined) return [];
-  return answers.flatMap((answer) => {
-    const seconds = beyond(answer);
+  return results.flatMap((result) => {
+    const seconds = getReadOverhead(result);
     if (seconds === undefined) return [];
-    const from = answer.member.label;
-    return answer === leader
+    const from = result.member.label;
+    return result === leader
       ? [{ from, to: 'its nearest peers', seconds: quorum }]
       : [{ from, to: leader.member.label, seconds: Math.max(0, seconds - quorum) }];
   });
 }
 
-/** The round trips that the members report themselves. */
-function peerLinks(view: ClusterView, members: readonly MemberView[]): Link[] {
+/** The peer RTTs that the members measured themselves. */
+function listPeerLinks(view: ClusterView, members: readonly MemberView[]): Link[] {
   return members.flatMap((from) =>
     members.flatMap((to): Link[] => {
       const seconds = view.rtt[from.id]?.[to.id]?.value;
@@ -152,35 +151,31 @@ function peerLinks(view: ClusterView, members: readonly MemberView[]): Link[] {
   );
 }
 
-/** Uses the levels of the view, so the configured bounds apply. */
-function verdictOf(
-  answers: readonly MemberAnswer<RoundTrips>[],
+/** Uses the levels of the view, so that configured thresholds apply. */
+function decideVerdict(
+  results: readonly RttResult[],
   failed: number,
   view: ClusterView,
-  ways: readonly Link[],
+  links: readonly Link[],
 ): Level {
-  if (answers.every(({ value }) => value.seconds.length === 0)) return 'unknown';
-  const bounds = boundsOf(view, 'peerRttP99');
+  if (results.every(({ value }) => value.seconds.length === 0)) return 'unknown';
+  const thresholds = boundsOf(view, 'peerRttP99');
   const levels = new Set([
     ...Object.values(view.rtt).flatMap((row) => Object.values(row).map(({ level }) => level)),
-    ...ways.map(({ seconds }) => withLevel({ value: seconds }, bounds).level),
+    ...links.map(({ seconds }) => withLevel({ value: seconds }, thresholds).level),
   ]);
   if (failed > 0 || levels.has('critical')) return 'critical';
   return levels.has('warning') ? 'warning' : 'ok';
 }
 
-function summaryOf(
-  answers: readonly MemberAnswer<RoundTrips>[],
-  failed: readonly MemberAnswer<RoundTrips>[],
-  slowest?: Link,
-): string {
+function summarize(results: readonly RttResult[], failed: readonly RttResult[], slowest?: Link): string {
   const names = failed.map(({ member }) => member.label).join(', ');
   if (failed.length > 0 && failed.every(({ value }) => value.refused)) return `${names}: unknown, access denied`;
   if (failed.length > 0) return `${names} did not respond to every call`;
-  const medians = answers.map(({ value }) => minMedianMax(value.seconds)[1] ?? 0);
+  const medians = results.map(({ value }) => getMinMedianMax(value.seconds)[1] ?? 0);
   const peers = slowest
     ? `slowest link ${slowest.from} to ${slowest.to}, ${formatSeconds(slowest.seconds)}`
     : 'peer RTT unknown';
-  const who = plural(answers, '# member responds', '# members respond');
-  return `${who} within ${formatSeconds(Math.max(0, ...medians))} (median); ${peers}`;
+  const subject = plural(results, '# member responds', '# members respond');
+  return `${subject} within ${formatSeconds(Math.max(0, ...medians))} (median); ${peers}`;
 }

@@ -10,6 +10,7 @@ import { canBlockOn, runBlockingReads } from '../system/guarded-fs/blocking-read
 import { portOf } from '../text/host.ts';
 import {
   type Diagnostic,
+  type DiagnosticContext,
   type HostPlace,
   type HostSubject,
   type LoadChoice,
@@ -19,9 +20,8 @@ import {
 } from './diagnostic.ts';
 import type { EarlierKeys } from './keyspace/earlier.ts';
 
-/** What a run is about. */
 export type Subject = {
-  /** Undefined while nothing is known of the cluster. */
+  /** Undefined if nothing is known about the cluster. */
   readonly view: ClusterView | undefined;
   readonly connection: ConnectionHere;
   readonly log?: LogChoice | undefined;
@@ -30,74 +30,79 @@ export type Subject = {
   readonly earlier?: EarlierKeys | undefined;
 };
 
-/** Runs a diagnostic on the members of a view, or on this host. It opens its own connections and closes them at the end. */
+/** A run opens and closes its own connections. */
 export type DiagnosticRun = (signal: AbortSignal) => AsyncGenerator<DiagnosticEvent>;
 
-/** The only way to run a diagnostic: asks what it has to ask first. Undefined when the person does not agree. */
+/** The only way to run a diagnostic, so that no prompt can be skipped. Returns undefined if the user declines. */
 export async function prepareDiagnostic(
   diagnostic: Diagnostic,
-  subject: Subject,
-  ask: Ask,
+  input: Subject,
+  confirm: Ask,
 ): Promise<DiagnosticRun | undefined> {
-  return agreeTo(await planOf(diagnostic, subject), ask);
+  return agreeTo(await planRun(diagnostic, input), confirm);
 }
 
-async function planOf(
+async function planRun(
   diagnostic: Diagnostic,
-  { view: seen, connection, log = {}, load = {}, backups, earlier }: Subject,
+  { view: inputView, connection, log = {}, load = {}, backups, earlier }: Subject,
 ): Promise<Plan<DiagnosticRun>> {
   if (diagnostic.needs === 'nothing')
     return { question: undefined, run: (signal) => withResult(diagnostic, diagnostic.run({ signal })) };
-  const view = seen !== undefined && seen.members.length > 0 ? seen : undefined;
+  const view = inputView !== undefined && inputView.members.length > 0 ? inputView : undefined;
   if (diagnostic.needs === 'host') {
-    const place = await placeOf(connection, view?.clusterId);
-    // What a person names is read wherever etcd is.
-    if (place.why !== undefined && log.files === undefined && backups === undefined) {
-      const told = view && diagnostic.effect === 'read' ? diagnostic.elsewhere?.(view, place.why) : undefined;
-      const result = Promise.resolve(told ?? notKnown(place.why));
+    const location = await locateEtcd(connection, view?.clusterId);
+    // Explicitly named files can be read even if etcd is not local.
+    if (location.why !== undefined && log.files === undefined && backups === undefined) {
+      const partial = view && diagnostic.effect === 'read' ? diagnostic.elsewhere?.(view, location.why) : undefined;
+      const result = Promise.resolve(partial ?? notKnown(location.why));
       return { question: undefined, run: () => withResult(diagnostic, result) };
     }
-    const subject: HostSubject = { view, place, log, backups };
-    const text = await diagnostic.asks?.(subject);
-    const agreed = text !== undefined;
-    const run: DiagnosticRun = (signal) => withResult(diagnostic, diagnostic.run({ ...subject, agreed, signal }));
-    return { question: questionOf(text), run };
+    const input: HostSubject = { view, place: location, log, backups };
+    const text = await diagnostic.asks?.(input);
+    const confirmed = text !== undefined;
+    const run: DiagnosticRun = (signal) =>
+      withResult(diagnostic, diagnostic.run({ ...input, agreed: confirmed, signal }));
+    return { question: toPrompt(text), run };
   }
   if (view === undefined) throw new Error('no member is known yet');
-  const subject = { view, connection, load };
-  const text = await diagnostic.asks?.(subject);
-  const agreed = text !== undefined;
+  const input = { view, connection, load };
+  const text = await diagnostic.asks?.(input);
+  const confirmed = text !== undefined;
   return {
-    question: questionOf(text),
+    question: toPrompt(text),
     async *run(signal) {
       using clients = closing(createMemberClients(view, connection));
       const { client, writer } = clients;
-      const context = { ...subject, agreed, client, signal, deadlineMs: connection.commandTimeoutMs, earlier };
+      const deadlineMs = connection.commandTimeoutMs;
+      const context: DiagnosticContext = { ...input, agreed: confirmed, client, signal, deadlineMs, earlier };
       const running = diagnostic.effect === 'write' ? diagnostic.run({ ...context, writer }) : diagnostic.run(context);
       yield* withResult(diagnostic, running);
     },
   };
 }
 
-const questionOf = (text: string | undefined): Question | undefined => (text === undefined ? undefined : { text });
+const toPrompt = (text: string | undefined): Question | undefined => (text === undefined ? undefined : { text });
 
-/** Where the etcd that is asked is on this host. */
-async function placeOf(connection: ConnectionHere, clusterId: string | undefined): Promise<HostPlace> {
+async function locateEtcd(connection: ConnectionHere, clusterId: string | undefined): Promise<HostPlace> {
   const { hostRoot: root = '/', distribution, endpoints } = connection;
-  const { found, why } = await etcdBehind(connection, clusterId);
-  const [one, ...others] = found;
-  if (why !== undefined && (one === undefined || others.length > 0)) return { root, clientPorts: [], why };
-  const asked = endpoints.map(parseEndpoint).map(portOf);
-  const clientPorts = one?.clientPorts ?? (asked.length === 0 ? [usualClientPort] : [...new Set(asked)]);
-  const isUnchecked =
-    one !== undefined && connection.dataDir === undefined && (await logOwnerIn(placeIn(one))) === undefined;
+  const { found, why: problem } = await etcdBehind(connection, clusterId);
+  const [server, ...others] = found;
+  if (problem !== undefined && (server === undefined || others.length > 0))
+    return { root, clientPorts: [], why: problem };
+  const endpointPorts = endpoints.map(parseEndpoint).map(portOf);
+  const clientPorts =
+    server?.clientPorts ?? (endpointPorts.length === 0 ? [defaultClientPort] : [...new Set(endpointPorts)]);
+  const isUnverified =
+    server !== undefined && connection.dataDir === undefined && (await logOwnerIn(placeIn(server))) === undefined;
   // Diagnostics read these directories with blocking calls.
-  const hung = await runBlockingReads(() => [one?.dataDir, one?.walDir].find((path) => path && !canBlockOn(path)));
+  const hung = await runBlockingReads(() =>
+    [server?.dataDir, server?.walDir].find((path) => path && !canBlockOn(path)),
+  );
   if (hung !== undefined) {
-    const why = `the file system of ${hung} is not responding`;
-    return { root, distribution, ...one, clientPorts, dataDir: undefined, walDir: undefined, why };
+    const problem = `the file system of ${hung} is not responding`;
+    return { root, distribution, ...server, clientPorts, dataDir: undefined, walDir: undefined, why: problem };
   }
-  return { root, distribution, ...one, clientPorts, isUnchecked };
+  return { root, distribution, ...server, clientPorts, isUnchecked: isUnverified };
 }
 
-const usualClientPort = 2379;
+const defaultClientPort = 2379;

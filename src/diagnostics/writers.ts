@@ -12,7 +12,6 @@ import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { whatIsWritten } from '../model/view/writes-view.ts';
 import { closing } from '../system/closing.ts';
 import { answerWithin } from '../system/deadline.ts';
-import { anyMember } from './any-member.ts';
 import {
   type Conclusion,
   type Diagnostic,
@@ -21,80 +20,80 @@ import {
   progress,
   whileRunning,
 } from './diagnostic.ts';
+import { anyMember } from './each-member.ts';
 
-/** For how long is looked, unless a longer window was asked for. */
-const usualSeconds = 10;
-/** A member that sends more than this is not asked to go on. */
-const mostBytes = 200 * 2 ** 20;
+/** A longer --window extends the observation. */
+const minSeconds = 10;
+/** The watch is canceled once the member has sent this much. */
+const maxWatchBytes = 200 * 2 ** 20;
 
-/** Who writes: from the log on this host where it can be read, else from a watch of all keys. */
 export const writers: Diagnostic = {
   id: 'writers',
   title: 'Top writers',
   effect: 'read',
   needs: 'members',
-  help: `Reads the WAL on this host for ${usualSeconds} s (or a longer --window), at no cost to etcd. Without a local WAL, it asks whether to watch all keys on one member, which then sends every write with its value (200M at most).`,
+  help: `Reads the WAL on this host for ${minSeconds} s (or a longer --window), at no cost to etcd. Without a local WAL, it asks whether to watch all keys on one member, which then sends every write with its value (200M at most).`,
   async asks({ view, connection }) {
-    const { place, why: whyNot } = await logBehind(connection, view.clusterId);
-    const why = place === undefined ? (whyNot ?? 'no WAL was found on this host') : await problemOfLog(place, view);
-    if (why === undefined) return undefined;
-    return `Writers can only be found by watching all keys (${why}). One member sends every write with its value for ${secondsOf(view)} s, ${formatBytes(mostBytes)} at most. Nothing is written, and no value is stored.`;
+    const { place, why: problem } = await logBehind(connection, view.clusterId);
+    const reason = place === undefined ? (problem ?? 'no WAL was found on this host') : await checkWal(place, view);
+    if (reason === undefined) return undefined;
+    return `Writers can only be found by watching all keys (${reason}). One member sends every write with its value for ${getDurationSeconds(view)} s, ${formatBytes(maxWatchBytes)} at most. Nothing is written, and no value is stored.`;
   },
   async *run(context) {
     const { view, agreed, signal } = context;
-    const seconds = secondsOf(view);
-    const look = agreed
-      ? yield* anyMember(context, (member) => fromWatch(member, context, seconds))
-      : yield* fromLog(context, seconds);
-    return signal.aborted ? undefined : conclude(look);
+    const seconds = getDurationSeconds(view);
+    const observation = agreed
+      ? yield* anyMember(context, (member) => observeWatch(member, context, seconds))
+      : yield* observeWal(context, seconds);
+    return signal.aborted ? undefined : conclude(observation);
   },
 };
 
-const secondsOf = ({ windowSeconds }: ClusterView) => Math.max(usualSeconds, windowSeconds);
+const getDurationSeconds = ({ windowSeconds }: ClusterView) => Math.max(minSeconds, windowSeconds);
 
-/** Why the log there cannot be read; undefined when it can. */
-async function problemOfLog(place: DataPlace, { clusterId }: ClusterView): Promise<string | undefined> {
-  using log = closing(createWriteLog(place));
-  return (await log.read(1, clusterId)).problem;
+/** Returns why the WAL cannot be read, or undefined if it can. */
+async function checkWal(location: DataPlace, { clusterId }: ClusterView): Promise<string | undefined> {
+  using wal = closing(createWriteLog(location));
+  return (await wal.read(1, clusterId)).problem;
 }
 
-type Look = { readonly sample: WritesSample; readonly from: string };
+type Observation = { readonly sample: WritesSample; readonly from: string };
 
-async function* fromLog(
+async function* observeWal(
   { connection, view, signal }: DiagnosticContext,
   seconds: number,
-): AsyncGenerator<Progress, Look> {
+): AsyncGenerator<Progress, Observation> {
   const { place } = await logBehind(connection, view.clusterId);
   if (place === undefined) throw new Error('the WAL is no longer available on this host');
-  using log = closing(createWriteLog(place));
-  // The first call only opens it.
-  await log.read(seconds, view.clusterId);
+  using wal = closing(createWriteLog(place));
+  // The first read only opens the WAL.
+  await wal.read(seconds, view.clusterId);
   for (let second = 0; second < seconds && !signal.aborted; second += 1) {
     yield progress(second, seconds, 'reading the WAL');
     await pause(1000, undefined, { signal }).catch(() => undefined);
   }
-  const sample = await log.read(seconds, view.clusterId);
+  const sample = await wal.read(seconds, view.clusterId);
   if (sample.problem !== undefined) throw new Error(sample.problem);
   return { sample, from: `the WAL in ${place.walDir ?? place.dataDir}` };
 }
 
-async function* fromWatch(
+async function* observeWatch(
   member: MemberView,
   { client, signal, deadlineMs }: DiagnosticContext,
   seconds: number,
-): AsyncGenerator<Progress, Look> {
-  // A member that is silent would be watched in vain.
+): AsyncGenerator<Progress, Observation> {
+  // Fail early, because a watch on an unresponsive member would just stay silent.
   await answerWithin(client(member.id).status(deadlineMs, signal), deadlineMs, signal);
   const counter = createWriteCounter();
-  const enough = new AbortController();
+  const limitReached = new AbortController();
   let bytes = 0;
   const onWrites = (writes: readonly Write[]) => {
     counter.add({ writes });
     for (const write of writes) bytes += write.bytes;
-    if (bytes > mostBytes) enough.abort();
+    if (bytes > maxWatchBytes) limitReached.abort();
   };
   const started = performance.now();
-  const options = { forMs: seconds * 1000, deadlineMs, signal: AbortSignal.any([signal, enough.signal]) };
+  const options = { forMs: seconds * 1000, deadlineMs, signal: AbortSignal.any([signal, limitReached.signal]) };
   const watching = client(member.id)
     .watch({ key: everything, end: everything }, onWrites, options)
     .catch((error) => {
@@ -107,10 +106,9 @@ async function* fromWatch(
   return { sample, from: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
-function conclude({ sample, from }: Look): Conclusion {
-  const { seconds, total, writers: found, others } = sumWrites([sample]);
-  const [first] = found;
-  const who = (writer: string | undefined) => writer ?? '-';
+function conclude({ sample, from }: Observation): Conclusion {
+  const { seconds, total, writers: ranked, others } = sumWrites([sample]);
+  const [first] = ranked;
   return {
     verdict: seconds > 0 ? 'ok' : 'unknown',
     summary:
@@ -119,22 +117,22 @@ function conclude({ sample, from }: Look): Conclusion {
         : `${formatPerSecond(total.writesPerSecond)} writes, ${formatRatio(first.share)} of them ${whatIsWritten(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
     table: {
       columns: ['WRITER', 'WRITES', 'A SECOND', 'OF ALL', 'A MINUTE'],
-      rows: found
+      rows: ranked
         .slice(0, 20)
-        .map((one) => [
-          who(one.writer),
-          whatIsWritten(one),
-          formatPerSecond(one.writesPerSecond),
-          formatRatio(one.share),
-          formatBytes(one.bytesPerSecond * 60),
+        .map((entry) => [
+          entry.writer ?? '-',
+          whatIsWritten(entry),
+          formatPerSecond(entry.writesPerSecond),
+          formatRatio(entry.share),
+          formatBytes(entry.bytesPerSecond * 60),
         ]),
     },
     notes: [
-      found.some(({ writer }) => writer === undefined) &&
+      ranked.some(({ writer }) => writer === undefined) &&
         'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer.',
       others.writesPerSecond > 0 && `Others write ${formatPerSecond(others.writesPerSecond)}.`,
       `Observed for ${Math.round(seconds)} s in ${from}.`,
     ],
-    data: { seconds, total, writers: found },
+    data: { seconds, total, writers: ranked },
   };
 }

@@ -3,9 +3,8 @@ import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
-import { watchExits } from './watch-exits.ts';
+import { watchExits, watchStalls } from './watch-exits.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
-import { watchStalls } from './watch-stalls.ts';
 import type { Watcher } from './watcher.ts';
 
 const timeoutMs = 10_000;
@@ -14,8 +13,8 @@ const timeoutMs = 10_000;
  * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
  * `waitMs` is for commands that exit after a few samples: each sample but the first waits that long from its start.
  */
-export function createAutoDiagnostics(given: ConnectionHere, waitMs = 0) {
-  const { connection, findServers } = createLocalServers(given);
+export function createAutoDiagnostics(baseConnection: ConnectionHere, waitMs = 0) {
+  const { connection, findServers } = createLocalServers(baseConnection);
   const watchers = [watchExits(findServers), watchStalls(findServers), watchKeyspace(connection)];
   const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();

@@ -13,11 +13,11 @@ export type FindServers = (sample: ClusterSample) => Promise<readonly LocalServe
 const cacheMs = 60_000;
 
 /** Finds the local members of the polled cluster. Searches through the returned `connection` fill the same cache. */
-export function createLocalServers(given: ConnectionHere) {
-  const { searchHere, hostRoot: root = '/', distribution } = given;
+export function createLocalServers(base: ConnectionHere) {
+  const { searchHere, hostRoot: root = '/', distribution } = base;
   let latest: Search = { found: [] };
   let expiresMono = 0;
-  // An etcd that no file describes can be found only while it runs.
+  // An etcd without a manifest or config file can be discovered only while it runs.
   const seenRunning = new Map<string, Search['found'][number]>();
 
   const search = async () => {
@@ -32,16 +32,18 @@ export function createLocalServers(given: ConnectionHere) {
     if (performance.now() >= expiresMono) await search();
     const { found, others = [] } = latest;
     const described = [...found, ...others];
-    const exited = [...seenRunning.values()].filter(({ dataDir }) => !described.some((one) => one.dataDir === dataDir));
+    const exited = [...seenRunning.values()].filter(
+      ({ dataDir }) => !described.some((other) => other.dataDir === dataDir),
+    );
     const servers = [...described, ...exited];
     const owners = await Promise.all(servers.map((server) => logOwnerIn(placeIn(server))));
-    return servers.flatMap((server, index) => {
+    return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
       const isPolled = owner && clusterId !== undefined ? owner.clusterId === clusterId : found.includes(server);
-      const place = { root, distribution, ...server, clientPorts: server.clientPorts ?? [] };
-      return isPolled ? { place, memberId: owner?.memberId } : [];
+      const location = { root, distribution, ...server, clientPorts: server.clientPorts ?? [] };
+      return isPolled ? { place: location, memberId: owner?.memberId } : [];
     });
   };
 
-  return { connection: searchHere === undefined ? given : { ...given, searchHere: search }, findServers };
+  return { connection: searchHere === undefined ? base : { ...base, searchHere: search }, findServers };
 }

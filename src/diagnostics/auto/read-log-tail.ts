@@ -10,13 +10,13 @@ import type { HostPlace, LogTail } from '../diagnostic.ts';
 import { formatExitLine, joinError } from '../server-log/counted.ts';
 import { type Ending, endingText, endKinds } from '../server-log/ending.ts';
 import { readEvidence } from '../server-log/evidence.ts';
-import type { LogLine } from '../server-log/line.ts';
 import type { LogPattern } from '../server-log/log-pattern.ts';
 import { crashRank } from '../server-log/parse/crash.ts';
+import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { fatal, patternOf, secondsIn, storageError } from '../server-log/pattern-of.ts';
 import { started } from '../server-log/patterns.ts';
 import { findLog, logPlacesOf } from '../server-log/places.ts';
-import { type LogRead, readServerLog, sinceOnHost } from '../server-log/read.ts';
+import { type LogRead, type Reading, readServerLog, sinceOnHost } from '../server-log/read.ts';
 import { requestIn } from '../server-log/request.ts';
 import type { LocalServer } from './local-servers.ts';
 
@@ -31,27 +31,28 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
   const { place } = server;
   const readFrom = (since?: { readonly at: number }) =>
     runToEnd(readEvidence({ place, log: { since, tail: exitTail }, signal }));
-  const whole = await readFrom();
+  const unfiltered = await readFrom();
   // A restore gives the member a new ID, so the lines from before it seem to be another member's.
-  const evidence = whole && !isOwnLog(server, whole.read) ? await readFrom({ at: await readWalTime(place) }) : whole;
-  const [life] = evidence?.members ?? [];
-  if (evidence === undefined || life === undefined || !isOwnLog(server, evidence.read)) return undefined;
-  const endings = life.endings.filter(isOwnExit);
-  const last = endings.at(-1);
-  const at = last && (await dateExit(last, last === life.lastEnd && place.logs !== undefined));
+  const evidence =
+    unfiltered && !isOwnLog(server, unfiltered.read) ? await readFrom({ at: await readWalTime(place) }) : unfiltered;
+  const [member] = evidence?.members ?? [];
+  if (evidence === undefined || member === undefined || !isOwnLog(server, evidence.read)) return undefined;
+  const exits = member.endings.filter(isOwnExit);
+  const last = exits.at(-1);
+  const at = last && (await dateExit(last, last === member.lastEnd && place.logs !== undefined));
   if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
-  const describe = (ending: Ending) => (ending.line ? formatExitLine(ending.line) : shorten(endingText(ending)));
-  const isRepeat = (ending: Ending) =>
-    ending.kind === last.kind && (ending.kind !== fatal || describe(ending) === describe(last));
+  const describe = (exit: Ending) => (exit.line ? formatExitLine(exit.line) : shorten(endingText(exit)));
+  const isRepeat = (exit: Ending) =>
+    exit.kind === last.kind && (exit.kind !== fatal || describe(exit) === describe(last));
   return {
-    memberId: server.memberId ?? life.id,
-    name: shorten(life.label) || undefined,
+    memberId: server.memberId ?? member.id,
+    name: shorten(member.label) || undefined,
     at,
     ...classifyExit(last),
     text: describe(last),
-    count: endings.length - 1 - endings.findLastIndex((ending) => !isRepeat(ending)),
-    hasRestarted: life.lastEnd === undefined || (await readWalTime(place)) > at + sameExitMs,
-    hitStartLimit: life.endings.at(-1)?.witnesses.some(({ kind }) => kind === endKinds.givenUp),
+    count: exits.length - 1 - exits.findLastIndex((exit) => !isRepeat(exit)),
+    hasRestarted: member.lastEnd === undefined || (await readWalTime(place)) > at + sameExitMs,
+    hitStartLimit: member.endings.at(-1)?.witnesses.some(({ kind }) => kind === endKinds.givenUp),
     dataDir: place.dataDir,
     walDir: place.walDir,
     manifest: distributionOf(place.distribution).manifest,
@@ -70,30 +71,25 @@ export async function fingerprintLog({ place }: LocalServer): Promise<string | u
 /** The "slow fdatasync" lines from `since` (wall ms) on. */
 export async function readStalls(server: LocalServer, since: number, signal: AbortSignal) {
   const stalls: Omit<LoggedStall, 'memberId'>[] = [];
-  const take = (line: LogLine) => {
+  const onLine = (line: LogLine) => {
     const pattern = patternOf(line);
     const seconds = pattern?.id === 'slow-fsync' ? secondsIn(pattern, line) : undefined;
     if (seconds !== undefined && line.at !== undefined) stalls.push({ at: line.at, seconds });
   };
-  const reading = { place: server.place, log: { since: { at: since }, tail: stallTail }, signal };
-  const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
-  return read !== undefined && isOwnLog(server, read) ? stalls : [];
+  return (await scanLog(server, { since: { at: since }, tail: stallTail }, signal, onLine)) ? stalls : [];
 }
 
 const warningWindowMs = 60_000;
 /** Peers retry several times per second. etcdoc's own probes of the peer port cause fewer warnings than this. */
 const minRepeats = 20;
 
-/** The warning that a local etcd has repeated most in the last minute. One that explains a failed start takes precedence. */
+/** Finds the most repeated warning of the last minute. A warning that explains a failed start takes precedence. */
 export async function readRepeatedWarning(
   server: LocalServer,
   signal: AbortSignal,
 ): Promise<LoggedWarning | undefined> {
-  const groups = new Map<
-    string,
-    { readonly line: LogLine; readonly pattern: LogPattern | undefined; readonly count: number }
-  >();
-  const take = (line: LogLine) => {
+  const groups = new Map<string, { line: LogLine; pattern: LogPattern | undefined; count: number }>();
+  const onLine = (line: LogLine) => {
     const pattern = patternOf(line);
     // Lines about requests contain keys.
     if (line.level === 'info' || line.level === 'debug' || requestIn(line)) return;
@@ -101,17 +97,17 @@ export async function readRepeatedWarning(
     groups.set(key, { line, pattern, count: (groups.get(key)?.count ?? 0) + 1 });
   };
   const log = { since: { at: Date.now() - warningWindowMs }, tail: exitTail };
-  const read = await runToEnd(readServerLog({ place: server.place, log, signal }, { line: take, trace: () => {} }));
+  if (!(await scanLog(server, log, signal, onLine))) return undefined;
   const repeated = [...groups.values()].filter(({ count }) => count >= minRepeats).sort((a, b) => b.count - a.count);
   const first = repeated.find(({ pattern }) => pattern?.blocksJoin) ?? repeated[0];
-  if (first === undefined || read === undefined || !isOwnLog(server, read)) return undefined;
+  if (first === undefined) return undefined;
   const { line, pattern, count } = first;
-  const known = pattern?.blocksJoin && { title: pattern.title, advice: pattern.means };
-  return { memberId: server.memberId, count, text: formatExitLine(line), ...known };
+  const explanation = pattern?.blocksJoin && { title: pattern.title, advice: pattern.means };
+  return { memberId: server.memberId, count, text: formatExitLine(line), ...explanation };
 }
 
-/** Once raft runs, the peer port responds and tells more than the log. */
-const raftRuns = /became (?:follower|candidate|leader)|elected leader|ready to serve/;
+/** Once raft is running, probing the peer port reveals more than the log does. */
+const raftRunning = /became (?:follower|candidate|leader)|elected leader|ready to serve/;
 
 /** The last start of a local etcd, if its log ends before raft runs. */
 export async function readUnfinishedStart(
@@ -119,22 +115,21 @@ export async function readUnfinishedStart(
   signal: AbortSignal,
 ): Promise<UnfinishedStart | undefined> {
   let start: { readonly at: number; readonly last: LogLine } | undefined;
-  const take = (line: LogLine) => {
+  const onLine = (line: LogLine) => {
     const at = patternOf(line) === started ? line.at : start?.at;
-    const hasEnded = line.level === 'fatal' || raftRuns.test(line.message) || requestIn(line) !== undefined;
+    const hasEnded = line.level === 'fatal' || raftRunning.test(line.message) || requestIn(line) !== undefined;
     start = at === undefined || hasEnded ? undefined : { at, last: line };
   };
-  const reading = { place: server.place, log: { tail: exitTail }, signal };
-  const read = await runToEnd(readServerLog(reading, { line: take, trace: () => {} }));
-  if (start === undefined || read === undefined || !isOwnLog(server, read)) return undefined;
+  if (!(await scanLog(server, { tail: exitTail }, signal, onLine))) return undefined;
+  if (start === undefined) return undefined;
   const { at, last } = start;
   if ((await readWalTime(server.place)) > (last.at ?? at) + sameExitMs) return undefined;
   const pattern = patternOf(last);
-  const known = pattern && pattern.severity !== 'info' && { title: pattern.title, advice: pattern.means };
-  return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...known };
+  const explanation = pattern && pattern.severity !== 'info' && { title: pattern.title, advice: pattern.means };
+  return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...explanation };
 }
 
-/** Go prints panics and flag errors without a time. At the end of etcd's own output file, the file's time applies. */
+/** Go prints panics and flag errors without a timestamp. At the end of etcd's output file, the mtime is used. */
 async function dateExit({ at, line, witnesses }: Ending, endsOwnFile: boolean): Promise<number | undefined> {
   const file = witnesses[0]?.log;
   if (!endsOwnFile || !file?.includes('/') || line === undefined || crashRank(line.message) === undefined) return at;
@@ -151,11 +146,11 @@ function isOwnLog({ place, memberId }: LocalServer, { members }: LogRead): boole
   return logPlacesOf(place) !== anyHost.logs;
 }
 
-function isOwnExit({ kind, at = 0, witnesses, line }: Ending, index: number, all: readonly Ending[]): boolean {
+function isOwnExit({ kind, at = 0, witnesses, line }: Ending, index: number, exits: readonly Ending[]): boolean {
   // The kernel names only the program, and a host can run several.
   if (kind === endKinds.givenUp || witnesses.every(({ by }) => by === 'the kernel')) return false;
-  const before = all[index - 1];
-  const followsError = before?.line !== undefined && at - (before.at ?? 0) < sameExitMs;
+  const previous = exits[index - 1];
+  const followsError = previous?.line !== undefined && at - (previous.at ?? 0) < sameExitMs;
   if (!followsError) return true;
   // etcd's scheduler logs a panic a second time, without its reason.
   if (line?.message.endsWith('execute job failed')) return false;
@@ -163,8 +158,8 @@ function isOwnExit({ kind, at = 0, witnesses, line }: Ending, index: number, all
   return !(kind === endKinds.stopped && witnesses.every(({ by }) => by !== 'etcd'));
 }
 
-/** ★ Kinds of fatal errors that have no log pattern. The first group is the subject. */
-const fatalKinds: readonly (readonly [kind: string, says: RegExp])[] = [
+/** Fatal errors that have no log pattern. The first capture group is the subject. */
+const fatalKinds: readonly (readonly [kind: string, regex: RegExp])[] = [
   ['file-denied', /(?:(\/[^\s:"]{1,300}): )?permission denied/],
   ['read-only', /(?:(\/[^\s:"]{1,300}): )?read-only file system/],
   ['io-error', /input\/output error/],
@@ -176,9 +171,9 @@ const fatalKinds: readonly (readonly [kind: string, says: RegExp])[] = [
 
 function classifyExit({ kind, line }: Ending): Pick<LoggedExit, 'kind' | 'subject'> {
   const text = line === undefined ? '' : shorten(joinError(line));
-  const known = kind === fatal ? fatalKinds.find(([, says]) => says.test(text)) : undefined;
-  return known
-    ? { kind: known[0], subject: known[1].exec(text)?.[1] }
+  const match = kind === fatal ? fatalKinds.find(([, regex]) => regex.test(text)) : undefined;
+  return match
+    ? { kind: match[0], subject: match[1].exec(text)?.[1] }
     : { kind: kind.id, subject: kind.subject?.(text) };
 }
 
@@ -192,6 +187,12 @@ async function readWalTime({ dataDir, walDir }: HostPlace): Promise<number> {
   } catch {
     return 0;
   }
+}
+
+/** Returns false if the scan was canceled, or if the log could be another server's. */
+async function scanLog(server: LocalServer, log: Reading['log'], signal: AbortSignal, onLine: (line: LogLine) => void) {
+  const read = await runToEnd(readServerLog({ place: server.place, log, signal }, { line: onLine, trace: () => {} }));
+  return read !== undefined && isOwnLog(server, read);
 }
 
 async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {

@@ -8,8 +8,8 @@ import { shorten } from '../../text/shorten.ts';
 import { type AskKeys, findGroups, type KeyGroup, mergeGroups } from '../keyspace/find-groups.ts';
 import { measureGroup } from '../keyspace/measure-groups.ts';
 
-type Found = Omit<KeyspaceSample, 'inUseBytes'>;
-type Sized = KeyGroup & { readonly bytes: number };
+type KeyspaceEstimate = Omit<KeyspaceSample, 'inUseBytes'>;
+type SizedGroup = KeyGroup & { readonly bytes: number };
 
 /** Requests are sequential. The first one that fails or is slow ends the run. */
 const limits = { requests: 600, bytes: 24 * 2 ** 20, totalMs: 4000, requestMs: 1000 };
@@ -21,24 +21,24 @@ export async function sampleMember(endpoint: string, connection: Connection, sig
 }
 
 /** Estimates each resource from one object, then measures the largest more closely. Secrets are only counted. */
-export async function sampleKeyspace(unlimited: AskKeys): Promise<Found | undefined> {
-  const ask = limitRequests(unlimited);
+export async function sampleKeyspace(unlimited: AskKeys): Promise<KeyspaceEstimate | undefined> {
+  const fetchKeys = limitRequests(unlimited);
   const listed: KeyGroup[] = [];
-  for await (const group of findGroups(ask)) if (listed.push(group) >= maxGroups.listed) break;
+  for await (const group of findGroups(fetchKeys)) if (listed.push(group) >= maxGroups.listed) break;
   const groups = mergeGroups(listed).toSorted((a, b) => b.count - a.count);
   const secrets = groups.filter(({ ranges }) => ranges.some(({ key }) => holdsSecret(key)));
 
-  const probed: Sized[] = [];
-  for (const group of groups.filter((one) => !secrets.includes(one)).slice(0, maxGroups.probed)) {
+  const probed: SizedGroup[] = [];
+  for (const group of groups.filter((other) => !secrets.includes(other)).slice(0, maxGroups.probed)) {
     const [range] = group.ranges;
-    const [first] = range ? (await ask({ ...range, limit: 1, want: 'sizes' })).keys : [];
+    const [first] = range ? (await fetchKeys({ ...range, limit: 1, want: 'sizes' })).keys : [];
     if (first) probed.push({ ...group, bytes: (first.key.length + first.valueBytes) * group.count });
   }
 
-  const measured: Sized[] = [];
+  const measured: SizedGroup[] = [];
   for (const group of probed.sort(bySize).slice(0, maxGroups.measured)) {
     const points = group.bytes / group.count > 100_000 ? 4 : 16;
-    const size = await measureGroup(ask, group, [], points).catch(() => undefined);
+    const size = await measureGroup(fetchKeys, group, [], points).catch(() => undefined);
     if (size === undefined) break;
     measured.push({ ...group, bytes: size.bytes });
   }
@@ -54,16 +54,16 @@ export async function sampleKeyspace(unlimited: AskKeys): Promise<Found | undefi
   };
 }
 
-const bySize = (a: Sized, b: Sized) => b.bytes - a.bytes;
+const bySize = (a: SizedGroup, b: SizedGroup) => b.bytes - a.bytes;
 
-function limitRequests(ask: AskKeys): AskKeys {
+function limitRequests(fetchKeys: AskKeys): AskKeys {
   const deadline = performance.now() + limits.totalMs;
   let [requests, bytes] = [0, 0];
   return async (range) => {
     requests += 1;
     if (requests > limits.requests || bytes > limits.bytes || performance.now() > deadline)
       throw new Error('the keyspace sample reached its limit');
-    const response = await ask(range);
+    const response = await fetchKeys(range);
     for (const { key, valueBytes } of response.keys) bytes += key.length + valueBytes;
     return response;
   };

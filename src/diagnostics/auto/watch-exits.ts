@@ -1,6 +1,7 @@
 import { startedAt } from '../../model/history/process-start.ts';
-import type { LoggedExit, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
-import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
+import type { LoggedExit, LoggedStall, LoggedWarning, UnfinishedStart } from '../../model/sample/auto-diagnostics.ts';
+import type { ClusterSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { total } from '../../model/sample/series-index.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -10,7 +11,7 @@ const recheckMs = { first: 2000, max: 30_000 };
 const keepMs = 120_000;
 
 type MemberRun = { readonly answeredAt: number; readonly startedAt: number | undefined };
-type Read = {
+type LogTailResult = {
   readonly fingerprint: string | undefined;
   readonly exit: LoggedExit | undefined;
   readonly warning: LoggedWarning | undefined;
@@ -20,13 +21,13 @@ type Read = {
 /** Reads the end of the log of a local etcd that is down, does not serve clients, or has restarted. */
 export function watchExits(findServers: FindServers): Watcher {
   const runs = new Map<string, MemberRun>();
-  const reads = new Map<LocalServer, Read>();
+  const reads = new Map<LocalServer, LogTailResult>();
   const restarted = new Set<string>();
   let down: readonly string[] = [];
   let servers: readonly LocalServer[] = [];
   let exits: readonly LoggedExit[] = [];
   let isNewIncident = false;
-  let [ranMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
+  let [lastRunMono, delayMs] = [Number.NEGATIVE_INFINITY, recheckMs.first];
 
   const trackRuns = ({ members, at }: ClusterSample) => {
     for (const id of runs.keys()) if (!members.some((member) => member.id === id)) runs.delete(id);
@@ -45,13 +46,13 @@ export function watchExits(findServers: FindServers): Watcher {
       const before = down;
       down = listDown(sample);
       isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
-      if (isNewIncident) return sample.mono >= ranMono + recheckMs.first;
-      return down.length > 0 && servers.length > 0 && sample.mono >= ranMono + delayMs;
+      if (isNewIncident) return sample.mono >= lastRunMono + recheckMs.first;
+      return down.length > 0 && servers.length > 0 && sample.mono >= lastRunMono + delayMs;
     },
     async run(sample, signal) {
       const affected = [...down, ...restarted];
       restarted.clear();
-      ranMono = sample.mono;
+      lastRunMono = sample.mono;
       delayMs = isNewIncident ? recheckMs.first : Math.min(2 * delayMs, recheckMs.max);
       if (isNewIncident) {
         isNewIncident = false;
@@ -66,7 +67,7 @@ export function watchExits(findServers: FindServers): Watcher {
         const fingerprint = await fingerprintLog(server);
         if (fingerprint !== undefined && fingerprint === reads.get(server)?.fingerprint) continue;
         const exit = await readLastExit(server, signal);
-        const isRunning = isSilent(server, sample);
+        const isRunning = hasTimedOut(server, sample);
         const warning = isRunning ? await readRepeatedWarning(server, signal) : undefined;
         const start = isRunning ? await readUnfinishedStart(server, signal) : undefined;
         reads.set(server, { fingerprint, exit, warning, start });
@@ -85,9 +86,9 @@ export function watchExits(findServers: FindServers): Watcher {
         return (hasRestarted || down.length === 0) && at > exit.at + keepMs ? [] : { ...exit, memberId, hasRestarted };
       });
       if (current.length === 0) exits = [];
-      const ofDown = down.length === 0 ? [] : [...reads.values()];
-      const warnings = ofDown.flatMap(({ warning }) => warning ?? []);
-      const starts = ofDown
+      const downReads = down.length === 0 ? [] : [...reads.values()];
+      const warnings = downReads.flatMap(({ warning }) => warning ?? []);
+      const starts = downReads
         .flatMap(({ start }) => start ?? [])
         .filter(({ memberId = '', at }) => at > (runs.get(memberId)?.answeredAt ?? 0));
       if (current.length + warnings.length + starts.length === 0) return undefined;
@@ -122,7 +123,53 @@ function isAffected(
   return member === undefined || affected.includes(member.id);
 }
 
-const isSilent = ({ memberId }: LocalServer, { members, endpoints }: ClusterSample): boolean =>
+const hasTimedOut = ({ memberId }: LocalServer, { members, endpoints }: ClusterSample): boolean =>
   [members.find(({ id }) => id === memberId)?.statusError, ...endpoints.map(({ error }) => error)].some(
     (error) => error?.kind === 'timeout',
   );
+
+const maxStalls = 20;
+
+/** Dates the disk stalls that a local member had before etcdoc first read its metrics. */
+export function watchStalls(findServers: FindServers): Watcher {
+  const seen = new Set<string>();
+  const pending: MemberSample[] = [];
+  let stalls: readonly LoggedStall[] = [];
+  return {
+    observe({ members }) {
+      for (const member of members) {
+        if (member.metrics === undefined || seen.has(member.id)) continue;
+        seen.add(member.id);
+        if (hasStalled(member)) pending.push(member);
+      }
+      return pending.length > 0;
+    },
+    async run(sample, signal) {
+      const members = pending.splice(0);
+      const servers = await findServers(sample);
+      for (const member of members) {
+        const server = servers.find(({ memberId }) => memberId === member.id);
+        const since = readStartTime(member);
+        if (server === undefined || since === undefined) continue;
+        const { readStalls } = await import('./read-log-tail.ts');
+        const found = (await readStalls(server, since, signal)).map((stall) => ({ memberId: member.id, ...stall }));
+        stalls = [...stalls, ...found].toSorted((a, b) => a.at - b.at).slice(-maxStalls);
+      }
+    },
+    report({ members }) {
+      // A restart resets the histogram that these lines belong to.
+      stalls = stalls.filter(
+        ({ memberId, at }) => at >= (readStartTime(members.find(({ id }) => id === memberId)) ?? 0),
+      );
+      return stalls.length === 0 ? undefined : { diskStalls: stalls };
+    },
+  };
+}
+
+const readStartTime = (member: MemberSample | undefined) => member?.metrics && startedAt(member.metrics.set);
+
+function hasStalled({ metrics }: MemberSample): boolean {
+  const countUpTo = (le: string) =>
+    metrics && total(metrics.set, 'etcd_disk_wal_fsync_duration_seconds_bucket', { le });
+  return (countUpTo('+Inf') ?? 0) > (countUpTo('1.024') ?? Number.POSITIVE_INFINITY);
+}

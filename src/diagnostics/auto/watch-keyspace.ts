@@ -15,12 +15,12 @@ const minIntervalMs = 600_000;
 /** Samples the keyspace once when the database is nearly full. */
 export function watchKeyspace(connection: Connection): Watcher {
   let last: { readonly inUseBytes: number; result?: KeyspaceSample | undefined } | undefined;
-  let allowedMono = Number.NEGATIVE_INFINITY;
+  let nextRunMono = Number.NEGATIVE_INFINITY;
   return {
     observe(sample) {
       const inUseBytes = last && pickMember(sample)?.status?.dbInUseBytes;
       if (last && inUseBytes && Math.abs(inUseBytes / last.inUseBytes - 1) > outdatedRatio) last = undefined;
-      if (last || sample.mono < allowedMono || connection.withoutNodes || sample.lockProblem === 'denied') return false;
+      if (last || sample.mono < nextRunMono || connection.withoutNodes || sample.lockProblem === 'denied') return false;
       return sample.members.some(isNearlyFull);
     },
     async run(sample, signal) {
@@ -29,11 +29,11 @@ export function watchKeyspace(connection: Connection): Watcher {
       if (member === undefined || inUseBytes === undefined) return;
       const current: typeof last = { inUseBytes };
       last = current;
-      allowedMono = sample.mono + minIntervalMs;
-      if (sample.members.some((one) => (readGauge(one, 'etcd_debugging_mvcc_keys_total') ?? 0) > maxKeys)) return;
+      nextRunMono = sample.mono + minIntervalMs;
+      if (sample.members.some((other) => (readGauge(other, 'etcd_debugging_mvcc_keys_total') ?? 0) > maxKeys)) return;
       const { sampleMember } = await import('./sample-keyspace.ts');
-      const found = await sampleMember(member.endpoint, connection, signal);
-      current.result = found && { ...found, inUseBytes };
+      const estimate = await sampleMember(member.endpoint, connection, signal);
+      current.result = estimate && { ...estimate, inUseBytes };
     },
     report: () => last?.result && { keyspace: last.result },
   };

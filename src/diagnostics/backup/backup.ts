@@ -14,130 +14,139 @@ import { type BackupEvidence, judgeBackups } from './judge-backups.ts';
 import { type LookedAt, lookInto, type Mistaken } from './look-into.ts';
 import { type BackupSettings, readBackupSettings } from './settings.ts';
 
-/** The newest ones are looked at. */
-const mostLookedAt = 5;
-/** How long is read until one is known to be whole, and how long the others may take after that. */
-const longestSeconds = 60;
-const furtherSeconds = 5;
+const maxChecked = 5;
+/** The time limit for finding one intact snapshot, and the extra time for verifying others after that. */
+const maxVerifySeconds = 60;
+const extraVerifySeconds = 5;
 
-/** Whether there is a backup of this cluster that one can trust. */
 export const backup: Diagnostic = {
   id: 'backup',
   title: 'Backup freshness and integrity',
   effect: 'read',
   needs: 'host',
-  help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${longestSeconds} seconds. Writes nothing and sends no request to etcd.`,
+  help: `Finds snapshots in the distribution's backup directory on this host, or in --backups DIR, and verifies the newest ones for up to ${maxVerifySeconds} seconds. Writes nothing and sends no request to etcd.`,
   async *run(context) {
-    const { place, backups, view, signal } = context;
-    const settings = readBackupSettings(place);
-    const { directories, isOwn } = directoriesOf(context, settings);
-    const search = findSnapshots(directories, { isOwn, dataDir: place.dataDir, signal });
+    const { place: location, backups, view, signal } = context;
+    const settings = readBackupSettings(location);
+    const { directories, isDedicated } = listBackupDirs(context, settings);
+    const search = findSnapshots(directories, { isDedicated, dataDir: location.dataDir, signal });
     const found = await search.catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
     if (found === undefined) return undefined;
     const { snapshots, ...searched } = found;
-    const looked: LookedAt[] = [];
-    const mistaken: Mistaken[] = [];
-    const total = Math.min(mostLookedAt, snapshots.length);
-    let endsAt = performance.now() + longestSeconds * 1000;
+    const checked: LookedAt[] = [];
+    const nonSnapshots: Mistaken[] = [];
+    const total = Math.min(maxChecked, snapshots.length);
+    let deadline = performance.now() + maxVerifySeconds * 1000;
     for (const snapshot of snapshots) {
-      if (looked.length === mostLookedAt) break;
-      yield progress(looked.length, total, `reading ${snapshot.path}`);
-      const hadOne = looked.some(({ state }) => state === 'whole');
-      const look = await lookInto(snapshot, endsAt - performance.now(), signal);
+      if (checked.length === maxChecked) break;
+      yield progress(checked.length, total, `reading ${snapshot.path}`);
+      const hadIntact = checked.some(({ state }) => state === 'whole');
+      const result = await lookInto(snapshot, deadline - performance.now(), signal);
       if (signal.aborted) return undefined;
-      if (look.state === 'other') mistaken.push({ ...snapshot, why: look.why });
-      else looked.push({ ...snapshot, ...look });
-      if (!hadOne && look.state === 'whole') endsAt = Math.min(endsAt, performance.now() + furtherSeconds * 1000);
+      if (result.state === 'other') nonSnapshots.push({ ...snapshot, why: result.why });
+      else checked.push({ ...snapshot, ...result });
+      if (!hadIntact && result.state === 'whole')
+        deadline = Math.min(deadline, performance.now() + extraVerifySeconds * 1000);
     }
-    const elsewhere = backups === undefined ? backupPlacesOf(place.distribution).elsewhere : undefined;
-    const evidence = {
-      looked,
-      more: snapshots.length - looked.length - mistaken.length,
-      mistaken,
+    const elsewhere = backups === undefined ? backupPlacesOf(location.distribution).elsewhere : undefined;
+    const evidence: BackupEvidence = {
+      looked: checked,
+      more: snapshots.length - checked.length - nonSnapshots.length,
+      mistaken: nonSnapshots,
       directories,
       ...searched,
       named: backups,
       elsewhere,
       settings,
-      dataDevice: place.dataDir === undefined ? undefined : statOf(place.dataDir)?.dev,
+      dataDevice: location.dataDir === undefined ? undefined : statOf(location.dataDir)?.dev,
       view,
       at: Date.now(),
     };
-    return concludeBackup(evidence, place);
+    return concludeBackup(evidence, location);
   },
 };
 
-/** The directories to search; `isOwn`: only backups of etcd are in them. */
-function directoriesOf({ place, backups }: Pick<HostContext, 'place' | 'backups'>, settings?: BackupSettings) {
-  if (backups !== undefined) return { directories: [backups], isOwn: true };
-  const host = openHost(place.root);
-  if (settings?.directory !== undefined) return { directories: [host.path(settings.directory)], isOwn: true };
-  const { directories, beside } = backupPlacesOf(place.distribution);
-  if (beside !== undefined) return { directories: [join(dirname(dataDirOf(place)), beside)], isOwn: true };
-  // Where etcdctl runs in the pod of etcd, it can write to the data directory alone.
-  const own = place.dataDir === undefined ? [] : [place.dataDir];
-  return { directories: [...directories.map(host.path), ...own], isOwn: false };
+/** `isDedicated` means that the directories hold only etcd backups. */
+function listBackupDirs(
+  { place: location, backups }: Pick<HostContext, 'place' | 'backups'>,
+  settings?: BackupSettings,
+) {
+  if (backups !== undefined) return { directories: [backups], isDedicated: true };
+  const host = openHost(location.root);
+  if (settings?.directory !== undefined) return { directories: [host.path(settings.directory)], isDedicated: true };
+  const { directories, beside } = backupPlacesOf(location.distribution);
+  if (beside !== undefined) return { directories: [join(dirname(getDataDir(location)), beside)], isDedicated: true };
+  // When etcdctl runs in etcd's pod, the data directory is the only place it can write to.
+  const dataDirs = location.dataDir === undefined ? [] : [location.dataDir];
+  return { directories: [...directories.map(host.path), ...dataDirs], isDedicated: false };
 }
 
-/** K3s and RKE2 keep snapshots there also while nothing describes how to reach etcd. */
-const dataDirOf = ({ root, dataDir, distribution }: HostPlace): string =>
+/** Falls back to the default of K3s and RKE2, whose snapshots remain even if etcd cannot be discovered. */
+const getDataDir = ({ root, dataDir, distribution }: HostPlace): string =>
   dataDir ?? openHost(root).path(`/var/lib/rancher/${distribution}/server/db/etcd`);
 
-/** The verdict, the snapshots as a table, and how to take one now. */
-function concludeBackup(evidence: BackupEvidence, place: HostPlace): Conclusion {
-  const { looked, more, directories, settings, view, at } = evidence;
+function concludeBackup(evidence: BackupEvidence, location: HostPlace): Conclusion {
+  const { looked: checked, more, directories, settings, view, at } = evidence;
   const [first, ...others] = judgeBackups(evidence);
-  const best = looked.find(({ state }) => state === 'whole');
+  const best = checked.find(({ state }) => state === 'whole');
   return {
     verdict: first?.level ?? 'ok',
     summary:
       first?.text ??
-      `the newest snapshot${best === looked[0] ? '' : ' that was verified'} is intact and ${ageOf(best, at)} old${contentOf(best)}`,
+      `the newest snapshot${best === checked[0] ? '' : ' that was verified'} is intact and ${formatAge(best, at)} old${formatKeyCount(best)}`,
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
-      rows: looked.map((one) => [
-        ageOf(one, at),
-        formatBytes(one.bytes),
-        one.state === 'unread' ? 'not verified' : one.state === 'whole' ? 'intact' : one.state,
-        one.checksum ?? '-',
-        one.state === 'whole' && one.database ? formatInteger(one.database.revision) : '-',
-        one.state === 'whole' && one.database?.keys !== undefined ? formatInteger(one.database.keys) : '-',
-        one.path,
+      rows: checked.map((snapshot) => [
+        formatAge(snapshot, at),
+        formatBytes(snapshot.bytes),
+        snapshot.state === 'unread' ? 'not verified' : snapshot.state === 'whole' ? 'intact' : snapshot.state,
+        snapshot.checksum ?? '-',
+        snapshot.state === 'whole' && snapshot.database ? formatInteger(snapshot.database.revision) : '-',
+        snapshot.state === 'whole' && snapshot.database?.keys !== undefined
+          ? formatInteger(snapshot.database.keys)
+          : '-',
+        snapshot.path,
       ]),
     },
     notes: [
       ...others.map(({ text }) => `${capitalised(text)}.`),
-      ...looked.map(({ path, why, fix }) => (fix ? saidBefore(path, fix) : why !== undefined && `${path}: ${why}`)),
-      ...leftOutText(evidence),
-      behindText(best, view),
-      settings && settingsText(settings),
+      ...checked.map(({ path, why, fix }) => (fix ? saidBefore(path, fix) : why !== undefined && `${path}: ${why}`)),
+      ...describeSkipped(evidence),
+      describeLag(best, view),
+      settings && describeSettings(settings),
       `Searched: ${directories.join(', ') || 'nothing on this host'}${more > 0 ? `; not shown: ${more} older` : ''}.`,
-      ...nextText(place, view),
+      ...buildNextSteps(location, view),
     ],
     data: {
       directories,
-      snapshots: looked.map((one) => snapshotData(one, at)),
+      snapshots: checked.map((snapshot) => toSnapshotData(snapshot, at)),
       more,
       notSearched: [...evidence.denied, ...evidence.unfinished],
       settings: settings ?? null,
-      points: [first, ...others].filter((point) => point !== undefined),
+      points: [first, ...others].filter((problem) => problem !== undefined),
     },
   };
 }
 
-const ageOf = (one: LookedAt | undefined, at: number): string =>
-  one === undefined ? '-' : formatDuration(Math.max(0, at - one.changedAt) / 1000);
+const formatAge = (snapshot: LookedAt | undefined, at: number): string =>
+  snapshot === undefined ? '-' : formatDuration(Math.max(0, at - snapshot.changedAt) / 1000);
 
-const contentOf = (one: LookedAt | undefined): string =>
-  one?.database?.keys === undefined ? '' : `: ${formatInteger(one.database.keys)} keys`;
+const formatKeyCount = (snapshot: LookedAt | undefined): string =>
+  snapshot?.database?.keys === undefined ? '' : `: ${formatInteger(snapshot.database.keys)} keys`;
 
-const mostNamed = 5;
+const maxListedFiles = 5;
 
-/** What lies there and is no snapshot, and where the search has not been. */
-function leftOutText({ looked, mistaken, others, denied, unfinished }: BackupEvidence): (string | false)[] {
-  const rest = [...mistaken.slice(mostNamed).map(({ path }) => path), ...(looked.length === 0 ? others : [])];
+/** Lists the files that are not snapshots, and the directories that were not fully searched. */
+function describeSkipped({
+  looked: checked,
+  mistaken: nonSnapshots,
+  others,
+  denied,
+  unfinished,
+}: BackupEvidence): (string | false)[] {
+  const rest = [...nonSnapshots.slice(maxListedFiles).map(({ path }) => path), ...(checked.length === 0 ? others : [])];
   return [
-    ...mistaken.slice(0, mostNamed).map(({ path, why }) => `${path}: ${why}`),
+    ...nonSnapshots.slice(0, maxListedFiles).map(({ path, why }) => `${path}: ${why}`),
     rest.length > 0 && `Ignored, because they are not snapshots: ${someOf(rest)}.`,
     denied.length > 0 && `Not searched (permission denied): ${someOf(denied)}.`,
     unfinished.length > 0 &&
@@ -145,34 +154,33 @@ function leftOutText({ looked, mistaken, others, denied, unfinished }: BackupEvi
   ];
 }
 
-/** What was written since, and so would be lost. */
-function behindText(one: LookedAt | undefined, view: ClusterView | undefined): string | undefined {
-  const [then, now] = [one?.database?.revision, view?.revision];
-  if (then === undefined || now === undefined || Number(now) <= then) return undefined;
-  return `The cluster has advanced ${formatInteger(Number(now) - then)} revisions since that snapshot. A restore would lose them.`;
+function describeLag(snapshot: LookedAt | undefined, view: ClusterView | undefined): string | undefined {
+  const [saved, current] = [snapshot?.database?.revision, view?.revision];
+  if (saved === undefined || current === undefined || Number(current) <= saved) return undefined;
+  return `The cluster has advanced ${formatInteger(Number(current) - saved)} revisions since that snapshot. A restore would lose them.`;
 }
 
-function settingsText({ schedule, kept, bucket }: NonNullable<BackupEvidence['settings']>): string {
+function describeSettings({ schedule, kept, bucket }: NonNullable<BackupEvidence['settings']>): string {
   const copies = bucket === undefined ? 'not copied to S3' : `copied to S3${bucket && `, bucket ${bucket}`}`;
   return schedule === undefined
     ? `Scheduled snapshots are disabled. Manual snapshots are ${copies}.`
     : `Snapshots are scheduled at ${schedule} (cron), ${kept} are retained, and they are ${copies}.`;
 }
 
-function nextText({ distribution, dataDir }: HostPlace, view: ClusterView | undefined): Step[] {
+function buildNextSteps({ distribution, dataDir }: HostPlace, view: ClusterView | undefined): Step[] {
   const member = view?.members.find(({ access }) => access === 'full' || access === 'api-only');
-  const now =
+  const steps =
     view === undefined || member === undefined
       ? [
           `All members are unreachable, so no snapshot can be taken. Copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
         ]
       : withWaysByHand([saidBefore('Take one now', commandsFor(distribution, {}, view).snapshot(member))]);
-  return [...now, 'Test a restore on another host regularly. Nothing else proves that a backup works.'];
+  return [...steps, 'Test a restore on another host regularly. Nothing else proves that a backup works.'];
 }
 
-function snapshotData(one: LookedAt, at: number) {
-  const { path, kind, bytes, changedAt, state, why, checksum, database } = one;
-  const found = database && {
+function toSnapshotData(snapshot: LookedAt, at: number) {
+  const { path, kind, bytes, changedAt, state, why, checksum, database } = snapshot;
+  const content = database && {
     revision: database.revision,
     keys: database.keys ?? null,
     members: database.members,
@@ -187,6 +195,6 @@ function snapshotData(one: LookedAt, at: number) {
     state,
     why: why ?? null,
     checksum: checksum ?? null,
-    database: found ?? null,
+    database: content ?? null,
   };
 }

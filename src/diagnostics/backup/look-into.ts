@@ -10,42 +10,40 @@ import { packedNotes, someOf } from '../../model/files/packed.ts';
 import { whyUnread } from '../../system/input/input-error.ts';
 import type { FoundSnapshot } from './find-snapshots.ts';
 
-/** How a snapshot is. `unread`: that is not known. */
-type SnapshotLook = {
+/** The states appear in JSON output: `whole` means intact, and `unread` means not verified. */
+type SnapshotStatus = {
   readonly state: 'whole' | 'damaged' | 'unread';
-  /** Why it is not whole or not known to be, or what in its archive was not looked at. */
+  /** Why the snapshot is damaged or unverified, or which entries of its archive were skipped. */
   readonly why?: string | undefined;
-  /** `why` as a step with the command that opens the file. */
+  /** The reason as a step, with the command that opens the file. */
   readonly fix?: CommandStep | undefined;
   readonly checksum?: Checksum | undefined;
-  /** What is in it; undefined for one that was only streamed, or was not read. */
+  /** Undefined if the snapshot was only streamed, or not read at all. */
   readonly database?: Database | undefined;
 };
 
-type Look = SnapshotLook | { readonly state: 'other'; readonly why: string };
+type Verification = SnapshotStatus | { readonly state: 'other'; readonly why: string };
 
-export type LookedAt = FoundSnapshot & SnapshotLook;
+export type LookedAt = FoundSnapshot & SnapshotStatus;
 
-/** A file that has turned out to be something else. */
 export type Mistaken = FoundSnapshot & { readonly why: string };
 
-/** Reads a snapshot to its end, or glances at it when there is no time for that. */
-export async function lookInto(snapshot: FoundSnapshot, leftMs: number, cancelled: AbortSignal): Promise<Look> {
-  if (leftMs <= 0) return glanceAt(snapshot);
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), leftMs);
-  const signal = AbortSignal.any([cancelled, late.signal]);
+/** Reads the whole snapshot. Checks only for truncation if time runs out. */
+export async function lookInto(snapshot: FoundSnapshot, timeoutMs: number, cancel: AbortSignal): Promise<Verification> {
+  if (timeoutMs <= 0) return checkTruncation(snapshot);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
+  const signal = AbortSignal.any([cancel, timeout.signal]);
   try {
-    return lookOf(snapshot.path, await readSnapshot(snapshot.path, { signal }));
+    return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal }));
   } catch (error) {
-    return signal.aborted ? glanceAt(snapshot) : { state: 'unread', why: `not verified: ${whyUnread(error)}` };
+    return signal.aborted ? checkTruncation(snapshot) : { state: 'unread', why: `not verified: ${whyUnread(error)}` };
   } finally {
     clearTimeout(timer);
   }
 }
 
-/** Looks only at its beginning and its length. */
-function glanceAt({ path, bytes }: FoundSnapshot): SnapshotLook {
+function checkTruncation({ path, bytes }: FoundSnapshot): SnapshotStatus {
   const [meta] = readMetas(firstBytesOf(path) ?? Buffer.alloc(0));
   const needed = meta === undefined ? 0 : meta.pages * meta.pageBytes;
   return bytes < needed
@@ -53,27 +51,25 @@ function glanceAt({ path, bytes }: FoundSnapshot): SnapshotLook {
     : { state: 'unread', why: 'skipped to save time' };
 }
 
-function lookOf(path: string, found: Snapshot): Look {
-  const look = lookOfOne(path, found);
-  const { entry, others = [], closed = [] } = found.packed ?? {};
+function assessFile(path: string, snapshot: Snapshot): Verification {
+  const result = assessSnapshot(path, snapshot);
+  const { entry, others = [], closed = [] } = snapshot.packed ?? {};
   const rest = [...others, ...closed];
-  if (look.state !== 'damaged' || rest.length === 0) return look;
+  if (result.state !== 'damaged' || rest.length === 0) return result;
   return { state: 'unread', why: `${entry} in it is damaged; not verified: ${someOf(rest)}` };
 }
 
-function lookOfOne(path: string, found: Snapshot): Look {
-  if (found.kind === 'none') {
-    const { state, text } = found.why;
+function assessSnapshot(path: string, snapshot: Snapshot): Verification {
+  if (snapshot.kind === 'none') {
+    const { state, text } = snapshot.why;
     if (state !== 'closed') return { state, why: text };
-    const [step] = found.why.steps;
-    return {
-      state: 'unread',
-      why: noSnapshotLine(found.why),
-      fix: typeof step === 'object' ? saidBefore(text, step) : undefined,
-    };
+    const [step] = snapshot.why.steps;
+    const fix = typeof step === 'object' ? saidBefore(text, step) : undefined;
+    return { state: 'unread', why: noSnapshotLine(snapshot.why), fix };
   }
-  const { level, headline, notes } = judgeInspected({ path, ...found });
-  const [outline, database] = found.kind === 'database' ? [found.database, found.database] : [found.outline];
+  const { level, headline, notes } = judgeInspected({ path, ...snapshot });
+  const [outline, database] =
+    snapshot.kind === 'database' ? [snapshot.database, snapshot.database] : [snapshot.outline];
   const { checksum } = outline;
   if (level === 'critical') return { state: 'damaged', why: notes[0]?.text, checksum, database };
   if (level === 'unknown')
@@ -82,6 +78,6 @@ function lookOfOne(path: string, found: Snapshot): Look {
       why: database?.changed ? 'it changed while it was read' : `${headline} ${notes.at(-1)?.text}`,
       checksum,
     };
-  const why = packedNotes(found.packed, outline).map(({ text }) => text);
-  return { state: 'whole', why: why.join(' ') || undefined, checksum, database };
+  const remarks = packedNotes(snapshot.packed, outline).map(({ text }) => text);
+  return { state: 'whole', why: remarks.join(' ') || undefined, checksum, database };
 }

@@ -3,30 +3,80 @@ import { openHost } from '../../collector/discovery/host-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { HostPlace } from '../diagnostic.ts';
 
-/** What the configuration of K3s or RKE2 says of its snapshots. Of the settings of S3 only the bucket is read, never a key. */
+/** The snapshot settings of K3s or RKE2. S3 credentials are never read. */
 export type BackupSettings = {
   readonly directory?: string | undefined;
-  /** As cron has it; undefined when none are taken by schedule. */
+  /** A cron expression. Undefined if scheduled snapshots are disabled. */
   readonly schedule?: string | undefined;
-  /** How many are kept. */
+  /** The retention count. */
   readonly kept: string;
-  /** The bucket to which they are copied, '' for one without a name here; undefined when they are not. */
+  /** Undefined if S3 is disabled, and '' if the config names no bucket. */
   readonly bucket?: string | undefined;
 };
 
-/** Undefined for other distributions, and where the configuration cannot be read. */
+/** Returns undefined for other distributions, or if the config is unreadable. */
 export function readBackupSettings({ root, distribution }: HostPlace): BackupSettings | undefined {
   if (distribution !== 'k3s' && distribution !== 'rke2') return undefined;
   const { settings, denied } = installedSettings(openHost(root), distribution);
   if (denied !== undefined) return undefined;
-  const of = (name: string) => (settings[name] ? shorten(settings[name]) : undefined);
+  const get = (name: string) => (settings[name] ? shorten(settings[name]) : undefined);
   return {
-    directory: of('etcd-snapshot-dir'),
+    directory: get('etcd-snapshot-dir'),
     schedule:
-      of('etcd-disable-snapshots') === 'true' ? undefined : (of('etcd-snapshot-schedule-cron') ?? usualSchedule),
-    kept: of('etcd-snapshot-retention') ?? '5',
-    bucket: of('etcd-s3') === 'true' ? (of('etcd-s3-bucket') ?? '') : undefined,
+      get('etcd-disable-snapshots') === 'true' ? undefined : (get('etcd-snapshot-schedule-cron') ?? defaultSchedule),
+    kept: get('etcd-snapshot-retention') ?? '5',
+    bucket: get('etcd-s3') === 'true' ? (get('etcd-s3-bucket') ?? '') : undefined,
   };
 }
 
-const usualSchedule = '0 */12 * * *';
+const defaultSchedule = '0 */12 * * *';
+
+const hourMs = 3_600_000;
+/** Long enough to contain consecutive runs of a monthly schedule. */
+const searchedHours = 24 * 70;
+
+const cronMacros: Readonly<Record<string, string>> = {
+  '@hourly': '0 * * * *',
+  '@daily': '0 0 * * *',
+  '@midnight': '0 0 * * *',
+  '@weekly': '0 0 * * 0',
+  '@monthly': '0 0 1 * *',
+};
+
+/** The longest gap between two cron runs in seconds, accurate to an hour. Undefined if it cannot be determined. */
+export function longestGap(schedule: string): number | undefined {
+  const [minute, hour, day, month, weekday, extra] = (cronMacros[schedule] ?? schedule).trim().split(/\s+/);
+  if (minute === undefined || weekday === undefined || extra !== undefined) return undefined;
+  const hours = parseField(hour, 0, 23);
+  const [days, months, weekdays] = [parseField(day, 1, 31), parseField(month, 1, 12), parseField(weekday, 0, 7)];
+  if (!hours || !days || !months || !weekdays) return undefined;
+  // If both day fields are restricted, cron runs when either matches.
+  const isEither = day !== '*' && weekday !== '*';
+  const isScheduled = (time: Date) => {
+    if (!hours.has(time.getUTCHours()) || !months.has(time.getUTCMonth() + 1)) return false;
+    const isDay = days.has(time.getUTCDate());
+    const isWeekday = weekdays.has(time.getUTCDay()) || (time.getUTCDay() === 0 && weekdays.has(7));
+    return isEither ? isDay || isWeekday : isDay && isWeekday;
+  };
+  let last: number | undefined;
+  let maxGap: number | undefined;
+  for (let offset = 0; offset < searchedHours; offset += 1) {
+    if (!isScheduled(new Date(offset * hourMs))) continue;
+    if (last !== undefined) maxGap = Math.max(maxGap ?? 0, offset - last);
+    last = offset;
+  }
+  return maxGap === undefined ? undefined : maxGap * 3600;
+}
+
+/** Expands `*`, `5`, `1-5`, steps such as `0-12/3`, and lists of these. Returns undefined for any other syntax. */
+function parseField(field: string | undefined, from: number, to: number): ReadonlySet<number> | undefined {
+  const values = new Set<number>();
+  for (const part of (field ?? '').split(',')) {
+    const [, first, last, step = '1'] = /^(?:\*|(\d+)(?:-(\d+))?)(?:\/(\d+))?$/.exec(part) ?? [];
+    if (!/^[\d*]/.test(part) || Number(step) === 0 || (first === undefined && !part.startsWith('*'))) return undefined;
+    const end = last ?? (first === undefined || part.includes('/') ? to : first);
+    for (let value = Number(first ?? from); value <= Math.min(to, Number(end)); value += Number(step))
+      values.add(value);
+  }
+  return values.size === 0 ? undefined : values;
+}

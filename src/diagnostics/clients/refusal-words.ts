@@ -1,3 +1,4 @@
+import { placeOf } from '../../collector/etcd-files/key-place.ts';
 import {
   formatDuration,
   formatInteger,
@@ -6,62 +7,149 @@ import {
   joinNames,
   plural,
 } from '../../model/basics/format.ts';
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { conditionsOf } from '../../model/checks/conditions.ts';
+import {
+  type ClientErrorId,
+  clientErrors,
+  errorsOf,
+  handledCalls,
+  refusalKinds,
+} from '../../model/sample/client-errors.ts';
+import { total } from '../../model/sample/series-index.ts';
 import { leasesHeld } from '../../model/view/leases.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import type { CountedRefusal } from './counted-refusals.ts';
-import type { LoggedRefusal } from './logged-refusals.ts';
+import type { LogLine } from '../server-log/parse/log-entry.ts';
 
-/** What is known of refused requests, from the metrics of all members and from the log of this one. */
+/** Rejected requests, from the metrics of all members and from the local server log. */
 export type Refusals = { readonly counted: readonly CountedRefusal[]; readonly logged: readonly LoggedRefusal[] };
 
-const mostLines = 8;
-/** So many refused calls may be those of etcdoc itself, which has just begun to look. */
-const ownCalls = 3;
-/** Fewer leases are not worth a word. */
-const manyLeases = 500;
+const maxNotes = 8;
+/** etcdoc's own first requests can account for this many rejections. */
+const maxOwnCalls = 3;
+const minReportedLeases = 500;
 
-/** "465 requests were refused since the start, 7/s now"; undefined when none was. */
+/** For example, "465 rejected requests since the members started, 7/s now". Undefined if there were none. */
 export function refusedSummary({ counted, logged }: Refusals, view: ClusterView | undefined): string | undefined {
-  const sum = (all: readonly { readonly count: number }[]) => all.reduce((count, one) => count + one.count, 0);
-  const requests = (count: number) => plural(count, '# rejected request');
+  const sum = (groups: readonly { readonly count: number }[]) =>
+    groups.reduce((count, group) => count + group.count, 0);
+  const formatCount = (count: number) => plural(count, '# rejected request');
   if (view === undefined || counted.length === 0)
-    return logged.length === 0 ? undefined : `${requests(sum(logged))} in the log`;
+    return logged.length === 0 ? undefined : `${formatCount(sum(logged))} in the log`;
   const rates = view.members.map(({ readings }) => readings.refusedPerSecond);
   const calls = rates.reduce((count, { value = 0, windowSeconds = 0 }) => count + value * windowSeconds, 0);
-  const now = rates.reduce((rate, { value = 0 }) => rate + value, 0);
-  return `${requests(sum(counted))} since the members started${calls > ownCalls + 0.5 ? `, ${formatPerSecond(now)} now` : ''}`;
+  const perSecond = rates.reduce((rate, { value = 0 }) => rate + value, 0);
+  return `${formatCount(sum(counted))} since the members started${calls > maxOwnCalls + 0.5 ? `, ${formatPerSecond(perSecond)} now` : ''}`;
 }
 
-/** Each kind of refusal in a sentence, the leases where they are many, and what nobody can see from here. */
 export function refusalNotes({ counted, logged }: Refusals, view: ClusterView | undefined): Conclusion['notes'] {
   const hasUsers = view !== undefined && conditionsOf(view).users !== false;
   const leases = (view && leasesHeld(view.members)) ?? 0;
   const hasMetrics = view?.members.some(({ sample }) => sample.metrics) ?? false;
   return [
-    ...counted.slice(0, mostLines).map(countedText),
-    counted.length > mostLines && `${counted.length - mostLines} more kinds of rejection are listed in -o json.`,
+    ...counted.slice(0, maxNotes).map(describeCounted),
+    counted.length > maxNotes && `${counted.length - maxNotes} more kinds of rejection are listed in -o json.`,
     hasUsers &&
       counted.some(({ method }) => method === 'Range' || method === 'Authenticate') &&
       'A few per minute can come from etcdoc if its user lacks read access.',
-    ...logged.slice(0, mostLines).map(loggedText),
+    ...logged.slice(0, maxNotes).map(describeLogged),
     counted.length + logged.length > 0 &&
       'etcd does not record the address of a rejected client. Search the logs of the connected clients for these messages.',
-    leases >= manyLeases && `At least ${formatInteger(leases)} leases are active. etcd does not record who owns them.`,
+    leases >= minReportedLeases &&
+      `At least ${formatInteger(leases)} leases are active. etcd does not record who owns them.`,
     !hasMetrics && 'No metrics were read, so only rejections in the log are known.',
     'Only the client sees "grpc: received message larger than max" (--max-request-bytes), "too_many_pings" (--grpc-keepalive-min-time), and why etcd cancelled a watch.',
   ];
 }
 
-function countedText({ member, method, count, messages }: CountedRefusal): string {
+function describeCounted({ member, method, count, messages }: CountedRefusal): string {
   const quoted = messages.map((message) => `"${message}"`);
   return `${member} rejected ${method} ${howOften(count)}: ${joinNames(quoted, 'or')}.`;
 }
 
-function loggedText({ message, user, resource, count, last }: LoggedRefusal): string {
-  const who = `${user === undefined ? '' : `, for user ${user}`}${resource === undefined ? '' : `, for ${resource}`}`;
+function describeLogged({ message, user, resource, count, last }: LoggedRefusal): string {
+  const origin = `${user === undefined ? '' : `, for user ${user}`}${resource === undefined ? '' : `, for ${resource}`}`;
   const when =
     last === undefined ? '' : `; last ${formatDuration(Math.max(0, Math.round((Date.now() - last) / 1000)))} ago`;
-  return `In the log ${howOften(count)}: "${message}"${who}${when}.`;
+  return `In the log ${howOften(count)}: "${message}"${origin}${when}.`;
+}
+
+/** The calls to one method that a member has rejected with one gRPC code since it started. */
+export type CountedRefusal = {
+  readonly member: string;
+  readonly method: string;
+  readonly code: string;
+  readonly count: number;
+  /** The possible error messages, most likely first. */
+  readonly messages: readonly string[];
+};
+
+export function countedRefusals(view: ClusterView): readonly CountedRefusal[] {
+  const { users } = conditionsOf(view);
+  const rejections = view.members.flatMap(({ label: member, sample: { metrics } }) =>
+    Object.values(refusalKinds).flatMap((kind) =>
+      kind.where.grpc_method.flatMap((method) => {
+        const count = metrics && total(metrics.set, handledCalls, { ...kind.where, grpc_method: method });
+        if (!count) return [];
+        const messages = errorsOf(kind, [method], users).errors.map((id) => clientErrors[id].message);
+        return { member, method, code: kind.where.grpc_code, count, messages };
+      }),
+    ),
+  );
+  return rejections.toSorted((a, b) => b.count - a.count);
+}
+
+/** Logged rejections with the same error, user and resource. */
+export type LoggedRefusal = {
+  readonly message: string;
+  readonly user: string | undefined;
+  readonly resource: string | undefined;
+  readonly count: number;
+  /** Epoch ms. */
+  readonly last: number | undefined;
+};
+
+/** The errors that etcd logs. For reads, it logs only an invalid token. */
+const loggedErrors: readonly (readonly [regex: RegExp, error: ClientErrorId])[] = [
+  [/auth: user name is empty/, 'noUser'],
+  [/auth: revision in header is old/, 'outdatedToken'],
+  [/auth: permission denied/, 'denied'],
+  [/auth: authentication failed/, 'wrongPassword'],
+  [/invalid auth token/, 'invalidToken'],
+  [/lease not found/, 'leaseNotFound'],
+  [/too large lease TTL/, 'longLease'],
+];
+
+const rejectionMessage = /^(?:\w+: )?(?:failed to apply request|invalid authentication|invalid auth token)/;
+
+const extractField = (request: string, name: string): string | undefined =>
+  new RegExp(String.raw`\b${name}:\s*\\*"([^"\\]+)`).exec(request)?.[1];
+
+/** Users and keys are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+
+/** etcd logs the token along with some rejections. The tally never stores it. */
+export function createRefusalTally() {
+  const groups = new Map<string, LoggedRefusal>();
+  return {
+    take({ at, message: text, fields }: LogLine): void {
+      if (!rejectionMessage.test(text)) return;
+      const [, error] = loggedErrors.find(([regex]) => regex.test(fields.error ?? text)) ?? [];
+      const request = fields.request ?? text;
+      // etcd revokes expired leases itself, and does so twice when it is busy.
+      if (error === undefined || /\blease_revoke:/.test(request)) return;
+      const { message } = clientErrors[error];
+      const key = extractField(request, 'key');
+      const origin = {
+        user: fields.user ?? extractField(request, 'username'),
+        resource: (key && placeOf(key).resource) || undefined,
+      };
+      const { user, resource } = groups.size < maxGroups ? origin : { user: undefined, resource: undefined };
+      const name = JSON.stringify([message, user, resource]);
+      const { count, last } = getOrCreate(groups, name, () => ({ message, user, resource, count: 0, last: at }));
+      groups.set(name, { message, user, resource, count: count + 1, last: at ?? last });
+    },
+    groups: (): readonly LoggedRefusal[] => [...groups.values()].toSorted((a, b) => b.count - a.count),
+  };
 }

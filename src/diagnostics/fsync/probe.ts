@@ -1,21 +1,24 @@
+import { existsSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { neededByEtcd } from '../../collector/etcd-files/log-file.ts';
+import { formatBytes } from '../../model/basics/format.ts';
+import { isWritable } from '../../system/regular-file.ts';
+import type { HostPlace } from '../diagnostic.ts';
+import { noDataDirectory, whyNotSeen } from '../host/data-directory.ts';
 
-/** As large as a small write of etcd. */
+/** The size of a small WAL write. */
 export const writeBytes = 2300;
-/** Never more a second, so that etcd gets the disk in between. */
+/** The rate limit leaves disk time for etcd. */
 export const mostPerSecond = 200;
 export const probeSeconds = 10;
 export const mostWrites = mostPerSecond * probeSeconds;
 
-/** One name for all runs: should etcdoc be killed, the next run removes the file. */
+/** The name is fixed, so that the next run removes the file if etcdoc was killed. */
 export const probeName = 'etcdoc-fsync-probe';
 
-/**
- * Writes to a new file as etcd writes its log, each write followed by fdatasync, and gives how many seconds each fdatasync took. The file is removed
- * however it ends.
- */
+/** Imitates WAL writes and returns the sorted fdatasync durations in seconds. Always removes its file. */
 export async function probeDisk(
   directory: string,
   signal: AbortSignal,
@@ -23,7 +26,7 @@ export async function probeDisk(
 ): Promise<Float64Array> {
   const path = join(directory, probeName);
   await rm(path, { force: true });
-  // It must be a new file: a link that somebody else has put there is not followed.
+  // Exclusive creation refuses to follow a symlink that someone has planted.
   const file = await open(path, 'wx', 0o600);
   try {
     return await writeAndSync(file, signal, onSync);
@@ -34,9 +37,9 @@ export async function probeDisk(
 }
 
 async function writeAndSync(file: FileHandle, signal: AbortSignal, onSync: (count: number) => void) {
-  const took = new Float64Array(mostWrites);
+  const latencies = new Float64Array(mostWrites);
   const block = Buffer.alloc(writeBytes, 'etcdoc ');
-  // etcd makes its files as long as they will be, so that a sync need not write a new length.
+  // etcd preallocates its WAL files, so that a sync does not have to update the file size.
   await file.truncate(mostWrites * writeBytes);
   const started = performance.now();
   let count = 0;
@@ -44,11 +47,59 @@ async function writeAndSync(file: FileHandle, signal: AbortSignal, onSync: (coun
     await file.write(block, 0, writeBytes, count * writeBytes);
     const before = performance.now();
     await file.datasync();
-    took[count] = (performance.now() - before) / 1000;
+    latencies[count] = (performance.now() - before) / 1000;
     count += 1;
     onSync(count);
-    const early = (count / mostPerSecond) * 1000 - (performance.now() - started);
-    if (early > 1) await pause(early);
+    const aheadMs = (count / mostPerSecond) * 1000 - (performance.now() - started);
+    if (aheadMs > 1) await pause(aheadMs);
   }
-  return took.subarray(0, count).sort();
+  return latencies.subarray(0, count).sort();
 }
+
+export type ProbePlace = { readonly directory: string } | { readonly why: string };
+
+/**
+ * Finds a writable directory on the WAL's file system. Tries the parent of the data directory, the data directory, and
+ * the parent of a separate WAL directory. Uses the WAL directory itself only if it is a mount point; etcd ignores
+ * unknown files there.
+ */
+export function findPlace({ dataDir, walDir, isUnchecked, why }: Omit<HostPlace, 'root' | 'clientPorts'>): ProbePlace {
+  if (dataDir === undefined) return { why: why ?? noDataDirectory };
+  if (isUnchecked)
+    return {
+      why: `cannot verify that ${dataDir} belongs to this etcd: run as root, or pass --data-dir`,
+    };
+  try {
+    const real = realpathSync(dataDir);
+    const wal = walDir === undefined ? resolveWalDir(real) : realpathSync(walDir);
+    const { dev } = statSync(wal);
+    // The WAL's parent is usually `member`, which is reserved for etcd.
+    const candidates = [dirname(real), real, dirname(wal)].filter((path) => !isMemberDir(path));
+    const isMountPoint = wal !== real && statSync(dirname(wal)).dev !== dev;
+    // The `/.` also checks the search permission, which creating a file requires.
+    const directory = [...candidates, ...(isMountPoint ? [wal] : [])].find(
+      (path) => statSync(path).dev === dev && isWritable(`${path}/.`),
+    );
+    if (directory !== undefined) {
+      const { bavail, bsize } = statfsSync(directory);
+      if (bavail * bsize >= neededByEtcd) return { directory };
+      return { why: `${directory} has only ${formatBytes(bavail * bsize)} free, which etcd needs` };
+    }
+    return {
+      why: `cannot write next to ${walDir ?? dataDir}: run as root, or mount the directory read-write in the container`,
+    };
+  } catch (error) {
+    return { why: whyNotSeen((error as NodeJS.ErrnoException).path ?? dataDir, error) };
+  }
+}
+
+/** `wal` can be a symlink to another disk. Falls back to the data directory if the WAL is missing or unreadable. */
+function resolveWalDir(dataDir: string): string {
+  try {
+    return realpathSync([join(dataDir, 'wal')].find(existsSync) ?? join(dataDir, 'member', 'wal'));
+  } catch {
+    return dataDir;
+  }
+}
+
+const isMemberDir = (path: string) => basename(path) === 'member' || existsSync(join(path, 'snap', 'db'));

@@ -1,54 +1,54 @@
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
 import { type BlockDevice, deviceOf, disksOf, mountsOf } from '../../collector/host/block-device.ts';
 import type { Mount } from '../../system/mount-table.ts';
-import { filesWritten, type ProcessWrites, watchProcessWrites } from './process-writes.ts';
+import { eachProcess, processName } from './processes.ts';
 
-/** A process that writes, and whether it does so on the disk of etcd. */
 export type DiskWriter = ProcessWrites & DiskUse;
 
 type DiskUse = {
   readonly isEtcd: boolean;
-  /** Undefined when it had no file open by which that could be told. */
+  /** Whether the process writes to etcd's disk. Undefined if it had no file open for writing. */
   readonly onSameDisk: boolean | undefined;
   /** One of its files on that disk. */
   readonly file?: string | undefined;
 };
 
-/** Of the others it is not said what they write. */
-const mostWriters = 10;
+const maxWriters = 10;
 
-/** Watches who writes, and where those write that write most. `mounts` are those of the host, `device` is that of etcd. */
+/** Tracks the top writers and their disks. `mounts` are the host's, and `device` is etcd's. */
 export function watchDiskWriters(host: HostFiles, mounts: readonly Mount[], device: BlockDevice, signal: AbortSignal) {
   const writes = watchProcessWrites(host, signal);
   const uses = new Map<number, DiskUse>();
-  const writers = () => writes.writers().slice(0, mostWriters);
+  const listTopWriters = () => writes.writers().slice(0, maxWriters);
   return {
     async read(): Promise<void> {
       await writes.read();
-      for (const one of writers()) {
-        const known = uses.get(one.pid);
-        const use = known?.onSameDisk === true ? known : diskUseOf(host, mounts, device, one);
-        // A process that has ended has no open file any more.
-        uses.set(one.pid, use.onSameDisk === undefined ? (known ?? use) : use);
+      for (const writer of listTopWriters()) {
+        const previous = uses.get(writer.pid);
+        const use = previous?.onSameDisk === true ? previous : inspectOpenFiles(host, mounts, device, writer);
+        // Keep the earlier result for a process that has exited and so has no open files.
+        uses.set(writer.pid, use.onSameDisk === undefined ? (previous ?? use) : use);
       }
     },
     writers: (): readonly DiskWriter[] =>
-      writers().map((one) => ({ ...one, ...(uses.get(one.pid) ?? { isEtcd: false, onSameDisk: undefined }) })),
+      listTopWriters().map((writer) => ({
+        ...writer,
+        ...(uses.get(writer.pid) ?? { isEtcd: false, onSameDisk: undefined }),
+      })),
     unread: writes.unread,
   };
 }
 
-/** Looks at the files that a process has open. */
-function diskUseOf(
+function inspectOpenFiles(
   host: HostFiles,
   mounts: readonly Mount[],
   device: BlockDevice,
   { pid, name }: ProcessWrites,
 ): DiskUse {
   const disks = disksOf(device);
-  const seen = mountsOf(host, pid);
+  const processMounts = mountsOf(host, pid);
   const isShared = (id: string): boolean => {
-    const mount = seen.find((one) => one.id === id);
+    const mount = processMounts.find((entry) => entry.id === id);
     const other = mount && deviceOf(host, mounts, mount);
     return other !== undefined && disksOf(other).some((disk) => disks.includes(disk));
   };
@@ -60,4 +60,92 @@ function diskUseOf(
     onSameDisk: file !== undefined ? true : files.length === 0 ? undefined : false,
     file,
   };
+}
+
+export type ProcessWrites = { readonly pid: number; readonly name: string; readonly bytes: number };
+
+type WatchedProcess = {
+  readonly name: string;
+  readonly parent: number;
+  /** The `write_bytes` counter at the first, the previous and the latest scan. */
+  first: number;
+  before: number;
+  last: number;
+  /** The number of the last scan that saw this process. */
+  reading: number;
+};
+
+const maxAncestors = 20;
+
+export function watchProcessWrites(host: HostFiles, signal: AbortSignal) {
+  const watched = new Map<number, WatchedProcess>();
+  let scan = 0;
+  let unread = 0;
+  const record = (pid: number, bytes: number) => {
+    const existing = watched.get(pid);
+    if (existing !== undefined) {
+      Object.assign(existing, { before: existing.last, last: bytes, reading: scan });
+      return;
+    }
+    // A process that started after the first scan wrote all its bytes during the watch.
+    const first = scan === 1 ? bytes : 0;
+    const name = processName(host, pid) ?? '';
+    watched.set(pid, { name, parent: readParentPid(host, pid), first, before: first, last: bytes, reading: scan });
+  };
+  /** Returns the nearest ancestor that the latest scan saw. */
+  const findLiveAncestor = ({ parent }: WatchedProcess): WatchedProcess | undefined => {
+    let entry = watched.get(parent);
+    for (let steps = 0; entry !== undefined && entry.reading !== scan && steps < maxAncestors; steps += 1)
+      entry = watched.get(entry.parent);
+    return entry?.reading === scan ? entry : undefined;
+  };
+  return {
+    /** Bytes that a process writes between its last scan and its exit are attributed to its parent. */
+    async read(): Promise<void> {
+      scan += 1;
+      unread = 0;
+      await eachProcess(host, signal, (pid) => {
+        if (pid === process.pid) return undefined;
+        const read = host.read(`/proc/${pid}/io`);
+        if (read.state === 'denied') unread += 1;
+        const bytes = /^write_bytes: (\d+)/m.exec(read.state === 'text' ? read.text : '')?.[1];
+        if (bytes !== undefined) record(pid, Number(bytes));
+        return undefined;
+      });
+      for (const entry of watched.values()) {
+        const ancestor = entry.reading === scan - 1 ? findLiveAncestor(entry) : undefined;
+        // When a process exits, the kernel adds its lifetime total to its parent's counter.
+        if (ancestor === undefined || ancestor.last - ancestor.before < entry.last) continue;
+        ancestor.before += entry.last;
+        ancestor.first += entry.last;
+      }
+    },
+    writers: (): readonly ProcessWrites[] =>
+      [...watched]
+        .map(([pid, { name, first, last }]) => ({ pid, name, bytes: last - first }))
+        .filter(({ bytes }) => bytes > 0)
+        .toSorted((a, b) => b.bytes - a.bytes),
+    /** The number of processes whose I/O counters could not be read. */
+    unread: () => unread,
+  };
+}
+
+/** The match is greedy because the process name can contain any character. */
+const readParentPid = (host: HostFiles, pid: number): number =>
+  Number(/^.*\) \S+ (\d+)/s.exec(host.text(`/proc/${pid}/stat`) ?? '')?.[1] ?? 0);
+
+/** Lists the files open for writing, with their mount IDs. Empty if access is denied. */
+export function filesWritten(
+  host: HostFiles,
+  pid: number,
+): readonly { readonly path: string; readonly mount: string }[] {
+  return host.list(`/proc/${pid}/fd`).flatMap((file) => {
+    const path = host.link(`/proc/${pid}/fd/${file}`);
+    if (path === undefined || !/^\/(?!dev\/|proc\/|sys\/)/.test(path)) return [];
+    const info = host.text(`/proc/${pid}/fdinfo/${file}`) ?? '';
+    const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(info)?.[1] ?? '0', 8);
+    const mount = /^mnt_id:\s*(\d+)/m.exec(info)?.[1];
+    // The lowest two bits are the access mode, and 0 is O_RDONLY.
+    return (flags & 3) === 0 || mount === undefined ? [] : [{ path, mount }];
+  });
 }

@@ -1,22 +1,22 @@
-import { setImmediate as turn } from 'node:timers/promises';
+import { setImmediate as yieldToLoop } from 'node:timers/promises';
 import type { HostFiles } from '../../collector/discovery/host-files.ts';
 import { processIds } from '../../collector/discovery/processes.ts';
 
 export { hostWithProcesses } from '../../collector/host/kernel-files.ts';
 
-/** The name of a process as the kernel has it, of 15 characters at most; undefined when it has ended. */
+/** The kernel truncates the name to 15 characters. Returns undefined if the process has exited. */
 export const processName = (host: HostFiles, pid: number): string | undefined => host.text(`/proc/${pid}/comm`)?.trim();
 
-const atOnce = 32;
+const batchSize = 32;
 
-/** Calls `look` for each process, and lets others work in between, as there may be thousands. Ends early when it is cancelled or `look` gives false. */
+/** Yields to the event loop between batches, as there can be thousands of processes. Stops if `visit` returns false. */
 export async function eachProcess(
   host: HostFiles,
   signal: AbortSignal,
-  look: (pid: number) => boolean | undefined,
+  visit: (pid: number) => boolean | undefined,
 ): Promise<void> {
   for (const [index, pid] of processIds(host).entries()) {
-    if (index % atOnce === atOnce - 1) await turn();
-    if (signal.aborted || look(pid) === false) return;
+    if (index % batchSize === batchSize - 1) await yieldToLoop();
+    if (signal.aborted || visit(pid) === false) return;
   }
 }

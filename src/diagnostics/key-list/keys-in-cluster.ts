@@ -1,4 +1,5 @@
-import { keyText } from '../../collector/etcd-files/key-text.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import { keyText } from '../../collector/etcd-files/key-place.ts';
 import type { KeyValue } from '../../collector/wire/grpc/answers.ts';
 import type { EtcdClient } from '../../collector/wire/grpc/etcd-client.ts';
 import { after as behindAll, everything } from '../../collector/wire/grpc/key-ranges.ts';
@@ -10,9 +11,8 @@ import { joinNames } from '../../model/basics/format.ts';
 import type { KeyList, ListedKey } from '../../model/files/key-list.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { anyMember } from '../any-member.ts';
 import { progress } from '../diagnostic.ts';
-import { createPace } from './pace.ts';
+import { anyMember } from '../each-member.ts';
 import { type AskPage, walkRange } from './walk-range.ts';
 
 type Cluster = {
@@ -21,61 +21,62 @@ type Cluster = {
   readonly deadlineMs: number;
 };
 
-/** For sizes the member has to send the values. */
-type Wanted = WantedKeys & { readonly withSizes: boolean };
+/** Sizes require the member to send the values. */
+type KeyQuery = WantedKeys & { readonly withSizes: boolean };
 
-/** Is told how many keys were read for a sorted list, and undefined at the end. */
+/** Reports the number of keys read so far for a sorted list, and undefined at the end. */
 type OnCount = (keys: number | undefined) => void;
 
-/** The keys of a running cluster at its newest revision, from one member: a follower if there is one. */
-export async function keysInCluster(cluster: Cluster, wanted: Wanted, counted: OnCount): Promise<KeyList> {
-  const asking = anyMember({ view: cluster.view, signal: new AbortController().signal }, async function* (member) {
+/** Lists the keys at the latest revision from one member, preferably a follower. */
+export async function keysInCluster(cluster: Cluster, query: KeyQuery, onCount: OnCount): Promise<KeyList> {
+  const attempts = anyMember({ view: cluster.view, signal: new AbortController().signal }, async function* (member) {
     yield progress(0, 1, member.label);
-    return { member, ...(await begin(cluster, member, wanted.prefixes)) };
+    return { member, ...(await startListing(cluster, member, query.prefixes)) };
   });
-  let step = await asking.next();
-  while (step.done !== true) step = await asking.next();
+  let step = await attempts.next();
+  while (step.done !== true) step = await attempts.next();
   const { member, revision, prefixes, notes } = step.value;
 
-  const paced = createPace();
-  const want = wanted.withSizes ? 'sizes' : 'keys';
-  const ask: AskPage<KeyValue> = (range) =>
-    paced(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
-  async function* found(): AsyncGenerator<readonly KeyValue[]> {
+  const throttle = createPace();
+  const want = query.withSizes ? 'sizes' : 'keys';
+  const fetchPage: AskPage<KeyValue> = (range) =>
+    throttle(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
+  async function* fetchPages(): AsyncGenerator<readonly KeyValue[]> {
     try {
-      for (const prefix of prefixes) for (const range of rangeOf(prefix, wanted.after)) yield* walkRange(ask, range);
+      for (const prefix of prefixes)
+        for (const range of toRanges(prefix, query.after)) yield* walkRange(fetchPage, range);
     } catch (error) {
       const isCompacted = /has been compacted/.test(errorMessage(error));
-      const why = isCompacted ? `revision ${revision} was compacted meanwhile` : errorMessage(error);
-      throw new Error(`${member.label}: ${why}`, { cause: error });
+      const reason = isCompacted ? `revision ${revision} was compacted meanwhile` : errorMessage(error);
+      throw new Error(`${member.label}: ${reason}`, { cause: error });
     }
   }
-  const pages = wanted.order === 'key' ? asTheyCome(found(), wanted) : sorted(found(), wanted, counted);
+  const pages = query.order === 'key' ? streamKeys(fetchPages(), query) : sortKeys(fetchPages(), query, onCount);
   return { source: member.label, revision: Number(revision), pages, notes };
 }
 
-/** The newest revision, and those of the prefixes that the user may read. Rejects when that is none of them. */
-async function begin({ client, deadlineMs }: Cluster, member: MemberView, wanted: WantedKeys['prefixes']) {
-  const revisionAt = async (prefix: Uint8Array, serializable: boolean) => {
+/** Returns the latest revision and the prefixes that the user can read. Rejects if none is readable. */
+async function startListing({ client, deadlineMs }: Cluster, member: MemberView, requested: WantedKeys['prefixes']) {
+  const fetchRevision = async (prefix: Uint8Array, serializable: boolean) => {
     const key = prefix.length === 0 ? everything : prefix;
     return (await client(member.id).values({ key, limit: 0, want: 'count', serializable }, deadlineMs)).revision;
   };
-  const own = await Promise.allSettled(wanted.map((prefix) => revisionAt(prefix, true)));
-  const failures = own.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
-  const prefixes = wanted.filter((_, at) => own[at]?.status === 'fulfilled');
+  const results = await Promise.allSettled(requested.map((prefix) => fetchRevision(prefix, true)));
+  const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
+  const prefixes = requested.filter((_, index) => results[index]?.status === 'fulfilled');
   const [first] = prefixes;
-  if (first === undefined || !failures.every(isDenied)) throw failures.find((one) => !isDenied(one)) ?? failures[0];
-  const denied = wanted.filter((prefix) => !prefixes.includes(prefix)).map(keyText);
-  const newest = await revisionAt(first, false).catch(() => undefined);
+  if (first === undefined || !failures.every(isDenied)) throw failures.find((error) => !isDenied(error)) ?? failures[0];
+  const denied = requested.filter((prefix) => !prefixes.includes(prefix)).map(keyText);
+  const newest = await fetchRevision(first, false).catch(() => undefined);
   const notes = [
     ...(denied.length > 0 ? [`This user is not allowed to read ${joinNames(denied)}.`] : []),
     ...(newest === undefined ? [`No leader has confirmed that ${member.label} has the newest keys.`] : []),
   ];
-  return { revision: newest ?? (await revisionAt(first, true)), prefixes, notes };
+  return { revision: newest ?? (await fetchRevision(first, true)), prefixes, notes };
 }
 
-/** The keys that begin so and come after a key: one range, or none. */
-function rangeOf(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[] {
+/** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */
+function toRanges(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[] {
   const next = Buffer.concat([after ?? Buffer.alloc(0), Buffer.of(0)]);
   const [key, end] = [Buffer.compare(next, prefix) > 0 ? next : prefix, behindAll(prefix)];
   return end === everything || Buffer.compare(key, end) < 0 ? [{ key, end }] : [];
@@ -83,7 +84,7 @@ function rangeOf(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[] 
 
 type Pages = AsyncIterable<readonly KeyValue[]>;
 
-async function* asTheyCome(pages: Pages, { withSizes }: Wanted): AsyncGenerator<readonly ListedKey[]> {
+async function* streamKeys(pages: Pages, { withSizes }: KeyQuery): AsyncGenerator<readonly ListedKey[]> {
   for await (const page of pages)
     yield page.map(({ key, value, version, modRevision }) => ({
       key: keyText(key),
@@ -93,8 +94,8 @@ async function* asTheyCome(pages: Pages, { withSizes }: Wanted): AsyncGenerator<
     }));
 }
 
-/** etcd would read all values at once to sort them. */
-async function* sorted(pages: Pages, { order, withSizes }: Wanted, counted: OnCount) {
+/** Sorts on the client, because etcd would load all values at once to sort them. */
+async function* sortKeys(pages: Pages, { order, withSizes }: KeyQuery, onCount: OnCount) {
   const table = createKeyTable();
   let keys = 0;
   try {
@@ -106,10 +107,34 @@ async function* sorted(pages: Pages, { order, withSizes }: Wanted, counted: OnCo
         table.set(row, 'revision', Number(modRevision));
       }
       keys += page.length;
-      counted(keys);
+      onCount(keys);
     }
   } finally {
-    counted(undefined);
+    onCount(undefined);
   }
   yield* table.sorted(order, withSizes ? ['size', 'writes', 'revision'] : ['writes', 'revision'], false);
+}
+
+/** The member gets a pause three times as long as it worked. */
+const pauseFactor = 3;
+const pauseMs = { min: 5, max: 1000 };
+
+/** Inserts pauses between calls. The fastest call approximates the RTT, which does not count as work. */
+export function createPace(): <T>(call: () => Promise<T>) => Promise<T> {
+  let fastestMs = Number.POSITIVE_INFINITY;
+  let owedMs = 0;
+  return async (call) => {
+    if (owedMs >= pauseMs.min) {
+      await wait(Math.min(owedMs, pauseMs.max));
+      owedMs = 0;
+    }
+    const start = performance.now();
+    try {
+      return await call();
+    } finally {
+      const elapsedMs = performance.now() - start;
+      fastestMs = Math.min(fastestMs, elapsedMs);
+      owedMs += pauseFactor * (elapsedMs - fastestMs);
+    }
+  };
 }

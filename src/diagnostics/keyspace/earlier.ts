@@ -1,21 +1,21 @@
 import * as z from 'zod';
 import { shorten } from '../../text/shorten.ts';
 
-/** What was known of the keys at an earlier time. */
+/** An earlier state of the keyspace, from a `keyspace` result or a recording. */
 export type EarlierKeys = {
-  /** Wall ms. */
+  /** Epoch ms. */
   readonly at: number;
   readonly clusterId?: string | undefined;
   readonly keys?: number | undefined;
-  /** The size of the database on disk, the largest of all members. */
+  /** The largest database file of any member. */
   readonly databaseBytes?: number | undefined;
 } & (
-  | { readonly kind: 'counted'; readonly resources: ReadonlyMap<string, EarlierGroup> }
-  /** A recording: what was written while it ran. */
+  | { readonly kind: 'counted'; readonly resources: ReadonlyMap<string, BaselineGroup> }
+  /** The writes during a recording. */
   | { readonly kind: 'recorded'; readonly seconds: number; readonly written: ReadonlyMap<string, Written> }
 );
 
-type EarlierGroup = {
+type BaselineGroup = {
   readonly count: number;
   readonly bytes?: number | undefined;
   readonly error?: number | undefined;
@@ -24,8 +24,8 @@ export type Written = { readonly puts: number; readonly deletes: number };
 
 const amount = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
 
-/** The part of a result of `keyspace` that a later one is compared with. */
-const countedKeys = z.object({
+/** The fields of a `keyspace` result that a comparison needs. */
+const resultSchema = z.object({
   at: z.iso.datetime(),
   cluster: z.string().nullish(),
   keys: amount,
@@ -41,11 +41,11 @@ const countedKeys = z.object({
     .max(1000),
 });
 
-/** What an earlier result of `keyspace` says, by its `data`. Undefined when it is no such data. */
+/** Returns undefined unless `data` comes from a `keyspace` result. */
 export function earlierIn(data: unknown): EarlierKeys | undefined {
-  const read = countedKeys.safeParse(data).data;
-  if (read === undefined) return undefined;
-  const { at, cluster, keys, databaseBytes, resources } = read;
+  const parsed = resultSchema.safeParse(data).data;
+  if (parsed === undefined) return undefined;
+  const { at, cluster, keys, databaseBytes, resources } = parsed;
   return {
     kind: 'counted',
     at: Date.parse(at),

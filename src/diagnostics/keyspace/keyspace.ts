@@ -4,93 +4,89 @@ import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio } 
 import { leasesHeld } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { answerWithin } from '../../system/deadline.ts';
-import { anyMember } from '../any-member.ts';
 import { type Conclusion, type Diagnostic, type DiagnosticContext, type Progress, progress } from '../diagnostic.ts';
+import { anyMember } from '../each-member.ts';
 import { changesOf, changeText, type GroupChange, signed } from './changes.ts';
 import type { EarlierKeys, Written } from './earlier.ts';
 import { type AskKeys, findGroups, type KeyGroup, mergeGroups, registry } from './find-groups.ts';
-import { judgeLargest } from './largest.ts';
-import { type GroupSize, measureGroup, type NamespaceCount } from './measure-groups.ts';
-import { restText } from './rest.ts';
+import { type GroupSize, type LargeObject, measureGroup, type NamespaceCount } from './measure-groups.ts';
 
-/** As many groups are measured, those with most keys first, and the first of them counted by namespace. */
-const mostMeasured = 80;
-const mostByNamespace = 12;
-/** At how many points objects are read for their size: of those that are counted by namespace, and of the others. */
+/** Groups are ranked by key count. The top ones are measured, and the very top ones also counted by namespace. */
+const maxMeasured = 80;
+const maxByNamespace = 12;
+/** Sampling points per group. The top `maxByNamespace` groups get `many`. */
 const points = { many: 24, few: 8 };
-const mostNamespaces = 500;
-/** Requests at the same time. */
-const atOnce = 4;
+const maxNamespaces = 500;
+const concurrency = 4;
 /** Groups with fewer objects are not counted by namespace. */
-const worthNamespaces = 50;
+const minKeysForBreakdown = 50;
 
-/** What the database holds, by resource: numbers from etcd's index, bytes from some objects of each. */
+/** Key counts come from etcd's index. Sizes are estimated from a sample of each resource. */
 export const keyspace: Diagnostic = {
   id: 'keyspace',
   title: 'Largest resources',
   effect: 'read',
   needs: 'members',
   help: 'Counts keys by resource and namespace on one member, preferably a follower, and samples up to 2000 objects for their size.',
-  run: (context) => anyMember(context, (member) => lookAt(member, context)),
+  run: (context) => anyMember(context, (member) => scanKeyspace(member, context)),
 };
 
-async function* lookAt(member: MemberView, context: DiagnosticContext): AsyncGenerator<Progress, Conclusion> {
+async function* scanKeyspace(member: MemberView, context: DiagnosticContext): AsyncGenerator<Progress, Conclusion> {
   const { client, deadlineMs, signal } = context;
-  const ask: AskKeys = (range) => answerWithin(client(member.id).keys(range, deadlineMs, signal), deadlineMs, signal);
+  const fetchKeys: AskKeys = (range) =>
+    answerWithin(client(member.id).keys(range, deadlineMs, signal), deadlineMs, signal);
   const groups: KeyGroup[] = [];
-  for await (const group of findGroups(ask)) {
+  for await (const group of findGroups(fetchKeys)) {
     groups.push(group);
     yield progress(0, 1, `${group.resource}: ${formatInteger(group.count)}`);
   }
   const sorted = mergeGroups(groups).toSorted((a, b) => b.count - a.count);
-  const names = await namespacesOf(ask);
-  const measured: Measured[] = [];
-  for (const [rank, group] of sorted.slice(0, mostMeasured).entries()) {
+  const names = await listNamespaces(fetchKeys);
+  const measured: MeasuredGroup[] = [];
+  for (const [rank, group] of sorted.slice(0, maxMeasured).entries()) {
     const namespaces =
-      rank < mostByNamespace && group.prefix !== undefined && group.count >= worthNamespaces
-        ? await countByNamespace(ask, group, names)
+      rank < maxByNamespace && group.prefix !== undefined && group.count >= minKeysForBreakdown
+        ? await countByNamespace(fetchKeys, group, names)
         : [];
     measured.push({
       ...group,
       namespaces,
-      size: await measureGroup(ask, group, namespaces, rank < mostByNamespace ? points.many : points.few),
+      size: await measureGroup(fetchKeys, group, namespaces, rank < maxByNamespace ? points.many : points.few),
     });
-    yield progress(measured.length, Math.min(mostMeasured, sorted.length), group.resource);
+    yield progress(measured.length, Math.min(maxMeasured, sorted.length), group.resource);
   }
-  const rest = sorted.slice(mostMeasured).map((group): Measured => ({ ...group, namespaces: [] }));
+  const rest = sorted.slice(maxMeasured).map((group): MeasuredGroup => ({ ...group, namespaces: [] }));
   return concludeKeyspace([...measured, ...rest], member, context);
 }
 
-/** The namespaces of Kubernetes, by their own keys. */
-async function namespacesOf(ask: AskKeys): Promise<readonly string[]> {
-  const { keys } = await ask({ ...below(`${registry}namespaces/`), limit: mostNamespaces, want: 'keys' });
+async function listNamespaces(fetchKeys: AskKeys): Promise<readonly string[]> {
+  const { keys } = await fetchKeys({ ...below(`${registry}namespaces/`), limit: maxNamespaces, want: 'keys' });
   return keys.map(({ key }) => textOf(key).slice(`${registry}namespaces/`.length));
 }
 
-async function countByNamespace(ask: AskKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
+async function countByNamespace(fetchKeys: AskKeys, { prefix = '' }: KeyGroup, names: readonly string[]) {
   const counts: NamespaceCount[] = [];
-  for (let from = 0; from < names.length; from += atOnce) {
-    const some = names.slice(from, from + atOnce).map(async (namespace) => {
-      const { count } = await ask({ ...below(`${prefix}${namespace}/`), limit: 0, want: 'count' });
+  for (let from = 0; from < names.length; from += concurrency) {
+    const batch = names.slice(from, from + concurrency).map(async (namespace) => {
+      const { count } = await fetchKeys({ ...below(`${prefix}${namespace}/`), limit: 0, want: 'count' });
       return { namespace, count };
     });
-    counts.push(...(await Promise.all(some)));
+    counts.push(...(await Promise.all(batch)));
   }
   return counts.filter(({ count }) => count > 0).toSorted((a, b) => b.count - a.count);
 }
 
-type Measured = KeyGroup & {
+type MeasuredGroup = KeyGroup & {
   readonly size?: GroupSize | undefined;
   readonly namespaces: readonly NamespaceCount[];
 };
 
-const shownRows = 20;
+const maxRows = 20;
 
-/** What was counted, and what has changed since an earlier time where one is known. */
 function concludeKeyspace(
-  groups: readonly Measured[],
+  groups: readonly MeasuredGroup[],
   member: MemberView,
-  { view, earlier: given }: Pick<DiagnosticContext, 'view' | 'earlier'>,
+  { view, earlier: baseline }: Pick<DiagnosticContext, 'view' | 'earlier'>,
 ): Conclusion {
   const count = groups.reduce((sum, group) => sum + group.count, 0);
   const bytes = groups.reduce((sum, { size }) => sum + (size?.bytes ?? 0), 0);
@@ -99,8 +95,9 @@ function concludeKeyspace(
   const inUse = member.readings.dbInUseBytes.value;
   const databaseBytes = member.readings.dbSizeBytes.value;
   const share = first?.size === undefined || bytes === 0 ? undefined : first.size.bytes / bytes;
-  const isOther = given?.clusterId !== undefined && view.clusterId !== undefined && given.clusterId !== view.clusterId;
-  const earlier = isOther ? undefined : given;
+  const isOtherCluster =
+    baseline?.clusterId !== undefined && view.clusterId !== undefined && baseline.clusterId !== view.clusterId;
+  const earlier = isOtherCluster ? undefined : baseline;
   const changes = changesOf(groups, earlier);
   const content =
     first === undefined || share === undefined
@@ -114,10 +111,10 @@ function concludeKeyspace(
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
-    table: tableOf(byBytes, changes, earlier),
+    table: toTable(byBytes, changes, earlier),
     notes: [
-      isOther && 'Not compared: the given file is from another cluster.',
-      earlier?.kind === 'recorded' && recordedText(earlier),
+      isOtherCluster && 'Not compared: the given file is from another cluster.',
+      earlier?.kind === 'recorded' && describeRecording(earlier),
       ...largest.notes,
       inUse !== undefined && inUse > 2 * bytes && restText(inUse, bytes, leases),
       `Read from ${member.label}. Bytes are estimated from ${groups.reduce((sum, { size }) => sum + (size?.read ?? 0), 0)} objects and are usually within the +- margin.`,
@@ -137,47 +134,94 @@ function concludeKeyspace(
   };
 }
 
-/** With an earlier count, what changed most comes first. */
-function tableOf(groups: readonly Measured[], changes: readonly GroupChange[], earlier: EarlierKeys | undefined) {
-  const changeOf = new Map(changes.map((change) => [change.resource, change]));
+/** With a baseline, the largest change comes first. */
+function toTable(groups: readonly MeasuredGroup[], changes: readonly GroupChange[], earlier: EarlierKeys | undefined) {
+  const changesByResource = new Map(changes.map((change) => [change.resource, change]));
   const written = earlier?.kind === 'recorded' ? earlier.written : new Map<string, Written>();
-  const weight = (resource: string) => {
+  const weighChange = (resource: string) => {
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
-    return Math.abs(changeOf.get(resource)?.bytes ?? 0) + puts + deletes;
+    return Math.abs(changesByResource.get(resource)?.bytes ?? 0) + puts + deletes;
   };
-  const gone = [...changeOf.keys(), ...written.keys()].filter(
+  const removed = [...changesByResource.keys(), ...written.keys()].filter(
     (name) => !groups.some(({ resource }) => resource === name),
   );
-  const all = [...groups, ...gone.map((resource) => ({ resource, count: 0, size: undefined, namespaces: [] }))];
-  const since = (resource: string): readonly string[] => {
-    const change = changeOf.get(resource);
+  const combined = [...groups, ...removed.map((resource) => ({ resource, count: 0, size: undefined, namespaces: [] }))];
+  const toChangeCells = (resource: string): readonly string[] => {
+    const change = changesByResource.get(resource);
     if (earlier?.kind === 'counted')
       return change ? [signed(change.keys), signed(change.bytes, formatBytes)] : ['-', '-'];
     const { puts, deletes } = written.get(resource) ?? { puts: 0, deletes: 0 };
     return earlier === undefined ? [] : [formatInteger(puts), formatInteger(deletes)];
   };
-  const heads = { counted: ['KEYS SINCE', 'BYTES SINCE'], recorded: ['PUTS', 'DELETES'] };
+  const headers = { counted: ['KEYS SINCE', 'BYTES SINCE'], recorded: ['PUTS', 'DELETES'] };
   return {
-    columns: ['RESOURCE', 'KEYS', 'BYTES', '+-', 'EACH', ...(earlier ? heads[earlier.kind] : []), 'MOST IN'],
-    rows: all
-      .toSorted((a, b) => weight(b.resource) - weight(a.resource))
-      .slice(0, shownRows)
+    columns: ['RESOURCE', 'KEYS', 'BYTES', '+-', 'EACH', ...(earlier ? headers[earlier.kind] : []), 'MOST IN'],
+    rows: combined
+      .toSorted((a, b) => weighChange(b.resource) - weighChange(a.resource))
+      .slice(0, maxRows)
       .map(({ resource, count, size, namespaces }) => [
         resource,
         formatInteger(count),
         size === undefined ? '-' : formatBytes(size.bytes),
         size === undefined ? '-' : size.error === 0 ? '0' : formatBytes(size.error),
         size === undefined || count === 0 ? '-' : formatBytes(size.bytes / count),
-        ...since(resource),
+        ...toChangeCells(resource),
         namespaces
           .slice(0, 2)
-          .map((one) => `${one.namespace} ${formatCount(one.count)}`)
+          .map((entry) => `${entry.namespace} ${formatCount(entry.count)}`)
           .join(', ') || '-',
       ]),
   };
 }
 
-const recordedText = ({ seconds, written }: Extract<EarlierKeys, { kind: 'recorded' }>): string =>
+const describeRecording = ({ seconds, written }: Extract<EarlierKeys, { kind: 'recorded' }>): string =>
   written.size === 0
     ? 'The recording has no write statistics, because no WAL could be read at the time.'
     : `PUTS and DELETES cover the ${formatDuration(seconds)} of the recording.`;
+
+/** The default of --max-request-bytes. Members do not report their actual setting. */
+const requestLimitBytes = 1.5 * 1024 * 1024;
+/** Above Kubernetes' own 1 MiB cap on ConfigMaps and Secrets, which therefore never reach etcd's limit. */
+const nearLimitBytes = 0.8 * requestLimitBytes;
+
+const requestLimitText = '1.5 MiB';
+const maxListedObjects = 3;
+
+export function judgeLargest(objects: readonly LargeObject[]) {
+  const largest = objects.toSorted((a, b) => b.bytes - a.bytes);
+  const [first] = largest;
+  // An object above the default proves that the limit was raised, to an unknown value.
+  const isRaised = first !== undefined && first.bytes > requestLimitBytes;
+  const near = isRaised ? [] : largest.filter(({ bytes }) => bytes >= nearLimitBytes);
+  const listed = largest.slice(0, maxListedObjects).map(formatObject);
+  return {
+    near,
+    warning: near[0] && `${formatObject(near[0])} is near the request size limit of ${requestLimitText}`,
+    notes: [
+      first && `Largest sampled objects: ${listed.join(', ')}`,
+      isRaised &&
+        `That exceeds etcd's default request size limit of ${requestLimitText}. Check --max-request-bytes of each member.`,
+      near.length > 0 &&
+        `Unless --max-request-bytes is raised, etcd rejects every change to an object that reaches ${requestLimitText} ("request is too large"). Split it, or store its data elsewhere. This is a sample: run etcdoc inspect on a snapshot to find the largest object.`,
+    ],
+  };
+}
+
+const formatObject = ({ key, bytes }: LargeObject): string => `${key} ${formatBytes(bytes)}`;
+
+/** The database space per lease, including the unused part of its page. */
+const leaseBytes = 80;
+/** Leases are mentioned only if they explain at least this share of the overhead. */
+const minLeaseShare = 0.1;
+
+/** Explains the bytes in use that current objects do not account for. */
+export function restText(inUseBytes: number, objectBytes: number, leases: number | undefined): string {
+  const inUse = `${formatBytes(inUseBytes)} of the database are in use`;
+  const older = 'older revisions that are not compacted yet';
+  const overhead = inUseBytes - objectBytes;
+  const leaseTotal = Math.min(overhead, (leases ?? 0) * leaseBytes);
+  if (leases === undefined || leaseTotal < minLeaseShare * overhead)
+    return `${inUse}. The rest is probably ${older}, or leases.`;
+  const counted = `at least ${formatInteger(leases)} leases use about ${formatBytes(leaseTotal)} of it, which compaction does not free`;
+  return `${inUse}: ${counted}.${leaseTotal < overhead / 2 ? ` The rest is probably ${older}.` : ''}`;
+}

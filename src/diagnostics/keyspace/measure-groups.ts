@@ -2,132 +2,185 @@ import { textOf } from '../../collector/etcd-files/fields.ts';
 import { after, below, everything } from '../../collector/wire/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/wire/grpc/rpcs.ts';
 import { shorten } from '../../text/shorten.ts';
-import { estimate, type Sampled } from './estimate.ts';
 import type { AskKeys, KeyGroup } from './find-groups.ts';
 
-/** A part of a group: the objects of one namespace. */
 export type NamespaceCount = { readonly namespace: string; readonly count: number };
 
-/** What the objects of a group take, keys and values as they are now: an estimate from some of them, exact when all were read. */
+/** The size of a group's current keys and values. It is an estimate unless all objects were read. */
 export type GroupSize = {
   readonly bytes: number;
-  /** By how much `bytes` may be off: in 19 of 20 cases, fewer where a small part of the objects differs much and has names of its own. */
+  /** The 95% margin of error. It is too small if a few objects differ greatly and have distinct names. */
   readonly error: number;
   readonly read: number;
   readonly largest: LargeObject | undefined;
 };
 
-const mostPlaces = 12;
-/** The member sends the values of as many objects at each point: few, but from many points. */
+const maxRanges = 12;
+/** The member must send these values, so it is better to read few objects at many points. */
 const objectsPerPoint = 2;
-/** Points in each place at least. */
-const fewestPoints = 4;
+const minPointsPerRange = 4;
 
-/** Measures some objects of a group at about so many points, in several of its namespaces, and concludes for all. */
+/** Estimates a group's size from about `points` sampling points across several namespaces. */
 export async function measureGroup(
-  ask: AskKeys,
+  fetchKeys: AskKeys,
   group: KeyGroup,
   namespaces: readonly NamespaceCount[],
   points: number,
 ): Promise<GroupSize> {
-  const places = placesOf(group, namespaces);
-  const jumps = Math.max(fewestPoints, Math.floor(points / places.length)) - 1;
-  const read: (Sampled & ReadSizes)[] = [];
-  for (const [turn, range] of places.entries())
-    read.push({
-      ...(await readSizes(ask, range, { limit: objectsPerPoint, jumps, turn })),
-      isLarge: turn < mostPlaces / 2,
-    });
-  const largest = read.flatMap((one) => one.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
-  return { ...estimate(read, group.count), read: read.flatMap(({ parts }) => parts.flat()).length, largest };
+  const ranges = pickRanges(group, namespaces);
+  const jumps = Math.max(minPointsPerRange, Math.floor(points / ranges.length)) - 1;
+  const samples: (Sampled & SampledSizes)[] = [];
+  for (const [seed, range] of ranges.entries()) {
+    const sizes = await readSizes(fetchKeys, range, { limit: objectsPerPoint, jumps, seed });
+    samples.push({ ...sizes, isLarge: seed < maxRanges / 2 });
+  }
+  const largest = samples.flatMap((sample) => sample.largest ?? []).toSorted((a, b) => b.bytes - a.bytes)[0];
+  return { ...estimate(samples, group.count), read: samples.flatMap(({ parts }) => parts.flat()).length, largest };
 }
 
-/** The namespaces that hold most, then some that stand for the others; of other keys the places where they are. */
-function placesOf({ prefix, ranges }: KeyGroup, namespaces: readonly NamespaceCount[]): KeyGroup['ranges'] {
-  if (prefix === undefined || namespaces.length < 2) return ranges.slice(0, mostPlaces);
+/** Picks the largest namespaces and an even selection of the rest. Without namespaces, uses the group's ranges. */
+function pickRanges({ prefix, ranges }: KeyGroup, namespaces: readonly NamespaceCount[]): KeyGroup['ranges'] {
+  if (prefix === undefined || namespaces.length < 2) return ranges.slice(0, maxRanges);
   const sorted = namespaces.toSorted((a, b) => b.count - a.count);
-  const step = Math.max(1, Math.ceil((sorted.length - mostPlaces / 2) / (mostPlaces / 2)));
-  const chosen = sorted.filter((_, at) => at < mostPlaces / 2 || (at - mostPlaces / 2) % step === 0);
-  return chosen.slice(0, mostPlaces).map(({ namespace }) => below(`${prefix}${namespace}/`));
+  const step = Math.max(1, Math.ceil((sorted.length - maxRanges / 2) / (maxRanges / 2)));
+  const chosen = sorted.filter((_, index) => index < maxRanges / 2 || (index - maxRanges / 2) % step === 0);
+  return chosen.slice(0, maxRanges).map(({ namespace }) => below(`${prefix}${namespace}/`));
 }
 
 export type LargeObject = { readonly key: string; readonly bytes: number };
 
-/** What names are made of: a jump goes behind one of these. */
+/** The alphabets of object names, from which sampling points are built. */
 const digits = '0123456789';
 const characters = `${digits}abcdefghijklmnopqrstuvwxyz`;
-const behindDigits = Buffer.from(':');
+const afterDigits = Buffer.from(':');
 
-type ReadSizes = Pick<Sampled, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
+type SampledSizes = Pick<Sampled, 'count' | 'parts'> & { readonly largest: LargeObject | undefined };
 
 /**
- * Reads the sizes of `limit` objects at the beginning of a range and at `jumps` other points of it: names that stand together are often of objects
- * that are alike. Another `turn` takes other points.
+ * Reads `limit` sizes at the start of a range and at `jumps` other points, because objects with adjacent names are
+ * often similar. `seed` varies the points.
  */
 async function readSizes(
-  ask: AskKeys,
+  fetchKeys: AskKeys,
   { key, end }: KeyRange,
-  { limit, jumps, turn }: { readonly limit: number; readonly jumps: number; readonly turn: number },
-): Promise<ReadSizes> {
+  { limit, jumps, seed }: { readonly limit: number; readonly jumps: number; readonly seed: number },
+): Promise<SampledSizes> {
   const parts: number[][] = [];
   let largest: LargeObject | undefined;
   let next = key;
   const read = async (from: Uint8Array) => {
-    const found = await ask({ key: from, end, limit, want: 'sizes' });
-    const last = found.keys.at(-1);
+    const response = await fetchKeys({ key: from, end, limit, want: 'sizes' });
+    const last = response.keys.at(-1);
     if (last !== undefined) next = Buffer.concat([last.key, Buffer.of(0)]);
-    if (found.keys.length > 0) parts.push(found.keys.map((one) => one.key.length + one.valueBytes));
-    for (const one of found.keys) {
-      const bytes = one.key.length + one.valueBytes;
-      if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(textOf(one.key)), bytes };
+    if (response.keys.length > 0) parts.push(response.keys.map((entry) => entry.key.length + entry.valueBytes));
+    for (const entry of response.keys) {
+      const bytes = entry.key.length + entry.valueBytes;
+      if (bytes > (largest?.bytes ?? 0)) largest = { key: shorten(textOf(entry.key)), bytes };
     }
-    return found;
+    return response;
   };
 
   const { count, keys } = await read(key);
   const [first, last] = [keys[0]?.key, keys.at(-1)?.key];
   if (first === undefined || last === undefined || count <= keys.length || end === everything)
     return { count, parts, largest };
-  const near = commonBeginning(first, last);
+  const shared = findCommonPrefix(first, last);
   const namespace = first.subarray(0, first.lastIndexOf(slash) + 1);
-  const beginning = (await sharedByMost(ask, count, [near, namespace])) ?? beginningOf(end);
-  const others = await ask({ key: Buffer.concat([beginning, behindDigits]), end, limit: 0, want: 'count' });
-  for (const point of pointsBehind(beginning, others.count > count / 10 ? characters : digits, jumps, turn))
+  const prefix = (await findDominantPrefix(fetchKeys, count, [shared, namespace])) ?? toPrefix(end);
+  const nonNumeric = await fetchKeys({ key: Buffer.concat([prefix, afterDigits]), end, limit: 0, want: 'count' });
+  for (const point of spreadPoints(prefix, nonNumeric.count > count / 10 ? characters : digits, jumps, seed))
     if (Buffer.compare(point, next) > 0 && Buffer.compare(point, end) < 0) await read(point);
-  // The first objects are often the oldest ones, and of another size: among few parts they would weigh too much.
+  // The first objects are often the oldest and differ in size, so they would skew a small sample.
   return { count, parts: parts.length > 2 && parts.length < 6 ? parts.slice(1) : parts, largest };
 }
 
 const slash = '/'.charCodeAt(0);
 
-/** The first of these with which most keys begin: a jump has to go behind that, as behind `web-` for `web-1` and `web-2`. */
-async function sharedByMost(ask: AskKeys, count: number, beginnings: readonly Uint8Array[]) {
-  for (const beginning of beginnings.filter(({ length }) => length > 0)) {
-    const found = await ask({ key: beginning, end: after(beginning), limit: 0, want: 'count' });
-    if (found.count > count / 2) return beginning;
+/** Returns the first prefix that most keys share, such as `web-` for `web-1` and `web-2`. */
+async function findDominantPrefix(fetchKeys: AskKeys, count: number, prefixes: readonly Uint8Array[]) {
+  for (const prefix of prefixes.filter(({ length }) => length > 0)) {
+    const response = await fetchKeys({ key: prefix, end: after(prefix), limit: 0, want: 'count' });
+    if (response.count > count / 2) return prefix;
   }
   return undefined;
 }
 
-/** Points spread over the characters that may follow. */
-function pointsBehind(beginning: Uint8Array, among: string, count: number, turn: number): Uint8Array[] {
-  const shift = (turn * 0.382) % 1;
-  return Array.from({ length: count }, (_, at) => {
-    const place = ((at + shift) / count) * among.length;
-    // Two digits more: else of numbers only the short ones would be met, `3` and `30`.
-    const more = String(Math.floor((place % 1) * 100)).padStart(2, '0');
-    return Buffer.concat([beginning, Buffer.from(among.charAt(Math.floor(place)) + more)]);
+/** Spreads the points evenly over the characters that can follow the prefix. */
+function spreadPoints(prefix: Uint8Array, alphabet: string, count: number, seed: number): Uint8Array[] {
+  const shift = (seed * 0.382) % 1;
+  return Array.from({ length: count }, (_, index) => {
+    const position = ((index + shift) / count) * alphabet.length;
+    // Without two more digits, the points would hit only short numbers such as `3` and `30`.
+    const suffix = String(Math.floor((position % 1) * 100)).padStart(2, '0');
+    return Buffer.concat([prefix, Buffer.from(alphabet.charAt(Math.floor(position)) + suffix)]);
   });
 }
 
-function commonBeginning(one: Uint8Array, other: Uint8Array): Uint8Array {
-  const differs = one.findIndex((byte, at) => byte !== other[at]);
-  return differs < 0 ? one : one.subarray(0, differs);
+function findCommonPrefix(a: Uint8Array, b: Uint8Array): Uint8Array {
+  const mismatch = a.findIndex((byte, index) => byte !== b[index]);
+  return mismatch < 0 ? a : a.subarray(0, mismatch);
 }
 
-/** With what all keys begin that stand before this end; see `after`. */
-function beginningOf(end: Uint8Array): Uint8Array {
-  const beginning = Buffer.from(end);
-  beginning.writeUInt8(Math.max(0, (end.at(-1) ?? 0) - 1), end.length - 1);
-  return beginning;
+/** Recovers a prefix from the end of its range. */
+function toPrefix(end: Uint8Array): Uint8Array {
+  const prefix = Buffer.from(end);
+  prefix.writeUInt8(Math.max(0, (end.at(-1) ?? 0) - 1), end.length - 1);
+  return prefix;
+}
+
+/** A range with `count` objects. `parts` has the sampled sizes, one array per read. */
+export type Sampled = {
+  readonly count: number;
+  readonly parts: readonly (readonly number[])[];
+  /** A range that was chosen for its size does not represent the unsampled ranges. */
+  readonly isLarge: boolean;
+};
+
+/**
+ * Estimates the total size with a 95% margin of error. Sizes differ between namespaces, so each range uses its own
+ * mean. Objects outside the sampled ranges use the mean of the representative ranges. Adjacent objects tend to be
+ * similar, so each read counts as one observation.
+ */
+export function estimate(
+  sampled: readonly Sampled[],
+  count: number,
+): { readonly bytes: number; readonly error: number } {
+  const ranges = sampled.filter(({ parts }) => parts.length > 0);
+  if (ranges.length === 0) return { bytes: 0, error: 0 };
+  const { spread, freedom } = poolVariance(ranges);
+  let [bytes, variance, covered] = [0, 0, 0];
+  for (const { parts, count: inRange } of ranges) {
+    const sizes = parts.flat();
+    bytes += average(sizes) * inRange;
+    covered += inRange;
+    if (sizes.length < inRange) variance += (inRange ** 2 * spread * (1 - sizes.length / inRange)) / parts.length;
+  }
+  const rest = count - covered;
+  const error = approximateT(freedom) * Math.sqrt(variance);
+  if (rest <= 0) return { bytes, error };
+  const typical = ranges.filter(({ isLarge }) => !isLarge);
+  const means = (typical.length > 0 ? typical : ranges).map(({ parts }) => average(parts.flat()));
+  const between = (means.length > 1 ? sumSquaredDeviations(means) / (means.length - 1) : spread) / means.length;
+  const restError = approximateT(means.length - 1) * rest * Math.sqrt(between);
+  return { bytes: bytes + rest * average(means), error: Math.hypot(error, restError) };
+}
+
+/** The 95% critical value of Student's t-distribution, accurate to 3% from two degrees of freedom. */
+const approximateT = (freedom: number): number => 1.96 + 2.4 / Math.max(2, freedom) + 4.2 / Math.max(2, freedom) ** 2;
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+const average = (values: readonly number[]): number => sum(values) / values.length;
+
+const sumSquaredDeviations = (values: readonly number[]): number => {
+  const mean = average(values);
+  return sum(values.map((value) => (value - mean) ** 2));
+};
+
+/** Each range has only a few reads, so the variance is pooled over all ranges. */
+function poolVariance(ranges: readonly Sampled[]): { readonly spread: number; readonly freedom: number } {
+  const hasParts = ranges.some(({ parts }) => parts.length > 1);
+  // With only one read per range, the individual objects have to serve as observations.
+  const observations = ranges.map(({ parts }) => (hasParts ? parts.map(average) : parts.flat()));
+  const freedom = sum(observations.map(({ length }) => length - 1));
+  return { spread: sum(observations.map(sumSquaredDeviations)) / Math.max(1, freedom), freedom };
 }

@@ -9,12 +9,12 @@ import { readWhole } from '../../system/input/whole.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
 import { type EarlierKeys, earlierIn } from './earlier.ts';
 
-const report = z.object({
+const reportSchema = z.object({
   schema: z.literal('etcdoc.diagnose/v1'),
   results: z.array(z.object({ id: z.string(), data: z.unknown() })),
 });
 
-/** What a file that a person names says of the keys at an earlier time: a result of `keyspace` as JSON, or a recording. */
+/** Reads the file for --compare, which is a `keyspace` result as JSON or a recording. */
 export async function readEarlier(path: string): Promise<EarlierKeys> {
   const counted = await readReport(path);
   if (counted !== undefined) return counted;
@@ -31,7 +31,7 @@ export async function readEarlier(path: string): Promise<EarlierKeys> {
 
 const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';
 
-/** Undefined when the file is no report of `diagnose`. */
+/** Returns undefined if the file is not a `diagnose` report. */
 async function readReport(path: string): Promise<EarlierKeys | undefined> {
   let value: unknown;
   try {
@@ -39,15 +39,14 @@ async function readReport(path: string): Promise<EarlierKeys | undefined> {
   } catch {
     return undefined;
   }
-  const read = report.safeParse(value).data;
-  if (read === undefined) return undefined;
-  const found = earlierIn(read.results.find(({ id }) => id === 'keyspace')?.data);
-  if (found === undefined) throw new UsageError('--compare', `${path} has no keyspace result`, advice);
-  return found;
+  const parsed = reportSchema.safeParse(value).data;
+  if (parsed === undefined) return undefined;
+  const baseline = earlierIn(parsed.results.find(({ id }) => id === 'keyspace')?.data);
+  if (baseline === undefined) throw new UsageError('--compare', `${path} has no keyspace result`, advice);
+  return baseline;
 }
 
-/** As many resources are told apart. */
-const mostResources = 1000;
+const maxResources = 1000;
 
 async function readRecording(path: string): Promise<EarlierKeys> {
   const written = new Map<string, { puts: number; deletes: number }>();
@@ -57,7 +56,7 @@ async function readRecording(path: string): Promise<EarlierKeys> {
     if (last === undefined || sample.members.some(({ metrics }) => metrics !== undefined)) last = sample;
     seconds += sample.writes?.seconds ?? 0;
     for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
-      if (!written.has(resource) && written.size >= mostResources) continue;
+      if (!written.has(resource) && written.size >= maxResources) continue;
       const sum = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
       sum.puts += puts;
       sum.deletes += deletes;

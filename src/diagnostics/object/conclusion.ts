@@ -1,15 +1,26 @@
+import { bytesOf } from '../../collector/etcd-files/fields.ts';
+import { holdsSecret, placeOf } from '../../collector/etcd-files/key-place.ts';
+import { isRecord } from '../../collector/etcd-files/object-envelope.ts';
+import { metadataOf, metadataOfJson, type ObjectMetadata } from '../../collector/etcd-files/object-metadata.ts';
 import { formatBytes, formatInteger } from '../../model/basics/format.ts';
 import type { Conclusion } from '../diagnostic.ts';
-import { describeObject, type ObjectDescription } from './describe.ts';
-import { forStringify } from './json.ts';
+import type { StoredKey } from './etcdctl-output.ts';
+import { forStringify, readableText, withBase64 } from './json.ts';
 import { newestRelease } from './protobuf/definitions.ts';
 import { hasNumbered } from './protobuf/numbered.ts';
-import { hiddenPlace } from './secrets.ts';
-import { encodingNames, formComment, storedBytes } from './stored-form.ts';
-import type { StoredKey } from './stored-key.ts';
+import { annotationsToShow, hiddenPlace, isSecretKind, withoutSecrets } from './secrets.ts';
+import {
+  encodingNames,
+  formComment,
+  type KubernetesObject,
+  objectIn,
+  readValue,
+  type StoredForm,
+  type StoredValue,
+  storedBytes,
+} from './stored-form.ts';
 import { writeYaml } from './yaml.ts';
 
-/** What is told of one key. */
 export type Told = {
   readonly description: ObjectDescription;
   readonly notes: readonly string[];
@@ -19,28 +30,30 @@ export type Told = {
 
 export function tell(stored: StoredKey, showValue: boolean): Told {
   const description = describeObject(stored, showValue);
-  return { description, notes: notesOn(description, stored.value), document: documentOf(description) };
+  return { description, notes: buildNotes(description, stored.value), document: formatDocument(description) };
 }
 
-/** Of several keys the notes stand with their documents. */
-export function conclusionOf(told: readonly Told[]): Conclusion {
-  const [first] = told;
-  if (first !== undefined && told.length === 1) {
+/** With several keys, each key's notes become comments above its document. */
+export function conclusionOf(reports: readonly Told[]): Conclusion {
+  const [first] = reports;
+  if (first !== undefined && reports.length === 1) {
     const { description, notes, document } = first;
-    return { verdict: 'ok', summary: summaryOf(description), notes, document, data: forStringify(description) };
+    return { verdict: 'ok', summary: summarize(description), notes, document, data: forStringify(description) };
   }
-  const bytes = told.reduce((sum, { description }) => sum + description.bytes, 0);
+  const bytes = reports.reduce((sum, { description }) => sum + description.bytes, 0);
   return {
     verdict: 'ok',
-    summary: `${formatInteger(told.length)} values, ${formatBytes(bytes)}`,
+    summary: `${formatInteger(reports.length)} values, ${formatBytes(bytes)}`,
     notes: [],
-    document: told.map(({ notes, document }) => notes.map((note) => `# ${note}\n`).join('') + document).join('---\n'),
-    data: { objects: told.map(({ description, notes }) => forStringify({ ...description, notes })) },
+    document: reports
+      .map(({ notes, document }) => notes.map((note) => `# ${note}\n`).join('') + document)
+      .join('---\n'),
+    data: { objects: reports.map(({ description, notes }) => forStringify({ ...description, notes })) },
   };
 }
 
-/** A whole object stands alone, so that it can be read back: what etcd knows of it are comments. */
-function documentOf({ object, storedAs, bodyNotShown: _, ...description }: ObjectDescription): string {
+/** For a full object, etcd's metadata goes into comments, so that the document can be encoded again. */
+function formatDocument({ object, storedAs, bodyNotShown: _, ...description }: ObjectDescription): string {
   if (object === undefined || storedAs === undefined) return writeYaml(description);
   const { key, createRevision, modRevision, version, lease } = description;
   const facts = Object.entries({ key, createRevision, modRevision, version, lease }).filter(([, fact]) => fact);
@@ -48,34 +61,138 @@ function documentOf({ object, storedAs, bodyNotShown: _, ...description }: Objec
   return comments + formComment(storedAs) + writeYaml(object);
 }
 
-function notesOn(description: ObjectDescription, value: Uint8Array): readonly string[] {
+function buildNotes(description: ObjectDescription, value: Uint8Array): readonly string[] {
   const { bodyNotShown, object, storedAs } = description;
   if (bodyNotShown !== undefined) return [`The content is not shown: ${bodyNotShown}.`];
   if (object === undefined || storedAs === undefined) return [];
-  const isWhole = hiddenPlace(object) === undefined;
+  const isComplete = hiddenPlace(object) === undefined;
   return [
     storedAs.encoding === 'protobuf' &&
       hasNumbered(object) &&
       `Fields that Kubernetes up to 1.${newestRelease} does not define are shown by number. --encode preserves them.`,
-    !isWhole && 'Parts that could contain a Secret are hidden. --encode rejects the object without them.',
-    isWhole && !comesBack(description, value) && '--encode does not reproduce the exact stored bytes from this text.',
+    !isComplete && 'Parts that could contain a Secret are hidden. --encode rejects the object without them.',
+    isComplete &&
+      !canRoundTrip(description, value) &&
+      '--encode does not reproduce the exact stored bytes from this text.',
   ].filter((note) => note !== false);
 }
 
-function comesBack({ object, storedAs }: ObjectDescription, value: Uint8Array): boolean {
+function canRoundTrip({ object, storedAs }: ObjectDescription, value: Uint8Array): boolean {
   try {
     const bytes = Buffer.from(object && storedAs ? storedBytes(object, storedAs) : []);
-    // In a pipe nobody can tell whether the line break behind JSON was stored.
+    // Piped input does not reveal whether the newline after JSON was stored.
     return bytes.equals(value) || (storedAs?.encoding === 'json' && bytes.subarray(0, -1).equals(value));
   } catch {
     return false;
   }
 }
 
-function summaryOf({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescription): string {
+function summarize({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescription): string {
   const size = formatBytes(bytes);
   if (encryptedBy !== undefined) return `encrypted by the API server's ${encryptedBy.provider} provider, ${size}`;
   if (encoding === 'other' || encoding === 'encrypted') return `not a Kubernetes object, ${size}`;
   const name = [metadata?.namespace, metadata?.name].filter((part) => part !== undefined).join('/');
   return `${`${kind} ${name}`.trim()}, ${size} as ${encodingNames[encoding]}`;
+}
+
+/** The fields are in display order. */
+export type ObjectDescription = {
+  readonly key: string | undefined;
+  readonly apiVersion?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly createRevision: string | undefined;
+  readonly modRevision: string | undefined;
+  readonly version: string | undefined;
+  /** In hex, as in etcdctl. */
+  readonly lease: string | undefined;
+  readonly bytes: number;
+  readonly encoding: StoredValue['encoding'];
+  readonly encryptedBy?: { readonly provider: string; readonly key: string } | undefined;
+  readonly metadata?: ObjectMetadata | undefined;
+  /** An object without its type and metadata, or the text of any other value. */
+  readonly body?: unknown;
+  /** The whole object, as kubectl shows it. */
+  readonly object?: KubernetesObject | undefined;
+  readonly storedAs?: StoredForm | undefined;
+  /** Why there is no body. */
+  readonly bodyNotShown?: string | undefined;
+};
+
+/** Includes the body only with `showValue`, and never for a Secret. */
+export function describeObject(stored: StoredKey, showValue: boolean): ObjectDescription {
+  const { key, value, createRevision, modRevision, version, lease } = stored;
+  const envelope = readValue(value);
+  const { encoding } = envelope;
+  const common = {
+    key,
+    ...readTypeMeta(envelope),
+    createRevision: createRevision?.toString(),
+    modRevision: modRevision?.toString(),
+    version: version?.toString(),
+    lease: lease ? lease.toString(16) : undefined,
+    bytes: value.length,
+    encoding,
+  };
+  if (envelope.encoding === 'encrypted') {
+    const { provider, keyName } = envelope;
+    const bodyNotShown = 'it is encrypted, and only the API server has the key';
+    return { ...common, encryptedBy: { provider, key: keyName }, bodyNotShown };
+  }
+  const parsedKey = key === undefined ? undefined : placeOf(key);
+  const isSecret = isSecretKind(common.kind) || (key !== undefined && holdsSecret(Buffer.from(key)));
+  const metadata = extractMetadata(envelope);
+  const annotations = annotationsToShow(metadata?.annotations, { isSecret, showValue });
+  // kube-apiserver does not store resourceVersion, but derives it from the mod revision.
+  const resourceVersion = metadata?.resourceVersion ?? common.modRevision;
+  return {
+    ...common,
+    ...(metadata && { metadata: { ...metadata, resourceVersion, annotations } }),
+    ...(isSecret
+      ? { bodyNotShown: 'it is a Secret' }
+      : canHoldSecrets(envelope, value, parsedKey?.kubernetes ?? true)
+        ? unreadable
+        : showValue
+          ? describeContent(envelope, value)
+          : { bodyNotShown: 'use --show-value to see it' }),
+  };
+}
+
+const unreadable = { bodyNotShown: 'it cannot be decoded, so it could be a Secret' } as const;
+
+/** Every Secret in JSON or YAML has one of these fields near its start. */
+const objectField = /\b(apiVersion|kind|data|stringData)["'\\]*\s*:/;
+
+/** A Secret cannot be recognized if it is truncated, in an unknown format, or inside a protobuf List. */
+function canHoldSecrets(envelope: StoredValue, value: Uint8Array, canBeKubernetes: boolean): boolean {
+  if (envelope.encoding !== 'other') return envelope.encoding === 'protobuf' && envelope.kind === 'List';
+  const text = readableText(value);
+  return canBeKubernetes && (text === undefined || objectField.test(text));
+}
+
+function readTypeMeta(envelope: StoredValue): { readonly apiVersion?: string; readonly kind?: string } {
+  if (envelope.encoding === 'protobuf') return { apiVersion: envelope.apiVersion, kind: envelope.kind };
+  if (!('object' in envelope)) return {};
+  return { apiVersion: String(envelope.object.apiVersion ?? ''), kind: String(envelope.object.kind) };
+}
+
+function extractMetadata(envelope: StoredValue): ObjectMetadata | undefined {
+  if ('object' in envelope)
+    return isRecord(envelope.object.metadata) ? metadataOfJson(envelope.object.metadata) : undefined;
+  if (envelope.encoding !== 'protobuf') return undefined;
+  try {
+    return metadataOf(bytesOf(envelope.raw, 1) ?? new Uint8Array());
+  } catch {
+    return undefined;
+  }
+}
+
+function describeContent(envelope: StoredValue, value: Uint8Array): Partial<ObjectDescription> {
+  if (envelope.encoding === 'other')
+    return { body: withBase64(withoutSecrets(readableText(value) ?? { base64: value })) };
+  const decoded = objectIn(envelope);
+  if (decoded === undefined) return unreadable;
+  const { object: unredacted, ...storedAs } = decoded;
+  const object: KubernetesObject = Object(withBase64(withoutSecrets(unredacted)));
+  const { apiVersion: _, kind: __, metadata: ___, ...body } = object;
+  return { body, object, storedAs };
 }

@@ -8,27 +8,27 @@ import { formInComment, type KubernetesObject, storedBytes } from './stored-form
 import { readYaml } from './yaml.ts';
 
 /**
- * The stored form of the one object in a text of YAML or JSON: in the encoding that is wanted, else the one that it had, else the usual one.
- * Throws what is wrong with the text, where, and what to do.
+ * Encodes one YAML or JSON object for storage. The encoding is the requested one, else the original one, else the
+ * default for its kind. Errors state the problem, its location and the fix.
  */
-export function encodeDocument(input: Uint8Array, wanted?: ObjectEncoding): Uint8Array {
-  const text = textOf(Buffer.from(input));
-  const object = objectOf(readYaml(text));
-  const form = formInComment(text);
-  const needsProtobuf = form?.encoding === 'protobuf' && hasNumbered(object);
-  const encoding = wanted ?? form?.encoding ?? usualEncoding(object);
+export function encodeDocument(input: Uint8Array, requested?: ObjectEncoding): Uint8Array {
+  const text = decodeUnicode(Buffer.from(input));
+  const object = validateObject(readYaml(text));
+  const format = formInComment(text);
+  const needsProtobuf = format?.encoding === 'protobuf' && hasNumbered(object);
+  const encoding = requested ?? format?.encoding ?? getDefaultEncoding(object);
   if (needsProtobuf && encoding !== 'protobuf')
     throw new Error('it has numbered fields, which only protobuf can store: remove them, or remove --encoding');
-  return storedBytes(object, { encoding, release: form?.release });
+  return storedBytes(object, { encoding, release: format?.release });
 }
 
-/** What is written into etcd is not guessed from another encoding. */
-function textOf(input: Buffer): string {
+/** The result is written to etcd, so the character encoding is never guessed. */
+function decodeUnicode(input: Buffer): string {
   if (isUnicode(input)) return decodeText(input);
   throw new Error('it is not UTF-8 text: pass YAML or JSON, or remove --encode to read a stored value');
 }
 
-function objectOf(documents: readonly unknown[]): KubernetesObject {
+function validateObject(documents: readonly unknown[]): KubernetesObject {
   const [object] = documents;
   if (documents.length !== 1) throw new Error(`it has ${documents.length} documents: pass one object`);
   if (isRecord(object) && typeof object.bytes === 'number' && typeof object.encoding === 'string')
@@ -46,10 +46,10 @@ function objectOf(documents: readonly unknown[]): KubernetesObject {
 
 const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
 
-/** Kinds that have a definition, and that the API server stores as JSON all the same. */
+/** The API server stores these groups as JSON although they have protobuf definitions. */
 const storedAsJson = /^(apiextensions|apiregistration)\.k8s\.io\//;
 
-function usualEncoding(object: KubernetesObject): ObjectEncoding {
+function getDefaultEncoding(object: KubernetesObject): ObjectEncoding {
   const apiVersion = String(object.apiVersion);
   const isBuiltIn = isKnownKind(apiVersion, String(object.kind)) && !storedAsJson.test(apiVersion);
   return isBuiltIn || hasNumbered(object) ? 'protobuf' : 'json';

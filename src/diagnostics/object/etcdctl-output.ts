@@ -1,56 +1,56 @@
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { isProtobufObject, isRecord } from '../../collector/etcd-files/object-envelope.ts';
+import type { KeyWithValue } from '../../collector/wire/grpc/etcd-client.ts';
+import { decodeText } from '../../system/input/text.ts';
 import { isCbor, readCbor } from './cbor.ts';
-import { readJson } from './json.ts';
-import { readableText } from './readable-text.ts';
-import type { StoredKey } from './stored-key.ts';
+import { readableText, readJson } from './json.ts';
 
-const lineBreak = 0x0a;
+const newline = 0x0a;
 const slash = 0x2f;
-const longestKey = 4096;
+const maxKeyBytes = 4096;
 
 /**
- * The keys in what `etcdctl get` prints: each key and each value with a line break behind it, the values alone (`--print-value-only`), or JSON.
- * The bytes of one value, as they are, are read too.
+ * Parses the output of `etcdctl get`: newline-terminated keys and values, values only (`--print-value-only`), or JSON.
+ * Also accepts the raw bytes of a single value.
  */
 export function keysIn(output: Buffer): readonly StoredKey[] {
-  const ofJson = keysInJson(output);
-  if (ofJson !== undefined) return ofJson;
+  const fromJson = parseJsonOutput(output);
+  if (fromJson !== undefined) return fromJson;
   const keys: StoredKey[] = [];
-  const hasKeys = beginsAsKey(output);
+  const hasKeys = isKeyStart(output);
   for (let rest = output; rest.length > 0; ) {
-    const key = hasKeys ? firstLine(rest) : undefined;
+    const key = hasKeys ? takeLine(rest) : undefined;
     if (key !== undefined) rest = rest.subarray(key.length + 1);
-    const length = lengthOfObject(rest, hasKeys) ?? lengthOfOther(rest, key?.toString());
+    const length = measureObject(rest, hasKeys) ?? measureOtherValue(rest, key?.toString());
     keys.push({ key: key?.toString(), value: rest.subarray(0, length) });
     rest = rest.subarray(length + 1);
   }
   return keys;
 }
 
-/** `-w json`; undefined for all else. */
-function keysInJson(output: Buffer): readonly StoredKey[] | undefined {
+/** Returns undefined unless the output comes from `-w json`. */
+function parseJsonOutput(output: Buffer): readonly StoredKey[] | undefined {
   // `jq -S` puts the count first.
-  const begins = /^\s*\{\s*(?:"count"\s*:\s*"?\d+"?,\s*)?"header"\s*:\s*\{\s*"cluster_id"/;
-  if (!begins.test(output.toString('latin1', 0, 100))) return undefined;
-  const answer = jsonIn(output);
-  if (!isRecord(answer)) throw new Error('the etcdctl JSON is truncated or damaged');
-  const whole = (value: unknown) => (/^-?\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
-  const bytes = (value: unknown) => Buffer.from(String(value ?? ''), 'base64');
-  return [answer.kvs]
+  const header = /^\s*\{\s*(?:"count"\s*:\s*"?\d+"?,\s*)?"header"\s*:\s*\{\s*"cluster_id"/;
+  if (!header.test(output.toString('latin1', 0, 100))) return undefined;
+  const response = tryParseJson(output);
+  if (!isRecord(response)) throw new Error('the etcdctl JSON is truncated or damaged');
+  const toBigInt = (value: unknown) => (/^-?\d+$/.test(String(value)) ? BigInt(String(value)) : 0n);
+  const fromBase64 = (value: unknown) => Buffer.from(String(value ?? ''), 'base64');
+  return [response.kvs]
     .flat()
     .filter(isRecord)
-    .map((one) => ({
-      key: bytes(one.key).toString(),
-      value: bytes(one.value),
-      createRevision: whole(one.create_revision),
-      modRevision: whole(one.mod_revision),
-      version: whole(one.version),
-      lease: whole(one.lease),
+    .map((kv) => ({
+      key: fromBase64(kv.key).toString(),
+      value: fromBase64(kv.value),
+      createRevision: toBigInt(kv.create_revision),
+      modRevision: toBigInt(kv.mod_revision),
+      version: toBigInt(kv.version),
+      lease: toBigInt(kv.lease),
     }));
 }
 
-function jsonIn(bytes: Buffer): unknown {
+function tryParseJson(bytes: Buffer): unknown {
   try {
     return readJson(bytes.toString());
   } catch {
@@ -58,61 +58,111 @@ function jsonIn(bytes: Buffer): unknown {
   }
 }
 
-/** Whether these bytes begin as the API server stores an object, encrypted or not. */
+/** Encrypted objects count too. */
 export const beginsAsObject = (bytes: Buffer): boolean =>
   isProtobufObject(bytes) || isCbor(bytes) || /^(k8s:enc:|\{")/.test(bytes.toString('latin1', 0, 8));
 
-const firstLine = (bytes: Buffer): Buffer =>
-  bytes.includes(lineBreak) ? bytes.subarray(0, bytes.indexOf(lineBreak)) : bytes;
+const takeLine = (bytes: Buffer): Buffer =>
+  bytes.includes(newline) ? bytes.subarray(0, bytes.indexOf(newline)) : bytes;
 
-/** What follows the first line. */
-const afterLine = (bytes: Buffer): Buffer => bytes.subarray(firstLine(bytes).length + 1);
+const skipLine = (bytes: Buffer): Buffer => bytes.subarray(takeLine(bytes).length + 1);
 
-/** A key is printed and a value is not: so a line counts as a key only when it begins with a slash, or stands before an object. */
-function beginsAsKey(bytes: Buffer): boolean {
-  const rest = afterLine(bytes);
-  if (rest.length === 0 || bytes.length - rest.length > longestKey || beginsAsObject(bytes)) return false;
-  const line = readableText(firstLine(bytes)) ?? '';
+/** Keys are printed but values can be secret, so a key must start with a slash or precede an object. */
+function isKeyStart(bytes: Buffer): boolean {
+  const rest = skipLine(bytes);
+  if (rest.length === 0 || bytes.length - rest.length > maxKeyBytes || beginsAsObject(bytes)) return false;
+  const line = readableText(takeLine(bytes)) ?? '';
   return /^\/(?![/*])/.test(line) || (/^\w\S*$/.test(line) && beginsAsObject(rest));
 }
 
-/** An object says itself where it ends. Undefined for another value, and for an object that is damaged. */
-function lengthOfObject(bytes: Buffer, hasKeys: boolean): number | undefined {
-  const ifEnd = (length: number) => ((bytes[length] ?? lineBreak) === lineBreak ? length : undefined);
+/** Objects are self-delimiting. Returns undefined for other values and for malformed objects. */
+function measureObject(bytes: Buffer, hasKeys: boolean): number | undefined {
+  const checkEnd = (length: number) => ((bytes[length] ?? newline) === newline ? length : undefined);
   try {
-    if (isCbor(bytes)) return ifEnd(readCbor(bytes).length);
-    return isProtobufObject(bytes) ? ifEnd(lengthOfEnvelope(bytes)) : lengthOfJson(bytes, hasKeys);
+    if (isCbor(bytes)) return checkEnd(readCbor(bytes).length);
+    return isProtobufObject(bytes) ? checkEnd(measureEnvelope(bytes)) : measureJson(bytes, hasKeys);
   } catch {
     return undefined;
   }
 }
 
-/** Its fields rise in number; a line break would be field 1 again. */
-function lengthOfEnvelope(bytes: Buffer): number {
+/** Field numbers ascend, and a newline is the tag of field 1, so it marks the end. */
+function measureEnvelope(bytes: Buffer): number {
   const reader = new BinaryReader(bytes);
   reader.pos = 'k8s\0'.length;
   do reader.skip(reader.tag()[1]);
-  while ((bytes[reader.pos] ?? lineBreak) !== lineBreak);
+  while ((bytes[reader.pos] ?? newline) !== newline);
   return reader.pos;
 }
 
-/** One line, behind which the API server stores a line break. Without that, the next line may still belong to the value. */
-function lengthOfJson(bytes: Buffer, hasKeys: boolean): number | undefined {
-  const [line, rest] = [firstLine(bytes), afterLine(bytes)];
-  if (!beginsAsObject(bytes) || Object(jsonIn(line)).kind === undefined) return undefined;
-  if (rest[0] === lineBreak) return line.length + 1;
-  return !hasKeys || beginsAsKey(rest) ? line.length : undefined;
+/** The API server stores JSON as one line plus a newline. Without that newline, the value might continue. */
+function measureJson(bytes: Buffer, hasKeys: boolean): number | undefined {
+  const [line, rest] = [takeLine(bytes), skipLine(bytes)];
+  if (!beginsAsObject(bytes) || Object(tryParseJson(line)).kind === undefined) return undefined;
+  if (rest[0] === newline) return line.length + 1;
+  return !hasKeys || isKeyStart(rest) ? line.length : undefined;
 }
 
-/** Up to the next key that begins as this one does, or that has an object; without keys, up to the next object. */
-function lengthOfOther(bytes: Buffer, key: string | undefined): number {
-  const start = Buffer.from(/^\/?[^/]*\//.exec(key ?? '')?.[0] ?? '/');
+/** Ends at the next key that has the same root or holds an object. Without keys, ends at the next object. */
+function measureOtherValue(bytes: Buffer, key: string | undefined): number {
+  const root = Buffer.from(/^\/?[^/]*\//.exec(key ?? '')?.[0] ?? '/');
   const isNext = (rest: Buffer) =>
     key === undefined
       ? rest.toString('latin1', 0, 3) === 'k8s' && beginsAsObject(rest)
-      : beginsAsKey(rest) &&
-        (start.equals(rest.subarray(0, start.length)) || (rest[0] === slash && beginsAsObject(afterLine(rest))));
-  for (let at = bytes.indexOf(lineBreak); at >= 0; at = bytes.indexOf(lineBreak, at + 1))
-    if (at === bytes.length - 1 || isNext(bytes.subarray(at + 1))) return at;
+      : isKeyStart(rest) &&
+        (root.equals(rest.subarray(0, root.length)) || (rest[0] === slash && beginsAsObject(skipLine(rest))));
+  for (let end = bytes.indexOf(newline); end >= 0; end = bytes.indexOf(newline, end + 1))
+    if (end === bytes.length - 1 || isNext(bytes.subarray(end + 1))) return end;
   return bytes.length;
 }
+
+const jsonAdvice = 'run etcdctl get with -w json';
+
+/** Inputs that users pass by mistake. */
+const unsupportedInputs: readonly (readonly [regex: RegExp, message: string])[] = [
+  [/^"ClusterID" : /, `it is the output of etcdctl -w fields: ${jsonAdvice}`],
+  [/^(?:\\x[0-9a-f]{2}){4}/, `it is the output of etcdctl --hex: ${jsonAdvice}`],
+  [
+    /^(?:\{"level":"\w+","ts":.*"logger":"etcd-client"|Error: (?:context |etcdserver: |open |dial ))/,
+    'it is an etcdctl error, not a value: run etcdctl on its own and fix that first',
+  ],
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the magic number of a bbolt database
+  [/^.{16}\xed\xda\x0c\xed/s, 'it is a database: use diagnose object KEY --file FILE'],
+];
+
+/**
+ * Restores etcdctl output that a Windows shell or editor re-encoded, and decodes a single base64 value. Anything else
+ * stays unchanged, because values are binary. Throws with advice for unsupported input.
+ */
+export function asPrinted(saved: Buffer): Buffer {
+  const output = isReencoded(saved) ? Buffer.from(decodeText(saved)) : saved;
+  if (output !== saved && output.includes('k8s\0'))
+    throw new Error(`it was saved as text, which changed the object's bytes: ${jsonAdvice}`);
+  const head = output.toString('latin1', 0, 200);
+  const unsupported = unsupportedInputs.find(([regex]) => regex.test(head));
+  if (unsupported !== undefined) throw new Error(unsupported[1]);
+  return decodeBase64Object(output) ?? output;
+}
+
+/** Detects a BOM, or a first line that is a key or JSON and ends in CRLF. */
+function isReencoded(saved: Buffer): boolean {
+  const head = saved.toString('latin1', 0, 3);
+  if (/^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)/.test(head)) return true;
+  return /^[/{]/.test(head) && saved[saved.indexOf('\n') - 1] === 0x0d;
+}
+
+/** Handles a `value` that was extracted from etcdctl's JSON with jq. */
+function decodeBase64Object(output: Buffer): Buffer | undefined {
+  const text = output.toString('latin1').trim().replace(/^"|"$/g, '');
+  if (/[^A-Za-z0-9+/=\r\n]/.test(text)) return undefined;
+  const value = Buffer.from(text, 'base64');
+  const isOtherJson = value[0] === 0x7b && !value.includes('"apiVersion"');
+  return beginsAsObject(value) && !isOtherJson ? value : undefined;
+}
+
+/** Revisions and the lease are set only if the source has them. */
+export type StoredKey = Pick<KeyWithValue, 'value'> &
+  Partial<KeyWithValue> & {
+    /** Undefined for a bare value. */
+    readonly key: string | undefined;
+  };

@@ -1,6 +1,5 @@
 import { diagnosticArguments } from '../../model/basics/diagnostic.ts';
 import { runInSlices } from '../../system/slices.ts';
-import { anyMember } from '../any-member.ts';
 import {
   type Conclusion,
   type Diagnostic,
@@ -9,8 +8,9 @@ import {
   notKnown,
   progress,
 } from '../diagnostic.ts';
+import { anyMember } from '../each-member.ts';
+import type { StoredKey } from './etcdctl-output.ts';
 import { fromFile, fromInput, type ObjectSource } from './source.ts';
-import type { StoredKey } from './stored-key.ts';
 
 const entry = {
   id: 'object',
@@ -21,26 +21,25 @@ const entry = {
   help: 'Reads one key and shows as YAML who owns the object and who changed it when. Use - to read the output of etcdctl get, or --file to read a snapshot. --show-value prints the whole object, except for Secrets. --encode converts it back to its stored form.',
 } as const;
 
-/** One object: what stands around it, and its metadata. */
 export const object: DiagnosticWithArgument = {
   ...entry,
   of: (key, { showValue, file }) => {
     if (key === '-') return objectFrom(fromInput(file), key, showValue);
-    return file === undefined ? objectInEtcd(key, showValue) : objectFrom(fromFile(file, key), key, showValue);
+    return file === undefined ? diagnoseLiveObject(key, showValue) : objectFrom(fromFile(file, key), key, showValue);
   },
 };
 
-/** The object that a source gives, without etcd. */
+/** Needs no connection to etcd. */
 export const objectFrom = (source: ObjectSource, key: string, showValue: boolean): Diagnostic => ({
   ...entry,
   needs: 'nothing',
   async run({ signal }) {
     const stored = await source(signal);
-    return signal.aborted ? undefined : shown(key, stored, showValue, signal);
+    return signal.aborted ? undefined : conclude(key, stored, showValue, signal);
   },
 });
 
-const objectInEtcd = (key: string, showValue: boolean): Diagnostic => ({
+const diagnoseLiveObject = (key: string, showValue: boolean): Diagnostic => ({
   ...entry,
   async *run(context: DiagnosticContext) {
     const { client, deadlineMs, signal } = context;
@@ -48,11 +47,11 @@ const objectInEtcd = (key: string, showValue: boolean): Diagnostic => ({
       yield progress(0, 1, `reading from ${label}`);
       return await client(id).get(Buffer.from(key), deadlineMs, signal);
     });
-    return signal.aborted ? undefined : shown(key, stored ? [{ ...stored, key }] : [], showValue, signal);
+    return signal.aborted ? undefined : conclude(key, stored ? [{ ...stored, key }] : [], showValue, signal);
   },
 });
 
-async function shown(
+async function conclude(
   key: string,
   stored: readonly StoredKey[],
   showValue: boolean,
@@ -62,18 +61,18 @@ async function shown(
     const hint = key.startsWith('/') ? '' : '; Kubernetes keys start with /registry/';
     return notKnown(key === '-' ? 'etcdctl found no key' : `key ${key} does not exist${hint}`);
   }
-  // The definitions of Kubernetes and two libraries, which only this needs.
+  // Loaded lazily, because only this diagnostic needs the Kubernetes definitions, YAML and CBOR.
   const { conclusionOf, tell } = await import('./conclusion.ts');
-  function* steps() {
-    const told = [];
-    for (const one of stored) {
-      told.push(tell(one, showValue));
+  function* reportAll() {
+    const reports = [];
+    for (const storedKey of stored) {
+      reports.push(tell(storedKey, showValue));
       yield;
     }
-    return told;
+    return reports;
   }
   try {
-    return conclusionOf(await runInSlices(steps(), () => signal.throwIfAborted()));
+    return conclusionOf(await runInSlices(reportAll(), () => signal.throwIfAborted()));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return notKnown('the object is nested too deeply to show; remove --show-value to see its metadata');

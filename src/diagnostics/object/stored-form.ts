@@ -8,17 +8,15 @@ import { encodeObject } from './protobuf/encode.ts';
 
 export type KubernetesObject = Readonly<Record<string, unknown>>;
 
-/** How an object is stored. */
 export type StoredForm = {
   readonly encoding: ObjectEncoding;
-  /** Of protobuf: it has the empty fields that Kubernetes 1.release stores. */
+  /** For protobuf, the Kubernetes minor version that determines which empty fields are stored. */
   readonly release?: number | undefined;
 };
 
-/** What a value is. */
 export type StoredValue = Envelope | { readonly encoding: 'cbor'; readonly object: KubernetesObject };
 
-/** As `envelopeOf`, which the polls use; this also knows CBOR, and loses no digit of a number. */
+/** Extends the envelope parser that polling uses with CBOR and lossless integers. */
 export function readValue(value: Uint8Array): StoredValue {
   const envelope = envelopeOf(value);
   try {
@@ -29,12 +27,12 @@ export function readValue(value: Uint8Array): StoredValue {
     if (isRecord(object) && typeof object.kind === 'string' && length === value.length)
       return { encoding: 'cbor', object };
   } catch {
-    // It only begins as CBOR does.
+    // The value has the CBOR magic number, but is not valid CBOR.
   }
   return envelope;
 }
 
-/** The whole object in a value; undefined when there is none, or it is damaged. */
+/** Returns undefined if the value is not an object or is malformed. */
 export function objectIn(stored: StoredValue): (StoredForm & { readonly object: KubernetesObject }) | undefined {
   if (stored.encoding === 'json' || stored.encoding === 'cbor') return stored;
   try {
@@ -44,15 +42,15 @@ export function objectIn(stored: StoredValue): (StoredForm & { readonly object: 
   }
 }
 
-/** The bytes that the API server stores for an object. Throws with the place of what cannot be stored. */
-export function storedBytes(given: KubernetesObject, { encoding, release = newestRelease }: StoredForm): Uint8Array {
-  const object = withoutVersion(given);
+/** Returns the bytes that the API server would store. Errors name the path of the invalid field. */
+export function storedBytes(input: KubernetesObject, { encoding, release = newestRelease }: StoredForm): Uint8Array {
+  const object = omitResourceVersion(input);
   if (encoding === 'protobuf') return encodeObject(object, release);
   return encoding === 'cbor' ? writeCbor(object) : Buffer.from(`${writeJson(object)}\n`);
 }
 
-/** kubectl shows a resourceVersion, but that is the revision in etcd and no part of the value. */
-function withoutVersion(object: KubernetesObject): KubernetesObject {
+/** kubectl shows a resourceVersion, but that is etcd's revision and is not stored in the value. */
+function omitResourceVersion(object: KubernetesObject): KubernetesObject {
   if (!isRecord(object.metadata)) return object;
   const { resourceVersion: _, ...metadata } = object.metadata;
   return { ...object, metadata };
@@ -64,11 +62,10 @@ export const encodingNames: Readonly<Record<ObjectEncoding, string>> = {
   cbor: 'CBOR',
 };
 
-/** The comment above an object by which it gets the same form again. */
+/** This YAML comment lets --encode restore the original format. */
 export const formComment = ({ encoding, release }: StoredForm): string =>
   `# stored as ${encodingNames[encoding]}${release === undefined ? '' : `, with the empty fields of Kubernetes 1.${release}`}\n`;
 
-/** What that comment says; undefined for a text without one. */
 export function formInComment(text: string): StoredForm | undefined {
   const [, name, release] =
     /^# stored as (protobuf|JSON|CBOR)(?:, with the empty fields of Kubernetes 1\.(\d+))?\r?$/m.exec(text) ?? [];

@@ -17,61 +17,59 @@ import {
   progress,
   type WritingContext,
 } from '../diagnostic.ts';
-import { bytesPerPut, commonPrefix, openKeys } from './keys.ts';
-import { type LoadOutcome, loads, runLoad } from './load.ts';
+import { bytesPerPut, commonPrefix, type LoadOutcome, loads, openKeys, runLoad } from './load.ts';
 import { concludePerf } from './result.ts';
 
-const usualSeconds = 60;
-/** The members are looked at for so long before the load. */
-const quietSeconds = 5;
+const defaultSeconds = 60;
+/** How long the members are measured before the load starts. */
+const baselineSeconds = 5;
 
-/** How many writes a second the cluster takes, and what keeps it from taking more. */
 export const perf: Diagnostic = {
   id: 'perf',
   title: 'Write throughput benchmark',
   effect: 'write',
   needs: 'members',
-  help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${usualSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
+  help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${defaultSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
   asks({ view, load }) {
-    const { size, seconds, bytes } = planOf(load);
+    const { size, seconds, bytes } = planLoad(load);
     if (whyNoLoad(view, bytes) !== undefined) return undefined;
     const { perSecond } = loads[size];
     return `Writes ${formatCount(perSecond)} times per second for ${seconds} s to keys under ${commonPrefix}, ${formatBytes(bytes)} in total. This slows down other clients and uses about twice that on each member's disk. The keys are deleted afterwards, and the next compaction frees their space.`;
   },
   async *run(context) {
     const { view, connection, agreed, load, signal } = context;
-    const { bytes } = planOf(load);
-    if (!agreed) return notRun(whyNoLoad(view, bytes) ?? 'not confirmed');
-    using watch = closing(watchMembers(connection, { windowSeconds: quietSeconds, bounds: view.bounds, signal }));
+    const { bytes } = planLoad(load);
+    if (!agreed) return concludeNotRun(whyNoLoad(view, bytes) ?? 'not confirmed');
+    using watch = closing(watchMembers(connection, { windowSeconds: baselineSeconds, bounds: view.bounds, signal }));
     let before = view;
-    // What was known when the person was asked may be old.
-    for (let second = 0; second <= quietSeconds; second += 1) {
-      yield progress(second, quietSeconds, 'measuring the members before the load');
-      const seen = await watch.next();
-      if (signal.aborted || seen === undefined) return undefined;
-      const why = whyNotNow(seen, bytes);
-      if (why !== undefined) return notRun(why);
-      before = seen;
+    // Check again, because the cluster can have changed while the prompt was open.
+    for (let second = 0; second <= baselineSeconds; second += 1) {
+      yield progress(second, baselineSeconds, 'measuring the members before the load');
+      const latest = await watch.next();
+      if (signal.aborted || latest === undefined) return undefined;
+      const blocker = findStopReason(latest, bytes);
+      if (blocker !== undefined) return concludeNotRun(blocker);
+      before = latest;
     }
-    return yield* underLoad(before, watch, context);
+    return yield* runBenchmark(before, watch, context);
   },
 };
 
-function planOf({ size = 's', seconds = usualSeconds }: LoadChoice) {
+function planLoad({ size = 's', seconds = defaultSeconds }: LoadChoice) {
   return { size, seconds, bytes: Math.floor(loads[size].perSecond * seconds) * bytesPerPut };
 }
 
-async function* underLoad(
+async function* runBenchmark(
   before: ClusterView,
   watch: MemberWatch,
   context: WritingContext,
 ): AsyncGenerator<Progress, Conclusion | undefined> {
   const { load, signal } = context;
-  const { size, seconds } = planOf(load);
+  const { size, seconds } = planLoad(load);
   const voters = before.members.filter(({ role }) => role === 'leader' || role === 'follower');
   const keys = await openKeys(voters, seconds, context);
-  const ending = new AbortController();
-  const stop = AbortSignal.any([signal, ending.signal]);
+  const controller = new AbortController();
+  const stop = AbortSignal.any([signal, controller.signal]);
   const [started, cpuBefore] = [performance.now(), process.cpuUsage()];
   const elapsed = () => (performance.now() - started) / 1000;
   let isRunning = true;
@@ -91,14 +89,14 @@ async function* underLoad(
       watch.setWindow(Math.max(1, elapsed()));
       const { user, system } = process.cpuUsage(cpuBefore);
       clientCores = (user + system) / 1e6 / elapsed();
-      if (isRunning) stopped ??= whyNotNow(during, 0);
-      if (stopped !== undefined) ending.abort();
+      if (isRunning) stopped ??= findStopReason(during, 0);
+      if (stopped !== undefined) controller.abort();
     }
     yield progress(seconds, seconds, 'deleting the keys');
   } catch (error) {
     stopped = errorMessage(error);
   } finally {
-    ending.abort();
+    controller.abort();
     outcome = await running;
     left = await keys.remove();
   }
@@ -106,22 +104,22 @@ async function* underLoad(
   return left === undefined ? undefined : { verdict: 'warning', summary: left, notes: [], data: { left } };
 }
 
-const notRun = (why: string) => notKnown(`no load was written: ${why}`);
+const concludeNotRun = (blocker: string) => notKnown(`no load was written: ${blocker}`);
 
-/** Beyond this part of its quota a database gets no load. */
-const mostUsed = 0.7;
+/** The load must not fill the database beyond this share of its quota. */
+const maxQuotaRatio = 0.7;
 
-/** Why a load that adds so many bytes is not put on this cluster; undefined when it may be. */
+/** Returns why a load of this size must not run, or undefined if it is safe. */
 export function whyNoLoad(view: ClusterView, bytes: number): string | undefined {
   const { verdict } = judge(view);
-  const why = whyNotNow(view, bytes);
-  if (why !== undefined) return why;
+  const blocker = findStopReason(view, bytes);
+  if (blocker !== undefined) return blocker;
   if (verdict === 'unhealthy') return `the cluster is not healthy: ${diagnosisOf(view).headline}`;
   return verdict === 'unknown' ? "the cluster's health is unknown" : undefined;
 }
 
-/** The same without judging: what also ends a load that has begun. */
-function whyNotNow({ alarms, quorum, members }: ClusterView, bytes: number): string | undefined {
+/** The blockers that do not depend on findings. These also stop a running load. */
+function findStopReason({ alarms, quorum, members }: ClusterView, bytes: number): string | undefined {
   const refusal = alarmsRefused({ members });
   if (refusal !== undefined) return refusedText(refusal.why);
   const [alarm] = alarms;
@@ -132,15 +130,15 @@ function whyNotNow({ alarms, quorum, members }: ClusterView, bytes: number): str
     ({ access, role }) => access === 'down' || access === 'metrics-only' || role === 'unknown',
   );
   if (missing !== undefined) return `${missing.label} is unreachable`;
-  const known = (id: 'dbSizeBytes' | 'quotaBytes') =>
+  const listValues = (id: 'dbSizeBytes' | 'quotaBytes') =>
     voters.flatMap(({ readings }) => (readings[id].value === undefined ? [] : [readings[id].value]));
-  const [size, quota] = [Math.max(...known('dbSizeBytes')), Math.min(...known('quotaBytes'))];
+  const [size, quota] = [Math.max(...listValues('dbSizeBytes')), Math.min(...listValues('quotaBytes'))];
   if (voters.every(({ readings }) => hasNoQuota(readings.quotaBytes))) return undefined;
   if (!Number.isFinite(size) || !Number.isFinite(quota)) return 'the database quota is unknown';
-  const percent = formatRatio(mostUsed);
-  if (size > quota * mostUsed)
+  const percent = formatRatio(maxQuotaRatio);
+  if (size > quota * maxQuotaRatio)
     return `the database uses ${formatRatio(size / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
-  if (size + bytes > quota * mostUsed)
+  if (size + bytes > quota * maxQuotaRatio)
     return `with ${formatBytes(bytes)} more, the database would use ${formatRatio((size + bytes) / quota)} of its ${formatBytes(quota)} quota, and the limit for this test is ${percent}`;
   return undefined;
 }

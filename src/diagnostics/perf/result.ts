@@ -14,54 +14,46 @@ export type PerfEvidence = {
   readonly during: ClusterView;
   /** The cores that etcdoc itself used. */
   readonly clientCores: number;
-  /** Why the load was ended before its time. */
+  /** Why the load was stopped early. */
   readonly stopped: string | undefined;
-  /** Which keys could not be removed. */
+  /** A message about keys that could not be deleted. */
   readonly left: string | undefined;
 };
 
-/** The bounds of `etcdctl check perf`: the part of the load that must be reached, the slowest put, and how much they differ. */
-const leastReached = 0.9;
-const slowestSeconds = 0.5;
-const mostDeviation = 0.1;
+/** The pass criteria of `etcdctl check perf`. */
+const minThroughputRatio = 0.9;
+const maxLatencySeconds = 0.5;
+const maxStdDevSeconds = 0.1;
 
 const compared = ['walFsyncP99', 'backendCommitP99', 'peerRttP99', 'cpuCores'] as const satisfies readonly MetricId[];
 
-/** The verdict by the rules of `etcdctl check perf`, and what was the limit. */
 export function concludePerf(evidence: PerfEvidence): Conclusion {
   const { size, outcome, before, during, clientCores, stopped, left } = evidence;
   const { latencies, errors, seconds } = outcome;
-  const wanted = loads[size].perSecond;
+  const target = loads[size].perSecond;
   const perSecond = latencies.length / seconds;
-  const [p50, p99, slowest] = [0.5, 0.99, 1].map((part) => quantile(latencies, part));
-  const failed = [...errors.values()].reduce((sum, count) => sum + count, 0);
-  const complaints = [
-    stopped === undefined ? undefined : `stopped early, ${stopped}`,
-    failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
-    perSecond > wanted * leastReached ? undefined : 'throughput is too low',
-    (slowest ?? 0) <= slowestSeconds ? undefined : `the slowest took ${formatSeconds(slowest ?? 0)}`,
-    deviation(latencies) <= mostDeviation ? undefined : 'the standard deviation exceeds 100 ms',
-  ].filter((text) => text !== undefined);
-  const passes = complaints.length === 0;
-  const limit = passes ? undefined : limitOf(during, clientCores);
-  const time = (value: number | undefined) => (value === undefined ? '-' : formatSeconds(value));
-  const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(wanted)} writes/s, p50 ${time(p50)}, p99 ${time(p99)}`;
+  const [p50, p99, slowest] = [0.5, 0.99, 1].map((fraction) => quantile(latencies, fraction));
+  const failures = listFailures(evidence, perSecond, slowest);
+  const passes = failures.length === 0;
+  const bottleneck = passes ? undefined : limitOf(during, clientCores);
+  const formatLatency = (value: number | undefined) => (value === undefined ? '-' : formatSeconds(value));
+  const reached = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${formatLatency(p50)}, p99 ${formatLatency(p99)}`;
   return {
     verdict: passes ? (left === undefined ? 'ok' : 'warning') : 'critical',
-    summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[reached, ...complaints].join('; ')}`,
+    summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[reached, ...failures].join('; ')}`,
     table: {
       columns: ['MEMBER', 'FSYNC P99', 'COMMIT P99', 'PEER RTT', 'CPU CORES'],
       rows: during.members.map(({ id, label, readings }) => {
         const earlier = before.members.find((member) => member.id === id)?.readings;
-        const cell = (metric: MetricId) => changeText(metric, earlier?.[metric].value, readings[metric].value);
-        return [label, ...compared.map(cell)];
+        const toCell = (metric: MetricId) => formatChange(metric, earlier?.[metric].value, readings[metric].value);
+        return [label, ...compared.map(toCell)];
       }),
     },
     notes: [
       left ?? 'All test keys were deleted.',
       passes
         ? 'No bottleneck was reached: the cluster handled the whole load.'
-        : `The bottleneck was ${limit?.text ?? "not visible in etcd's metrics; check the hosts and the network"}.`,
+        : `The bottleneck was ${bottleneck?.text ?? "not visible in etcd's metrics; check the hosts and the network"}.`,
       ...[...errors].map(([text, count]) => `${formatCount(count)} times: ${text}`),
       'The table shows the members under load, with the earlier values in brackets.',
     ],
@@ -74,66 +66,70 @@ export function concludePerf(evidence: PerfEvidence): Conclusion {
       p99Seconds: p99 ?? null,
       slowestSeconds: slowest ?? null,
       errors: Object.fromEntries(errors),
-      limit: limit ?? null,
+      limit: bottleneck ?? null,
       stopped: stopped ?? null,
       left: left ?? null,
     },
   };
 }
 
-function deviation(values: Float64Array): number {
+function listFailures({ size, outcome, stopped }: PerfEvidence, perSecond: number, slowest = 0): string[] {
+  const failed = [...outcome.errors.values()].reduce((sum, count) => sum + count, 0);
+  return [
+    stopped === undefined ? undefined : `stopped early, ${stopped}`,
+    failed === 0 ? undefined : `${formatCount(failed)} ${plural(failed, 'put')} failed`,
+    perSecond > loads[size].perSecond * minThroughputRatio ? undefined : 'throughput is too low',
+    slowest <= maxLatencySeconds ? undefined : `the slowest took ${formatSeconds(slowest)}`,
+    computeStdDev(outcome.latencies) <= maxStdDevSeconds ? undefined : 'the standard deviation exceeds 100 ms',
+  ].filter((text) => text !== undefined);
+}
+
+function computeStdDev(values: Float64Array): number {
   const mean = values.reduce((sum, value) => sum + value, 0) / (values.length || 1);
   return Math.sqrt(values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / (values.length || 1));
 }
 
-function changeText(metric: MetricId, before: number | undefined, during: number | undefined): string {
-  const text = (value: number | undefined) => (value === undefined ? '-' : formatValue(value, registry[metric].unit));
-  return before === undefined ? text(during) : `${text(during)} (${text(before)})`;
+function formatChange(metric: MetricId, before: number | undefined, during: number | undefined): string {
+  const format = (value: number | undefined) => (value === undefined ? '-' : formatValue(value, registry[metric].unit));
+  return before === undefined ? format(during) : `${format(during)} (${format(before)})`;
 }
 
-/** What may keep members from writing faster, with the name of it. */
-const limits = {
+const causes = {
   walFsyncP99: 'the disk',
   backendCommitP99: 'the backend commits',
   peerRttP99: 'the peer network',
 } as const;
 
-type LimitId = keyof typeof limits | 'client' | 'cpu';
+type BottleneckId = keyof typeof causes | 'client' | 'cpu';
 
-export type Limit = { readonly id: LimitId; readonly member?: string | undefined; readonly text: string };
+export type Limit = { readonly id: BottleneckId; readonly member?: string | undefined; readonly text: string };
 
-/** From this part of a core on etcdoc itself, which works on one, keeps the load from being larger. */
-const busyClient = 0.85;
-const busyMember = 0.9;
+/** etcdoc runs on one core, so from this usage on it limits the load itself. */
+const busyClientCores = 0.85;
+const busyMemberCores = 0.9;
 
-/**
- * What kept the cluster from taking a load: what is furthest beyond its bound while the load ran. `clientCores` is what etcdoc itself used.
- * Undefined when nothing that is measured tells.
- */
+/** Picks the metric that exceeded its threshold most. Returns undefined if no metric shows a bottleneck. */
 export function limitOf(during: ClusterView, clientCores: number): Limit | undefined {
-  if (clientCores >= busyClient)
+  if (clientCores >= busyClientCores)
     return { id: 'client', text: 'the host that runs etcdoc, which could not send faster' };
   const slow = during.members.flatMap(({ label, readings }) =>
-    (Object.keys(limits) as (keyof typeof limits)[]).flatMap((id) => {
+    (Object.keys(causes) as (keyof typeof causes)[]).flatMap((id) => {
       const { value } = readings[id];
-      const bound = boundsOf(during, id)?.warning;
-      if (value === undefined || bound === undefined || value < bound) return [];
-      return [{ id, label, value, times: value / bound }];
+      const threshold = boundsOf(during, id)?.warning;
+      if (value === undefined || threshold === undefined || value < threshold) return [];
+      return [{ id, label, value, times: value / threshold }];
     }),
   );
   const [worst] = slow.toSorted((a, b) => b.times - a.times);
   if (worst !== undefined) {
     const { id, label, value } = worst;
-    return { id, member: label, text: `${limits[id]} of ${label} (p99 ${formatValue(value, registry[id].unit)})` };
+    return { id, member: label, text: `${causes[id]} of ${label} (p99 ${formatValue(value, registry[id].unit)})` };
   }
-  const [busiest] = during.members.toSorted((a, b) => coresOf(b) - coresOf(a));
-  if (busiest === undefined || coresOf(busiest) < busyMember) return undefined;
+  const [busiest] = during.members.toSorted((a, b) => getCores(b) - getCores(a));
+  if (busiest === undefined || getCores(busiest) < busyMemberCores) return undefined;
   const { label } = busiest;
-  return {
-    id: 'cpu',
-    member: label,
-    text: `possibly the CPU of ${label} (${coresOf(busiest).toFixed(1)} cores in use)`,
-  };
+  const cores = getCores(busiest).toFixed(1);
+  return { id: 'cpu', member: label, text: `possibly the CPU of ${label} (${cores} cores in use)` };
 }
 
-const coresOf = ({ readings }: ClusterView['members'][number]) => readings.cpuCores.value ?? 0;
+const getCores = ({ readings }: ClusterView['members'][number]) => readings.cpuCores.value ?? 0;

@@ -1,45 +1,48 @@
+import { placeOf } from '../../collector/etcd-files/key-place.ts';
 import { dayTime } from '../../model/basics/clock.ts';
 import { formatSeconds } from '../../model/basics/format.ts';
+import { parseDuration } from '../../text/duration.ts';
 import type { Progress } from '../diagnostic.ts';
-import { type ApiTrace, traceIn } from './api-trace.ts';
+import type { OtherLine } from './ending.ts';
+import { timeOf } from './parse/log-entry.ts';
+import { canBeApiTrace } from './parse/programs.ts';
 import { type OtherLogRead, type Reading, readOtherLog } from './read.ts';
-import type { OtherLine } from './witness.ts';
 
-/** Slow requests of one client, with one verb, for one resource. */
-type SlowInApi = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
+/** Slow requests with the same client, verb and resource. */
+type SlowApiRequests = Pick<ApiTrace, 'verb' | 'resource' | 'client'> & {
   readonly count: number;
   readonly longestSeconds: number;
   readonly first: number | undefined;
   readonly last: number | undefined;
 };
 
-/** What the log of the API server tells; those with most requests first. */
-export type ApiServerRead = OtherLogRead & { readonly slow: readonly SlowInApi[] };
+/** `slow` is sorted by count, descending. */
+export type ApiServerRead = OtherLogRead & { readonly slow: readonly SlowApiRequests[] };
 
-/** ★ Where it has a log of its own. That of K3s and k0s is the one that etcd writes to. */
+/** K3s and k0s are not listed, because their API server shares etcd's log. */
 const logFiles = [
   '/var/log/pods/kube-system_kube-apiserver-*/kube-apiserver/*.log*',
   '/var/log/pods/openshift-kube-apiserver_kube-apiserver-*/kube-apiserver/*.log*',
   '/var/log/kube-apiserver.log',
 ];
 
-/** Names come from outside, so their number is bounded. */
-const mostGroups = 1000;
-const others = { verb: 'other', resource: 'requests', client: undefined };
+/** Names are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+const overflowGroup = { verb: 'other', resource: 'requests', client: undefined };
 
-/** Sums up the traces of the API server: those among the lines that `take` gets, and unless a file is named, those in its log on this host. */
-export function createApiServerLog(reading: Reading) {
-  const groups = { request: new Map<string, SlowInApi>(), storage: new Map<string, SlowInApi>() };
-  const take = (line: OtherLine): void => {
+/** Aggregates API server traces. Unless log files were passed, `finish` also reads the local API server log. */
+export function createApiServerLog(options: Reading) {
+  const groups = { request: new Map<string, SlowApiRequests>(), storage: new Map<string, SlowApiRequests>() };
+  const addLine = (line: OtherLine): void => {
     const trace = traceIn(line.text);
     if (trace === undefined) return;
-    const { at: own, seconds, of, ...named } = trace;
-    const at = line.at ?? own;
-    const all = groups[of];
-    const what = all.size < mostGroups || all.has(nameOf(named)) ? named : others;
-    const { count = 0, longestSeconds = 0, first = at, last = at } = all.get(nameOf(what)) ?? {};
-    all.set(nameOf(what), {
-      ...what,
+    const { at: traceAt, seconds, of, ...identity } = trace;
+    const at = line.at ?? traceAt;
+    const byName = groups[of];
+    const group = byName.size < maxGroups || byName.has(nameOf(identity)) ? identity : overflowGroup;
+    const { count = 0, longestSeconds = 0, first = at, last = at } = byName.get(nameOf(group)) ?? {};
+    byName.set(nameOf(group), {
+      ...group,
       count: count + 1,
       longestSeconds: Math.max(longestSeconds, seconds),
       first: first && Math.min(first, at ?? first),
@@ -47,39 +50,37 @@ export function createApiServerLog(reading: Reading) {
     });
   };
   return {
-    take,
+    addLine,
     async *finish(): AsyncGenerator<Progress, ApiServerRead> {
-      const isOfHost = reading.log.files === undefined;
+      const isLocal = options.log.files === undefined;
       const read =
-        isOfHost && reading.log.tail === undefined
-          ? yield* readOtherLog(logFiles, reading, take)
+        isLocal && options.log.tail === undefined
+          ? yield* readOtherLog(logFiles, options, addLine)
           : { names: [], notes: [] };
-      // A request and its call to etcd are not added up.
+      // A request and its storage call must not be counted twice.
       const slow = [...(groups.request.size > 0 ? groups.request : groups.storage).values()];
       return { ...read, slow: slow.toSorted((a, b) => b.count - a.count || b.longestSeconds - a.longestSeconds) };
     },
   };
 }
 
-/** `List pods by kubectl`. */
+/** For example, `List pods by kubectl`. */
 export const nameOf = ({ verb, resource, client }: Pick<ApiTrace, 'verb' | 'resource' | 'client'>): string =>
   `${verb} ${resource}${client === undefined ? '' : ` by ${client}`}`;
 
-const mostTold = 8;
+const maxListed = 8;
 
-/** A line for each of the most frequent, and what was read. */
 export function apiServerNotes({ slow, names, notes }: ApiServerRead): readonly string[] {
-  const lines = slow.slice(0, mostTold).map((one) => {
-    const when = one.last === undefined ? '' : `, last at ${dayTime(one.last)}`;
-    return `API server: ${nameOf(one)}: ${one.count} slow, longest ${formatSeconds(one.longestSeconds)}${when}`;
+  const lines = slow.slice(0, maxListed).map((group) => {
+    const when = group.last === undefined ? '' : `, last at ${dayTime(group.last)}`;
+    return `API server: ${nameOf(group)}: ${group.count} slow, longest ${formatSeconds(group.longestSeconds)}${when}`;
   });
-  const more = slow.length > mostTold ? [`API server: ${slow.length - mostTold} more are listed in -o json.`] : [];
+  const more = slow.length > maxListed ? [`API server: ${slow.length - maxListed} more are listed in -o json.`] : [];
   const none = slow.length === 0 ? ': no slow requests; newer releases log them only with --v=2 or higher' : '';
   const read = names.length === 0 ? [] : [`API server logs read: ${names.join(', ')}${none}.`];
   return [...lines, ...more, ...notes, ...read];
 }
 
-/** The same for scripts. */
 export const apiServerData = ({ slow }: ApiServerRead) =>
   slow.map(({ client, first, last, ...rest }) => ({
     ...rest,
@@ -90,3 +91,80 @@ export const apiServerData = ({ slow }: ApiServerRead) =>
 
 export const isoTime = (at: number | undefined): string | null =>
   at === undefined ? null : new Date(at).toISOString();
+
+/** A slow operation from the kube-apiserver log. Never contains an object name. */
+export type ApiTrace = {
+  readonly at: number | undefined;
+  /** Older releases log the etcd call of a request as a separate `storage` trace. */
+  readonly of: 'request' | 'storage';
+  /** For example, `List` or `Update`. */
+  readonly verb: string;
+  readonly resource: string;
+  /** From the user agent, which releases before 2019 do not log. */
+  readonly client: string | undefined;
+  readonly seconds: number;
+};
+
+/** Captures the name, fields, start and duration of a trace. The quotes are escaped if the line is inside JSON. */
+const traceHeader =
+  /Trace\[\d{1,20}\]: \\*"([^"\\]{1,2000})\\*" (.{0,8000}?)\(([^()]{1,99})\) \(total time: ([^()]{1,30})\)/;
+
+const requestVerbs = new Set(['Get', 'List', 'Create', 'Update', 'Patch', 'Delete', 'DeleteCollection']);
+
+/** Parses the first line of a request or storage trace. Returns undefined for anything else, such as a webhook. */
+export function traceIn(text: string): ApiTrace | undefined {
+  const match = canBeApiTrace(text) ? traceHeader.exec(text) : null;
+  if (match === null) return undefined;
+  const [, name = '', fields = '', started = '', total = ''] = match;
+  const ms = parseDuration(total);
+  if (ms === undefined) return undefined;
+  const getField = (key: string) => new RegExp(`(?:^|,)${key}:(.*?)(?=,[a-zA-Z-]+:|\\s*$)`).exec(fields)?.[1]?.trim();
+  const [verb = '', rest = ''] = name.split(/[ (]/, 2);
+  const at = timeOf(text.slice(0, match.index)) ?? parseStartTime(started);
+  const common = { at, verb: truncate(verb), seconds: ms / 1000 };
+  if (/\betcd3?\b/.test(name.split(/[:/]/, 1)[0] ?? '')) {
+    const target = getField('key') ?? getField('type') ?? name.split(': ')[1];
+    const resource = truncate(getField('resource') || parseStorageResource(target));
+    return { ...common, of: 'storage', resource, client: undefined };
+  }
+  const url = getField('url') ?? (rest.startsWith('/') ? rest : undefined);
+  if (!requestVerbs.has(verb) || url === undefined) return undefined;
+  const client = parseUserAgent(getField('user-agent'));
+  return { ...common, of: 'request', resource: truncate(parseUrlResource(url)), client };
+}
+
+/** Accepts `started: 2019-12-26 10:25:24.498 +0000 UTC` and the newer `26-Dec-2019 10:25:24.498`. */
+function parseStartTime(text: string): number | undefined {
+  const [, day, month, year, time] = /^(\d\d)-(\w{3})-(\d{4}) (\S+)$/.exec(text) ?? [];
+  if (day === undefined) return timeOf(text.replace(/ (?=[+-]\d{4})/, ''));
+  return Date.parse(`${month} ${day}, ${year} ${time}`) || undefined;
+}
+
+/** `/api/v1/[namespaces/NAME/]RESOURCE/...`, or the same below `/apis/GROUP/VERSION`. */
+function parseUrlResource(url: string): string {
+  const [, root, ...parts] = (url.split('?', 1)[0] ?? '').split('/');
+  const [first, , inNamespace] = parts.slice(root === 'apis' ? 2 : 1);
+  const isNamespaced = first === 'namespaces' && inNamespace && !['status', 'finalize'].includes(inNamespace);
+  return (isNamespaced ? inNamespace : first) || unknownResource;
+}
+
+/** Accepts a key without its /registry prefix, or a Go type name. */
+function parseStorageResource(target: string | undefined): string {
+  if (!target) return unknownResource;
+  return (
+    (target.startsWith('/') ? placeOf(`/registry${target}`).resource : target.replace(/^.*[.*]/, '')) || unknownResource
+  );
+}
+
+const unknownResource = 'unknown';
+
+/** Drops the version and platform, but keeps the controller name that kube-controller-manager appends. */
+function parseUserAgent(agent: string | undefined): string | undefined {
+  if (!agent) return undefined;
+  const [program = ''] = agent.split(/[/ ]/, 1);
+  const controller = / kubernetes\/[^/]+\/(?:.*:)?([^:]+)$/.exec(agent)?.[1];
+  return truncate(controller === undefined ? program : `${program} (${controller})`);
+}
+
+/** User agents are untrusted. Copying prevents the slice from retaining the whole line. */
+const truncate = (text: string): string => Buffer.from(text.slice(0, 80)).toString();

@@ -1,13 +1,13 @@
 import type { ClusterView } from '../../model/view/view.ts';
 import { withoutSecrets } from '../../text/clean.ts';
-import type { LogLine } from './line.ts';
+import type { LogLine } from './parse/log-entry.ts';
 
-/** The lines of one pattern. */
+/** Statistics for the lines that match one pattern. */
 export type Counted = {
   readonly count: number;
   readonly first?: number | undefined;
   readonly last?: number | undefined;
-  /** The longest duration that one of them tells. */
+  /** The longest logged duration. */
   readonly seconds?: number | undefined;
   /** The line with that duration, or the newest. */
   readonly example: LogLine;
@@ -21,41 +21,35 @@ export const oneLine = (line: LogLine, seconds?: number): Counted => ({
   example: line,
 });
 
-/** Those so far and some more. */
-export function together(before: Counted | undefined, more: Counted): Counted {
-  if (before === undefined) return more;
-  const isLonger = (more.seconds ?? 0) > (before.seconds ?? 0);
-  const isNewer = before.seconds === undefined && (more.last ?? 0) >= (before.last ?? 0);
+export function together(current: Counted | undefined, added: Counted): Counted {
+  if (current === undefined) return added;
+  const isLonger = (added.seconds ?? 0) > (current.seconds ?? 0);
+  const isNewer = current.seconds === undefined && (added.last ?? 0) >= (current.last ?? 0);
   return {
-    count: before.count + more.count,
-    first: least(before.first, more.first),
-    last: most(before.last, more.last),
-    seconds: isLonger ? more.seconds : before.seconds,
-    example: isLonger || isNewer ? more.example : before.example,
+    count: current.count + added.count,
+    first: minDefined(current.first, added.first),
+    last: maxDefined(current.last, added.last),
+    seconds: isLonger ? added.seconds : current.seconds,
+    example: isLonger || isNewer ? added.example : current.example,
   };
 }
 
-const least = (a: number | undefined, b: number | undefined) =>
+const minDefined = (a: number | undefined, b: number | undefined) =>
   a === undefined || b === undefined ? (a ?? b) : Math.min(a, b);
-const most = (a: number | undefined, b: number | undefined) =>
+const maxDefined = (a: number | undefined, b: number | undefined) =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
-/** ★ What an example tells beside the message: a word for it, and the fields that may hold it. */
-const told: readonly (readonly [word: string, fields: readonly string[]])[] = [
+const peerFields = ['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id'];
+
+/** The details that follow the message of an example, and the fields that can hold each. */
+const detailFields: readonly (readonly [label: string, fields: readonly string[]])[] = [
   ['took', ['took', 'exceeded-duration', 'time spent', 'clock-drift']],
-  [
-    'peer',
-    [
-      ...['remote-peer-id', 'peer-id', 'remote-member-id', 'remote-snapshot-sender-id', 'to'],
-      ...['follower-peer-id', 'peer-ids'],
-    ],
-  ],
+  ['peer', [...peerFields, 'to', 'follower-peer-id', 'peer-ids']],
   ['client', ['remote-addr', 'remote']],
   ['alarm', ['alarm']],
   ['error', ['error']],
 ];
 
-/** Message and error of a line, for matching. */
 export const joinError = ({ message, fields }: LogLine): string => `${message} ${fields.error ?? ''}`;
 
 /** etcd logs these for any error at startup. "discovery failed" rarely has to do with discovery. */
@@ -71,20 +65,20 @@ export function formatExitLine({ message, fields }: LogLine): string {
     fields['environment-variable']?.split('=', 1)[0],
   ].filter((value) => value && !reason.includes(value));
   const text = withoutSecrets(names.length === 0 ? reason : `${reason} (${names.join(', ')})`).replace(/\.$/, '');
-  return text.length > longest ? `${text.slice(0, longest)}...` : text;
+  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
 }
 
-const longest = 240;
+const maxLength = 240;
 
-/** A line for people: its message and the figures beside it, with the names of the members where the view knows them. */
+/** Formats the message and its key details, and replaces member IDs with names where known. */
 export function exampleText({ message, fields }: LogLine, view: ClusterView | undefined): string {
-  const figures = told.flatMap(([word, names]) => {
+  const details = detailFields.flatMap(([label, names]) => {
     const value = names.map((name) => fields[name]).find((text) => text !== undefined && text !== '');
-    return value === undefined ? [] : [`${word} ${value}`];
+    return value === undefined ? [] : [`${label} ${value}`];
   });
-  const text = withoutSecrets([message, ...figures].join(', ')).replace(
+  const text = withoutSecrets([message, ...details].join(', ')).replace(
     /\b[0-9a-f]{12,16}\b/g,
     (id) => view?.members.find((member) => member.id === id)?.label ?? id,
   );
-  return text.length > longest ? `${text.slice(0, longest)}...` : text;
+  return text.length > maxLength ? `${text.slice(0, maxLength)}...` : text;
 }

@@ -1,30 +1,32 @@
+import { formatBytes } from '../../model/basics/format.ts';
 import { exampleText } from './counted.ts';
-import type { LogLine } from './line.ts';
 import type { LogKind } from './log-pattern.ts';
+import type { LogLine } from './parse/log-entry.ts';
+import { programOf } from './parse/programs.ts';
 import { fatal } from './pattern-of.ts';
 
-/** What somebody who saw it tells of one end of etcd's process. */
+/** One source's report of an exit of etcd's process. */
 export type Witness = {
   readonly by: 'etcd' | 'systemd' | 'the container runtime' | 'the kernel';
-  /** Which of the things that are said of an end it is. None is said twice of one end: that is the next one. */
+  /** An exit has at most one report per role, so a repeated role belongs to the next exit. */
   readonly role: 'warned' | 'logged' | 'printed' | 'cause' | 'exit' | 'result' | 'status' | 'kill';
-  /** Wall ms. */
+  /** Epoch ms. */
   readonly at: number | undefined;
-  /** As a shell has it: 128 and the number of the signal, where one ended it. */
+  /** As in a shell, 128 plus the signal number if the process was killed by a signal. */
   readonly exitCode?: number | undefined;
   readonly kind: LogKind;
   readonly text: string;
-  /** The last words of etcd. */
+  /** The fatal line, if etcd logged one. */
   readonly line?: LogLine | undefined;
-  /** The log in which it stands, and its place among all that was read. */
+  /** The name of the log, and the report's position in reading order. */
   readonly log?: string | undefined;
   readonly order?: number | undefined;
 };
 
-/** One end of the process, with all who tell of it. */
+/** One exit, combined from all reports of it. */
 export type Ending = Pick<Witness, 'at' | 'exitCode' | 'kind' | 'line'> & { readonly witnesses: readonly Witness[] };
 
-/** ★ How a process ends, where it is not etcd that says why. The one that says most stands first. */
+/** Exit reasons other than etcd's own fatal messages, most specific first. */
 export const endKinds = {
   outOfMemory: {
     id: 'out-of-memory',
@@ -88,67 +90,184 @@ const { stopped, timedOut, givenUp, failed } = endKinds;
 export const bySignal = (signal: number): number => 128 + signal;
 const [sigint, sigkill, sigterm] = [bySignal(2), bySignal(9), bySignal(15)];
 
-/** What an exit code alone says. */
 export function kindOfCode(exitCode: number): LogKind {
   if (exitCode === sigkill) return endKinds.killed;
   return [0, sigint, sigterm].includes(exitCode) ? stopped : failed;
 }
 
-/** Those who tell of one end do so within this time. */
-const togetherMs = 5000;
-/** etcd goes on for a while when it is told to stop. */
+/** All reports of one exit fall within this window. */
+const sameExitMs = 5000;
+/** etcd keeps logging for a while after a stop signal. */
 export const stoppingMs = 30_000;
-/** More ends than these do not fit into that time. */
-const mostOpen = 50;
+/** The most exits that can fall within one window. */
+const maxOpenExits = 50;
 
-function isSameEnd(one: Witness, other: Witness): boolean {
-  const apart = Math.abs((one.at ?? 0) - (other.at ?? 0));
-  if (apart > (one.kind === stopped && other.kind === stopped ? stoppingMs : togetherMs)) return false;
-  // A bundle has the same lines in the journal and in the system log.
-  if (one.role === other.role) return one.log !== other.log && one.kind === other.kind && apart < 1000;
-  const isWith = (kind: LogKind, fits: (witness: Witness) => boolean) =>
-    (one.kind !== kind || fits(other)) && (other.kind !== kind || fits(one));
+function isSameExit(a: Witness, b: Witness): boolean {
+  const gapMs = Math.abs((a.at ?? 0) - (b.at ?? 0));
+  if (gapMs > (a.kind === stopped && b.kind === stopped ? stoppingMs : sameExitMs)) return false;
+  // A support bundle has the same lines in both the journal and syslog.
+  if (a.role === b.role) return a.log !== b.log && a.kind === b.kind && gapMs < 1000;
+  const isCompatible = (kind: LogKind, accepts: (report: Witness) => boolean) =>
+    (a.kind !== kind || accepts(b)) && (b.kind !== kind || accepts(a));
   return (
-    isWith(stopped, ({ kind }) => kind === stopped || kind === timedOut) &&
-    // A start that is refused has a result too, and no process.
-    isWith(givenUp, ({ kind, role }) => kind === givenUp || role === 'result')
+    isCompatible(stopped, ({ kind }) => kind === stopped || kind === timedOut) &&
+    // A start that systemd refuses has a result, but no process.
+    isCompatible(givenUp, ({ kind, role }) => kind === givenUp || role === 'result')
   );
 }
 
-/** Each end once, the oldest first. */
-export function endingsOf(witnesses: readonly Witness[]): readonly Ending[] {
+/** Groups the reports into exits, oldest first. */
+export function endingsOf(reports: readonly Witness[]): readonly Ending[] {
   const groups: Witness[][] = [];
-  for (const one of witnesses.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {
-    const open = groups.slice(-mostOpen).filter((group) => group.every((other) => isSameEnd(one, other)));
-    // Where times are whole seconds, one may tell of several ends before the other tells of the first.
+  for (const report of reports.toSorted((a, b) => (a.at ?? 0) - (b.at ?? 0))) {
+    const open = groups.slice(-maxOpenExits).filter((group) => group.every((other) => isSameExit(report, other)));
+    // With one-second timestamps, a source can report several exits before another source reports the first.
     const lastAt = open.at(-1)?.[0]?.at ?? 0;
     const group = open.find(([first]) => lastAt - (first?.at ?? 0) < 1000);
-    if (group === undefined) groups.push([one]);
-    else group.push(one);
+    if (group === undefined) groups.push([report]);
+    else group.push(report);
   }
   return groups.map((group) => {
-    const words = group.filter(({ line }) => line !== undefined);
-    const said = words.find(({ kind }) => kind !== fatal) ?? words.find(({ role }) => role === 'logged') ?? words[0];
+    const withLine = group.filter(({ line }) => line !== undefined);
+    const primary =
+      withLine.find(({ kind }) => kind !== fatal) ?? withLine.find(({ role }) => role === 'logged') ?? withLine[0];
     return {
-      at: said?.at ?? group[0]?.at,
+      at: primary?.at ?? group[0]?.at,
       exitCode: group.find(({ exitCode }) => exitCode !== undefined)?.exitCode,
-      kind: said?.kind ?? Object.values(endKinds).find((kind) => group.some((one) => one.kind === kind)) ?? failed,
-      line: said?.line,
+      kind:
+        primary?.kind ?? Object.values(endKinds).find((kind) => group.some((report) => report.kind === kind)) ?? failed,
+      line: primary?.line,
       witnesses: group,
     };
   });
 }
 
-/** Who says what of an end. */
 export function endingText({ witnesses, line }: Ending): string {
-  const others = witnesses.filter((one) => one.line === undefined);
-  const said = [...Map.groupBy(others, ({ by }) => by)].map(
-    ([by, all]) => `${by}: ${[...new Set(all.map(({ text }) => text))].join(', ')}`,
+  const others = witnesses.filter((report) => report.line === undefined);
+  const bySource = [...Map.groupBy(others, ({ by }) => by)].map(
+    ([by, group]) => `${by}: ${[...new Set(group.map(({ text }) => text))].join(', ')}`,
   );
-  const isByNameAlone = witnesses.every(({ by }) => by === 'the kernel');
-  const all = line === undefined ? said : [`etcd: ${exampleText(line, undefined)}`, ...said];
+  const isKernelOnly = witnesses.every(({ by }) => by === 'the kernel');
+  const parts = line === undefined ? bySource : [`etcd: ${exampleText(line, undefined)}`, ...bySource];
   return (
-    all.join('; ') +
-    (isByNameAlone ? '; if the host runs several processes with that name, it could be another one' : '')
+    parts.join('; ') +
+    (isKernelOnly ? '; if the host runs several processes with that name, it could be another one' : '')
   );
+}
+
+/** An event of etcd's service, as logged by systemd, journald or the kernel. */
+export type ServiceNews =
+  | { readonly is: 'end'; readonly witness: Witness }
+  | { readonly is: 'start' }
+  | { readonly is: 'restart' | 'dropped'; readonly count: number };
+
+/** A line from a program other than etcd. */
+export type OtherLine = {
+  readonly text: string;
+  readonly program?: string | undefined;
+  readonly at?: number | undefined;
+};
+
+/** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
+const etcdUnit =
+  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.etcd\.etcd|snap\.microk8s\.daemon-etcd)$/;
+const unitName = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|scope)\b/;
+
+const kindsByResult: Readonly<Record<string, LogKind>> = {
+  'oom-kill': endKinds.outOfMemory,
+  timeout: endKinds.timedOut,
+  watchdog: endKinds.watchdog,
+  'start-limit-hit': endKinds.givenUp,
+};
+
+type SystemdRule = readonly [regex: RegExp, toEvent: (match: readonly string[], at: number | undefined) => ServiceNews];
+
+const toExitEvent = (report: Omit<Witness, 'by'>): ServiceNews => ({
+  is: 'end',
+  witness: { ...report, by: 'systemd' },
+});
+const createExitRule = (regex: RegExp, role: Witness['role'], kind: LogKind): SystemdRule => [
+  regex,
+  ([text = ''], at) => toExitEvent({ role, kind, at, text }),
+];
+
+/** systemd's messages about a unit, in the wording of both new and old releases. */
+const systemdRules: readonly SystemdRule[] = [
+  [
+    /main process exited, code=(exited|killed|dumped), status=(\d{1,3})[\w/]{0,20}/i,
+    ([text = '', code, status], at) => {
+      const exitCode = code === 'exited' ? Number(status) : bySignal(Number(status));
+      // systemd reserves these codes for its own setup failures.
+      const kind = code === 'exited' && exitCode >= 200 && exitCode < 246 ? endKinds.notRun : kindOfCode(exitCode);
+      return toExitEvent({ role: 'exit', at, exitCode, kind, text });
+    },
+  ],
+  [
+    /Failed with result '([\w-]{1,30})'/,
+    ([text = '', result = ''], at) =>
+      toExitEvent({
+        role: 'result',
+        at,
+        text,
+        kind: Object.hasOwn(kindsByResult, result) ? (kindsByResult[result] as LogKind) : endKinds.failed,
+      }),
+  ],
+  createExitRule(/Failed at step \w{1,30} spawning .{1,200}/, 'cause', endKinds.notRun),
+  createExitRule(/Failed to load environment files.{0,200}/, 'cause', endKinds.notRun),
+  createExitRule(/(?:start operation|State '[\w-]{1,20}'|stop[\w-]{0,12}) timed out/i, 'cause', endKinds.timedOut),
+  createExitRule(/watchdog timeout(?: \(limit \w{1,20}\))?/i, 'cause', endKinds.watchdog),
+  // In a K3s or k0s unit, the victim could be another process.
+  createExitRule(/(?<=^\S{0,40}etcd\S{0,99} ).{0,60}(?:OOM killer|systemd-oomd killed)/, 'cause', endKinds.outOfMemory),
+  createExitRule(/start request repeated too quickly/i, 'cause', endKinds.givenUp),
+  createExitRule(/Deactivated successfully|(?<=: )Succeeded(?=\.)/, 'result', endKinds.stopped),
+  [/restart counter is at (\d{1,9})/, ([, count]) => ({ is: 'restart', count: Number(count) })],
+  [/Suppressed (\d{1,12}) messages from/, ([, count]) => ({ is: 'dropped', count: Number(count) })],
+  [/^Started /, () => ({ is: 'start' })],
+];
+
+const killedByKernel = /\bKilled process (\d{1,9}) \((etcd|k3s-server)\)(?:.{0,99}?anon-rss:(\d{1,15})kB)?/;
+
+/** `units` are known to run etcd, regardless of their names. */
+export function newsIn({ text, program, at }: OtherLine, units: readonly string[] = []): ServiceNews | undefined {
+  if ((program ?? 'kernel') === 'kernel' && text.includes('Killed process ')) return parseOomKill(text, at);
+  const [exited, code] = (text.startsWith('exited ') && /^exited with code (\d{1,3})/.exec(text)) || [];
+  if (exited !== undefined && program !== undefined && programOf(program).kind === 'etcd') {
+    const [exitCode, by] = [Number(code), 'the container runtime'] as const;
+    return { is: 'end', witness: { by, role: 'exit', at, exitCode, kind: kindOfCode(exitCode), text: exited } };
+  }
+  // Between fork and exec, systemd logs as `(etcd)`.
+  if (program !== undefined && !/^(?:systemd(?:-journald?)?$|\()/.test(program)) return undefined;
+  if (!text.includes('.service') && !text.includes('.scope')) return undefined;
+  const head = text.slice(0, 500);
+  const [full = '', unit = ''] = unitName.exec(head) ?? [];
+  if (!etcdUnit.test(unit) && !units.includes(unit) && !units.includes(full)) return undefined;
+  for (const [regex, toEvent] of systemdRules) {
+    const match = regex.exec(head);
+    if (match !== null) return toEvent(match, at);
+  }
+  return undefined;
+}
+
+function parseOomKill(line: string, at: number | undefined): ServiceNews | undefined {
+  const [, pid, name, kibibytes] = killedByKernel.exec(line) ?? [];
+  if (pid === undefined) return undefined;
+  const memory = kibibytes === undefined ? '' : `, which held ${formatBytes(Number(kibibytes) * 1024)}`;
+  const text = `out of memory, killed process ${pid} (${name})${memory}`;
+  const { outOfMemory: kind } = endKinds;
+  return { is: 'end', witness: { by: 'the kernel', role: 'kill', at, exitCode: bySignal(9), kind, text } };
+}
+
+const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
+/** etcd logs these as warnings, but exits afterwards. */
+const fatalWarning = /^(?:failed to verify flags|failed to start etcd|server error$|etcdmain: error verifying flags)/;
+
+/** Returns a report if this etcd line announces an exit. */
+export function witnessOf(line: LogLine, kind: LogKind | undefined): Witness | undefined {
+  const { at, level, message } = line;
+  if (stopSignal.test(message))
+    return { by: 'etcd', role: 'logged', at, kind: endKinds.stopped, text: 'received a signal to stop' };
+  if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
+  const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
+  const copy = structuredClone(line);
+  return { by: 'etcd', role, at, kind: kind?.severity === 'critical' ? kind : fatal, text: '', line: copy };
 }

@@ -4,22 +4,21 @@ import { compareSeverity, type Level, type Severity } from '../../model/basics/s
 import type { Conclusion } from '../diagnostic.ts';
 import { type Counted, formatExitLine, joinError } from './counted.ts';
 import { endKinds } from './ending.ts';
-import { type LogEvidence, type MemberEvidence, restarted } from './evidence.ts';
-import { manyStarts } from './life.ts';
+import { type LogEvidence, type MemberEvidence, manyStarts, restarted } from './evidence.ts';
 import type { LogKind } from './log-pattern.ts';
 import { fatal } from './pattern-of.ts';
 import { started } from './patterns.ts';
 import { isRecent, missingText, noLineText, recentWords } from './reading-words.ts';
 
-/** One kind of message, judged. */
+/** One kind of message, with its assessment. */
 export type Row = Counted & {
   readonly pattern: LogKind;
   readonly severity: Severity;
   readonly isRecent: boolean;
-  /** The share of each member, where the log has several. */
+  /** Empty unless the log has several members that can be told apart. */
   readonly shares: readonly (Counted & { readonly label: string })[];
-  /** For the summary: in full, and as one of many. */
-  readonly told: string;
+  /** The summary uses `description` for the top row, and `name` for the others. */
+  readonly description: string;
   readonly name: string;
   /** The row that probably caused this one. */
   readonly explainedBy?: LogKind | undefined;
@@ -27,64 +26,64 @@ export type Row = Counted & {
 
 export const timesText = (count: number): string => (count === 1 ? 'once' : `${count} times`);
 
-/** The rows of a log that ends at `end` (wall ms), the most important first. `down` are the members with whose end it ends. */
+/** Sorted by importance. `end` is the end of the log, and `down` lists the members whose log ends with an exit. */
 export function rowsOf(
   { kinds, members, read }: LogEvidence,
   end: number,
   down: readonly MemberEvidence[],
 ): readonly Row[] {
-  const isTold = members.length > 1 && !read.isMixed;
-  const on = (some: readonly { readonly label: string }[]) => (isTold ? onText(some) : '');
-  const rows = [...kinds].map(([pattern, all]): Row => {
-    const shares = members.flatMap(({ label, kinds: own }) => {
-      const share = isTold ? own.get(pattern) : undefined;
+  const isPerMember = members.length > 1 && !read.isMixed;
+  const formatWhere = (list: readonly { readonly label: string }[]) => (isPerMember ? formatMembers(list) : '');
+  const rows = [...kinds].map(([pattern, stats]): Row => {
+    const shares = members.flatMap(({ label, kinds: memberKinds }) => {
+      const share = isPerMember ? memberKinds.get(pattern) : undefined;
       return share === undefined ? [] : { ...share, label };
     });
-    const longest = all.seconds === undefined ? '' : `, longest ${formatSeconds(all.seconds)}`;
-    const title = [pattern.title, pattern.subject?.(joinError(all.example))].filter(Boolean).join(' ');
-    const reason = pattern === fatal ? ` (${formatExitLine(all.example)})` : '';
-    const row = {
-      ...all,
+    const longest = stats.seconds === undefined ? '' : `, longest ${formatSeconds(stats.seconds)}`;
+    const title = [pattern.title, pattern.subject?.(joinError(stats.example))].filter(Boolean).join(' ');
+    const reason = pattern === fatal ? ` (${formatExitLine(stats.example)})` : '';
+    const row: Row = {
+      ...stats,
       pattern,
       severity: pattern.severity,
-      isRecent: isRecent(all.last, end) || down.some(({ lastEnd }) => lastEnd?.kind === pattern),
+      isRecent: isRecent(stats.last, end) || down.some(({ lastEnd }) => lastEnd?.kind === pattern),
       shares: shares.toSorted((a, b) => b.count - a.count),
-      told: `${title} ${timesText(all.count)}${on(shares)}${longest}${reason}`,
+      description: `${title} ${timesText(stats.count)}${formatWhere(shares)}${longest}${reason}`,
       name: title,
     };
     const [looping] = members.toSorted((a, b) => (b.burst?.to ?? 0) - (a.burst?.to ?? 0));
     if (pattern === started && looping?.burst !== undefined) {
       const { count, from, to } = looping.burst;
-      const told = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${on([looping])}`;
-      const name = isRecent(to, end) ? told : `${told}, until ${dayTime(to)}`;
-      return { ...row, severity: 'warning', isRecent: isRecent(to, end), told, name };
+      const description = `etcd started ${count} times within ${formatDuration((to - from) / 1000)}${formatWhere([looping])}`;
+      const name = isRecent(to, end) ? description : `${description}, until ${dayTime(to)}`;
+      return { ...row, severity: 'warning', isRecent: isRecent(to, end), description, name };
     }
     const counter = Math.max(0, ...members.map(({ restartCounter = 0 }) => restartCounter));
     if (pattern !== restarted || counter + 1 < manyStarts) return row;
-    const told = `systemd's restart counter is at ${counter}${on(members.filter((one) => one.restartCounter === counter))}`;
-    return { ...row, severity: 'warning', told, name: told };
+    const description = `systemd's restart counter is at ${counter}${formatWhere(members.filter((member) => member.restartCounter === counter))}`;
+    return { ...row, severity: 'warning', description, name: description };
   });
   return rankRows(rows);
 }
 
-function rankRows(found: readonly Row[]): readonly Row[] {
-  const listEffects = (cause: Row) => found.filter((row) => canExplain(cause, row));
-  const rows = found.map(
+function rankRows(unranked: readonly Row[]): readonly Row[] {
+  const listEffects = (cause: Row) => unranked.filter((row) => canExplain(cause, row));
+  const rows = unranked.map(
     (row): Row => ({
       ...row,
       // Routine work is a problem only if requests suffered from it.
       severity: row.severity === 'info' && listEffects(row).length > 0 ? 'warning' : row.severity,
-      explainedBy: found.find((cause) => canExplain(cause, row))?.pattern,
+      explainedBy: unranked.find((cause) => canExplain(cause, row))?.pattern,
     }),
   );
   const weigh = (row: Row) => listEffects(row).reduce((sum, { count }) => sum + count, row.count);
-  // That systemd tried again, or gave up, follows from why etcd ended.
-  const follows = ({ pattern }: Row) => Number(pattern === restarted || pattern === endKinds.givenUp);
+  // Restarts and the start limit are only consequences of the exit reason.
+  const rankConsequence = ({ pattern }: Row) => Number(pattern === restarted || pattern === endKinds.givenUp);
   return rows.toSorted(
     (a, b) =>
       Number(b.isRecent) - Number(a.isRecent) ||
       compareSeverity(a.severity, b.severity) ||
-      follows(a) - follows(b) ||
+      rankConsequence(a) - rankConsequence(b) ||
       weigh(b) - weigh(a),
   );
 }
@@ -103,46 +102,46 @@ function canExplain({ pattern, first, last, seconds, example }: Row, effect: Row
   );
 }
 
-function onText(some: readonly { readonly label: string }[]): string {
-  if (some.length === 0) return '';
-  return ` on ${some.length > 3 ? `${some.length} members` : joinNames(some.map(({ label }) => label))}`;
+function formatMembers(members: readonly { readonly label: string }[]): string {
+  if (members.length === 0) return '';
+  return ` on ${members.length > 3 ? `${members.length} members` : joinNames(members.map(({ label }) => label))}`;
 }
 
-/** What happened lately counts as it is; what is over is a warning at most; and what was not read is no sign of health. */
+/** Recent problems keep their severity, and older ones are at most warnings. An incomplete read is never ok. */
 export function verdictOn(
   rows: readonly Row[],
   { read, members }: LogEvidence,
   down: readonly MemberEvidence[],
 ): Pick<Conclusion, 'verdict' | 'summary'> {
-  const level = levelOf(rows, down);
+  const level = decideLevel(rows, down);
   const missing = missingText(read);
   if (level === 'ok' && read.lines === 0) return { verdict: 'unknown', summary: noLineText(read) };
-  const troubles = rows.filter(({ severity }) => severity !== 'info');
-  const [first, ...others] = troubles.filter((row) => row.isRecent);
-  const earlier = troubles.filter((row) => !row.isRecent);
-  const names = (some: readonly Row[]) => some.map(({ name }) => name).join(', ');
+  const problems = rows.filter(({ severity }) => severity !== 'info');
+  const [first, ...others] = problems.filter((row) => row.isRecent);
+  const earlier = problems.filter((row) => !row.isRecent);
+  const listNames = (list: readonly Row[]) => list.map(({ name }) => name).join(', ');
   const isQuiet = first === undefined && down.length === 0;
   const parts = [
-    isQuiet && (missing === undefined ? `no problems in ${recentWords}` : `${missing}; ${restText(earlier)}`),
-    first?.told,
-    others.length > 0 && `also: ${names(others)}`,
+    isQuiet && (missing === undefined ? `no problems in ${recentWords}` : `${missing}; ${describeRemainder(earlier)}`),
+    first?.description,
+    others.length > 0 && `also: ${listNames(others)}`,
     down.length > 0 &&
-      `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? onText(down) : ''}`,
-    earlier.length > 0 && `earlier: ${names(earlier)}`,
+      `the log ends with etcd ${down.every(isStopped) ? 'stopped' : 'down'}${members.length > 1 ? formatMembers(down) : ''}`,
+    earlier.length > 0 && `earlier: ${listNames(earlier)}`,
     !isQuiet && missing,
   ];
   const summary = parts.filter((part) => typeof part === 'string').join('; ');
   return { verdict: level === 'ok' && missing !== undefined ? 'unknown' : level, summary };
 }
 
-const restText = (earlier: readonly Row[]): string =>
+const describeRemainder = (earlier: readonly Row[]): string =>
   `no problems in ${earlier.length === 0 ? 'the rest' : `what was read of ${recentWords}`}`;
 
 const isStopped = ({ lastEnd }: MemberEvidence): boolean => lastEnd?.kind === endKinds.stopped;
 
-function levelOf(rows: readonly Row[], down: readonly MemberEvidence[]): Level {
+function decideLevel(rows: readonly Row[], down: readonly MemberEvidence[]): Level {
   if (!down.every(isStopped) || rows.some((row) => row.severity === 'critical' && row.isRecent)) return 'critical';
-  const warns = ({ severity, isRecent: isNow, pattern }: Row) =>
+  const isWarning = ({ severity, isRecent: isNow, pattern }: Row) =>
     severity === 'critical' || (severity === 'warning' && (isNow || pattern === started));
-  return down.length > 0 || rows.some(warns) ? 'warning' : 'ok';
+  return down.length > 0 || rows.some(isWarning) ? 'warning' : 'ok';
 }

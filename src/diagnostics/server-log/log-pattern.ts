@@ -1,19 +1,19 @@
 import type { Severity } from '../../model/basics/severity.ts';
 
-/** A kind of message that says something of the health of etcd. */
+/** A kind of log message that is relevant to etcd's health. */
 export type LogPattern = {
   readonly id: string;
   readonly title: string;
-  /** What the message says, in the form of 3.4 and later or in the older one. */
+  /** Matches both the zap format (3.4 and later) and the legacy format. */
   readonly says: RegExp;
   readonly severity: Severity;
-  /** The fields that may have the duration, and where the older form has it in the message. The first of at least so many seconds counts. */
+  /** Where to find the duration; `text` is for the legacy format. The first value of at least `minSeconds` is used. */
   readonly took?: { readonly fields: readonly string[]; readonly text?: RegExp; readonly least?: number } | undefined;
-  /** What it means, and what to do. */
+  /** What the message means, and what to do about it. */
   readonly means: string;
-  /** Replaces `means` if the example line matches. */
+  /** Replaces `advice` if the example line matches. */
   readonly variant?: { readonly says: RegExp; readonly means: string } | undefined;
-  /** Follows `means`, unless the cluster has only one member or another row explains this one. */
+  /** Follows `advice`, unless the cluster has only one member or another row explains this one. */
   readonly withPeers?: string | undefined;
   /** The ids of the patterns that this one can cause. It ranks above them if they occur at the same time. */
   readonly explains?: readonly string[] | undefined;
@@ -23,9 +23,8 @@ export type LogPattern = {
   readonly subject?: ((text: string) => string | undefined) | undefined;
 };
 
-/** What a row of the result stands for, whether a message or something else shows it. */
+/** The kind of a result row, which need not come from a log message. */
 export type LogKind = Omit<LogPattern, 'says'>;
 
-/** One expression for several. */
 export const anyOf = (...parts: readonly RegExp[]): RegExp =>
   new RegExp(parts.map(({ source }) => source).join('|'), 'i');

@@ -8,10 +8,10 @@ import { type Progress, progress, whileRunning } from '../diagnostic.ts';
 import type { LogEntry } from './parse/log-entry.ts';
 import { readEntries } from './parse/read-entries.ts';
 
-/** A file, a pipe or a journal from which logs come. */
+/** A file, pipe or journal. */
 export type LogSource = {
   readonly name: string;
-  /** How much there is to read; only a regular file tells. */
+  /** Known only for regular files. */
   readonly bytes?: number | undefined;
   readonly isOfHost: boolean;
   readonly open: (options: OpenOptions) => AsyncIterable<LogContent> | Iterable<LogContent>;
@@ -19,94 +19,90 @@ export type LogSource = {
 
 export type FoundLogs = {
   readonly sources: readonly LogSource[];
-  /** What is known to be missing among them, in sentences. */
+  /** Messages about logs that are known to be missing. */
   readonly gaps?: readonly string[] | undefined;
-  /** That their oldest part is left out, as a sentence. */
+  /** A message, if the oldest part is skipped. */
   readonly limit?: string | undefined;
 };
 
-/** A file as it is unpacked. Of a journal nothing is known but its bytes. */
+/** A decompressed file. A journal has only a name and bytes. */
 type LogContent = Pick<Content, 'name' | 'bytes'> & Partial<Content>;
 
-export const fileSource = (path: string, bytes: number | undefined, isOfHost: boolean): LogSource => ({
+export const fileSource = (path: string, bytes: number | undefined, isLocal: boolean): LogSource => ({
   name: path === '-' ? 'standard input' : path,
   bytes,
-  isOfHost,
+  isOfHost: isLocal,
   open: (options) => contentsOf(path, options),
 });
 
-/** What became of the sources, beside their lines. */
 export type SourcesRead = {
-  /** Those that were read as text. */
+  /** The sources that were read as text. */
   readonly names: readonly string[];
-  /** What was not read to its end: `NAME: why`. */
+  /** The sources that were not read completely, as `NAME: reason`. */
   readonly failures: readonly Step[];
-  /** What is no log, and what it is instead. */
+  /** The files that are not logs, and what they are instead. */
   readonly noLogs: readonly { readonly name: string; readonly why: string }[];
-  /** What had to be filled in, each sentence once. */
+  /** Notes on assumed years and time zones, without duplicates. */
   readonly filledIn: readonly string[];
 };
 
-/** Gives what takes the entries of one log. */
+/** Creates the entry handler for one log. */
 export type TakeLog = (content: LogContent) => (entry: LogEntry) => void;
 
 const mebibyte = 1 << 20;
 
-/** Reads one source after the other, until it is cancelled, and tells once a second how far it is. */
 export async function* readSources(
   sources: readonly LogSource[],
   signal: AbortSignal,
-  takeLog: TakeLog,
+  createHandler: TakeLog,
 ): AsyncGenerator<Progress, SourcesRead> {
-  const [names, failures, filledIn] = [[] as string[], [] as Step[], new Set<string>()];
+  const [names, failures, assumptions] = [[] as string[], [] as Step[], new Set<string>()];
   let lastError: unknown;
-  const noLogs: SourcesRead['noLogs'][number][] = [];
-  let [before, read] = [0, 0];
+  const nonLogs: SourcesRead['noLogs'][number][] = [];
+  let [finishedBytes, currentBytes] = [0, 0];
   const onRead = (bytes: number) => {
-    read = bytes;
+    currentBytes = bytes;
   };
-  const readContent = async (content: LogContent, isOfHost: boolean) => {
-    const why = whyNoLog(content);
-    if (why !== undefined) return void noLogs.push({ name: content.name, why });
-    const { sentences, failure } = await readLog(content, isOfHost, signal, takeLog(content));
-    if (content.beginning?.length === 0 && failure === undefined && !isOfHost)
-      return void noLogs.push({ name: content.name, why: 'it is empty' });
+  const readContent = async (content: LogContent, isLocal: boolean) => {
+    const why = explainNonLog(content);
+    if (why !== undefined) return void nonLogs.push({ name: content.name, why });
+    const { sentences, failure } = await readLog(content, isLocal, signal, createHandler(content));
+    if (content.beginning?.length === 0 && failure === undefined && !isLocal)
+      return void nonLogs.push({ name: content.name, why: 'it is empty' });
     names.push(content.name);
-    for (const one of sentences) filledIn.add(one);
+    for (const note of sentences) assumptions.add(note);
     if (failure !== undefined) failures.push(describeFailure(content.name, failure));
     lastError = failure;
   };
   const readAll = async () => {
-    for (const { name, bytes, isOfHost, open } of sources) {
+    for (const { name, bytes, isOfHost: isLocal, open } of sources) {
       try {
         for await (const content of open({ signal, onRead })) {
-          await readContent(content, isOfHost);
+          await readContent(content, isLocal);
           if (signal.aborted) return;
         }
       } catch (error) {
-        // An archive that is cut off fails in its last file, and then by itself.
-        const isRepeat =
-          error === lastError ||
-          (error instanceof InputError &&
-            lastError instanceof InputError &&
-            error.fault === 'cut' &&
-            lastError.fault === 'cut');
-        if (!isRepeat) failures.push(describeFailure(name, error));
+        if (!isSameFailure(error, lastError)) failures.push(describeFailure(name, error));
       }
       if (signal.aborted) return;
-      [before, read] = [before + (bytes ?? read), 0];
+      [finishedBytes, currentBytes] = [finishedBytes + (bytes ?? currentBytes), 0];
     }
   };
   const total = Math.ceil(sources.reduce((sum, { bytes }) => sum + (bytes ?? Number.NaN), 0) / mebibyte);
-  const what = sources.length === 1 ? sources[0]?.name : `${sources.length} files`;
-  const tell = (second: number): Progress => {
-    const done = Math.floor((before + read) / mebibyte);
-    if (second > 0 && total > 0) return progress(Math.min(done, total), total, `MiB read of ${what}`);
-    return progress(0, 1, `reading ${what}${done > 0 ? `: ${done} MiB so far` : ''}`);
+  const label = sources.length === 1 ? sources[0]?.name : `${sources.length} files`;
+  const getProgress = (second: number): Progress => {
+    const done = Math.floor((finishedBytes + currentBytes) / mebibyte);
+    if (second > 0 && total > 0) return progress(Math.min(done, total), total, `MiB read of ${label}`);
+    return progress(0, 1, `reading ${label}${done > 0 ? `: ${done} MiB so far` : ''}`);
   };
-  if (sources.length > 0) yield* whileRunning(readAll(), tell);
-  return { names, failures, noLogs, filledIn: [...filledIn] };
+  if (sources.length > 0) yield* whileRunning(readAll(), getProgress);
+  return { names, failures, noLogs: nonLogs, filledIn: [...assumptions] };
 }
+
+const isTruncation = (error: unknown): boolean => error instanceof InputError && error.fault === 'cut';
+
+/** A truncated archive fails twice: in its last file, and then as a whole. */
+const isSameFailure = (a: unknown, b: unknown): boolean => a === b || (isTruncation(a) && isTruncation(b));
 
 function describeFailure(name: string, error: unknown): Step {
   if (error instanceof InputError && error.fix) return saidBefore(`${name}: ${error.reason}`, error.fix);
@@ -114,59 +110,59 @@ function describeFailure(name: string, error: unknown): Step {
   return `${name}: ${whyUnread(error)}${isDenied ? ', run as root' : ''}`;
 }
 
-/** A file that was changed so lately may be in the middle of a line. */
-const writingMs = 60_000;
+/** A file that was modified this recently can end in a partly written line. */
+const recentWriteMs = 60_000;
 
-/** All that comes before a failure counts. */
-async function readLog(content: LogContent, isOfHost: boolean, signal: AbortSignal, take: (entry: LogEntry) => void) {
+/** Entries before a read error are still emitted. */
+async function readLog(content: LogContent, isLocal: boolean, signal: AbortSignal, emit: (entry: LogEntry) => void) {
   const { changedAt, packing = [] } = content;
   let failure: unknown;
-  let isEnded = true;
-  async function* bytes(): AsyncGenerator<Buffer, void> {
+  let endsWithNewline = true;
+  async function* readChunks(): AsyncGenerator<Buffer, void> {
     try {
-      for await (const piece of content.bytes) {
+      for await (const chunk of content.bytes) {
         if (signal.aborted) return;
-        yield piece;
+        yield chunk;
       }
     } catch (error) {
       failure = error;
     }
   }
-  async function* text(): AsyncGenerator<string, void> {
-    for await (const piece of textOf(bytes())) {
-      if (piece !== '') isEnded = piece.endsWith('\n');
-      yield piece;
+  async function* decodeChunks(): AsyncGenerator<string, void> {
+    for await (const chunk of textOf(readChunks())) {
+      if (chunk !== '') endsWithNewline = chunk.endsWith('\n');
+      yield chunk;
     }
   }
-  // Only the next entry shows that a line which is cut off was not the last one.
-  let cut: LogEntry | undefined;
-  const sentences = await readEntries(text(), { changedAt, isOfHost }, (entry) => {
-    if (cut !== undefined) take(cut);
-    cut = entry.kind === 'unread' && entry.why === 'cut' ? entry : undefined;
-    if (cut === undefined) take(entry);
+  // Hold back a truncated line until the next entry shows that it was not the last one.
+  let truncated: LogEntry | undefined;
+  const sentences = await readEntries(decodeChunks(), { changedAt, isOfHost: isLocal }, (entry) => {
+    if (truncated !== undefined) emit(truncated);
+    truncated = entry.kind === 'unread' && entry.why === 'cut' ? entry : undefined;
+    if (truncated === undefined) emit(entry);
   });
-  const isBeingWritten = !isEnded && packing.length === 0 && Date.now() - (changedAt ?? 0) < writingMs;
-  if (cut !== undefined && !isBeingWritten) take(cut);
+  const isBeingWritten = !endsWithNewline && packing.length === 0 && Date.now() - (changedAt ?? 0) < recentWriteMs;
+  if (truncated !== undefined && !isBeingWritten) emit(truncated);
   return { sentences, failure };
 }
 
-/** Undefined for text, and for what may have a log in it: reading that fails, with what to do. */
-function whyNoLog({ name, entry, kind, beginning }: LogContent): string | undefined {
+/** Returns undefined for text, and for formats that can contain a log, whose read then fails with advice. */
+function explainNonLog({ name, entry, kind, beginning }: LogContent): string | undefined {
   if (kind !== undefined)
     return kind.hasInside || ['journal', 'utf-32'].includes(kind.id) ? undefined : rejectKind(kind).message;
   if (beginning === undefined) return undefined;
-  const first = beginning.subarray(0, beginningBytes);
+  const head = beginning.subarray(0, beginningBytes);
   const path = entry === undefined && name !== 'standard input' ? shellWord(name) : 'FILE';
-  if (first.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
-  if (first.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;
-  // After logrotate's copytruncate a log may begin with zeros.
-  if (isText(first) || isTextWithZeros(first) || (first.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name)))
+  if (head.toString('hex', 16, 20) === 'edda0ced') return `it is a database or a snapshot: etcdoc inspect ${path}`;
+  if (head.includes('"etcdoc/recording/')) return `it is a recording: etcdoc top --replay ${path}`;
+  // After logrotate's copytruncate, a log can start with NUL bytes.
+  if (isText(head) || isTextWithZeros(head) || (head.every((byte) => byte === 0) && /\.log\b/.test(entry ?? name)))
     return undefined;
   return name.endsWith('.wal') ? `it is an etcd WAL file: etcdoc inspect ${path}` : 'it is not a text file';
 }
 
-/** A loss of power leaves zeros in a log, and so do some exports. */
-function isTextWithZeros(first: Buffer): boolean {
-  const rest = first.toString().replaceAll('\0', '');
+/** Power loss and some exports leave NUL bytes in a log. */
+function isTextWithZeros(head: Buffer): boolean {
+  const rest = head.toString().replaceAll('\0', '');
   return rest.length >= 64 && !/[^\P{Cc}\t\r\n]/u.test(rest);
 }

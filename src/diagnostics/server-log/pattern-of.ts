@@ -1,13 +1,13 @@
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { parseDuration } from '../../text/duration.ts';
-import type { LogLine } from './line.ts';
 import type { LogPattern } from './log-pattern.ts';
+import type { LogLine } from './parse/log-entry.ts';
 import { patterns } from './patterns.ts';
 import { requestIn } from './request.ts';
 
 export const storageError = /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc)(?![\w/-])/i;
 
-/** Any other message with which etcd ends. */
+/** The fallback for fatal messages. */
 export const fatal: LogPattern = {
   id: 'fatal',
   title: 'etcd exited',
@@ -20,7 +20,7 @@ export const fatal: LogPattern = {
   },
 };
 
-/** Any other message at the level of errors. */
+/** The fallback for error messages. */
 export const otherError: LogPattern = {
   id: 'other-error',
   title: 'other error',
@@ -29,8 +29,8 @@ export const otherError: LogPattern = {
   means: 'etcd logged these lines as errors, and they match no other row.',
 };
 
-/** What newer releases call an error each time they are stopped. */
-const closing: LogPattern = {
+/** Newer releases log this error at every shutdown. */
+const shutdownPattern: LogPattern = {
   id: 'closing',
   title: 'port closed at shutdown',
   says: /^setting up serving from embedded etcd failed.*(?:server closed|use of closed network connection)/i,
@@ -38,32 +38,32 @@ const closing: LogPattern = {
   means: 'etcd logs this error at every shutdown. It is harmless.',
 };
 
-const byLevel: Readonly<Partial<Record<LogLine['level'], readonly LogPattern[]>>> = {
+const fallbacks: Readonly<Partial<Record<LogLine['level'], readonly LogPattern[]>>> = {
   fatal: [fatal],
-  error: [closing, otherError],
+  error: [shutdownPattern, otherError],
 };
 
-/** The fields that say what a message is about. */
-const telling = ['alarm', 'reason', 'error'] as const;
+/** These fields are matched along with the message. */
+const matchedFields = ['alarm', 'reason', 'error'] as const;
 
-/** The pattern that a line belongs to. */
 export function patternOf(line: LogLine): LogPattern | undefined {
   const { message, fields, level } = line;
-  // What etcd itself holds for harmless, and each request, however quick.
+  // Debug lines are harmless and include every request, so only slow requests are kept.
   if (level === 'debug' && requestIn(line) === undefined) return undefined;
-  const text = [message, ...telling.flatMap((name) => fields[name] ?? [])].join(' ');
-  const fits = ({ says }: LogPattern) => says.test(text);
-  if (known.size >= mostKnown) known.clear();
-  return getOrCreate(known, text, () => patterns.find(fits)) ?? byLevel[level]?.find(fits);
+  const text = [message, ...matchedFields.flatMap((name) => fields[name] ?? [])].join(' ');
+  const isMatch = ({ says }: LogPattern) => says.test(text);
+  if (cache.size >= maxCacheSize) cache.clear();
+  return getOrCreate(cache, text, () => patterns.find(isMatch)) ?? fallbacks[level]?.find(isMatch);
 }
 
-/** Most lines of a long log say one of a few things. */
-const known = new Map<string, LogPattern | undefined>();
-const mostKnown = 200;
+/** Most lines of a long log repeat a few messages. */
+const cache = new Map<string, LogPattern | undefined>();
+const maxCacheSize = 200;
 
-/** The duration that a line of this pattern tells, in seconds. */
 export function secondsIn({ took }: LogPattern, { message, fields }: LogLine): number | undefined {
   const texts = [...(took?.fields.map((name) => fields[name]) ?? []), took?.text?.exec(message)?.[1]];
-  const all = texts.flatMap((text) => (text === undefined ? [] : (parseDuration(text) ?? []))).map((ms) => ms / 1000);
-  return all.find((seconds) => seconds >= (took?.least ?? 0));
+  const durations = texts
+    .flatMap((text) => (text === undefined ? [] : (parseDuration(text) ?? [])))
+    .map((ms) => ms / 1000);
+  return durations.find((seconds) => seconds >= (took?.least ?? 0));
 }

@@ -1,4 +1,3 @@
-import { connectionPatterns } from './connection-patterns.ts';
 import { anyOf, type LogPattern } from './log-pattern.ts';
 
 export const dataLost: LogPattern = {
@@ -19,9 +18,10 @@ export const started: LogPattern = {
     'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
 };
 
+const peerMessage = 'on peer endpoint|prober detected|health check for peer|failed to reach the peer|became inactive';
 const stalledRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', 'late-heartbeat'];
 
-/** ★ The messages that count. A line belongs to the first that fits; those that say more stand first. */
+/** The first match wins, so more specific patterns come first. */
 export const patterns: readonly LogPattern[] = [
   {
     id: 'disk-full',
@@ -54,7 +54,7 @@ export const patterns: readonly LogPattern[] = [
     title: 'damaged file',
     says: anyOf(
       /crc mismatch|checksum mismatch|snap file is corrupt|invalid database/,
-      // What bbolt stumbles over, and what Go says when a part of the file is missing or cannot be read.
+      // bbolt's panics, and Go's fault when part of the mapped file is missing or unreadable.
       /freepages: |already freed|page expected to be|invalid freelist|fatal error: fault/,
     ),
     severity: 'critical',
@@ -197,7 +197,7 @@ export const patterns: readonly LogPattern[] = [
     title: 'clock drift',
     says: /clock difference against peer|high clock drift/i,
     severity: 'warning',
-    // Releases of 3.4 write each under the name of the other. etcd tells of a difference from a second on.
+    // 3.4 swaps the names of these two fields. etcd reports drift only from one second on.
     took: { fields: ['clock-drift', 'rtt'], text: /too high \[([^\s\]]+)/, least: 1 },
     means: 'The clocks of two members differ by more than a second. Run chronyc tracking on both hosts.',
   },
@@ -217,7 +217,86 @@ export const patterns: readonly LogPattern[] = [
     means:
       'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
   },
-  ...connectionPatterns,
+  {
+    id: 'peer-address',
+    blocksJoin: true,
+    title: 'peer certificate lacks address',
+    // etcd checks the remote address against the certificate only for peers.
+    says: new RegExp(
+      `(?:rejected connection|${peerMessage}).*(?:certificate is valid for |any IP SANs|match any of DNSNames)`,
+    ),
+    severity: 'warning',
+    means:
+      "A peer's certificate does not include the address that it is reached at or connects from, so these members cannot communicate. Reissue it with that address.",
+  },
+  {
+    id: 'key-usage',
+    blocksJoin: true,
+    title: 'certificate lacks key usage',
+    says: /incompatible key usage/,
+    severity: 'warning',
+    means:
+      'A certificate lacks the required key usage. A peer certificate needs both serverAuth and clientAuth, or the members cannot communicate. A client certificate needs clientAuth, and so does the server certificate for its gRPC gateway.',
+  },
+  {
+    id: 'peer-tls',
+    blocksJoin: true,
+    title: 'peer certificate rejected',
+    says: new RegExp(
+      `(?:${peerMessage}).*(?:x509: |remote error: tls: |certificate authentication failed|certificate serial \\w+ revoked)`,
+    ),
+    severity: 'warning',
+    means:
+      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA, and --peer-cert-allowed-cn. etcd trusts a replaced CA file only after a restart.',
+  },
+  {
+    id: 'peer-scheme',
+    blocksJoin: true,
+    title: 'peers mix http and https',
+    says: new RegExp(`(?:${peerMessage}).*(?:does not look like a TLS handshake|HTTP response to HTTPS client)`),
+    severity: 'warning',
+    explains: ['peer-lost', 'not-published'],
+    means:
+      'If this repeats every second, give --listen-peer-urls the scheme that the member list has. To switch to TLS, run etcdctl member update for one member at a time before you restart it.',
+  },
+  {
+    id: 'tls-refused',
+    title: 'TLS rejected',
+    // A client that hangs up was not rejected. etcdoc's own peer port probes send no certificate and offer TLS 1.2.
+    says: /(?:rejected connection|TLS handshake error)(?! on peer endpoint.*(?:didn't provide a certificate|unsupported versions))(?!.*(?:\bEOF\b|connection reset by peer|broken pipe|use of closed network connection))/i,
+    severity: 'warning',
+    variant: {
+      says: /signed by unknown authority/,
+      means:
+        'A certificate was signed by a CA that etcd does not trust. etcd reads its CA file only at startup: if the CA was replaced since then, restart the members one at a time. Otherwise, the client has the wrong certificate.',
+    },
+    means:
+      "A connection had no acceptable certificate, did not use TLS, or rejected etcd's certificate. This is usually a client with the wrong certificates, or a port scan. Before 3.5, the log does not distinguish clients from peers.",
+  },
+  {
+    id: 'network-full',
+    title: 'message dropped',
+    says: /dropped (?:internal )?raft message|sending buffer is full/i,
+    severity: 'warning',
+    means:
+      'Messages to a peer were dropped because they could not be sent fast enough. The peer is hung, or the network is overloaded.',
+  },
+  {
+    id: 'peer-lost',
+    title: 'peer unreachable',
+    says: /became inactive|failed to reach the peer ?URL|prober detected unhealthy|health check for peer .* could not connect/i,
+    severity: 'warning',
+    means:
+      'A peer did not respond. Check that it is running and that its peer port is reachable: etcdoc diagnose network.',
+  },
+  {
+    id: 'not-published',
+    title: 'failed to join at startup',
+    says: /failed to publish local member|publish error/i,
+    severity: 'warning',
+    means:
+      'The member could not publish itself to the cluster in time, and serves no clients until it does. Either there was no leader, or its messages do not reach the leader. See the rows about peers and certificates.',
+  },
   {
     id: 'snapshot',
     title: 'snapshot transfer',

@@ -1,70 +1,70 @@
-import { statSync } from 'node:fs';
-import { openHost } from '../../collector/discovery/host-files.ts';
-import { matchingFiles } from '../../collector/discovery/matching-files.ts';
-import { formatBytes } from '../../model/basics/format.ts';
+import { spawn } from 'node:child_process';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { matchingFiles, openHost } from '../../collector/discovery/host-files.ts';
+import { formatBytes, formatInteger } from '../../model/basics/format.ts';
 import type { LogPlace } from '../../model/commands/distribution.ts';
 import { distributionOf } from '../../model/commands/distributions.ts';
-import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
-import { guardRead } from '../../system/guarded-fs/guarded-fs.ts';
+import { canBlockOn, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
 import { contentsOf } from '../../system/input/contents.ts';
 import { shellWord } from '../../system/input/file-kinds.ts';
-import { bytesOf, type OpenOptions } from '../../system/input/open-file.ts';
+import { whyUnread } from '../../system/input/input-error.ts';
+import { bytesOf, type OpenOptions, standardInput } from '../../system/input/open-file.ts';
 import type { HostPlace, LogTail } from '../diagnostic.ts';
-import { journalSource } from './journal.ts';
 import { type FoundLogs, fileSource, type LogSource } from './log-source.ts';
 
-/** Where the etcd of this host writes its log. */
-export const logPlacesOf = (place: HostPlace): readonly LogPlace[] =>
-  place.logs ?? distributionOf(place.distribution).logs;
+export const logPlacesOf = (location: HostPlace): readonly LogPlace[] =>
+  location.logs ?? distributionOf(location.distribution).logs;
 
-/** The first of these places that has a log since a time (wall ms). */
-export function findLog(places: readonly LogPlace[], { root }: HostPlace, since: number, tail?: LogTail): FoundLogs {
-  for (const one of places) {
+/** Uses the first location that has a log since `since` (epoch ms). */
+export function findLog(locations: readonly LogPlace[], { root }: HostPlace, since: number, tail?: LogTail): FoundLogs {
+  for (const location of locations) {
     const found =
-      'unit' in one
-        ? { sources: [journalSource(one.unit, root, since, tail?.lines)] }
-        : logFiles(one.files, root, since, tail?.bytes);
+      'unit' in location
+        ? { sources: [journalSource(location.unit, root, since, tail?.lines)] }
+        : findLogFiles(location.files, root, since, tail?.bytes);
     if (found.sources.length > 0) return found;
   }
   return { sources: [] };
 }
 
-export function noLogText(places: readonly LogPlace[]): string {
-  const looked =
-    places.length > 0
-      ? `Searched ${places.map((one) => ('unit' in one ? `the journal of ${one.unit}` : one.files)).join(', ')}`
+export function noLogText(locations: readonly LogPlace[]): string {
+  const searched =
+    locations.length > 0
+      ? `Searched ${locations.map((location) => ('unit' in location ? `the journal of ${location.unit}` : location.files)).join(', ')}`
       : 'etcd writes neither to a known file nor to the journal of a service';
-  return `No log was found. ${looked}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
+  return `No log was found. ${searched}${process.geteuid?.() === 0 ? '' : '; most hosts let only root read it'}.`;
 }
 
-/** More than kubelet keeps. Nobody has asked for gigabytes to be read from the disk that etcd may wait for. */
+/** More than kubelet retains, but little enough not to burden the disk that etcd might be waiting for. */
 const defaultMaxBytes = 64 * 1024 * 1024;
 
-function logFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
+function findLogFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
   const host = openHost(root);
   const files = matchingFiles(host, pattern)
-    .flatMap((path) => fileAt(host.path(path)) ?? [])
+    .flatMap((path) => statFile(host.path(path)) ?? [])
     .filter(({ changedAt }) => changedAt >= since)
     .toSorted((a, b) => b.changedAt - a.changedAt);
-  let room = maxBytes;
+  let budget = maxBytes;
   const sources = files.flatMap(({ path, bytes }) => {
-    const left = room;
-    room -= bytes;
-    // A rotated file would unpack to many times the size of a tail.
-    if (left <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
-    const source = bytes <= left ? fileSource(path, bytes, true) : endOfFile(path, bytes - left, left);
+    const remaining = budget;
+    budget -= bytes;
+    // A compressed file would expand to many times the size of the tail.
+    if (remaining <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
+    const source =
+      bytes <= remaining ? fileSource(path, bytes, true) : createTailSource(path, bytes - remaining, remaining);
     return {
       ...source,
       open: (options: OpenOptions) => source.open({ ...options, guard: (read) => guardRead(path, read) }),
     };
   });
-  const all = shellWord(root === '/' ? pattern : root + pattern);
-  const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - room)} were read. To read all of it: etcdoc diagnose logs --log-file ${all}`;
-  // Oldest first, as the lines are.
-  return { sources: sources.reverse(), limit: room < 0 ? limit : undefined };
+  const glob = shellWord(root === '/' ? pattern : root + pattern);
+  const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - budget)} were read. To read all of it: etcdoc diagnose logs --log-file ${glob}`;
+  // Oldest first, like the lines within a file.
+  return { sources: sources.reverse(), limit: budget < 0 ? limit : undefined };
 }
 
-function fileAt(path: string) {
+function statFile(path: string) {
   if (!canBlockOn(path)) return undefined;
   try {
     const stat = statSync(path);
@@ -74,22 +74,142 @@ function fileAt(path: string) {
   }
 }
 
-/** A file from the first line after `start` on. One that is packed can only be read from its beginning. */
-const endOfFile = (path: string, start: number, bytes: number): LogSource => ({
+/** Starts at the first full line after `start`. A compressed file is read from its beginning. */
+const createTailSource = (path: string, start: number, bytes: number): LogSource => ({
   ...fileSource(path, bytes, true),
   async *open(options) {
     for await (const content of contentsOf(path, options))
       yield content.packing.length > 0 || content.kind !== undefined
         ? content
-        : { ...content, bytes: afterLineEnd(bytesOf(path, options, start)) };
+        : { ...content, bytes: skipPartialLine(bytesOf(path, options, start)) };
   },
 });
 
-async function* afterLineEnd(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
-  let isAfter = false;
-  for await (const piece of bytes) {
-    const from: number = isAfter ? 0 : piece.indexOf('\n') + 1;
-    isAfter ||= from > 0;
-    if (isAfter) yield piece.subarray(from);
+async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
+  let hasSkipped = false;
+  for await (const chunk of bytes) {
+    const from: number = hasSkipped ? 0 : chunk.indexOf('\n') + 1;
+    hasSkipped ||= from > 0;
+    if (hasSkipped) yield chunk.subarray(from);
   }
 }
+
+/** Reads the journal of a unit, or the kernel log if `unit` is undefined. `since` is in epoch ms. */
+export function journalSource(
+  unit: string | undefined,
+  root: string,
+  since: number,
+  maxLines = defaultMaxLines,
+): LogSource {
+  const name = unit === undefined ? 'the kernel log' : `the journal of ${unit}`;
+  // -k would be limited to the current boot.
+  const match = unit === undefined ? ['_TRANSPORT=kernel'] : ['-u', unit];
+  const filter = [...match, '--since', `@${Math.max(0, Math.floor(since / 1000))}`];
+  return { name, isOfHost: true, open: ({ signal }) => [{ name, bytes: readJournal(filter, root, maxLines, signal) }] };
+}
+
+/** Keeps the read to a few seconds, even if other programs log to the same journal. */
+const defaultMaxLines = 200_000;
+const journalTimeoutMs = 20_000;
+
+export const whoSeesJournal = 'only root and members of the systemd-journal group can read service logs';
+
+/** Yields the newest line first. Throws at the end if the read was incomplete. */
+async function* readJournal(
+  filter: readonly string[],
+  root: string,
+  maxLines: number,
+  signal?: AbortSignal,
+): AsyncGenerator<Buffer, void> {
+  const chroot = root === '/' ? [] : ['chroot', root];
+  // Up to 3.3, etcd's journal lines have no timestamp of their own. -q would hide the warning about permissions.
+  const format = ['-r', '-n', String(maxLines), '-o', 'short-unix'];
+  const [program = '', ...args] = [...chroot, 'journalctl', ...filter, ...format];
+  const manualCommand = `journalctl ${filter.join(' ')} -o short-iso | etcdoc diagnose logs --log-file -`;
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const exited = new Promise<number | null | 'missing'>((resolve) => {
+    child.once('error', () => resolve('missing')).once('close', resolve);
+  });
+  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
+  if (child.pid === undefined) throw missing;
+  let [stderr, lines, hasTimedOut] = ['', 0, false];
+  child.stderr.on('data', (text: Buffer) => {
+    stderr = (stderr + text.toString()).slice(0, 1000);
+  });
+  const stop = () => {
+    child.kill('SIGKILL');
+    child.stdout.destroy();
+    child.stderr.destroy();
+  };
+  const timer = setTimeout(() => {
+    hasTimedOut = true;
+    stop();
+  }, journalTimeoutMs);
+  signal?.addEventListener('abort', stop, { once: true });
+  try {
+    for await (const chunk of child.stdout as AsyncIterable<Buffer>) {
+      for (let index = chunk.indexOf(10); index >= 0; index = chunk.indexOf(10, index + 1)) lines += 1;
+      yield chunk;
+    }
+    const code = await exited;
+    if (code === 'missing') throw missing;
+    if (/not seeing messages from|insufficient permissions/.test(stderr)) throw new Error(whoSeesJournal);
+    if (code !== 0) throw new Error(stderr.trim().split('\n', 1)[0] || `journalctl exited with code ${code}`);
+    if (lines >= maxLines)
+      throw new Error(
+        `only its newest ${formatInteger(maxLines)} lines were read. Use a shorter --since, or read all of it: ${manualCommand}`,
+      );
+  } catch (error) {
+    throw hasTimedOut
+      ? new Error(
+          `its oldest part was not read within ${journalTimeoutMs / 1000} s. To read all of it: ${manualCommand}`,
+        )
+      : error;
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', stop);
+    stop();
+  }
+}
+
+/** The user could pass `/`. */
+const maxDirEntries = 20_000;
+const maxDepth = 12;
+
+/** Expands directories recursively, and deduplicates files by inode. */
+export function namedLogs(paths: readonly string[]): FoundLogs {
+  const sources: LogSource[] = [];
+  const gaps = new Set<string>();
+  const seen = new Set<string>();
+  let budget = maxDirEntries;
+  const visit = (path: string, depth: number, root: string): void => {
+    try {
+      const stat = statSync(path, { bigint: true });
+      const identity = `${stat.dev} ${stat.ino}`;
+      if (seen.has(identity)) return;
+      seen.add(identity);
+      if (stat.isFile()) sources.push(fileSource(path, Number(stat.size), false));
+      // A pipe that was not passed explicitly might never end.
+      else if (!stat.isDirectory()) sources.push(...(depth === 0 ? [fileSource(path, undefined, false)] : []));
+      else
+        for (const name of readdirSync(path).toSorted()) {
+          budget -= 1;
+          if (budget < 0 || depth >= maxDepth)
+            return void gaps.add(`${root}: it contains too many files: pass a subdirectory`);
+          visit(join(path, name), depth + 1, root);
+        }
+    } catch (error) {
+      gaps.add(`${path}: ${whyUnread(error)}`);
+    }
+  };
+  for (const path of new Set(paths))
+    if (path !== standardInput) visit(path, 0, path);
+    else if (isStdinConsumed) gaps.add('standard input can only be read once: save it to a file and pass that');
+    else {
+      isStdinConsumed = true;
+      sources.push(fileSource(path, undefined, false));
+    }
+  return { sources, gaps: [...gaps] };
+}
+
+let isStdinConsumed = false;

@@ -2,185 +2,178 @@ import { dayMs } from '../../model/basics/clock.ts';
 import { stepText } from '../../model/basics/step.ts';
 import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import type { HostContext, LogChoice, Progress } from '../diagnostic.ts';
-import { mayBeTrace } from './api-trace.ts';
-import { createLastPart } from './last-part.ts';
-import type { LogLine } from './line.ts';
+import { newsIn, type OtherLine, type ServiceNews } from './ending.ts';
 import { type LogSource, readSources, type SourcesRead } from './log-source.ts';
 import { createMembers, type LogMember, memberOf, originOfFile, type Writer } from './members.ts';
-import { namedLogs } from './named-logs.ts';
-import { onlyOfEtcd } from './of-etcd.ts';
-import type { LogEntry, UnreadWhy } from './parse/log-entry.ts';
-import { findLog, logPlacesOf, noLogText } from './places.ts';
-import { newsIn, type OtherLine, type ServiceNews } from './witness.ts';
+import { createLastPart, onlyOfEtcd } from './of-etcd.ts';
+import type { LogEntry, LogLine, UnreadWhy } from './parse/log-entry.ts';
+import { canBeApiTrace } from './parse/programs.ts';
+import { findLog, logPlacesOf, namedLogs, noLogText } from './places.ts';
 
-/** Lines that look like etcd's and were not understood, for one reason; and where the first of them stands. */
-type Unread = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
+/** Lines that look like etcd's but failed to parse for one reason, with the position of the first. */
+type UnparsedLines = { readonly why: UnreadWhy; readonly count: number; readonly log: string; readonly line: number };
 
-/** What was read of the log. */
 export type LogRead = SourcesRead & {
-  /** The logs that have something of etcd. */
+  /** The logs that contain lines from or about etcd. */
   readonly withLines: readonly string[];
-  /** Those among many whose lines may as well be of another program of Go, and do not count. */
+  /** The files that were ignored because another Go program could have written them. */
   readonly doubted: readonly string[];
-  /** How many lines of etcd, and how many of them lack their end. */
+  /** The number of etcd lines, and how many of them are truncated. */
   readonly lines: number;
   readonly cut: number;
-  readonly unread: readonly Unread[];
-  /** How many lines journald has thrown away. */
+  readonly unread: readonly UnparsedLines[];
+  /** The number of lines that journald dropped. */
   readonly dropped: number;
-  /** The times of the first and the last line of etcd, wall ms. */
+  /** The times of the first and last etcd line, in epoch ms. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
-  /** From when on lines count, how many were older, and the end of the log where that was counted back from. Wall ms. */
+  /** `older` counts the lines before `since`. `end` is set if `since` was counted back from the end of the log. */
   readonly window: { readonly since: number; readonly older: number; readonly end?: number | undefined };
   readonly members: readonly LogMember[];
-  /** Whether nothing tells which of the members wrote a line. */
+  /** Whether the lines of several members are interleaved and cannot be attributed. */
   readonly isMixed: boolean;
-  /** What else has to be said, in sentences. */
   readonly notes: readonly string[];
 };
 
 export type Reading = Pick<HostContext, 'place' | 'log' | 'signal'>;
 
-/** Who is told of what a log has. `log` is the name of the file. */
+/** `log` is the name of the file. */
 export type Listener = {
   readonly line: (line: LogLine, writer: Writer, log: string) => void;
-  readonly news?: (news: ServiceNews, at: number | undefined, writer: Writer, log: string) => void;
-  /** A line that may be a trace of the API server. */
+  readonly news?: (event: ServiceNews, at: number | undefined, writer: Writer, log: string) => void;
+  /** Receives lines that might be API server traces. */
   readonly trace: (line: OtherLine) => void;
 };
 
-/** From when on the lines of this host count, wall ms. */
+/** The start of the window for local logs, in epoch ms. */
 export function sinceOnHost({ since }: LogChoice): number {
   if (since === undefined) return Date.now() - dayMs;
   return 'at' in since ? since.at : Date.now() - since.seconds * 1000;
 }
 
-/** An entry with where it stands. One without a time has that of the entry before it. */
-type Placed = {
+/** An entry without a timestamp inherits that of the previous entry. */
+type LocatedEntry = {
   readonly entry: LogEntry;
   readonly log: string;
   readonly origin: string;
   readonly at?: number | undefined;
 };
 
-/** Reads etcd's own log: all of the files that a person names, or the one that is found, by default of one day. Undefined when it is cancelled. */
+/** Reads the specified files, or else the local log (by default the last day). Returns undefined if canceled. */
 export async function* readServerLog(
   { place, log, signal }: Reading,
   listener: Listener,
 ): AsyncGenerator<Progress, LogRead | undefined> {
-  const { files, since: wanted } = log;
-  const places = files === undefined ? logPlacesOf(place) : [];
-  const units = places.flatMap((one) => ('unit' in one ? one.unit : []));
-  let since = files === undefined || (wanted && 'at' in wanted) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
-  const {
-    sources,
-    gaps = [],
-    limit,
-  } = files === undefined ? await runBlockingReads(() => findLog(places, place, since, log.tail)) : namedLogs(files);
+  const { files, since: requested } = log;
+  const locations = files === undefined ? logPlacesOf(place) : [];
+  const units = locations.flatMap((source) => ('unit' in source ? source.unit : []));
+  let since = files === undefined || (requested && 'at' in requested) ? sinceOnHost(log) : Number.NEGATIVE_INFINITY;
+  const findLocal = () => findLog(locations, place, since, log.tail);
+  const { sources, gaps = [], limit } = files === undefined ? await runBlockingReads(findLocal) : namedLogs(files);
   const tally = createTally(listener, units);
-  const [withLines, doubted] = [new Set<string>(), new Set<string>()];
+  const [withLines, unconfirmed] = [new Set<string>(), new Set<string>()];
   let older = 0;
   const drop = () => {
     older += 1;
   };
-  const takeSince = (one: Placed) => ((one.at ?? since) < since ? drop() : tally.take(one));
-  const readAll = (take: (one: Placed) => void) =>
+  const addIfInWindow = (located: LocatedEntry) => ((located.at ?? since) < since ? drop() : tally.add(located));
+  const readAll = (emit: (located: LocatedEntry) => void) =>
     readSources(sources, signal, ({ name, entry: inArchive }) => {
-      const ofFile = originOfFile(
+      const fileOrigin = originOfFile(
         inArchive === undefined ? name : `${name.slice(`${inArchive} in `.length)}/${inArchive}`,
       );
-      let before: number | undefined;
-      const pass = (entry: LogEntry) => {
-        const at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? before;
-        before = at;
-        if (entry.kind === 'other' && !mayBeTrace(entry.text) && newsIn(entry, units) === undefined) return;
+      let previousAt: number | undefined;
+      const forward = (entry: LogEntry) => {
+        const at = (entry.kind === 'etcd' ? entry.line.at : entry.at) ?? previousAt;
+        previousAt = at;
+        if (entry.kind === 'other' && !canBeApiTrace(entry.text) && newsIn(entry, units) === undefined) return;
         withLines.add(name);
-        take({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? ofFile), at });
+        emit({ entry, log: name, origin: files === undefined ? '' : (entry.source ?? fileOrigin), at });
       };
       const isOneOfMany = files !== undefined && (sources.length > 1 || inArchive !== undefined);
-      const doubts = (isHeld: boolean) => (isHeld ? doubted.add(name) : doubted.delete(name));
-      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, pass, doubts) : pass;
+      const onPending = (isPending: boolean) => (isPending ? unconfirmed.add(name) : unconfirmed.delete(name));
+      return isOneOfMany ? onlyOfEtcd(inArchive ?? name, forward, onPending) : forward;
     });
   let read: SourcesRead;
   let end: number | undefined;
-  if (files !== undefined && wanted !== undefined && 'seconds' in wanted) {
+  if (files !== undefined && requested !== undefined && 'seconds' in requested) {
     const canReadAgain = sources.every(({ bytes }) => bytes !== undefined);
-    const last = createLastPart(wanted.seconds * 1000, canReadAgain, tally.take, drop);
-    read = yield* readAll((one) => last.add(one, one.at));
-    const part = last.finish();
-    [since, end] = [part.since, known(part.end)];
-    if (part.readsAgain && !signal.aborted) {
+    const tailWindow = createLastPart(requested.seconds * 1000, canReadAgain, tally.add, drop);
+    read = yield* readAll((located) => tailWindow.add(located, located.at));
+    const tail = tailWindow.finish();
+    [since, end] = [tail.since, keepFinite(tail.end)];
+    if (tail.needsReread && !signal.aborted) {
       older = 0;
-      read = yield* readAll(takeSince);
+      read = yield* readAll(addIfInWindow);
     }
-  } else read = yield* readAll(takeSince);
+  } else read = yield* readAll(addIfInWindow);
   if (signal.aborted) return undefined;
   const counts = tally.finish();
   return {
     ...read,
     ...counts,
     withLines: [...withLines],
-    doubted: [...doubted],
+    doubted: [...unconfirmed],
     ...(files === undefined && { members: [memberOf(counts.members.flatMap(({ writers }) => writers))] }),
-    // Where older lines were met, what is left out is older still.
+    // If older lines were seen, the size limit skipped only lines outside the window.
     failures: [...gaps, ...read.failures, ...(limit === undefined || older > 0 ? [] : [limit])],
     window: { since, older, end },
-    notes: files === undefined && sources.length === 0 ? [noLogText(places)] : [],
+    notes: files === undefined && sources.length === 0 ? [noLogText(locations)] : [],
   };
 }
 
-const known = (at: number) => (Number.isFinite(at) ? at : undefined);
+const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 
-/** Counts the entries, and hands them on. */
+/** Counts entries and forwards them to the listener. */
 function createTally(listener: Listener, units: readonly string[]) {
-  const { writerOf, members, isMixed } = createMembers();
-  const unread = new Map<UnreadWhy, Unread>();
+  const { getWriter, members, isMixed } = createMembers();
+  const unread = new Map<UnreadWhy, UnparsedLines>();
   let [lines, cut, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
+    const event = newsIn({ ...entry, at }, units);
+    if (event?.is === 'dropped') dropped += event.count;
+    if (event === undefined) listener.trace(entry);
+    else listener.news?.(event, at, getWriter(origin), log);
+  };
   return {
-    take({ entry, log, origin, at }: Placed): void {
+    add({ entry, log, origin, at }: LocatedEntry): void {
       if (entry.kind === 'etcd') {
         const line = entry.line.at === at ? entry.line : { ...entry.line, at };
         lines += 1;
         if (entry.isCut) cut += 1;
         from = Math.min(from, at ?? from);
         to = Math.max(to, at ?? to);
-        listener.line(line, writerOf(origin, line), log);
+        listener.line(line, getWriter(origin, line), log);
       } else if (entry.kind === 'unread') {
         const first = unread.get(entry.why) ?? { why: entry.why, count: 0, log, line: entry.lineNumber };
         unread.set(entry.why, { ...first, count: first.count + 1 });
-      } else {
-        const news = newsIn({ ...entry, at }, units);
-        if (news?.is === 'dropped') dropped += news.count;
-        if (news === undefined) listener.trace(entry);
-        else listener.news?.(news, at, writerOf(origin), log);
-      }
+      } else addOther(entry, log, origin, at);
     },
     finish: () => ({
       ...{ lines, cut, unread: [...unread.values()], dropped },
-      ...{ from: known(from), to: known(to), members: members(), isMixed: isMixed() },
+      ...{ from: keepFinite(from), to: keepFinite(to), members: members(), isMixed: isMixed() },
     }),
   };
 }
 
-/** What was read of the log of another program: nothing where it has none on this host. */
+/** Empty if the program has no log on this host. */
 export type OtherLogRead = Pick<LogRead, 'names' | 'notes'>;
 
-/** Reads the newest part of the first of these files that are there, or else `instead`. */
+/** Reads the tail of the first pattern that matches any file, or else `fallback`. */
 export async function* readOtherLog(
   patterns: readonly string[],
   { place, log, signal }: Reading,
-  take: (line: OtherLine) => void,
-  instead: readonly LogSource[] = [],
+  emit: (line: OtherLine) => void,
+  fallback: readonly LogSource[] = [],
 ): AsyncGenerator<Progress, OtherLogRead> {
   const since = sinceOnHost(log);
-  const places = patterns.map((files) => ({ files }));
-  const { sources, limit } = await runBlockingReads(() => findLog(places, place, since, log.tail));
+  const locations = patterns.map((files) => ({ files }));
+  const { sources, limit } = await runBlockingReads(() => findLog(locations, place, since, log.tail));
   let hasOlder = false;
-  const { names, failures } = yield* readSources(sources.length > 0 ? sources : instead, signal, () => (entry) => {
+  const { names, failures } = yield* readSources(sources.length > 0 ? sources : fallback, signal, () => (entry) => {
     if (entry.kind !== 'other') return;
     if ((entry.at ?? since) < since) hasOlder = true;
-    else take(entry);
+    else emit(entry);
   });
   return { names, notes: [...(limit === undefined || hasOlder ? [] : [limit]), ...failures.map(stepText)] };
 }

@@ -2,93 +2,93 @@ import { placeOf } from '../../collector/etcd-files/key-place.ts';
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { parseDuration } from '../../text/duration.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { LogLine } from './line.ts';
+import type { LogLine } from './parse/log-entry.ts';
 
-/** A slow request, as etcd tells of it in its log. */
+/** A slow request from etcd's server log. */
 export type LoggedRequest = {
   readonly at?: number | undefined;
-  /** The address of the client; only the lines of 3.5 and later that count it as a whole have one. */
+  /** Only the "request stats" lines of 3.5 and later have the client address. */
   readonly from?: { readonly address: string; readonly port: number } | undefined;
-  /** `Range`, `Txn`, `Put`. */
+  /** For example, `Range`, `Txn` or `Put`. */
   readonly method: string;
-  /** Its first key, and what that belongs to; undefined when it has none. */
+  /** The first key of the request, if any, and its resource. */
   readonly key?: string | undefined;
   readonly resource?: string | undefined;
   readonly seconds: number;
-  /** How many keys and bytes the answer had. */
+  /** The number of keys and bytes in the response. */
   readonly count: number;
   readonly bytes: number;
 };
 
-/** From here on etcd itself calls a request slow. */
+/** etcd's own threshold for a slow request. */
 const slowSeconds = 0.3;
 
-/** The slow request that a line tells of. Of the text of the request only its first key is kept. */
+/** Keeps nothing of the request body but its first key. */
 export function requestIn(line: LogLine): LoggedRequest | undefined {
-  if (line.message !== 'request stats') return appliedRequest(line);
-  const request = servedRequest(line);
-  // At level debug etcd writes down all of them.
+  if (line.message !== 'request stats') return parseSlowApply(line);
+  const request = parseRequestStats(line);
+  // At debug level, etcd logs every request.
   return line.level === 'debug' && request.seconds < slowSeconds ? undefined : request;
 }
 
-/** A request from its beginning to its answer, since 3.5. */
-function servedRequest({ at, fields }: LogLine): LoggedRequest {
+/** Since 3.5, etcd logs the total time for serving a request. */
+function parseRequestStats({ at, fields }: LogLine): LoggedRequest {
   const [, address = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(fields.remote ?? '') ?? [];
   return {
     at,
     from: address === '' ? undefined : { address, port: Number(port) },
     method: /[^/]*$/.exec(fields['response type'] ?? '')?.[0] ?? '',
-    ...keyIn(fields['request content'] ?? ''),
-    seconds: secondsOf(fields['time spent']),
+    ...extractKey(fields['request content'] ?? ''),
+    seconds: toSeconds(fields['time spent']),
     // etcd logs -1 for calls that it does not measure.
     count: Math.max(0, Number(fields['response count']) || 0),
     bytes: Math.max(0, Number(fields['response size']) || 0),
   };
 }
 
-/** What applying it took, in the form of 3.4 and later or in the older one. */
-function appliedRequest({ at, message, fields }: LogLine): LoggedRequest | undefined {
-  const older = /request \\?"(.*?)\\?" (?:with result \\?"(.*?)\\?" )?took too long [([]([^\s)\]]+)/.exec(message);
-  if (older === null && message !== 'apply request took too long') return undefined;
-  const [, request = fields.request ?? '', answer = fields.response ?? '', took = fields.took] = older ?? [];
+/** Parses a slow apply in the zap or the legacy format. */
+function parseSlowApply({ at, message, fields }: LogLine): LoggedRequest | undefined {
+  const legacy = /request \\?"(.*?)\\?" (?:with result \\?"(.*?)\\?" )?took too long [([]([^\s)\]]+)/.exec(message);
+  if (legacy === null && message !== 'apply request took too long') return undefined;
+  const [, request = fields.request ?? '', response = fields.response ?? '', took = fields.took] = legacy ?? [];
   const isRange = /read-only range/.test(`${fields.prefix ?? ''}${message}`);
-  const number = (name: string) => Number(new RegExp(`\\b${name}:(\\d+)`).exec(answer)?.[1] ?? 0);
+  const readNumber = (name: string) => Number(new RegExp(`\\b${name}:(\\d+)`).exec(response)?.[1] ?? 0);
   return {
     at,
-    method: isRange ? 'Range' : (methods.find(([sign]) => sign.test(request))?.[1] ?? ''),
-    ...keyIn(request),
-    seconds: secondsOf(took),
-    count: number('range_response_count'),
-    bytes: number('size'),
+    method: isRange ? 'Range' : (methods.find(([regex]) => regex.test(request))?.[1] ?? ''),
+    ...extractKey(request),
+    seconds: toSeconds(took),
+    count: readNumber('range_response_count'),
+    bytes: readNumber('size'),
   };
 }
 
-const methods: readonly (readonly [sign: RegExp, method: string])[] = [
+const methods: readonly (readonly [regex: RegExp, method: string])[] = [
   [/\btxn:|\bcompare:/, 'Txn'],
   [/\bput:/, 'Put'],
   [/\bdelete_range:/, 'DeleteRange'],
 ];
 
-function keyIn(request: string): Pick<LoggedRequest, 'key' | 'resource'> {
+function extractKey(request: string): Pick<LoggedRequest, 'key' | 'resource'> {
   const key = /\bkey:\s*\\*"((?:[^"\\]|\\[^"])*)/.exec(request)?.[1];
   if (key === undefined) return {};
-  // A range from the lowest key there is: a zero byte, which releases write in two ways.
+  // The lowest possible key is a NUL byte, which releases escape in two ways.
   if (/^\\+(?:000|x00)$/.test(key)) return { resource: 'all keys' };
   return { key: shorten(key), resource: placeOf(key).resource || 'no key' };
 }
 
-const secondsOf = (text: string | undefined) => (parseDuration(text ?? '') ?? 0) / 1000;
+const toSeconds = (text: string | undefined) => (parseDuration(text ?? '') ?? 0) / 1000;
 
-/** Slow requests that have something in common: a client, or a resource. */
+/** The slow requests of one client or resource. */
 export type SlowRequests = {
   readonly count: number;
   readonly longestSeconds: number;
-  /** The first key of the one that took longest, and how many keys its answer had. */
+  /** The first key of the slowest request, and the number of keys that it returned. */
   readonly longest?: { readonly key: string; readonly keys: number } | undefined;
-  /** Of all answers together. */
+  /** The total size of the responses. */
   readonly bytes: number;
   readonly last: number | undefined;
-  /** What most of them are. */
+  /** The most frequent kind of request. */
   readonly mostly: string;
 };
 
@@ -96,11 +96,11 @@ type Group = { -readonly [Name in keyof Omit<SlowRequests, 'mostly'>]: SlowReque
   readonly kinds: Map<string, number>;
 };
 
-/** Names of clients and keys come from outside, so their number is bounded. */
-const mostNames = 1000;
-const others = '(others)';
+/** Clients and keys are untrusted input, so the number of groups is capped. */
+const maxGroups = 1000;
+const overflowGroup = '(others)';
 
-const newGroup = (): Group => ({
+const createGroup = (): Group => ({
   count: 0,
   longestSeconds: 0,
   longest: undefined,
@@ -109,29 +109,29 @@ const newGroup = (): Group => ({
   kinds: new Map(),
 });
 
-/** Sums up slow requests by a name, and counts of what kind they are. */
 export function createTally() {
   const groups = new Map<string, Group>();
   return {
-    add(wanted: string, { at, seconds, bytes, key, count }: LoggedRequest, kind: string): void {
-      const name = groups.has(wanted) || groups.size < mostNames ? wanted : others;
-      const group = getOrCreate(groups, name, newGroup);
+    add(groupName: string, { at, seconds, bytes, key, count }: LoggedRequest, kind: string): void {
+      const name = groups.has(groupName) || groups.size < maxGroups ? groupName : overflowGroup;
+      const group = getOrCreate(groups, name, createGroup);
       group.count += 1;
       if (seconds >= group.longestSeconds) group.longest = key === undefined ? undefined : { key, keys: count };
       group.longestSeconds = Math.max(group.longestSeconds, seconds);
       group.bytes += bytes;
       group.last = Math.max(group.last ?? 0, at ?? 0) || undefined;
-      if (group.kinds.has(kind) || group.kinds.size < mostNames)
+      if (group.kinds.has(kind) || group.kinds.size < maxGroups)
         group.kinds.set(kind, (group.kinds.get(kind) ?? 0) + 1);
     },
-    /** By name, those with most requests first. */
+    /** Sorted by count, descending. */
     groups: (): ReadonlyMap<string, SlowRequests> =>
       new Map(
         [...groups]
           .toSorted(([, a], [, b]) => b.count - a.count)
-          .map(([name, { kinds, ...sums }]) => [name, { ...sums, mostly: mostOf(kinds) }]),
+          .map(([name, { kinds, ...sums }]) => [name, { ...sums, mostly: pickMostFrequent(kinds) }]),
       ),
   };
 }
 
-const mostOf = (kinds: ReadonlyMap<string, number>): string => [...kinds].toSorted((a, b) => b[1] - a[1])[0]?.[0] ?? '';
+const pickMostFrequent = (kinds: ReadonlyMap<string, number>): string =>
+  [...kinds].toSorted((a, b) => b[1] - a[1])[0]?.[0] ?? '';

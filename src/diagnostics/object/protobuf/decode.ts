@@ -1,37 +1,37 @@
 import { WireType } from '@bufbuild/protobuf/wire';
 import { isRecord, type ProtobufObject } from '../../../collector/etcd-files/object-envelope.ts';
-import { wholeNumber } from '../json.ts';
+import { strictUtf8, wholeNumber } from '../json.ts';
 import { type Field, fieldsOf, isMessage, messageOfKind, newestRelease, releases } from './definitions.ts';
 import { forms } from './forms.ts';
 import { nameOfNumber, numberInName, readFields, type Stored, showNumbered, showValues } from './numbered.ts';
 
 export type Decoded = {
-  /** As kubectl has it, but that bytes are still bytes. */
+  /** As kubectl shows it, except that bytes are not yet base64. */
   readonly object: Readonly<Record<string, unknown>>;
-  /** The newest release of Kubernetes that stores the same empty fields as this object has. */
+  /** The newest Kubernetes minor version that stores the same empty fields as this object has. */
   readonly release: number;
 };
 
-/** The releases that could have written what was read so far. */
-type Reading = { possible: readonly number[] };
+/** The releases that could have written the fields decoded so far. */
+type ReleaseGuess = { possible: readonly number[] };
 
-/** An object with the names of its fields. A field that does not fit its definition stands by number. Throws when it is no message. */
+/** A field that does not match its definition is shown by number. Throws on invalid protobuf. */
 export function decodeObject({ apiVersion, kind, raw }: ProtobufObject): Decoded {
-  const reading: Reading = { possible: releases };
-  const fields = recordOf(messageOfKind(apiVersion, kind), raw, reading);
-  return { object: sorted({ ...fields, apiVersion, kind }), release: reading.possible[0] ?? newestRelease };
+  const guess: ReleaseGuess = { possible: releases };
+  const fields = decodeRecord(messageOfKind(apiVersion, kind), raw, guess);
+  return { object: sortKeys({ ...fields, apiVersion, kind }), release: guess.possible[0] ?? newestRelease };
 }
 
-function recordOf(message: string, bytes: Uint8Array, reading: Reading): Record<string, unknown> {
+function decodeRecord(message: string, bytes: Uint8Array, guess: ReleaseGuess): Record<string, unknown> {
   const stored = new Map(readFields(bytes));
   const record: Record<string, unknown> = {};
   for (const field of fieldsOf(message)) {
     const values = stored.get(field.number) ?? [];
     stored.delete(field.number);
     try {
-      const shown = shownOf(field, values, reading);
-      if (values.length === 0 || Object.keys(shown).length === 0) noteEmpty(field, values.length > 0, reading);
-      Object.assign(record, shown);
+      const decoded = decodeField(field, values, guess);
+      if (values.length === 0 || Object.keys(decoded).length === 0) narrowReleases(field, values.length > 0, guess);
+      Object.assign(record, decoded);
     } catch {
       record[nameOfNumber(field.number)] = showValues(values);
     }
@@ -39,27 +39,27 @@ function recordOf(message: string, bytes: Uint8Array, reading: Reading): Record<
   return { ...record, ...showNumbered(stored) };
 }
 
-/** Releases differ in which fields they store when these are empty. */
-function noteEmpty(field: Field, isStored: boolean, reading: Reading): void {
-  const possible = reading.possible.filter((minor) => field.isAlwaysStored(minor) === isStored);
-  if (possible.length > 0) reading.possible = possible;
+/** Releases differ in which empty fields they store. */
+function narrowReleases(field: Field, isStored: boolean, guess: ReleaseGuess): void {
+  const possible = guess.possible.filter((minor) => field.isAlwaysStored(minor) === isStored);
+  if (possible.length > 0) guess.possible = possible;
 }
 
-/** What a field adds to its message. */
-function shownOf(field: Field, values: readonly Stored[], reading: Reading): Readonly<Record<string, unknown>> {
+/** Returns the properties that a field adds to its message. */
+function decodeField(field: Field, values: readonly Stored[], guess: ReleaseGuess): Readonly<Record<string, unknown>> {
   const { name, type, shape, whenEmpty } = field;
   if (values.length === 0)
     return whenEmpty === 'shown' && (shape !== 'value' || type === 'bytes') ? { [name]: null } : {};
-  if (shape === 'list') return { [name]: values.map((one) => shownValue(type, one, reading)) };
-  if (shape === 'map') return { [name]: mapOf(type, values, reading) };
-  const value = shownValue(type, only(values), reading);
-  if (name === '...' && isRecord(value)) return inlined(field, value);
-  const isLeftOut = shape === 'value' && (whenEmpty === 'omitzero' || (whenEmpty === 'omitempty' && !isMessage(type)));
-  return isLeftOut && isEmpty(value) ? {} : { [name]: value };
+  if (shape === 'list') return { [name]: values.map((item) => decodeValue(type, item, guess)) };
+  if (shape === 'map') return { [name]: decodeMap(type, values, guess) };
+  const value = decodeValue(type, expectOne(values), guess);
+  if (name === '...' && isRecord(value)) return inlineFields(field, value);
+  const isOmitted = shape === 'value' && (whenEmpty === 'omitzero' || (whenEmpty === 'omitempty' && !isMessage(type)));
+  return isOmitted && isEmpty(value) ? {} : { [name]: value };
 }
 
-/** Numbers of an inner message would be taken for those of the outer one: they keep the number of the inner message above them. */
-function inlined({ number }: Field, record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+/** Unknown fields of an inlined message stay nested, or their numbers would be read as the outer message's. */
+function inlineFields({ number }: Field, record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const entries = Object.entries(record);
   const unknown = entries.filter(([name]) => numberInName(name));
   const known = Object.fromEntries(entries.filter(([name]) => !numberInName(name)));
@@ -69,24 +69,25 @@ function inlined({ number }: Field, record: Readonly<Record<string, unknown>>): 
 const isEmpty = (value: unknown): boolean => !value || (typeof value === 'object' && !hasKeys(value));
 const hasKeys = (value: object) => (value instanceof Uint8Array ? value.length : Object.keys(value).length) > 0;
 
-function mapOf(type: string, values: readonly Stored[], reading: Reading): unknown {
-  const entries = values.map((one) => {
-    const pair = readFields(bytesOf(one));
+function decodeMap(type: string, values: readonly Stored[], guess: ReleaseGuess): unknown {
+  const entries = values.map((item) => {
+    const pair = readFields(expectBytes(item));
     if ([...pair.keys()].some((number) => number > 2)) throw new Error('no entry of a map');
     const value = pair.get(2);
-    return [shownValue('string', only(pair.get(1)), reading), value ? shownValue(type, only(value), reading) : null];
+    return [
+      decodeValue('string', expectOne(pair.get(1)), guess),
+      value ? decodeValue(type, expectOne(value), guess) : null,
+    ];
   });
   const map = Object.fromEntries(entries);
   if (Object.keys(map).length < entries.length) throw new Error('duplicate key');
   return map;
 }
 
-const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-
-function shownValue(type: string, stored: Stored, reading: Reading): unknown {
-  if (type === 'string') return strict.decode(bytesOf(stored));
-  if (type === 'bytes') return bytesOf(stored);
-  if (isMessage(type)) return messageOf(type, bytesOf(stored), reading);
+function decodeValue(type: string, stored: Stored, guess: ReleaseGuess): unknown {
+  if (type === 'string') return strictUtf8.decode(expectBytes(stored));
+  if (type === 'bytes') return expectBytes(stored);
+  if (isMessage(type)) return decodeMessage(type, expectBytes(stored), guess);
   const { wire, value } = stored;
   if (type === 'double' && wire === WireType.Bit64) return Buffer.from(value).readDoubleLE();
   if (wire === WireType.Varint) {
@@ -96,32 +97,32 @@ function shownValue(type: string, stored: Stored, reading: Reading): unknown {
   throw new Error(`no ${type}`);
 }
 
-function messageOf(type: string, bytes: Uint8Array, reading: Reading): unknown {
-  const record = recordOf(type, bytes, reading);
-  const form = forms[type];
-  if (form === undefined && fieldsOf(type)[0]?.name !== '=') return sorted(record);
+function decodeMessage(type: string, bytes: Uint8Array, guess: ReleaseGuess): unknown {
+  const record = decodeRecord(type, bytes, guess);
+  const codec = forms[type];
+  if (codec === undefined && fieldsOf(type)[0]?.name !== '=') return sortKeys(record);
   try {
-    const shown = form === undefined ? (record['='] ?? []) : form.show(record);
-    if (shown !== undefined && !Object.keys(record).some(numberInName)) return shown;
+    const decoded = codec === undefined ? (record['='] ?? []) : codec.show(record);
+    if (decoded !== undefined && !Object.keys(record).some(numberInName)) return decoded;
   } catch {
-    // Such as an extension that is no JSON.
+    // For example, a RawExtension that is not JSON.
   }
   return showNumbered(readFields(bytes));
 }
 
-function only(values: readonly Stored[] = []): Stored {
+function expectOne(values: readonly Stored[] = []): Stored {
   const [value] = values;
   if (value === undefined || values.length > 1) throw new Error('not one value');
   return value;
 }
 
-function bytesOf({ wire, value }: Stored): Uint8Array {
+function expectBytes({ wire, value }: Stored): Uint8Array {
   if (wire !== WireType.LengthDelimited) throw new Error('no bytes');
   return value;
 }
 
-/** By the alphabet, as kubectl has them; fields without a name last. */
-function sorted(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+/** Alphabetical, as in kubectl, with numbered fields last. */
+function sortKeys(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const rank = (name: string) => numberInName(name) ?? 0;
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1)));
 }

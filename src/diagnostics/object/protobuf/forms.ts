@@ -3,49 +3,49 @@ import { readJson, writeJson } from '../json.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A message that is something else in JSON: a time is a text there, and not two numbers. */
+/** Converts a message with a custom JSON format. For example, a time is two numbers but a string in JSON. */
 export type Form = {
-  /** As in definitions.json. */
+  /** In the syntax of definitions.json. */
   readonly fields: string;
-  /** What a person has to write. */
+  /** Describes valid input, for error messages. */
   readonly wanted: string;
-  /** Undefined, or an error, when the fields are none of this form. */
+  /** Returns undefined or throws if the fields are invalid. */
   readonly show: (fields: Fields) => unknown;
-  /** Undefined when the value is none of this form. */
+  /** Returns undefined if the value is invalid. */
   readonly store: (value: unknown) => Fields | undefined;
-  /** What is stored where a document has no value. */
+  /** The fields to store for null. */
   readonly empty?: Fields;
 };
 
-/** In seconds, or with at least so many digits behind them. What is stored more exactly than Kubernetes shows it keeps all its digits. */
+/** Shows `digits` fractional digits, or all nine if the stored value is more precise than that. */
 const time = (digits: 0 | 6): Form => ({
   fields: '1 seconds *int64, 2 nanos *int32',
   wanted: 'a time such as 2026-01-31T14:02:00Z',
   show: ({ seconds, nanos }) => {
     if (seconds === undefined && nanos === undefined) return null;
-    const whole = new Date(Number(seconds ?? 0) * 1000).toISOString();
+    const iso = new Date(Number(seconds ?? 0) * 1000).toISOString();
     const fraction = String(nanos ?? 0).padStart(9, '0');
-    if (!/^\d{4}-/.test(whole) || !/^\d{9}$/.test(fraction)) return undefined;
+    if (!/^\d{4}-/.test(iso) || !/^\d{9}$/.test(fraction)) return undefined;
     const shown = Number(fraction.slice(digits)) === 0 ? fraction.slice(0, digits) : fraction;
-    return `${whole.slice(0, 19)}${shown && `.${shown}`}Z`;
+    return `${iso.slice(0, 19)}${shown && `.${shown}`}Z`;
   },
   store: (value) => {
     const [, day = '', clock, fraction = '', zone] =
       /^(\d{4}-\d\d-\d\d)(T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/.exec(String(value)) ?? [];
     const at = Date.parse(`${day}${clock}${zone}`);
-    // Date takes 30 February for a day in March.
+    // Date would roll February 30 over into March.
     if (Number.isNaN(at) || !new Date(day).toISOString().startsWith(day)) return undefined;
     return { seconds: at / 1000, nanos: Number(fraction.padEnd(9, '0')) };
   },
 });
 
-const strict = new TextDecoder('utf-8', { fatal: true });
+const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
 
-/** A text of JSON within protobuf. */
+/** JSON embedded in protobuf. */
 const json: Form = {
   fields: '1 raw bytes',
   wanted: 'JSON',
-  show: ({ raw }) => (raw instanceof Uint8Array ? readJson(strict.decode(raw)) : null),
+  show: ({ raw }) => (raw instanceof Uint8Array ? readJson(strictUtf8.decode(raw)) : null),
   store: (value) => ({ raw: Buffer.from(writeJson(value)) }),
 };
 
@@ -77,7 +77,7 @@ const schemaOrList = (item: string): Form => ({
   store: (value) => (Array.isArray(value) ? { list: value } : isRecord(value) ? { schema: value } : undefined),
 });
 
-const schemaOrFlag: Form = {
+const schemaOrBool: Form = {
   fields: '1 allows bool shown, 2 schema *.JSONSchemaProps',
   wanted: 'a schema, true or false',
   show: ({ allows, schema }) => schema ?? allows,
@@ -87,14 +87,14 @@ const schemaOrFlag: Form = {
   },
 };
 
-const ofSchemas = (version: string): Readonly<Record<string, Form>> => ({
+const createSchemaCodecs = (version: string): Readonly<Record<string, Form>> => ({
   [`apiextensions.k8s.io/${version}.JSON`]: json,
   [`apiextensions.k8s.io/${version}.JSONSchemaPropsOrArray`]: schemaOrList('.JSONSchemaProps'),
   [`apiextensions.k8s.io/${version}.JSONSchemaPropsOrStringArray`]: schemaOrList('string'),
-  [`apiextensions.k8s.io/${version}.JSONSchemaPropsOrBool`]: schemaOrFlag,
+  [`apiextensions.k8s.io/${version}.JSONSchemaPropsOrBool`]: schemaOrBool,
 });
 
-/** ★ The messages that Kubernetes turns into JSON by code of their own. */
+/** The messages for which Kubernetes has a custom JSON marshaler. */
 export const forms: Readonly<Record<string, Form>> = {
   'meta.Time': time(0),
   'meta.MicroTime': time(6),
@@ -102,6 +102,6 @@ export const forms: Readonly<Record<string, Form>> = {
   'runtime.RawExtension': json,
   'resource.Quantity': quantity,
   'intstr.IntOrString': intOrString,
-  ...ofSchemas('v1'),
-  ...ofSchemas('v1beta1'),
+  ...createSchemaCodecs('v1'),
+  ...createSchemaCodecs('v1beta1'),
 };

@@ -1,20 +1,17 @@
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { isProtobufObject, isRecord } from '../../../collector/etcd-files/object-envelope.ts';
-import { wholeNumber } from '../json.ts';
-import { readableText } from '../readable-text.ts';
-import { bytesIn, wrong } from './wrong-value.ts';
+import { readableText, wholeNumber } from '../json.ts';
 
-// Fields that have no definition stand as `field 7`, in a form from which their bytes can be made again.
+// The protobuf wire format. A field without a definition is shown by number (`field 7`) and can be re-encoded.
 
-/** One value of a field as it is stored. */
 export type Stored =
   | { readonly wire: WireType.Varint; readonly value: bigint }
   | { readonly wire: WireType.LengthDelimited | WireType.Bit32 | WireType.Bit64; readonly value: Uint8Array };
 
-/** The values of a message by the numbers of their fields. */
+/** Keyed by field number. */
 export type StoredFields = ReadonlyMap<number, readonly Stored[]>;
 
-/** Throws when the bytes are no message. */
+/** Throws on invalid protobuf. */
 export function readFields(message: Uint8Array): StoredFields {
   const fields = new Map<number, Stored[]>();
   const reader = new BinaryReader(message);
@@ -29,7 +26,7 @@ export function readFields(message: Uint8Array): StoredFields {
   return fields;
 }
 
-/** In the order of their numbers, as Kubernetes writes them. */
+/** Writes in field number order, as Kubernetes does. */
 export function writeFields(fields: StoredFields): Uint8Array {
   const writer = new BinaryWriter();
   for (const [number, values] of [...fields].sort(([a], [b]) => a - b))
@@ -46,44 +43,42 @@ export const ofBytes = (value: Uint8Array): Stored => ({ wire: WireType.LengthDe
 
 export const nameOfNumber = (number: number): string => `field ${number}`;
 
-/** Undefined for the name of a field that is known. */
+/** Returns undefined for a named field. */
 export function numberInName(name: string): number | undefined {
   const number = Number(/^field ([1-9]\d*)$/.exec(name)?.[1]);
   return number < 2 ** 29 ? number : undefined;
 }
 
-/** Whether a value is a message of which no field has a name. */
 export const isNumbered = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isRecord(value) && Object.keys(value).length > 0 && Object.keys(value).every(numberInName);
 
-/** Whether a field without a name stands anywhere in a value. */
 export const hasNumbered = (value: unknown): boolean =>
   Array.isArray(value)
     ? value.some(hasNumbered)
     : isRecord(value) && Object.entries(value).some(([name, inner]) => numberInName(name) || hasNumbered(inner));
 
-const deepest = 16;
+const maxDepth = 16;
 
 export const showNumbered = (fields: StoredFields, depth = 0): Readonly<Record<string, unknown>> =>
   Object.fromEntries([...fields].map(([number, values]) => [nameOfNumber(number), showValues(values, depth)]));
 
-/** Numbers, texts and messages as such; other bytes as `base64`, `fixed32` or `fixed64`. */
+/** Recognizes integers, strings and messages. Other bytes become `base64`, `fixed32` or `fixed64`. */
 export function showValues(values: readonly Stored[], depth = 0): unknown {
-  const shown = values.map(({ wire, value }) => {
+  const decoded = values.map(({ wire, value }) => {
     if (wire === WireType.Varint) return wholeNumber(value);
     if (wire !== WireType.LengthDelimited) return { [wire === WireType.Bit32 ? 'fixed32' : 'fixed64']: value };
     if (value.length === 0) return '';
-    // A whole object inside another one could be a Secret: it stays in one piece, to be hidden.
+    // An embedded object could be a Secret, so it stays in one piece for redaction.
     if (isProtobufObject(value)) return { base64: value };
     const text = readableText(value);
-    // The first byte of most messages is a control character, that of a text hardly ever.
+    // Most messages start with a control character, and strings rarely do.
     if (text !== undefined && (value[0] ?? 0) >= 0x20) return text;
-    return (depth < deepest ? messageIn(value, depth + 1) : undefined) ?? text ?? { base64: value };
+    return (depth < maxDepth ? tryDecodeMessage(value, depth + 1) : undefined) ?? text ?? { base64: value };
   });
-  return shown.length === 1 ? shown[0] : shown;
+  return decoded.length === 1 ? decoded[0] : decoded;
 }
 
-function messageIn(bytes: Uint8Array, depth: number): unknown {
+function tryDecodeMessage(bytes: Uint8Array, depth: number): unknown {
   try {
     const fields = readFields(bytes);
     return Buffer.compare(writeFields(fields), bytes) === 0 ? showNumbered(fields, depth) : undefined;
@@ -92,30 +87,44 @@ function messageIn(bytes: Uint8Array, depth: number): unknown {
   }
 }
 
-/** The fields of a record that stand by number. */
+/** Skips the named fields of the record. */
 export const storeNumbered = (record: Readonly<Record<string, unknown>>, path: string): Map<number, Stored[]> =>
   new Map(
     Object.entries(record).flatMap(([name, value]) => {
       const number = numberInName(name);
       if (number === undefined) return [];
-      return [[number, [value].flat().map((one) => storeValue(one, `${path}.${name}`))]];
+      return [[number, [value].flat().map((item) => encodeUntyped(item, `${path}.${name}`))]];
     }),
   );
 
-function storeValue(value: unknown, path: string): Stored {
+function encodeUntyped(value: unknown, path: string): Stored {
   if (typeof value === 'string') return ofBytes(Buffer.from(value));
   if (typeof value === 'bigint' || typeof value === 'number') return ofInteger(value, 64, path);
   if (isNumbered(value)) return ofBytes(writeFields(storeNumbered(value, path)));
-  const [[form, text] = [], ...more] = isRecord(value) ? Object.entries(value) : [];
-  const bytes = form === undefined || more.length > 0 ? undefined : bytesIn(text, path);
-  if (form === 'base64' && bytes !== undefined) return ofBytes(bytes);
-  if (form === 'fixed32' && bytes?.length === 4) return { wire: WireType.Bit32, value: bytes };
-  if (form === 'fixed64' && bytes?.length === 8) return { wire: WireType.Bit64, value: bytes };
+  const [[format, text] = [], ...extra] = isRecord(value) ? Object.entries(value) : [];
+  const bytes = format === undefined || extra.length > 0 ? undefined : bytesIn(text, path);
+  if (format === 'base64' && bytes !== undefined) return ofBytes(bytes);
+  if (format === 'fixed32' && bytes?.length === 4) return { wire: WireType.Bit32, value: bytes };
+  if (format === 'fixed64' && bytes?.length === 8) return { wire: WireType.Bit64, value: bytes };
   return wrong(path, 'an integer, a string or numbered fields');
 }
 
-export function ofInteger(given: unknown, bits: 32 | 64, path: string): Stored {
-  const value = typeof given === 'bigint' ? given : Number.isSafeInteger(given) ? BigInt(Number(given)) : undefined;
+export function ofInteger(input: unknown, bits: 32 | 64, path: string): Stored {
+  const value = typeof input === 'bigint' ? input : Number.isSafeInteger(input) ? BigInt(Number(input)) : undefined;
   if (value === undefined || BigInt.asIntN(bits, value) !== value) return wrong(path, `a ${bits}-bit integer`);
   return { wire: WireType.Varint, value };
+}
+
+/** The error never includes the actual value, which could be secret. */
+export function wrong(path: string, expected: string): never {
+  throw new Error(`${path.slice(1)}: expected ${expected}`);
+}
+
+/** Accepts bytes or a base64 string. */
+export function bytesIn(value: unknown, path: string): Uint8Array {
+  if (value instanceof Uint8Array) return value;
+  const text = typeof value === 'string' ? value.replace(/[\r\n]/g, '') : '?';
+  return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text)
+    ? Buffer.from(text, 'base64')
+    : wrong(path, 'base64');
 }

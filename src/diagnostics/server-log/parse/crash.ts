@@ -1,5 +1,5 @@
-/** ★ What Go prints when a program breaks or is given a wrong flag. One crash may print several of them: the first of this table says most. */
-const signs = [
+/** Go's crash output, most informative first. One crash can print several of these. */
+const crashMarkers = [
   'panic: .{0,2000} \\[recovered[\\w ,]{0,20}\\]$',
   'panic: ',
   'fatal error: ',
@@ -8,38 +8,38 @@ const signs = [
   '\\[signal SIG[A-Z]+: ',
 ];
 
-const ofFlags = [
+const flagErrors = [
   'flag provided but not defined: |flag needs an argument: |bad flag syntax: ',
   'invalid (?:boolean )?value ".{0,2000}" for (?:flag )?-',
   'etcd on unsupported platform without ETCD_UNSUPPORTED_ARCH',
 ].join('|');
 
-/** The beginning of any of them, as a part of a regular expression. */
-export const crashSign = `(?:${[...signs.slice(1), ofFlags].join('|')})`;
+/** Regex source that matches the start of any crash or flag error. */
+export const crashSign = `(?:${[...crashMarkers.slice(1), flagErrors].join('|')})`;
 
 const anyCrash = new RegExp(`^ {0,99}${crashSign}`);
-const ranked = signs.map((sign) => new RegExp(`^(?:${sign})`));
+const ranked = crashMarkers.map((marker) => new RegExp(`^(?:${marker})`));
 
-/** The rank of a line that etcd itself has logged as it ended, which says more than all that Go prints. */
+/** A fatal line that etcd logged itself outranks all output of the Go runtime. */
 export const logged = -1;
-/** The rank of a line that is a whole end by itself. */
+/** The rank of a flag error, which is an exit by itself. */
 export const alone = 99;
 
-/** How much a line says of a crash, the lowest most; undefined when it tells of none. */
+/** A lower rank is more informative. Returns undefined if the line is not about a crash. */
 export function crashRank(text: string): number | undefined {
   if (!anyCrash.test(text)) return undefined;
-  const rank = ranked.findIndex((sign) => sign.test(text.trim()));
-  // Go indents a panic that came while another one was under way.
-  return rank < 0 ? alone : rank + (text.startsWith(' ') ? signs.length : 0);
+  const rank = ranked.findIndex((marker) => marker.test(text.trim()));
+  // Go indents a panic that occurs during another panic.
+  return rank < 0 ? alone : rank + (text.startsWith(' ') ? crashMarkers.length : 0);
 }
 
-const traces = [
+const traceMarkers = [
   /\s|#011|$/,
   /goroutine \d+ |created by |runtime stack:|runtime: |unexpected fault address|panic during panic|exit status \d|PC=0x/,
   /[\w./@%-]{1,200}(?:\.\(\*?[\w.[\]]{1,99}\)[\w.-]{1,99})?\(.{0,300}\)$|\S{1,300}\.(?:go|s):\d+(?: |$)|\w{1,6} +0x[\da-f]+$/,
   /[Uu]sage\b|[A-Z][\w ()-]{1,60}:$|--?[a-z]|etcd (?:\[flags\]|--|gateway$|grpc-proxy$)|CAUTIOUS|\[[\w.]{1,12} blob data\]/,
 ];
-const trace = new RegExp(`^(?:${traces.map(({ source }) => source).join('|')})`);
+const traceLine = new RegExp(`^(?:${traceMarkers.map(({ source }) => source).join('|')})`);
 
-/** Whether a line is of the stack trace or the usage text that follows. */
-export const isTrace = (text: string): boolean => trace.test(text);
+/** Whether the line is part of a stack trace or of the usage text. */
+export const isTrace = (text: string): boolean => traceLine.test(text);

@@ -11,132 +11,133 @@ const isoTime = raw`\d{4}-\d\d-\d\d[T ]${clock}(?:Z|[+-]\d\d:?\d\d)?`;
 const time = raw`(?:${isoTime}|[A-Z][a-z]{2} (?:[ \d]?\d(?:,? \d{4}(?: @)?)? ${clock}|\d{4}-\d\d-\d\d ${clock} [\w+-]{1,6})|\d{10}(?:\.\d{1,9}|\d{3,9})?)`;
 const sinceBoot = raw`\[ {0,9}\d{1,9}\.\d{6}(?: <[ \d.*]{1,20}>| {1,20})?\]`;
 const name = raw`[\w][\w.-]{0,252}`;
-/** How a line begins, for envelopes that cannot be told from words otherwise. */
-const beginning = raw`(?:\{\s?"|${time}\s|raft\d{4}/|[IWEF]\d{4} \d\d:|\[pod/|time="|${crashSign})`;
+/** The start of a log line. Envelopes that look like ordinary words must be followed by this. */
+const lineStart = raw`(?:\{\s?"|${time}\s|raft\d{4}/|[IWEF]\d{4} \d\d:|\[pod/|time="|${crashSign})`;
 
 type Envelope = {
-  /** Groups with the names of `Names`, `time` and `stream` are noted. */
-  readonly sign: RegExp;
-  /** Whether it counts only while no program is named. */
+  /** The groups `time`, `stream` and those of `WriterNames` are copied to the line's metadata. */
+  readonly regex: RegExp;
+  /** Applies only if no outer envelope has named a program. */
   readonly isOuter?: boolean;
-  /** Returns what is inside. Without it that is the rest of the line. */
-  readonly open?: (rest: string, around: Around, match: RegExpExecArray) => string | LogObject | undefined;
+  /** Extracts the content. The default is the rest of the line. */
+  readonly unwrap?: (rest: string, meta: Around, match: RegExpExecArray) => string | LogObject | undefined;
 };
 
-const at = (source: string) => new RegExp(`^${source}`);
+const anchor = (source: string) => new RegExp(`^${source}`);
 
-/** ★ What may stand around a line. The first that fits is taken off, and then the next one inside. */
+/** The wrappers that tools add to a line. The first match is stripped, and the content is matched again. */
 const envelopes: readonly Envelope[] = [
   // containerd and CRI-O.
   {
-    sign: at(`(?<time>${isoTime}) (?<stream>std(?:err|out)) (?<mark>[FP])(?: |$)`),
-    open(rest, around, { groups }) {
-      around.isPart = groups?.mark === 'P';
+    regex: anchor(`(?<time>${isoTime}) (?<stream>std(?:err|out)) (?<mark>[FP])(?: |$)`),
+    unwrap(rest, meta, { groups }) {
+      meta.isPart = groups?.mark === 'P';
       return rest;
     },
   },
-  // journalctl in its short forms, and the system log.
+  // journalctl's short formats, and syslog.
   {
-    sign: at(
+    regex: anchor(
       raw`(?:<\d{1,3}>)?(?:(?<time>${time})|${sinceBoot}) (?!${crashSign}|Trace\[)(?:(?<host>${name}) |(?=\S{1,99}\[\d|kernel:|etcd:))(?!${crashSign})(?<program>[\w(/][\w.@/()\\-]{0,199})(?:\[(?<pid>\d{1,10})\])?:(?: |$)`,
     ),
-    open: inSystemLog,
+    unwrap: unwrapSyslog,
   },
-  // The system log by RFC 5424.
+  // RFC 5424 syslog.
   {
-    sign: at(
+    regex: anchor(
       raw`(?:\d{1,6} )?<\d{1,3}>1 (?<time>\S{1,40}) (?<host>\S{1,255}) (?<program>\S{1,99}) (?<pid>\S{1,99}) \S{1,99} (?:-|(?:\[(?:[^\]\\]|\\.){0,999}\]){1,9})(?: {1,2}|$)`,
     ),
-    open: inSystemLog,
+    unwrap: unwrapSyslog,
   },
   // kubectl logs --prefix.
-  { sign: at(raw`\[pod/(?<pod>${name})/(?<container>${name})\](?: |$)`) },
+  { regex: anchor(raw`\[pod/(?<pod>${name})/(?<container>${name})\](?: |$)`) },
   // Fluentd in a file.
-  { sign: at(raw`(?<time>${isoTime})\t\S{1,999}\t(?=\{")`) },
+  { regex: anchor(raw`(?<time>${isoTime})\t\S{1,999}\t(?=\{")`) },
   // kubectl logs --timestamps, logcli, Grafana's download as text.
-  { sign: at(raw`\[?(?<time>${time})\]?(?: \| |[ \t]|$)(?![CEWNIDT] ?(?:[|>$\u2026.]|$))`) },
+  { regex: anchor(raw`\[?(?<time>${time})\]?(?: \| |[ \t]|$)(?![CEWNIDT] ?(?:[|>$\u2026.]|$))`) },
   // The labels of logcli.
   {
-    sign: at(raw`\{(?:\w{1,99}="(?:[^"\\]|\\.){0,999}"(?:, )?){0,99}\} +`),
-    open(rest, around, [labels]) {
+    regex: anchor(raw`\{(?:\w{1,99}="(?:[^"\\]|\\.){0,999}"(?:, )?){0,99}\} +`),
+    unwrap(rest, meta, [labels]) {
       const label = (key: string) => new RegExp(`[{ ](?:${key})="([^"]+)"`).exec(labels)?.[1];
       const [pod, container] = [label('pod|pod_name'), label('container|container_name')];
       const [program, host] = [label('syslog_identifier|unit|app'), label('host|hostname')];
-      noteNames(around, { pod, container, program, host, path: label('filename') });
+      noteNames(meta, { pod, container, program, host, path: label('filename') });
       return rest;
     },
   },
   // docker compose and goreman; docker service logs.
-  { sign: at(raw`(?:\d\d:\d\d:\d\d +)?(?<container>\w[\w.-]{1,252})(?:@${name})? +\|(?: |$)`) },
-  // What docker compose says of the end of a container.
-  { sign: at(raw`(?<container>\w[\w.-]{1,252}) (?=exited with code \d)`) },
-  // k0s, which writes each line of the programs that it runs as a text in one of its own.
-  { sign: at(raw`time="(?<time>[^"]{1,40})" level=\w{1,9} msg=(?=")`), open: inLineOfK0s },
-  // Fluent Bit on its standard output, and in a file.
+  { regex: anchor(raw`(?:\d\d:\d\d:\d\d +)?(?<container>\w[\w.-]{1,252})(?:@${name})? +\|(?: |$)`) },
+  // docker compose's message about a container exit.
+  { regex: anchor(raw`(?<container>\w[\w.-]{1,252}) (?=exited with code \d)`) },
+  // k0s, which quotes each line of its child processes inside one of its own.
+  { regex: anchor(raw`time="(?<time>[^"]{1,40})" level=\w{1,9} msg=(?=")`), unwrap: unwrapK0s },
+  // Fluent Bit on stdout, and in a file.
   {
-    sign: at(raw`\[\d{1,9}\] \S{1,999}: \[\[?(?<time>[\d.]{10,20}), (?:\{[^{}]{0,999}\}\], )?(?=\{")`),
-    open: arrowRecord,
+    regex: anchor(raw`\[\d{1,9}\] \S{1,999}: \[\[?(?<time>[\d.]{10,20}), (?:\{[^{}]{0,999}\}\], )?(?=\{")`),
+    unwrap: parseFluentBitRecord,
   },
-  { sign: at(raw`\S{1,999}: \[(?<time>[\d.]{10,20}), (?=\{")`) },
+  { regex: anchor(raw`\S{1,999}: \[(?<time>[\d.]{10,20}), (?=\{")`) },
   // journalctl -o json-seq and json-sse.
-  { sign: at(raw`(?:\x1e|data: )(?=\{)`) },
+  { regex: anchor(raw`(?:\x1e|data: )(?=\{)`) },
   // grep with -H, -n, -A and -B.
   {
-    sign: at(raw`(?:\d{1,12}[:-]|(?<path>[\w./@~+-]{1,999}?)(?::\d{1,12}:|-\d{1,12}-|:))(?=${beginning})`),
+    regex: anchor(raw`(?:\d{1,12}[:-]|(?<path>[\w./@~+-]{1,999}?)(?::\d{1,12}:|-\d{1,12}-|:))(?=${lineStart})`),
     isOuter: true,
   },
   // talosctl logs.
-  { sign: at(raw`(?!panic: )(?<host>[\w.:-]{1,253}): (?=${beginning})`), isOuter: true },
+  { regex: anchor(raw`(?!panic: )(?<host>[\w.:-]{1,253}): (?=${lineStart})`), isOuter: true },
   // stern, with or without the namespace.
   {
-    sign: at(raw`(?:${name} )??(?<pod>${name}) (?<container>${name}) (?=${beginning}| {0,9}etcd \[flags\])`),
+    regex: anchor(raw`(?:${name} )??(?<pod>${name}) (?<container>${name}) (?=${lineStart}| {0,9}etcd \[flags\])`),
     isOuter: true,
   },
-  { sign: at(raw`[ \t]{1,999}(?=\S)(?!${crashSign})(?=${beginning}|\S{1,253} +\|)`) },
+  { regex: anchor(raw`[ \t]{1,999}(?=\S)(?!${crashSign})(?=${lineStart}|\S{1,253} +\|)`) },
 ];
 
-/** Takes off the outermost envelope, and notes what it says. Undefined when there is none. */
-export function peel(text: string, around: Around): string | LogObject | undefined {
-  for (const { sign, isOuter, open } of envelopes) {
-    const match = isOuter && around.program !== undefined ? null : sign.exec(text);
+/** Strips the outermost envelope into `meta`. Returns undefined if there is none. */
+export function peel(text: string, meta: Around): string | LogObject | undefined {
+  for (const { regex, isOuter, unwrap } of envelopes) {
+    const match = isOuter && meta.program !== undefined ? null : regex.exec(text);
     if (match === null) continue;
     const { groups } = match;
     if (groups !== undefined) {
-      noteNames(around, groups as Names);
-      around.stream = groups.stream;
-      const stamp = groups.time === undefined ? undefined : stampIn(groups.time);
-      // The inner time is nearer to the moment, but may say less.
-      if (stamp !== undefined && (stamp.offset !== undefined || around.time?.offset === undefined)) around.time = stamp;
+      noteNames(meta, groups as Names);
+      meta.stream = groups.stream;
+      const timestamp = groups.time === undefined ? undefined : stampIn(groups.time);
+      // The inner timestamp is closer to the event, but can lack a time zone.
+      if (timestamp !== undefined && (timestamp.offset !== undefined || meta.time?.offset === undefined))
+        meta.time = timestamp;
     }
     const rest = text.slice(match[0].length);
-    return open === undefined ? rest : open(rest, around, match);
+    return unwrap === undefined ? rest : unwrap(rest, meta, match);
   }
   return undefined;
 }
 
-const ofKernel = at(`${sinceBoot} `);
+const kernelPrefix = anchor(`${sinceBoot} `);
 
-function inSystemLog(rest: string, around: Around): string {
-  around.isSystemLog = true;
-  return around.program === 'kernel' ? rest.replace(ofKernel, '') : rest;
+function unwrapSyslog(rest: string, meta: Around): string {
+  meta.isSyslog = true;
+  return meta.program === 'kernel' ? rest.replace(kernelPrefix, '') : rest;
 }
 
-const lineInside = at(beginning);
+const innerLine = anchor(lineStart);
 
-function inLineOfK0s(rest: string, around: Around): string | undefined {
-  const { value, isWhole, end } = stringAt(rest, 0);
+function unwrapK0s(rest: string, meta: Around): string | undefined {
+  const { value, isComplete, end } = stringAt(rest, 0);
   const program = / component=([\w-]{1,99})/.exec(rest.slice(end))?.[1];
-  const isOfEtcd = program !== undefined && programOf(program).kind === 'etcd';
-  // k0s and K3s write their own lines in the same form.
-  if (!lineInside.test(value) && !isOfEtcd) return undefined;
-  noteNames(around, { program });
-  around.isSystemLog = false;
-  if (!isWhole) around.cut ??= 'cut';
+  const isEtcd = program !== undefined && programOf(program).kind === 'etcd';
+  // k0s and K3s write their own lines in the same format.
+  if (!innerLine.test(value) && !isEtcd) return undefined;
+  noteNames(meta, { program });
+  meta.isSyslog = false;
+  if (!isComplete) meta.truncation ??= 'cut';
   return value;
 }
 
-/** `{"key"=>"value", "group"=>{"key"=>1}}]`, in which quotes inside of values are not escaped. */
-function arrowRecord(rest: string): LogObject {
+/** Parses `{"key"=>"value", "group"=>{"key"=>1}}]`, where quotes inside values are not escaped. */
+function parseFluentBitRecord(rest: string): LogObject {
   const parts = rest.split(/(?:^\{|, |(?<==>)\{)"([^"]{1,99})"=>/, 400);
   const record: Record<string, string> = {};
   for (let index = 1; index < parts.length; index += 2) {
@@ -148,34 +149,34 @@ function arrowRecord(rest: string): LogObject {
   return record;
 }
 
-const inside = new RegExp(
+const embeddedLine = new RegExp(
   raw`"\{""\w{1,20}""|"\{\\"\w{1,20}\\"|\{ ?"[\w@]{1,30}" ?:|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,9} [CEWNIDT] \| |\braft\d{4}/|${isoTime}\t(?:debug|info|warn|error|d?panic|fatal)\t|(?<=[\s:|\]])${crashSign}`,
 );
-const isCrash = at(crashSign);
+const crashStart = anchor(crashSign);
 
-/** Finds a line behind something that no row above knows. */
-export function peelUnknown(text: string, around: Around): string | undefined {
-  // A line of klog may quote anything.
+/** Searches for a log line after an unrecognized prefix. */
+export function peelUnknown(text: string, meta: Around): string | undefined {
+  // A klog line can quote anything.
   if (/^[IWEF]\d{4} /.test(text)) return undefined;
-  const { index = 0, 0: found = '' } = inside.exec(text.slice(0, 2000)) ?? {};
+  const { index = 0, 0: found = '' } = embeddedLine.exec(text.slice(0, 2000)) ?? {};
   if (found.includes('{') && !text.includes('level', index)) return undefined;
-  const before = text.slice(0, index);
+  const prefix = text.slice(0, index);
   if (found.startsWith('"')) {
-    around.time ??= stampIn(before);
+    meta.time ??= stampIn(prefix);
     return found[2] === '"' ? cellAt(text, index) : stringAt(text, index).value;
   }
   if (index === 0) return undefined;
-  // Any program may use these words in a sentence.
-  const namesEtcd = () =>
-    around.program === undefined && before.split(/[^\w.-]+/).some((word) => programOf(word).kind === 'etcd');
-  if (isCrash.test(found) && !namesEtcd()) return undefined;
-  around.time ??= stampIn(before);
+  // Any program can mention a panic in a sentence.
+  const hasEtcdName = () =>
+    meta.program === undefined && prefix.split(/[^\w.-]+/).some((word) => programOf(word).kind === 'etcd');
+  if (crashStart.test(found) && !hasEtcdName()) return undefined;
+  meta.time ??= stampIn(prefix);
   return text.slice(index);
 }
 
-const lineBeginning = at(
-  raw`(?:\s{0,99}${beginning}|\s*$|<\d{1,3}>|${sinceBoot}|(?:\d\d:\d\d:\d\d +)?\w${name} +\||-- |${'`'}{3}|goroutine \d|\x1e|data: \{)`,
+const anyLineStart = anchor(
+  raw`(?:\s{0,99}${lineStart}|\s*$|<\d{1,3}>|${sinceBoot}|(?:\d\d:\d\d:\d\d +)?\w${name} +\||-- |${'`'}{3}|goroutine \d|\x1e|data: \{)`,
 );
 
-/** Whether a line can be seen to be no rest of the one before. */
-export const beginsLine = (text: string): boolean => lineBeginning.test(text);
+/** Whether the text clearly starts a new line, rather than continuing a wrapped one. */
+export const beginsLine = (text: string): boolean => anyLineStart.test(text);

@@ -1,27 +1,26 @@
 import { shorten } from '../../../text/shorten.ts';
-import type { LogLine } from '../line.ts';
 import { type Around, copyOf } from './around.ts';
 import { crashRank, isTrace, logged } from './crash.ts';
 import { type LogObject, objectAt } from './json-text.ts';
-import type { UnreadWhy } from './log-entry.ts';
+import type { LogLine, UnreadWhy } from './log-entry.ts';
 import { hasSignOfEtcd, namesCallerOfEtcd, namesPackageOfEtcd } from './programs.ts';
 import { type Stamp, stampIn } from './stamp.ts';
 
-/** What a text says if it is etcd's. Whether it is, is decided with the name of its program. */
+/** A line parsed as if etcd wrote it. The classifier decides whether etcd did, using the program name. */
 export type Said = {
-  /** Undefined when it cannot be read. */
+  /** Undefined if parsing failed. */
   readonly line: Omit<LogLine, 'at'> | undefined;
   readonly time?: Stamp | undefined;
-  /** Why it is not whole, or not understood. */
-  readonly why?: UnreadWhy | undefined;
-  /** `etcd`: no other program writes this. `other`: etcd does not write so unless it is told to. */
-  readonly sign?: 'etcd' | 'other' | undefined;
-  /** See `crashRank`. */
+  /** Why the line is incomplete or could not be parsed. */
+  readonly reason?: UnreadWhy | undefined;
+  /** `etcd` if only etcd writes such a line, and `other` if etcd does not write this format by default. */
+  readonly author?: 'etcd' | 'other' | undefined;
+  /** See `rankCrashLine`. */
   readonly crash?: number | undefined;
 };
 
 const levels = new Map<string, LogLine['level']>([
-  // The letters are of the older form: debug, trace, information, notice, warning, error, critical.
+  // The letters are the legacy levels: debug, trace, info, notice, warning, error and critical.
   ...['debug', 'D', 'T'].map((name) => [name, 'debug'] as const),
   ...['info', 'I', 'N'].map((name) => [name, 'info'] as const),
   ...['warn', 'warning', 'W'].map((name) => [name, 'warning'] as const),
@@ -29,145 +28,149 @@ const levels = new Map<string, LogLine['level']>([
   ...['dpanic', 'panic', 'fatal', 'C'].map((name) => [name, 'fatal'] as const),
 ]);
 
-const levelOf = (name: string): LogLine['level'] => levels.get(name) ?? levels.get(name.toLowerCase()) ?? 'unknown';
+const parseLevel = (name: string): LogLine['level'] => levels.get(name) ?? levels.get(name.toLowerCase()) ?? 'unknown';
 
-/** ★ The forms in which etcd writes text. Each has the groups time and level; the rest of the line is given to `read`. */
-const forms: readonly {
-  readonly sign: RegExp;
-  readonly read: (rest: string, level: string, time: string, around: Around) => Said | undefined;
+/** etcd's text formats. Each regex captures the time and the level, and `read` gets the rest of the line. */
+const formats: readonly {
+  readonly regex: RegExp;
+  readonly read: (rest: string, level: string, time: string, meta: Around) => Said | undefined;
 }[] = [
-  // 3.3 and older, and 3.4 unless it is told otherwise.
-  { sign: /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,9}) ([CEWNIDT]) \| /, read: readMessage },
-  // What raft itself says there.
+  // The legacy format (capnslog) of 3.3 and older, which is still the default in 3.4.
+  { regex: /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{1,9}) ([CEWNIDT]) \| /, read: parseMessage },
+  // The raft library's own lines in those releases.
   {
-    sign: /^raft(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d) ([A-Z]{1,9}): /,
-    read: (...all) => ({ ...readMessage(...all), sign: 'etcd' }),
+    regex: /^raft(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d) ([A-Z]{1,9}): /,
+    read: (...args) => ({ ...parseMessage(...args), author: 'etcd' }),
   },
-  // zap for people: tabs between time, level, logger, caller, message and fields.
-  { sign: /^(\d[\w:.+-]{9,40})(?:\t| {2,8})(debug|info|warn|error|d?panic|fatal)(?:\t| {1,8})/i, read: readColumns },
+  // zap's console format, with tabs between time, level, logger, caller, message and fields.
+  { regex: /^(\d[\w:.+-]{9,40})(?:\t| {2,8})(debug|info|warn|error|d?panic|fatal)(?:\t| {1,8})/i, read: parseConsole },
 ];
 
-/** K3s has etcd in its process, and ends with this. */
-const lastOfK3s = /^time="([^"]{1,40})" level=fatal msg="(.{1,2000})"/;
+/** K3s embeds etcd, so this fatal line is etcd's exit too. */
+const k3sFatal = /^time="([^"]{1,40})" level=fatal msg="(.{1,2000})"/;
 
-/** A line in one of the forms of text, or one that Go prints at the end. */
-export function readText(text: string, around: Around): Said | undefined {
-  for (const { sign, read } of forms) {
-    const match = sign.exec(text);
-    if (match !== null) return read(text.slice(match[0].length), match[2] ?? '', match[1] ?? '', around);
+/** Parses one of the text formats, or Go's crash output. */
+export function readText(text: string, meta: Around): Said | undefined {
+  for (const { regex, read } of formats) {
+    const match = regex.exec(text);
+    if (match !== null) return read(text.slice(match[0].length), match[2] ?? '', match[1] ?? '', meta);
   }
-  const [, time = '', words] = (around.program === 'k3s' && lastOfK3s.exec(text)) || [];
-  if (words !== undefined) return readMessage(`k3s, and etcd in it: ${words}`, 'fatal', time, around);
+  const [, time = '', message] = (meta.program === 'k3s' && k3sFatal.exec(text)) || [];
+  if (message !== undefined) return parseMessage(`k3s, and etcd in it: ${message}`, 'fatal', time, meta);
   const crash = crashRank(text);
   if (crash === undefined) return undefined;
-  const { line, why } = readMessage(text.trim(), 'fatal', '', around);
-  return { line, why, crash };
+  const { line, reason } = parseMessage(text.trim(), 'fatal', '', meta);
+  return { line, reason, crash };
 }
 
-/** The message alone, as 3.3 and older write it to the journal, which has time and level for itself. */
-export function readBare(text: string, around: Around): Said | undefined {
-  if (isTrace(text) || likeEtcd.test(text.slice(0, 99))) return undefined;
-  // A piece of a line of JSON.
+/** 3.3 and older write only the message to the journal, which stores time and level separately. */
+export function readBare(text: string, meta: Around): Said | undefined {
+  if (isTrace(text) || etcdLike.test(text.slice(0, 99))) return undefined;
+  // A fragment of a JSON line.
   return /","[\w -]{1,40}":/.test(text)
-    ? { line: undefined, why: around.cut ?? 'form' }
-    : readMessage(text, '', '', around);
+    ? { line: undefined, reason: meta.truncation ?? 'form' }
+    : parseMessage(text, '', '', meta);
 }
 
-/** The marks of less, journalctl, nano and others. Some whole messages end so too. */
+/** The truncation markers of less, journalctl, nano and others. Some complete messages end the same way. */
 const pagerMark = /(?:(?<!<nil)>|\$|(?<!peer \w{1,16}|shutting down|etcd (?:member|proxy)|ing)\.\.\.)$|\u2026/;
-const inDuration = /(?:too long [([]|too high \[|duration of |timeout for )[^\s,)\]]*$/;
+const truncatedDuration = /(?:too long [([]|too high \[|duration of |timeout for )[^\s,)\]]*$/;
 
-function readMessage(rest: string, name: string, written: string, around: Around): Said {
+function parseMessage(rest: string, levelName: string, timeText: string, meta: Around): Said {
   const text = rest.trimEnd();
   const tail = text.slice(-60);
-  const mark = levelOf(name) === 'info' && tail.endsWith('...') ? -1 : tail.search(pagerMark);
-  const why = mark >= 0 ? 'pager' : (around.cut ?? (inDuration.test(tail) ? 'cut' : undefined));
+  const mark = parseLevel(levelName) === 'info' && tail.endsWith('...') ? -1 : tail.search(pagerMark);
+  const reason = mark >= 0 ? 'pager' : (meta.truncation ?? (truncatedDuration.test(tail) ? 'cut' : undefined));
   const end = mark < 0 ? text.length : text.length - tail.length + mark;
-  // The last word may be the beginning of a number.
-  const message = why === undefined ? text : text.slice(0, Math.max(0, text.lastIndexOf(' ', end)));
-  const [time, level, sign] = [
-    stampIn(written),
-    levelOf(name),
-    namesPackageOfEtcd(text) ? ('etcd' as const) : undefined,
-  ];
-  // What became of a request stands behind it.
+  // Drop the last word, which could be a truncated number.
+  const message = reason === undefined ? text : text.slice(0, Math.max(0, text.lastIndexOf(' ', end)));
+  const time = stampIn(timeText);
+  const level = parseLevel(levelName);
+  const author = namesPackageOfEtcd(text) ? 'etcd' : undefined;
+  // The outcome of a request follows its body, so truncation loses it.
   const isLost = /^(?:etcdserver: )?(?:read-only range )?request "/.test(text) && !message.includes(' took too long');
-  if (isLost || message === '' || (why !== undefined && level !== 'fatal' && !message.includes(' ')))
-    return { line: undefined, time, sign, why: why ?? 'cut' };
-  const line = { level, message: copyOf(kept(message)), fields: {} };
-  return { line, time, sign, why, crash: level === 'fatal' ? logged : undefined };
+  if (isLost || message === '' || (reason !== undefined && level !== 'fatal' && !message.includes(' ')))
+    return { line: undefined, time, author, reason: reason ?? 'cut' };
+  const line = { level, message: copyOf(redact(message)), fields: {} };
+  return { line, time, author, reason, crash: level === 'fatal' ? logged : undefined };
 }
 
-function readColumns(rest: string, level: string, ts: string, around: Around): Said | undefined {
+function parseConsole(rest: string, level: string, ts: string, meta: Around): Said | undefined {
   const start = rest.search(/(?:\t| {2})\{"/);
   const columns = (start < 0 ? rest : rest.slice(0, start)).trim().split(/\t| {2,8}/, 9);
-  const at = columns.findIndex((column) => /^\S{1,200}\.go:\d+$/.test(column));
-  const [logger, caller, msg] = [columns[at - 1], columns[at], columns.slice(at + 1).join(' ')];
-  const found = start < 0 ? undefined : objectAt(rest.slice(start).trim());
-  const isCut = start < 0 ? pagerMark.test(rest.slice(-60)) : found?.rest === undefined;
-  const why = around.cut ?? (isCut ? cutWhy(rest) : undefined);
-  const message = start < 0 && why !== undefined ? '' : copyOf(msg);
-  return readZap(
-    { ...found?.object, level, ts, logger, caller: caller && copyOf(caller), msg: message },
-    why ?? (message ? undefined : 'cut'),
-  );
+  const index = columns.findIndex((column) => /^\S{1,200}\.go:\d+$/.test(column));
+  const [logger, caller, msg] = [columns[index - 1], columns[index], columns.slice(index + 1).join(' ')];
+  const json = start < 0 ? undefined : objectAt(rest.slice(start).trim());
+  const isTruncated = start < 0 ? pagerMark.test(rest.slice(-60)) : json?.rest === undefined;
+  const reason = meta.truncation ?? (isTruncated ? cutWhy(rest) : undefined);
+  const message = start < 0 && reason !== undefined ? '' : copyOf(msg);
+  const object = { ...json?.object, level, ts, logger, caller: caller && copyOf(caller), msg: message };
+  return readZap(object, reason ?? (message ? undefined : 'cut'));
 }
 
-/** Why a line of JSON has no end. */
 export const cutWhy = (text: string): UnreadWhy =>
   /(?:[>$]|\.\.\.)\s{0,9}$|\u2026/.test(text.slice(-60)) ? 'pager' : 'cut';
 
-/** A line of zap, which etcd writes since 3.4; `why` says that it is cut off, `isOfEtcd` that its envelope names etcd. */
-export function readZap(object: LogObject, why: UnreadWhy | undefined, isOfEtcd = false): Said | undefined {
+/** Parses a zap line (3.4 and later). `reason` is set if it is truncated, and `isEtcd` if its envelope names etcd. */
+export function readZap(object: LogObject, reason: UnreadWhy | undefined, isEtcd = false): Said | undefined {
   const { level, ts, msg, logger } = object;
+  const fields = collectFields(object);
+  // The etcd client of an embedded kube-apiserver logs in the same format.
+  if (logger === 'etcd-client' || fields.caller?.includes('retry_interceptor.go')) return undefined;
+  const time = ts === undefined ? undefined : stampIn(stringify(ts).slice(0, 60));
+  const author = guessAuthor(object, fields);
+  if (typeof level !== 'string' || typeof msg !== 'string' || msg === '') {
+    const isEtcdLike =
+      author === 'etcd' || (reason === undefined ? isEtcd && ts !== undefined : (level ?? ts) !== undefined);
+    if (!isEtcdLike) return undefined;
+    return { line: undefined, time, reason: reason ?? 'form', author: author === 'etcd' ? author : undefined };
+  }
+  const line = { level: parseLevel(level), message: redact(msg), fields };
+  return { line, time, author, reason, crash: line.level === 'fatal' ? logged : undefined };
+}
+
+function guessAuthor({ level, ts }: LogObject, fields: LogLine['fields']): Said['author'] {
+  if (hasSignOfEtcd(fields)) return 'etcd';
+  const hasDefaultTime = ts === undefined ? !fields.time : typeof ts === 'string';
+  return typeof level === 'string' && levels.has(level) && hasDefaultTime ? undefined : 'other';
+}
+
+function collectFields(object: LogObject): Record<string, string> {
   const fields: Record<string, string> = {};
   for (const name in object) {
     if (name === 'level' || name === 'ts' || name === 'msg' || name === 'logger' || object[name] === undefined)
       continue;
-    fields[name] = kept(textOf(object[name]));
+    fields[name] = redact(stringify(object[name]));
   }
-  // The client of a kube-apiserver in the same process logs in the same form.
-  if (logger === 'etcd-client' || fields.caller?.includes('retry_interceptor.go')) return undefined;
-  const time = ts === undefined ? undefined : stampIn(textOf(ts).slice(0, 60));
-  const isUsual =
-    typeof level === 'string' && levels.has(level) && (ts === undefined ? !fields.time : typeof ts === 'string');
-  const sign = hasSignOfEtcd(fields) ? 'etcd' : isUsual ? undefined : 'other';
-  if (typeof level !== 'string' || typeof msg !== 'string' || msg === '') {
-    const isLike = sign === 'etcd' || (why === undefined ? isOfEtcd && ts !== undefined : (level ?? ts) !== undefined);
-    return isLike ? { line: undefined, time, why: why ?? 'form', sign: sign === 'etcd' ? sign : undefined } : undefined;
-  }
-  const line = { level: levelOf(level), message: kept(msg), fields };
-  return { line, time, sign, why, crash: line.level === 'fatal' ? logged : undefined };
+  return fields;
 }
 
-const likeEtcd =
+const etcdLike =
   /^\[[\w.]{1,12} blob data\]$|\blevel(?:&quot;|[\\"'\u201c\u201d]){1,9} ?(?::|=>)|\d\d:\d\d\.\d{6}\s{1,9}[CEWNID]\b|^\{\\{0,9}"l(?:e(?:v(?:el?)?)?)?\W{0,4}$/;
 
-/** A line in none of the forms that may be etcd's all the same. */
-export function readUnknown(text: string, around: Around): Said | undefined {
-  const beginning = text.slice(0, 2000);
-  // A collector may put much before the line.
-  const later = text.indexOf('caller', 1900);
-  const sign = namesCallerOfEtcd(later < 0 ? beginning : beginning + text.slice(later, later + 200))
-    ? 'etcd'
-    : undefined;
-  if (around.cut === undefined && sign === undefined && !likeEtcd.test(beginning)) return undefined;
-  const isCut = cutWhy(text) === 'pager' || (text.startsWith('{') && !text.includes('}'));
-  return { line: undefined, sign, why: around.cut ?? (isCut ? cutWhy(text) : 'form') };
+/** Detects a line that matches no format but might still be etcd's. */
+export function readUnknown(text: string, meta: Around): Said | undefined {
+  const head = text.slice(0, 2000);
+  // A log collector can add a long prefix.
+  const index = text.indexOf('caller', 1900);
+  const author = namesCallerOfEtcd(index < 0 ? head : head + text.slice(index, index + 200)) ? 'etcd' : undefined;
+  if (meta.truncation === undefined && author === undefined && !etcdLike.test(head)) return undefined;
+  const isTruncated = cutWhy(text) === 'pager' || (text.startsWith('{') && !text.includes('}'));
+  return { line: undefined, author, reason: meta.truncation ?? (isTruncated ? cutWhy(text) : 'form') };
 }
 
-function textOf(value: unknown): string {
+function stringify(value: unknown): string {
   if (typeof value === 'string') return value;
   try {
     return JSON.stringify(value);
   } catch {
-    // It is nested too deep.
+    // The value is nested too deeply.
     return '';
   }
 }
 
-/** A text without the value of a key, which releases before 3.3.9 wrote out. */
-const kept = (text: string): string =>
-  text.includes('value:') ? copyOf(shorten(text.replace(written, 'value:...'))) : shorten(text);
+/** Removes the values of keys, which releases before 3.3.9 logged. */
+const redact = (text: string): string =>
+  text.includes('value:') ? copyOf(shorten(text.replace(loggedValue, 'value:...'))) : shorten(text);
 
-const written = /\bvalue:\\*".*?(?=(?<!\\)" (?:with result|took too long)|$)/gs;
+const loggedValue = /\bvalue:\\*".*?(?=(?<!\\)" (?:with result|took too long)|$)/gs;

@@ -1,107 +1,153 @@
-import { aroundLine, type Block, beginningOf, longestLine, plainText } from './around.ts';
+import { type Around, aroundLine, type Block, beginningOf, longestLine, plainText, type TakeRecord } from './around.ts';
 import { beginsLine } from './envelopes.ts';
-import { beginsJournalFields, createJournalFields } from './journal-fields.ts';
 import { beginsDocument, createJsonDocument, type JsonDocument } from './json-document.ts';
 import { createTable, headingIn } from './table.ts';
 import type { Unwrapper } from './unwrap.ts';
 import { createWrapped, narrowest, widthOf } from './wrapped.ts';
 
-/** Is given a text piece by piece. */
-export type TextReader = { readonly write: (piece: string) => void; readonly end: () => void };
+export type TextReader = { readonly write: (chunk: string) => void; readonly end: () => void };
 
-/** So many lines are looked at together, for the width of a terminal. */
-const mostLines = 256;
-/** Above a table there may be a few lines that say what it is. */
-const lastHeading = 20;
+/** Lines are batched to detect the width at which a terminal wrapped them. */
+const batchLines = 256;
+/** A few lines of description can precede a table header. */
+const maxHeaderLine = 20;
 
-/** What a loss of power and logrotate leave in a file. The journal's export has fewer in a row. */
-const zeros = '\0'.repeat(8);
+/** Power loss and logrotate leave runs of NUL bytes. The journal's export format has only shorter runs. */
+const nulRun = '\0'.repeat(8);
 
-/** Finds the records of a text: most are one line, some have several, and one line may have millions. */
+/** Splits text into records. Most are one line, some span several, and one line of JSON can hold millions. */
 export function createLayout(unwrapper: Unwrapper): TextReader {
-  const wrapped = createWrapped((line, at) => unwrapper.line(line, aroundLine(at)));
+  const joiner = createWrapped((line, number) => unwrapper.line(line, aroundLine(number)));
   let block: Block | undefined;
   let width: number | undefined;
   let lines: string[] = [];
   let [size, lineNumber] = [0, 0];
-  let rest = '';
-  let [isQuote, lengthBefore] = [false, 0];
-  /** Where the pieces go of a line that is not held. */
-  let long: Pick<JsonDocument, 'write' | 'end'> | undefined;
+  let partial = '';
+  let [isQuote, previousLength] = [false, 0];
+  /** Receives the chunks of a line that is too long to buffer. */
+  let overflow: Pick<JsonDocument, 'write' | 'end'> | undefined;
 
   function endRecord(): void {
-    wrapped.end();
+    joiner.end();
     block?.end();
     block = undefined;
   }
 
   function read(line: string): void {
     lineNumber += 1;
-    if (block === undefined ? wrapped.take(line, width) : block.take(line, lineNumber)) return;
+    if (block === undefined ? joiner.consume(line, width) : block.consume(line, lineNumber)) return;
     endRecord();
     if (beginsDocument(line)) block = createJsonDocument(unwrapper.text);
     else if (beginsJournalFields(line)) block = createJournalFields(unwrapper.record);
-    if (block?.take(line, lineNumber)) return;
-    const heading = lineNumber <= lastHeading ? headingIn(line) : undefined;
-    if (heading === undefined) wrapped.begin(line, lineNumber);
-    else block = createTable(heading, unwrapper.record, unwrapper.text);
+    if (block?.consume(line, lineNumber)) return;
+    const header = lineNumber <= maxHeaderLine ? headingIn(line) : undefined;
+    if (header === undefined) joiner.begin(line, lineNumber);
+    else block = createTable(header, unwrapper.record, unwrapper.text);
   }
 
-  function readLines(): void {
-    const all = lines;
+  function flushBatch(): void {
+    const batch = lines;
     [lines, size] = [[], 0];
-    width = widthOf(all, width);
-    for (const line of all) read(line);
+    width = widthOf(batch, width);
+    for (const line of batch) read(line);
   }
 
-  function add(piece: string): void {
-    if (long === undefined) rest += piece;
-    else long.write(piece, lineNumber);
-    if (rest.length <= longestLine) return;
-    readLines();
-    wrapped.end();
+  function add(chunk: string): void {
+    if (overflow === undefined) partial += chunk;
+    else overflow.write(chunk, lineNumber);
+    if (partial.length <= longestLine) return;
+    flushBatch();
+    joiner.end();
     lineNumber += 1;
-    const beginning = beginningOf(rest);
-    if (/^\s*[[{]\s*["[{]/.test(beginning)) long = createJsonDocument(unwrapper.text);
-    else unwrapper.line(plainText(beginning), aroundLine(lineNumber, 'too-long'));
-    long ??= { write: () => undefined, end: () => undefined };
-    long.write(rest, lineNumber);
-    rest = '';
+    const head = beginningOf(partial);
+    if (/^\s*[[{]\s*["[{]/.test(head)) overflow = createJsonDocument(unwrapper.text);
+    else unwrapper.line(plainText(head), aroundLine(lineNumber, 'too-long'));
+    overflow ??= { write: () => undefined, end: () => undefined };
+    overflow.write(partial, lineNumber);
+    partial = '';
   }
 
   function endLine(): void {
-    if (long === undefined) {
-      const line = plainText(rest.includes(zeros) ? rest.replace(/\0{8,}/g, '') : rest);
-      // As a mail and Markdown quote it; the rest of a wrapped line may begin so too.
+    if (overflow === undefined) {
+      const line = plainText(partial.includes(nulRun) ? partial.replace(/\0{8,}/g, '') : partial);
+      // Email and Markdown quote with `>`, but the continuation of a wrapped line can start with it too.
       const quoted = line.startsWith('>') ? line.replace(/^(?:> ?){1,9}/, '') : undefined;
       isQuote =
         quoted !== undefined &&
-        (isQuote || lengthBefore < narrowest || (quoted !== '' && beginsLine(quoted)) || quoted.includes('"level"'));
-      lengthBefore = line.length;
+        (isQuote || previousLength < narrowest || (quoted !== '' && beginsLine(quoted)) || quoted.includes('"level"'));
+      previousLength = line.length;
       lines.push(isQuote ? (quoted ?? line) : line);
       size += line.length;
-      if (lines.length >= mostLines || size > longestLine) readLines();
+      if (lines.length >= batchLines || size > longestLine) flushBatch();
     }
-    long?.end();
-    long = undefined;
-    rest = '';
+    overflow?.end();
+    overflow = undefined;
+    partial = '';
   }
 
   return {
-    write(piece) {
+    write(chunk) {
       let from = 0;
-      for (let end = piece.indexOf('\n'); end >= 0; end = piece.indexOf('\n', from)) {
-        add(piece.slice(from, end));
+      for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
+        add(chunk.slice(from, end));
         endLine();
         from = end + 1;
       }
-      add(piece.slice(from));
+      add(chunk.slice(from));
     },
     end() {
-      if (rest !== '' || long !== undefined) endLine();
-      readLines();
+      if (partial !== '' || overflow !== undefined) endLine();
+      flushBatch();
       endRecord();
       unwrapper.end();
+    },
+  };
+}
+
+const journalHeader = /^(?:__CURSOR=|__REALTIME_TIMESTAMP=|[A-Z][a-z]{2} (\d{4}-\d\d-\d\d [\d:.]{8,18} \S{1,9}) \[s=)/;
+const journalField = /^(?: {4})?([A-Z_][A-Z\d_]{1,63})(=|$)/;
+const maxJournalFields = 200;
+
+/** Whether the line starts an entry of `journalctl -o verbose` or `-o export`. */
+export const beginsJournalFields = (line: string): boolean => journalHeader.test(line);
+
+/** Parses one such entry, which has one line per field. */
+export function createJournalFields(emit: TakeRecord): Block {
+  const fields = new Map<string, string>();
+  let meta: Around | undefined;
+  let [lastField, isBinary, isVerbose, size] = ['', false, false, 0];
+
+  function append(name: string, text: string): void {
+    size += text.length + 1;
+    lastField = name;
+    if (size > longestLine && meta !== undefined) meta.truncation = 'too-long';
+    else if (fields.size < maxJournalFields || fields.has(name)) fields.set(name, (fields.get(name) ?? '') + text);
+  }
+
+  return {
+    consume(line, lineNumber) {
+      const [header, time] = journalHeader.exec(line) ?? [];
+      if (meta !== undefined && header !== undefined && !(lastField === '__CURSOR' && line.startsWith('__R')))
+        return false;
+      meta ??= aroundLine(lineNumber);
+      const [head, name, separator] = journalField.exec(line) ?? [];
+      if (time !== undefined) {
+        isVerbose = true;
+        append('time', time);
+      } else if (head !== undefined && name !== undefined) {
+        isBinary = separator === '';
+        fields.delete(name);
+        append(name, line.slice(head.length));
+      } else if (isBinary) append(lastField, `\n${line}`);
+      else if (isVerbose && line.startsWith('     ')) append(lastField, `\n${line.slice(lastField.length + 5)}`);
+      else return line === '';
+      return true;
+    },
+    end() {
+      // A value that contains a newline is prefixed with its eight-byte length.
+      const text = fields.get('MESSAGE') ?? '';
+      fields.set('MESSAGE', text.slice(text.lastIndexOf('\0', 10) + 1));
+      if (meta !== undefined) emit(Object.fromEntries(fields), meta, '');
     },
   };
 }

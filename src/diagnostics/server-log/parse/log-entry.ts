@@ -1,40 +1,61 @@
-import type { LogLine } from '../line.ts';
+import { dayMs } from '../../../model/basics/clock.ts';
+import { hostOffset, shownNear, stampIn } from './stamp.ts';
 
-/** What one line of a log turned out to be, once what stands around it is taken off. */
-export type LogEntry = EtcdEntry | OtherEntry | UnreadEntry;
+/** A classified log line, without its envelopes. */
+export type LogEntry = EtcdEntry | OtherEntry | UnparsedEntry;
 
-type Entry = {
-  /** The pod, container or host that it comes from, where what stands around it says so. */
+type BaseEntry = {
+  /** The pod, container or host, if an envelope names it. */
   readonly source?: string | undefined;
 };
 
-/** A line of etcd, or what Go or etcd printed as it ended. */
-type EtcdEntry = Entry & {
+/** A line that etcd logged, or its crash output. */
+type EtcdEntry = BaseEntry & {
   readonly kind: 'etcd';
   readonly line: LogLine;
-  /** Its end is cut off: it has its level, time and message, and may lack fields. */
+  /** A truncated line has its level, time and message, but can lack fields. */
   readonly isCut?: boolean | undefined;
 };
 
-/** A line of another program, such as systemd, the kernel or the API server. */
-type OtherEntry = Entry & {
+/** A line from another program, such as systemd, the kernel or the API server. */
+type OtherEntry = BaseEntry & {
   readonly kind: 'other';
-  /** What the program wrote, without what stands around it. */
   readonly text: string;
-  /** `systemd`, `kernel`, `k3s`; undefined where nothing names it. */
+  /** For example, `systemd`, `kernel` or `k3s`. */
   readonly program?: string | undefined;
-  /** Wall ms. */
+  /** Epoch ms. */
   readonly at?: number | undefined;
 };
 
-/** A line that looks like one of etcd and was not understood. */
-type UnreadEntry = Entry & {
+/** A line that looks like etcd's but could not be parsed. */
+type UnparsedEntry = BaseEntry & {
   readonly kind: 'unread';
   readonly why: UnreadWhy;
-  /** Counted from 1. */
+  /** 1-based. */
   readonly lineNumber: number;
   readonly at?: number | undefined;
 };
 
-/** `pager`: cut at the width of a screen, with a mark. `cut`: without one. `too-long`: above what is read of a line. `form`: whole, in a form that is not known. */
+/**
+ * These values appear in JSON output. `pager` is truncated with a marker, and `cut` without one. `too-long` exceeds the
+ * line length limit. `form` is complete, but in an unknown format.
+ */
 export type UnreadWhy = 'pager' | 'cut' | 'too-long' | 'form';
+
+/** One line of etcd's server log. */
+export type LogLine = {
+  /** Epoch ms. Undefined if neither the line nor its envelope has a timestamp. */
+  readonly at?: number | undefined;
+  readonly level: 'debug' | 'info' | 'warning' | 'error' | 'fatal' | 'unknown';
+  readonly message: string;
+  /** Empty in the legacy (capnslog) format, which has everything in the message. */
+  readonly fields: Readonly<Record<string, string>>;
+};
+
+/** Parses the first timestamp to epoch ms. Assumes the local zone and the last twelve months where unspecified. */
+export function timeOf(text: string, now = Date.now()): number | undefined {
+  const timestamp = stampIn(text);
+  if (timestamp === undefined) return undefined;
+  const clockMs = shownNear(timestamp, now - 182 * dayMs);
+  return clockMs - (timestamp.offset ?? hostOffset(clockMs));
+}

@@ -8,55 +8,52 @@ import { createUnwrapper } from './unwrap.ts';
 
 export type { LogOrigin };
 
-/**
- * Gives each line of one log to `take`, in the order of the text; when the text fails, all up to there. Returns what it had to fill in, such as a
- * year, in sentences.
- */
+/** Emits the entries of one log in order, up to any read error. Returns notes on assumed years and time zones. */
 export async function readEntries(
   text: AsyncIterable<string>,
   origin: LogOrigin,
-  take: (entry: LogEntry) => void,
+  emit: (entry: LogEntry) => void,
 ): Promise<readonly string[]> {
-  const reader = createEntryReader(origin, take);
+  const reader = createEntryReader(origin, emit);
   try {
-    for await (const piece of text) reader.write(piece);
+    for await (const chunk of text) reader.write(chunk);
   } finally {
     reader.end();
   }
   return reader.notes();
 }
 
-/** The same for one who has the pieces at hand. A text is parted into records, they are unwrapped, and what is inside is settled. */
+/** The synchronous pipeline, which splits text into records, strips their envelopes and classifies the lines. */
 export function createEntryReader(
   origin: LogOrigin,
-  take: (entry: LogEntry) => void,
+  emit: (entry: LogEntry) => void,
 ): TextReader & { readonly notes: () => readonly string[] } {
   const times = createTimes(origin);
-  const names = { programOf: remembered(programOf), sourceOf: remembered((name) => name) };
-  const settler = createSettler(times, names, take);
-  const layout = createLayout(createUnwrapper(names.programOf, settler.add));
+  const names = { getProgram: memoize(programOf), internSource: memoize((name) => name) };
+  const classifier = createSettler(times, names, emit);
+  const splitter = createLayout(createUnwrapper(names.getProgram, classifier.add));
   return {
-    write: layout.write,
+    write: splitter.write,
     end() {
-      layout.end();
-      settler.end();
+      splitter.end();
+      classifier.end();
     },
     notes: times.notes,
   };
 }
 
-const mostNames = 1000;
+const maxCacheSize = 1000;
 
 /** A log has few names and many lines. */
-function remembered<Value>(make: (name: string) => Value): (name: string) => Value {
-  const known = new Map<string, Value>();
+function memoize<Value>(compute: (name: string) => Value): (name: string) => Value {
+  const cache = new Map<string, Value>();
   return (name) => {
-    const found = known.get(name);
-    if (found !== undefined) return found;
-    if (known.size >= mostNames) known.clear();
+    const cached = cache.get(name);
+    if (cached !== undefined) return cached;
+    if (cache.size >= maxCacheSize) cache.clear();
     const copy = copyOf(name);
-    const value = make(copy);
-    known.set(copy, value);
+    const value = compute(copy);
+    cache.set(copy, value);
     return value;
   };
 }

@@ -4,8 +4,8 @@ import { stampIn } from './stamp.ts';
 
 type Role = keyof Names | 'line' | 'time' | 'stream' | 'part' | 'last';
 
-/** ★ The keys of the records in which Docker, journalctl, Fluent Bit, Loki, Elasticsearch and others keep a line. Of each row the first counts. */
-const keys: Readonly<Record<Role, readonly string[]>> = {
+/** The record keys of Docker, journalctl, Fluent Bit, Loki, Elasticsearch and others, in order of precedence. */
+const keysByRole: Readonly<Record<Role, readonly string[]>> = {
   line: ['log', 'line', 'message', '@message', 'textpayload', 'body', 'content', '_raw', '_msg', 'short_message'],
   time: ['__realtime_timestamp', 'tsns', 'time', 'timestamp', '@timestamp', '_time', 'date', 'ts'],
   pod: ['pod', 'pod_name', 'pod.name'],
@@ -30,92 +30,95 @@ const keys: Readonly<Record<Role, readonly string[]>> = {
 };
 
 const roles = new Map(
-  Object.entries(keys).flatMap(([role, names]) => names.map((name, rank) => [name, { role: role as Role, rank }])),
+  Object.entries(keysByRole).flatMap(([role, names]) =>
+    names.map((name, rank) => [name, { role: role as Role, rank }]),
+  ),
 );
 
 /** Keys that only group others. */
-const groups = /^(?:(?:_source|fields|labels|stream|kubernetes|k8s|resource|attributes|attrs)(?:\.|$))+/;
+const groupPrefix = /^(?:(?:_source|fields|labels|stream|kubernetes|k8s|resource|attributes|attrs)(?:\.|$))+/;
 
 /** A log has few keys and many records. */
-const shortNames = new Map<string, string>();
+const keyCache = new Map<string, string>();
 
-function shortName(key: string): string {
-  const known = shortNames.get(key);
-  if (known !== undefined || key.length > 99) return known ?? '?';
-  if (shortNames.size > 1000) shortNames.clear();
-  const name = key.toLowerCase().replace(groups, '');
-  shortNames.set(key, name);
+function normalizeKey(key: string): string {
+  const cached = keyCache.get(key);
+  if (cached !== undefined || key.length > 99) return cached ?? '?';
+  if (keyCache.size > 1000) keyCache.clear();
+  const name = key.toLowerCase().replace(groupPrefix, '');
+  keyCache.set(key, name);
   return name;
 }
 
-/** Whether a column of this name has the line, or the message of one. */
+/** Whether a column with this name holds the log line or its message. */
 export const holdsLine = (key: string): boolean =>
-  roles.get(shortName(key))?.role === 'line' || key === 'msg' || key === '_source';
+  roles.get(normalizeKey(key))?.role === 'line' || key === 'msg' || key === '_source';
 
-/** Whether this is etcd's own object, to which no collector has added its keys. */
+/** Whether this is etcd's own object, without keys added by a log collector. */
 export const isBare = (object: LogObject): boolean =>
   object.msg !== undefined &&
   (object.kubernetes ?? object.stream ?? object['@timestamp'] ?? object.log ?? object.date) === undefined &&
   (object.container_name ?? object.container ?? object.pod ?? object.time ?? object.Time) === undefined;
 
-/** Notes what a record says of its line. Returns the line: as text, or as an object where a collector has parsed it. */
-export function openRecord(record: LogObject, around: Around): string | LogObject | undefined {
-  const found: Found = {};
-  collect(record, '', 0, found);
-  const text = (role: Role) => {
-    const value = found[role]?.value;
+/** Copies the record's metadata to `meta`. Returns its line, as an object if a collector has already parsed it. */
+export function openRecord(record: LogObject, meta: Around): string | LogObject | undefined {
+  const fields: RecordFields = {};
+  collectFields(record, '', 0, fields);
+  const getText = (role: Role) => {
+    const value = fields[role]?.value;
     return typeof value === 'object' || value === undefined ? undefined : String(value).slice(0, 1000);
   };
-  const [program, stream, part] = [text('program'), text('stream'), text('part')];
-  const [host, pod, container] = [text('host'), text('pod'), text('container')];
-  noteNames(around, { host, pod, container, program, pid: text('pid'), path: text('path') });
-  around.time = stampIn(text('time') ?? '') ?? around.time;
-  around.isSystemLog ||= program !== undefined && container === undefined;
-  // Without --all, journalctl leaves out a long message.
-  if (record.MESSAGE === null) around.cut = 'too-long';
-  const line = record.MESSAGE === null ? '' : found.line?.value;
-  if (found.zap !== undefined && !(typeof line === 'string' && line.includes('"msg"'))) return ownKeysOf(found.zap);
+  const [program, stream, part] = [getText('program'), getText('stream'), getText('part')];
+  const [host, pod, container] = [getText('host'), getText('pod'), getText('container')];
+  noteNames(meta, { host, pod, container, program, pid: getText('pid'), path: getText('path') });
+  meta.time = stampIn(getText('time') ?? '') ?? meta.time;
+  meta.isSyslog ||= program !== undefined && container === undefined;
+  // Without --all, journalctl omits long messages.
+  if (record.MESSAGE === null) meta.truncation = 'too-long';
+  const line = record.MESSAGE === null ? '' : fields.line?.value;
+  if (fields.zap !== undefined && !(typeof line === 'string' && line.includes('"msg"')))
+    return omitCollectorKeys(fields.zap);
   if (typeof line !== 'string') return undefined;
-  if (record.caller !== undefined && !line.startsWith('{')) return { ...ownKeysOf(record), msg: copyOf(line) };
-  around.stream = stream ?? '';
-  // Docker marks nothing: a part has no line end.
-  const isOfDocker =
+  if (record.caller !== undefined && !line.startsWith('{')) return { ...omitCollectorKeys(record), msg: copyOf(line) };
+  meta.stream = stream ?? '';
+  // Docker has no marker for a partial line, other than the missing newline.
+  const isDocker =
     stream !== undefined &&
     record.log === line &&
     record.time !== undefined &&
     Object.keys(record).length <= (record.attrs ? 4 : 3);
-  around.isPart = isOfDocker
+  meta.isPart = isDocker
     ? !line.endsWith('\n')
-    : /^(?:P|true|line-max)$/.test(part ?? '') && text('last') !== 'true';
+    : /^(?:P|true|line-max)$/.test(part ?? '') && getText('last') !== 'true';
   return line;
 }
 
-type Found = { [role in Role]?: { readonly rank: number; readonly value: unknown } } & { zap?: LogObject };
+type RecordFields = { [role in Role]?: { readonly rank: number; readonly value: unknown } } & { zap?: LogObject };
 
-function collect(object: LogObject, path: string, depth: number, found: Found): void {
-  if (object.msg !== undefined && object.level !== undefined) found.zap ??= object;
+function collectFields(object: LogObject, path: string, depth: number, fields: RecordFields): void {
+  if (object.msg !== undefined && object.level !== undefined) fields.zap ??= object;
   for (const key in object) {
-    const name = shortName(path + key);
-    const value = plainValue(name, object[key]);
-    // A group in Loki's answers, a plain value elsewhere.
-    const known = roles.get(key === 'stream' ? key : name);
-    if (isObject(value) && depth < 4) collect(value, name === '' ? '' : `${name}.`, depth + 1, found);
-    if (known === undefined || value === null || isObject(value)) continue;
-    if (known.rank < (found[known.role]?.rank ?? Number.POSITIVE_INFINITY))
-      found[known.role] = { rank: known.rank, value };
+    const name = normalizeKey(path + key);
+    const value = normalizeValue(name, object[key]);
+    // `stream` is an object in Loki's responses, and a scalar elsewhere.
+    const match = roles.get(key === 'stream' ? key : name);
+    if (isObject(value) && depth < 4) collectFields(value, name === '' ? '' : `${name}.`, depth + 1, fields);
+    if (match === undefined || value === null || isObject(value)) continue;
+    if (match.rank < (fields[match.role]?.rank ?? Number.POSITIVE_INFINITY))
+      fields[match.role] = { rank: match.rank, value };
   }
 }
 
-/** journalctl writes a text with unusual characters as its bytes, Elasticsearch each field as a list, and a table has objects as text. */
-function plainValue(name: string, value: unknown): unknown {
+/** Unwraps journalctl's byte arrays, Elasticsearch's single-value arrays, and JSON objects in table cells. */
+function normalizeValue(name: string, value: unknown): unknown {
   if (name === '' && typeof value === 'string' && value.startsWith('{')) return parsed(value);
   if (!Array.isArray(value)) return value;
   return name === 'message' && value.every(Number.isInteger) ? Buffer.from(value).toString() : value[0];
 }
 
-const ownKeysOf = (object: LogObject): LogObject =>
+const omitCollectorKeys = (object: LogObject): LogObject =>
   Object.fromEntries(
     Object.entries(object)
-      .filter(([key]) => key === 'ts' || !(shortName(key) === '' || roles.has(shortName(key))))
+      .filter(([key]) => key === 'ts' || !(normalizeKey(key) === '' || roles.has(normalizeKey(key))))
       .map(([key, value]) => [key, typeof value === 'string' ? copyOf(value) : value]),
   );

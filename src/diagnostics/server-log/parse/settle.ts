@@ -6,125 +6,126 @@ import { isShared, type Program, showsServer } from './programs.ts';
 import { klogStamp } from './stamp.ts';
 import type { Stamps, Times } from './times.ts';
 
-/** A line that waits for those after it: they may tell its year, its zone, whose it is, and more of its crash. */
-type Held = Stamps & {
+/** A line is buffered because later lines can reveal its year, time zone or program, or more about its crash. */
+type PendingLine = Stamps & {
   readonly text: string;
   readonly lineNumber: number;
   readonly program: Program | undefined;
   readonly source: string | undefined;
-  /** One process, as far as the log tells. */
+  /** Identifies the process, as far as the log allows. */
   readonly writer: string;
-  said: Said | undefined;
+  parsed: Said | undefined;
 };
 
-/** The lines of one crash so far, and the one that stands for it. */
-type Crash = { best: Held; readonly ranks: Set<number>; isLeft: boolean };
+/** `best` is the most informative line so far. `isInterrupted` is set once a normal line follows. */
+type Crash = { best: PendingLine; readonly ranks: Set<number>; isInterrupted: boolean };
 
-const mostHeld = 2000;
-const mostHeldCharacters = 8 * 1024 * 1024;
-const mostWriters = 10_000;
-/** A trace of the API server has its time behind a long heading. */
-const longestOther = 16 * 1024;
-const crashMs = 5000;
+const maxPending = 2000;
+const maxPendingChars = 8 * 1024 * 1024;
+const maxWriters = 10_000;
+/** An API server trace has its duration after a long header. */
+const maxOtherLineChars = 16 * 1024;
+const sameCrashMs = 5000;
 
-/** Makes entries of lines. */
-export type Settler = {
-  readonly add: (text: string, around: Around, said: Said | undefined) => void;
-  readonly end: () => void;
-};
-
-/** Decides whose each line is and when it was written, and gives it to `take` in its turn. */
+/** Determines the program and time of each line, and emits the entries in input order. */
 export function createSettler(
   times: Times,
-  names: { readonly programOf: (name: string) => Program; readonly sourceOf: (name: string) => string },
-  take: (entry: LogEntry) => void,
-): Settler {
-  let held: Held[] = [];
+  names: { readonly getProgram: (name: string) => Program; readonly internSource: (name: string) => string },
+  emit: (entry: LogEntry) => void,
+) {
+  let pending: PendingLine[] = [];
   let size = 0;
-  /** Those whose name says nothing, and who have written what only etcd writes. */
-  const etcds = new Set<string>();
+  /** Writers with an unknown program name that have logged a line unique to etcd. */
+  const etcdWriters = new Set<string>();
   const crashes = new Map<string, Crash>();
 
-  function isOfEtcd({ program, writer }: Held, { sign, crash }: Said): boolean {
-    if (program === undefined) return sign !== 'other';
-    if (program.kind !== 'open') return program.kind === 'etcd' || (program.kind === 'around' && sign !== 'other');
-    return sign === 'etcd' || (etcds.has(writer) && (!isShared(program.name) || (crash ?? logged) !== logged));
+  function isFromEtcd({ program, writer }: PendingLine, { author, crash }: Said): boolean {
+    if (program === undefined) return author !== 'other';
+    if (program.kind !== 'unknown')
+      return program.kind === 'etcd' || (program.kind === 'embedding' && author !== 'other');
+    return author === 'etcd' || (etcdWriters.has(writer) && (!isShared(program.name) || (crash ?? logged) !== logged));
   }
 
-  /** Of the lines that tell of one crash, leaves only the one that says most as a line of etcd. */
-  function followCrash(line: Held, rank: number | undefined): void {
+  /** Keeps only the most informative line of a crash as an etcd line. */
+  function trackCrash(line: PendingLine, rank: number | undefined): void {
     const crash = crashes.get(line.writer);
     if (rank === undefined) {
-      if (crash !== undefined) crash.isLeft = true;
+      if (crash !== undefined) crash.isInterrupted = true;
     } else if (crash === undefined || !isSameCrash(crash, line, rank)) {
-      if (crashes.size >= mostWriters) crashes.clear();
-      crashes.set(line.writer, { best: line, ranks: new Set([rank]), isLeft: false });
+      if (crashes.size >= maxWriters) crashes.clear();
+      crashes.set(line.writer, { best: line, ranks: new Set([rank]), isInterrupted: false });
     } else {
       const isBetter = rank < Math.min(...crash.ranks);
-      (isBetter ? crash.best : line).said = undefined;
+      (isBetter ? crash.best : line).parsed = undefined;
       if (isBetter) crash.best = line;
       crash.ranks.add(rank);
     }
   }
 
-  function give(line: Held): void {
-    const { said, source, text, lineNumber } = line;
+  function emitLine(line: PendingLine): void {
+    const { parsed, source, text, lineNumber } = line;
     if (crashes.size > 0 && crashes.get(line.writer)?.best === line) crashes.delete(line.writer);
-    if (said === undefined || !isOfEtcd(line, said)) {
+    if (parsed === undefined || !isFromEtcd(line, parsed)) {
       const program = line.program?.name;
       const at = times.timeOf(line, program === 'systemd' || program === 'kernel' || text.includes('(total time: '));
-      take({ kind: 'other', text: copyOf(text.slice(0, longestOther)), program, source, at });
-    } else if (said.line === undefined)
-      take({ kind: 'unread', why: said.why ?? 'form', lineNumber, source, at: times.timeOf(line, true) });
+      emit({ kind: 'other', text: copyOf(text.slice(0, maxOtherLineChars)), program, source, at });
+    } else if (parsed.line === undefined)
+      emit({ kind: 'unread', why: parsed.reason ?? 'form', lineNumber, source, at: times.timeOf(line, true) });
     else {
-      const { level, message, fields } = said.line;
-      const isCut = said.why === undefined ? undefined : true;
-      take({ kind: 'etcd', line: { at: times.timeOf(line, true), level, message, fields }, source, isCut });
+      const { level, message, fields } = parsed.line;
+      const isCut = parsed.reason === undefined ? undefined : true;
+      emit({ kind: 'etcd', line: { at: times.timeOf(line, true), level, message, fields }, source, isCut });
     }
   }
 
-  function giveFirst(count: number): void {
-    const first = held.slice(0, count);
-    held = held.slice(count);
-    for (const line of first) {
+  function detectEtcd({ program, writer, text, parsed }: PendingLine): void {
+    if (program?.kind !== 'unknown') return;
+    const isEtcd = parsed === undefined ? showsServer(text) : parsed.author === 'etcd';
+    if (!isEtcd || etcdWriters.has(writer)) return;
+    if (etcdWriters.size >= maxWriters) etcdWriters.clear();
+    etcdWriters.add(copyOf(writer));
+  }
+
+  function enqueue(line: PendingLine): void {
+    const { parsed, text } = line;
+    detectEtcd(line);
+    if (parsed === undefined && /^-- (?:Logs|Journal) begins? at /.test(text)) times.readHeading(text.slice(0, 200));
+    if (parsed?.line !== undefined && (parsed.crash !== undefined || crashes.size > 0)) trackCrash(line, parsed.crash);
+    times.foresee(line);
+    pending.push(line);
+    size += text.length;
+    if (pending.length >= maxPending || size > maxPendingChars) flush(Math.ceil(pending.length / 4));
+  }
+
+  function flush(count: number): void {
+    const batch = pending.slice(0, count);
+    pending = pending.slice(count);
+    for (const line of batch) {
       size -= line.text.length;
-      give(line);
+      emitLine(line);
     }
   }
 
   return {
-    add(text, around, read) {
-      const program = around.program === undefined ? undefined : names.programOf(around.program);
-      const source = around.source === undefined ? undefined : names.sourceOf(around.source);
-      const writer = (program ?? source) === undefined ? '' : `${source} ${program?.name} ${around.pid}`;
-      const said = around.cut === 'too-long' ? { ...read, line: undefined, why: around.cut, crash: undefined } : read;
-      const own = said === undefined ? klogStamp(text) : said.time;
-      const line = { text, lineNumber: around.lineNumber, program, source, writer, said, own, around: around.time };
-      if (
-        program?.kind === 'open' &&
-        (said === undefined ? showsServer(text) : said.sign === 'etcd') &&
-        !etcds.has(writer)
-      ) {
-        if (etcds.size >= mostWriters) etcds.clear();
-        etcds.add(copyOf(writer));
-      }
-      if (said === undefined && /^-- (?:Logs|Journal) begins? at /.test(text)) times.readHeading(text.slice(0, 200));
-      if (said?.line !== undefined && (said.crash !== undefined || crashes.size > 0)) followCrash(line, said.crash);
-      times.foresee(line);
-      held.push(line);
-      size += text.length;
-      if (held.length >= mostHeld || size > mostHeldCharacters) giveFirst(Math.ceil(held.length / 4));
+    add(text: string, meta: Around, input: Said | undefined): void {
+      const program = meta.program === undefined ? undefined : names.getProgram(meta.program);
+      const source = meta.source === undefined ? undefined : names.internSource(meta.source);
+      const writer = (program ?? source) === undefined ? '' : `${source} ${program?.name} ${meta.pid}`;
+      const reason = meta.truncation;
+      const parsed = reason === 'too-long' ? { ...input, line: undefined, reason, crash: undefined } : input;
+      const inner = parsed === undefined ? klogStamp(text) : parsed.time;
+      enqueue({ text, lineNumber: meta.lineNumber, program, source, writer, parsed, inner, outer: meta.time });
     },
-    end: () => giveFirst(held.length),
+    end: () => flush(pending.length),
   };
 }
 
-function isSameCrash({ best, ranks, isLeft }: Crash, line: Held, rank: number): boolean {
+function isSameCrash({ best, ranks, isInterrupted }: Crash, line: PendingLine, rank: number): boolean {
   if (ranks.has(rank) || rank === alone || ranks.has(alone)) return false;
-  if (best.around && line.around && Math.abs(best.around.shown - line.around.shown) > crashMs) return false;
-  if (rank !== logged && (ranks.size > 1 || !ranks.has(logged))) return !isLeft;
-  // Go prints once more what etcd has logged as its panic; other lines may come between the two.
-  const [own, printed] = rank === logged ? [line, best] : [best, line];
-  const again = printed.said?.line?.message.replace(/^panic: | \[recovered.*$/g, '') ?? '';
-  return own.said?.line?.message.includes(again.slice(0, 60)) === true;
+  if (best.outer && line.outer && Math.abs(best.outer.clockMs - line.outer.clockMs) > sameCrashMs) return false;
+  if (rank !== logged && (ranks.size > 1 || !ranks.has(logged))) return !isInterrupted;
+  // Go prints the panic that etcd has logged a second time, possibly after other lines.
+  const [original, printed] = rank === logged ? [line, best] : [best, line];
+  const repeated = printed.parsed?.line?.message.replace(/^panic: | \[recovered.*$/g, '') ?? '';
+  return original.parsed?.line?.message.includes(repeated.slice(0, 60)) === true;
 }

@@ -10,79 +10,79 @@ import {
 
 import { holdsLine } from './record.ts';
 
-/** The heading of a table in CSV or TSV. */
-type Heading = { readonly separator: string; readonly names: readonly string[] };
+type TableHeader = { readonly separator: string; readonly names: readonly string[] };
 
-/** The heading that a line is, if one of its columns has the lines of a log. */
-export function headingIn(line: string): Heading | undefined {
+/** Parses a CSV or TSV header. Returns undefined unless one of its columns holds log lines. */
+export function headingIn(line: string): TableHeader | undefined {
   if (line.length > 20_000 || line.includes(':')) return undefined;
   const separator = /[,;\t]/.exec(line)?.[0] ?? ',';
-  const names = cellsOf(line, separator).map((name) => name.trim());
-  const isHeading = names.every((name) => /^[\w@. ()/-]{0,200}$/.test(name)) && names.some(holdsLine);
-  return isHeading ? { separator, names } : undefined;
+  const names = splitCells(line, separator).map((name) => name.trim());
+  const isHeader = names.every((name) => /^[\w@. ()/-]{0,200}$/.test(name)) && names.some(holdsLine);
+  return isHeader ? { separator, names } : undefined;
 }
 
-/** Reads the rows below a heading, to the end of the log. What is no row goes to `takeText`. */
-export function createTable({ separator, names }: Heading, take: TakeRecord, takeText: TakeText): Block {
-  let row: { text: string; readonly around: Around } | undefined;
+/** Parses the rows after a header, to the end of the log. Lines that are not rows go to `onText`. */
+export function createTable({ separator, names }: TableHeader, onRecord: TakeRecord, onText: TakeText): Block {
+  let row: { text: string; readonly meta: Around } | undefined;
 
   function end(): void {
     if (row === undefined) return;
-    const { text, around } = row;
+    const { text, meta } = row;
     row = undefined;
-    const cells = cellsOf(text, separator);
+    const cells = splitCells(text, separator);
 
-    const filled = names.map((name, at) => [name, cells[at] ?? ''] as const).filter(([, cell]) => !/^-?$/.test(cell));
-    if (cells.length === names.length) take(Object.fromEntries(filled), around, text);
-    else takeText(text, around);
+    const filled = names
+      .map((name, index) => [name, cells[index] ?? ''] as const)
+      .filter(([, cell]) => !/^-?$/.test(cell));
+    if (cells.length === names.length) onRecord(Object.fromEntries(filled), meta, text);
+    else onText(text, meta);
   }
 
   return {
-    take(line, lineNumber) {
-      // What stood above was no heading.
+    consume(line, lineNumber) {
+      // The supposed header was an ordinary line.
       if (row === undefined && separator === ',' && line.startsWith('{"')) return false;
-      const isOpen = endsInQuotes(row === undefined ? line : `"${line}`, separator);
-      if (row === undefined) row = { text: line, around: aroundLine(lineNumber) };
+      const isOpen = hasOpenQuote(row === undefined ? line : `"${line}`, separator);
+      if (row === undefined) row = { text: line, meta: aroundLine(lineNumber) };
       else row.text += `\n${line}`;
       if (row.text.length > longestLine)
-        row = { text: beginningOf(row.text), around: { ...row.around, cut: 'too-long' } };
-      if (!isOpen || row.around.cut !== undefined) end();
+        row = { text: beginningOf(row.text), meta: { ...row.meta, truncation: 'too-long' } };
+      if (!isOpen || row.meta.truncation !== undefined) end();
       return true;
     },
     end,
   };
 }
 
-function endsInQuotes(text: string, separator: string): boolean {
-  for (let at = 0; ; at++) {
-    if (text[at] === '"') {
-      at = closingQuote(text, at);
-      if (at === text.length) return true;
+function hasOpenQuote(text: string, separator: string): boolean {
+  for (let index = 0; ; index++) {
+    if (text[index] === '"') {
+      index = findClosingQuote(text, index);
+      if (index === text.length) return true;
     }
-    at = text.indexOf(separator, at);
-    if (at < 0) return false;
+    index = text.indexOf(separator, index);
+    if (index < 0) return false;
   }
 }
 
-function cellsOf(text: string, separator: string): string[] {
+function splitCells(text: string, separator: string): string[] {
   const cells: string[] = [];
-  for (let at = 0; at <= text.length; ) {
-    const closed = text[at] === '"' ? closingQuote(text, at) : at;
+  for (let index = 0; index <= text.length; ) {
+    const closed = text[index] === '"' ? findClosingQuote(text, index) : index;
     const next = text.indexOf(separator, closed);
     const end = next < 0 ? text.length : next;
-    cells.push(closed > at ? cellAt(text, at) : text.slice(at, end));
-    at = end + 1;
+    cells.push(closed > index ? cellAt(text, index) : text.slice(index, end));
+    index = end + 1;
   }
   return cells;
 }
 
-/** The cell in quotes that begins at this place. */
 export const cellAt = (text: string, start: number): string =>
-  text.slice(start + 1, closingQuote(text, start)).replaceAll('""', '"');
+  text.slice(start + 1, findClosingQuote(text, start)).replaceAll('""', '"');
 
-/** Its place, or the length of the text. */
-function closingQuote(text: string, start: number): number {
-  let at = text.indexOf('"', start + 1);
-  while (at >= 0 && text[at + 1] === '"') at = text.indexOf('"', at + 2);
-  return at < 0 ? text.length : at;
+/** Returns the length of the text if the quote is not closed. */
+function findClosingQuote(text: string, start: number): number {
+  let index = text.indexOf('"', start + 1);
+  while (index >= 0 && text[index + 1] === '"') index = text.indexOf('"', index + 2);
+  return index < 0 ? text.length : index;
 }

@@ -1,126 +1,161 @@
-import { type Around, plainText, type TakeRecord, type TakeText } from './around.ts';
+import { type Around, beginningOf, longestLine, plainText, type TakeRecord, type TakeText } from './around.ts';
 import { beginsLine, peel, peelUnknown } from './envelopes.ts';
 import { cutWhy, readBare, readText, readUnknown, readZap, type Said } from './forms.ts';
-import { type LogObject, objectAt } from './json-text.ts';
-import { createParts, isNewLine } from './parts.ts';
+import { type LeadingObject, type LogObject, objectAt } from './json-text.ts';
 import type { Program } from './programs.ts';
 import { isBare, openRecord } from './record.ts';
 
-/** Takes off all that stands around lines. */
+/** Strips all envelopes from lines. */
 export type Unwrapper = {
-  /** A whole line of the log. */
+  /** Accepts a raw line of the log. */
   readonly line: TakeText;
-  /** A text out of a record, which may have several lines. */
+  /** Accepts text from a record, which can have several lines. */
   readonly text: TakeText;
   readonly record: TakeRecord;
   readonly end: () => void;
 };
 
-const mostEnvelopes = 12;
-/** Of one line whose line ends were lost. */
-const mostObjects = 1000;
+const maxEnvelopes = 12;
+/** Per line, for logs that have lost their newlines. */
+const maxObjects = 1000;
 
-/** Gives each line to `take`: its text, and what it says if it is etcd's. */
 export function createUnwrapper(
-  programOf: (name: string) => Program,
-  take: (text: string, around: Around, said: Said | undefined) => void,
+  getProgram: (name: string) => Program,
+  emit: (text: string, meta: Around, parsed: Said | undefined) => void,
 ): Unwrapper {
-  const parts = createParts(text);
-  const kindOf = ({ program }: Around) => (program === undefined ? undefined : programOf(program).kind);
-  let before: Around | undefined;
+  const parts = createParts(readLines);
+  const getKind = ({ program }: Around) => (program === undefined ? undefined : getProgram(program).kind);
+  let previous: Around | undefined;
 
-  function text(all: string, around: Around, depth = 0): void {
-    const plain = plainText(all).trimEnd();
-    if (!plain.includes('\n')) read(plain, around, depth);
-    else if (/^\{\r?\n/.test(plain)) read(plain.replaceAll('\n', ''), around, depth);
+  function readLines(content: string, meta: Around, depth = 0): void {
+    const plain = plainText(content).trimEnd();
+    if (!plain.includes('\n')) readLine(plain, meta, depth);
+    else if (/^\{\r?\n/.test(plain)) readLine(plain.replaceAll('\n', ''), meta, depth);
     else
-      for (const [at, one] of plain.split(/\r?\n/).entries())
-        read(one, { ...around, cut: at === 0 ? around.cut : undefined }, depth);
+      for (const [index, line] of plain.split(/\r?\n/).entries())
+        readLine(line, { ...meta, truncation: index === 0 ? meta.truncation : undefined }, depth);
   }
 
-  function inside(inner: string, around: Around, depth: number, isPlain = false): void {
-    if (parts.keep(inner, around)) return;
-    if (isPlain) read(inner.trimEnd(), around, depth + 1);
-    else text(inner, around, depth + 1);
+  function readInner(inner: string, meta: Around, depth: number, isPlain = false): void {
+    if (parts.consume(inner, meta)) return;
+    if (isPlain) readLine(inner.trimEnd(), meta, depth + 1);
+    else readLines(inner, meta, depth + 1);
   }
 
-  function read(line: string, around: Around, depth: number): void {
-    if (depth > mostEnvelopes) take(line, around, readUnknown(line, around));
-    else if (around.isSystemLog && kindOf(around) === 'other') take(line, around, undefined);
-    else if (!(line.startsWith('{') && readObjects(line, around, depth))) {
-      const said = readText(line, around);
-      const inner = said === undefined ? (peel(line, around) ?? peelUnknown(line, around)) : undefined;
-      if (typeof inner === 'string') inside(inner, around, depth, line.endsWith(inner));
-      else if (inner !== undefined) record(inner, around, line, depth + 1);
-      else take(line, around, said ?? withoutForm(line, around));
+  function readLine(line: string, meta: Around, depth: number): void {
+    if (depth > maxEnvelopes) emit(line, meta, readUnknown(line, meta));
+    else if (meta.isSyslog && getKind(meta) === 'other') emit(line, meta, undefined);
+    else if (!(line.startsWith('{') && readObjects(line, meta, depth))) {
+      const parsed = readText(line, meta);
+      const inner = parsed === undefined ? (peel(line, meta) ?? peelUnknown(line, meta)) : undefined;
+      if (typeof inner === 'string') readInner(inner, meta, depth, line.endsWith(inner));
+      else if (inner !== undefined) readRecord(inner, meta, line, depth + 1);
+      else emit(line, meta, parsed ?? parseFallback(line, meta));
     }
   }
 
-  function withoutForm(line: string, around: Around): Said | undefined {
-    // A file may be read from a place in the middle of a line.
-    if (
-      around.lineNumber === 1 &&
-      (around.cut ?? around.program) === undefined &&
-      !/level|^\{/.test(line) &&
-      !beginsLine(line)
-    )
-      return undefined;
-    const bare = around.isSystemLog && kindOf(around) === 'etcd' ? readBare(line, around) : undefined;
-    return bare ?? readUnknown(line, around);
+  function parseFallback(line: string, meta: Around): Said | undefined {
+    // Reading can start in the middle of a line.
+    const isBareStart = meta.lineNumber === 1 && (meta.truncation ?? meta.program) === undefined;
+    if (isBareStart && !/level|^\{/.test(line) && !beginsLine(line)) return undefined;
+    const bare = meta.isSyslog && getKind(meta) === 'etcd' ? readBare(line, meta) : undefined;
+    return bare ?? readUnknown(line, meta);
   }
 
-  /** Says whether the line begins with JSON. */
-  function readObjects(line: string, around: Around, depth: number): boolean {
+  /** Returns false if the line does not start with JSON. */
+  function readObjects(line: string, meta: Around, depth: number): boolean {
     if (!/^\{\s*"/.test(line)) return false;
-    // journalctl may leave out the middle of a line.
+    // journalctl can elide the middle of a line.
     const gap = line.indexOf('\u2026', line.length - 60);
     let rest = gap < 0 ? line : line.slice(0, gap);
     for (let count = 0; ; count++) {
-      const found = count < mostObjects ? objectAt(rest) : undefined;
+      const found = count < maxObjects ? objectAt(rest) : undefined;
       if (found === undefined) {
-        take(rest, around, readUnknown(rest, around));
+        emit(rest, meta, readUnknown(rest, meta));
         return true;
       }
-      const { object, open, rest: after } = found;
-      const one = after ? { ...around } : around;
-      if (after === undefined) one.cut ??= cutWhy(line);
-      // Of a line inside, the beginning is of use; of a field it is not.
-      const hasLine = open !== undefined && open[0] !== 'msg' && (object.msg ?? object.level) === undefined;
-      const written = after ? rest.slice(0, -after.length) : rest;
-      record(hasLine ? { ...object, [open[0]]: open[1] } : object, one, written, depth + 1);
+      const { rest: after } = found;
+      if (after === undefined) meta.truncation ??= cutWhy(line);
+      readObject(found, rest, meta, depth + 1);
       const next = after?.indexOf('{"') ?? -1;
       if (after === undefined || next < 0) return true;
       rest = after.slice(next);
     }
   }
 
-  function record(object: LogObject, around: Around, written: string, depth = 0): void {
-    const inner = (isBare(object) ? object : openRecord(object, around)) ?? lineUnderAnyKey(object) ?? object;
-    if (typeof inner === 'string') inside(inner, around, depth);
+  function readObject({ object, partial, rest }: LeadingObject, source: string, meta: Around, depth: number): void {
+    // The start of a truncated inner line is useful, but a truncated field is not.
+    const hasLine = partial !== undefined && partial[0] !== 'msg' && (object.msg ?? object.level) === undefined;
+    const raw = rest ? source.slice(0, -rest.length) : source;
+    readRecord(hasLine ? { ...object, [partial[0]]: partial[1] } : object, rest ? { ...meta } : meta, raw, depth);
+  }
+
+  function readRecord(object: LogObject, meta: Around, raw: string, depth = 0): void {
+    const inner = (isBare(object) ? object : openRecord(object, meta)) ?? findEtcdLine(object) ?? object;
+    if (typeof inner === 'string') readInner(inner, meta, depth);
     else {
       const isKnown = (inner.msg ?? inner.level) !== undefined;
-      take(
-        written,
-        around,
-        readZap(inner, around.cut, kindOf(around) === 'etcd') ?? (isKnown ? undefined : readUnknown(written, around)),
-      );
+      const zap = readZap(inner, meta.truncation, getKind(meta) === 'etcd');
+      emit(raw, meta, zap ?? (isKnown ? undefined : readUnknown(raw, meta)));
     }
   }
 
   return {
-    line(line, around) {
-      // journalctl indents the further lines of a message as far as the first one.
-      const first = line.startsWith('          ') && before?.isSystemLog ? before : undefined;
+    line(line, meta) {
+      // journalctl indents the continuation lines of a message to align with the first.
+      const first = line.startsWith('          ') && previous?.isSyslog ? previous : undefined;
       if (first === undefined) {
-        before = around;
-        read(line, around, 0);
-      } else read(line.replace(/^ +/, ''), { ...first, lineNumber: around.lineNumber, cut: around.cut }, 1);
+        previous = meta;
+        readLine(line, meta, 0);
+      } else
+        readLine(line.replace(/^ +/, ''), { ...first, lineNumber: meta.lineNumber, truncation: meta.truncation }, 1);
     },
-    text,
-    record,
+    text: readLines,
+    record: readRecord,
     end: parts.end,
   };
 }
 
-const lineUnderAnyKey = (object: LogObject): string | undefined =>
+const findEtcdLine = (object: LogObject): string | undefined =>
   Object.values(object).find((value): value is string => typeof value === 'string' && isNewLine(value));
+
+const maxStreams = 16;
+
+export const isNewLine = (text: string): boolean =>
+  /^(?:\{"level":|\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+ [A-Z] \| |panic: |fatal error: )/.test(text);
+
+/** Reassembles long lines that containerd, Docker or journald has split. Streams can be interleaved. */
+export function createParts(emit: TakeText) {
+  const pending = new Map<string, { text: string; readonly meta: Around }>();
+
+  function flush(key: string): void {
+    const line = pending.get(key);
+    pending.delete(key);
+    if (line !== undefined) emit(line.text, line.meta);
+  }
+
+  return {
+    /** Returns whether the text was consumed. The line is emitted once it is complete. */
+    consume(text: string, meta: Around): boolean {
+      const { stream, isPart } = meta;
+      meta.stream = undefined;
+      meta.isPart = false;
+      if (stream === undefined || (!isPart && pending.size === 0)) return false;
+      const key = `${meta.source} ${meta.program} ${stream}`;
+      // The last part of the previous line was lost.
+      if (isNewLine(text)) flush(key);
+      if (!isPart && !pending.has(key)) return false;
+      const line = pending.get(key) ?? { text: '', meta };
+      if (line.meta.truncation !== 'too-long') line.text += text;
+      line.meta.truncation ??= meta.truncation;
+      if (line.text.length > longestLine) [line.text, line.meta.truncation] = [beginningOf(line.text), 'too-long'];
+      pending.set(key, line);
+      if (!isPart) flush(key);
+      if (pending.size > maxStreams) flush(pending.keys().next().value ?? '');
+      return true;
+    },
+    end() {
+      for (const key of [...pending.keys()]) flush(key);
+    },
+  };
+}
