@@ -2,65 +2,65 @@ import { basename, dirname } from 'node:path';
 import { type Mount, mountAt, parseMounts } from '../../system/mount-table.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 
-/** A block device, and those that it lies on: a partition on its disk, a volume on its partitions, a loop device on that of its file. */
+/** A block device and the devices under it, such as a partition's disk or a volume's partitions. */
 export type BlockDevice = {
   /** As in /proc/diskstats: `sda2`, `nvme0n1p1`, `dm-0`. */
   readonly name: string;
-  /** For people: with the name of the volume where it has one. */
+  /** Display name, which includes the volume name if there is one. */
   readonly label: string;
   readonly on: readonly BlockDevice[];
 };
 
-const deepest = 8;
+const maxDepth = 8;
 
-/** The block device behind a mount; undefined for file systems without one: in memory, of the network, ZFS. `mounts` are those of the host. */
+/** Returns undefined for file systems without a device (tmpfs, NFS, ZFS). `mounts` are the host's mounts. */
 export function deviceOf(host: HostFiles, mounts: readonly Mount[], mount: Mount, depth = 0): BlockDevice | undefined {
-  if (depth > deepest) return undefined;
+  if (depth > maxDepth) return undefined;
   if (mount.type === 'overlay') {
-    const below = mount.upper === undefined ? undefined : mountAt(mounts, mount.upper);
-    return below && deviceOf(host, mounts, below, depth + 1);
+    const upperMount = mount.upper === undefined ? undefined : mountAt(mounts, mount.upper);
+    return upperMount && deviceOf(host, mounts, upperMount, depth + 1);
   }
   const link = host.link(`/sys/dev/block/${mount.device}`);
-  const name = link === undefined ? nameOfSource(host, mount.source) : basename(link);
-  return name === undefined ? undefined : deviceByName(host, mounts, name, depth);
+  const name = link === undefined ? findSourceDevice(host, mount.source) : basename(link);
+  return name === undefined ? undefined : readDevice(host, mounts, name, depth);
 }
 
-/** Btrfs has a number of its own, and names a device as what is mounted. */
-function nameOfSource(host: HostFiles, source: string): string | undefined {
+/** Btrfs has an anonymous device number, so its device is found through the mount source. */
+function findSourceDevice(host: HostFiles, source: string): string | undefined {
   const name = /^\/dev\/(?:mapper\/)?([^/]+)$/.exec(source)?.[1];
   if (name === undefined) return undefined;
   const names = host.list('/sys/class/block');
-  return names.includes(name) ? name : names.find((one) => textOf(host, `${one}/dm/name`) === name);
+  return names.includes(name) ? name : names.find((device) => readAttribute(host, `${device}/dm/name`) === name);
 }
 
-function deviceByName(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice {
-  const volume = textOf(host, `${name}/dm/name`);
-  const on = depth > deepest ? [] : devicesUnder(host, mounts, name, depth + 1);
-  return { name, label: volume === undefined ? name : `${volume} (${name})`, on };
+function readDevice(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice {
+  const volume = readAttribute(host, `${name}/dm/name`);
+  const lowerDevices = depth > maxDepth ? [] : readLowerDevices(host, mounts, name, depth + 1);
+  return { name, label: volume === undefined ? name : `${volume} (${name})`, on: lowerDevices };
 }
 
-function devicesUnder(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice[] {
-  const named = (one: string) => deviceByName(host, mounts, one, depth);
-  if (textOf(host, `${name}/partition`) !== undefined)
-    return [named(basename(dirname(host.link(`/sys/class/block/${name}`) ?? name)))];
-  const file = textOf(host, `${name}/loop/backing_file`);
+function readLowerDevices(host: HostFiles, mounts: readonly Mount[], name: string, depth: number): BlockDevice[] {
+  const readLower = (lowerName: string) => readDevice(host, mounts, lowerName, depth);
+  if (readAttribute(host, `${name}/partition`) !== undefined)
+    return [readLower(basename(dirname(host.link(`/sys/class/block/${name}`) ?? name)))];
+  const file = readAttribute(host, `${name}/loop/backing_file`);
   const mount = file === undefined ? undefined : mountAt(mounts, file);
   const device = mount && deviceOf(host, mounts, mount, depth);
-  return device ? [device] : host.list(`/sys/class/block/${name}/slaves`).map(named);
+  return device ? [device] : host.list(`/sys/class/block/${name}/slaves`).map(readLower);
 }
 
-const textOf = (host: HostFiles, path: string) => host.text(`/sys/class/block/${path}`)?.trim();
+const readAttribute = (host: HostFiles, path: string) => host.text(`/sys/class/block/${path}`)?.trim();
 
-/** The device and all that it lies on, each once, itself first. */
+/** Lists the device, then every device under it, without duplicates. */
 export function layersOf(device: BlockDevice): readonly BlockDevice[] {
-  const all = [device, ...device.on.flatMap(layersOf)];
-  return all.filter(({ name }, index) => all.findIndex((one) => one.name === name) === index);
+  const layers = [device, ...device.on.flatMap(layersOf)];
+  return layers.filter(({ name }, index) => layers.findIndex((layer) => layer.name === name) === index);
 }
 
-/** The disks at the bottom, by name. */
+/** Names the disks at the bottom of the device stack. */
 export const disksOf = (device: BlockDevice): readonly string[] =>
-  layersOf(device).flatMap(({ name, on }) => (on.length === 0 ? [name] : []));
+  layersOf(device).flatMap(({ name, on: lowerDevices }) => (lowerDevices.length === 0 ? [name] : []));
 
-/** The file systems that a process sees; none when we may not look. */
+/** Returns no mounts if permission is denied. */
 export const mountsOf = (host: HostFiles, pid: number | 'self'): readonly Mount[] =>
   parseMounts(host.text(`/proc/${pid}/mountinfo`) ?? '');

@@ -1,80 +1,78 @@
 import type { HostFiles } from '../discovery/host-files.ts';
 
-/** What the kernel has counted of a block device since the start; times in seconds. */
-type Counters = {
+/** The kernel's counters for a block device since boot. */
+type DiskCounters = {
   readonly reads: number;
   readonly readSeconds: number;
   readonly writes: number;
   readonly bytes: number;
   readonly writeSeconds: number;
   readonly busySeconds: number;
-  /** The time that requests have waited, all added up. */
+  /** Total wait time of all requests. */
   readonly queueSeconds: number;
-  /** Of whole disks only, since Linux 5.5. */
+  /** Counted only for whole disks, since Linux 5.5. */
   readonly flushes: number;
   readonly flushSeconds: number;
 };
 
-/** What a block device did in a time. */
 export type DiskActivity = {
   readonly writesPerSecond: number;
   readonly bytesPerSecond: number;
-  /** How long a write took; undefined when there was none. */
+  /** Mean write latency, or undefined if there were no writes. */
   readonly writeSeconds?: number | undefined;
-  /** How long it took to make what was written durable; undefined when that is not known. */
+  /** Mean flush latency, or undefined if unknown. */
   readonly flushSeconds?: number | undefined;
-  /** Requests at a time. */
+  /** Mean number of requests in flight. */
   readonly queue: number;
-  /** The part of the time in which it had something to do. */
+  /** Utilization, from 0 to 1. */
   readonly busy: number;
 };
 
 const sectorBytes = 512;
 
-/** The counters of all block devices, by name; or of one: a node with many volumes has hundreds. */
-export function readDisks(host: HostFiles, only?: string): ReadonlyMap<string, Counters> {
-  const all = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
-  const lines = only === undefined ? all : all.filter((line) => line.includes(` ${only} `));
+/** Reads the counters by device name. `only` selects one device, because a node can have hundreds. */
+export function readDisks(host: HostFiles, only?: string): ReadonlyMap<string, DiskCounters> {
+  const allLines = host.text('/proc/diskstats')?.trim().split('\n') ?? [];
+  const lines = only === undefined ? allLines : allLines.filter((line) => line.includes(` ${only} `));
   return new Map(
     lines.map((line) => {
       const [, , name = '', ...rest] = line.trim().split(/\s+/);
-      const at = (index: number) => Number(rest[index] ?? 0);
+      const field = (index: number) => Number(rest[index] ?? 0);
       return [
         name,
         {
-          reads: at(0),
-          readSeconds: at(3) / 1000,
-          writes: at(4),
-          bytes: at(6) * sectorBytes,
-          writeSeconds: at(7) / 1000,
-          busySeconds: at(9) / 1000,
-          queueSeconds: at(10) / 1000,
-          flushes: at(15),
-          flushSeconds: at(16) / 1000,
+          reads: field(0),
+          readSeconds: field(3) / 1000,
+          writes: field(4),
+          bytes: field(6) * sectorBytes,
+          writeSeconds: field(7) / 1000,
+          busySeconds: field(9) / 1000,
+          queueSeconds: field(10) / 1000,
+          flushes: field(15),
+          flushSeconds: field(16) / 1000,
         },
       ];
     }),
   );
 }
 
-/** What happened between two readings that are so many seconds apart. */
-export function activityOf(before: Counters, after: Counters, seconds: number): DiskActivity {
-  const grown = (name: keyof Counters) => Math.max(0, after[name] - before[name]);
-  const each = (sum: number, count: number) => (count === 0 ? undefined : sum / count);
+export function activityOf(before: DiskCounters, after: DiskCounters, seconds: number): DiskActivity {
+  const delta = (name: keyof DiskCounters) => Math.max(0, after[name] - before[name]);
+  const mean = (sum: number, count: number) => (count === 0 ? undefined : sum / count);
   return {
-    writesPerSecond: grown('writes') / seconds,
-    bytesPerSecond: grown('bytes') / seconds,
-    writeSeconds: each(grown('writeSeconds'), grown('writes')),
-    flushSeconds: each(grown('flushSeconds'), grown('flushes')),
-    queue: grown('queueSeconds') / seconds,
-    busy: Math.min(1, grown('busySeconds') / seconds),
+    writesPerSecond: delta('writes') / seconds,
+    bytesPerSecond: delta('bytes') / seconds,
+    writeSeconds: mean(delta('writeSeconds'), delta('writes')),
+    flushSeconds: mean(delta('flushSeconds'), delta('flushes')),
+    queue: delta('queueSeconds') / seconds,
+    busy: Math.min(1, delta('busySeconds') / seconds),
   };
 }
 
-/** How long some process, and how long all that had work, have waited for disks. */
+/** I/O pressure (PSI): the time in which some tasks, or all non-idle tasks, were stalled on I/O. */
 export type Waited = { readonly some: number; readonly full: number };
 
-/** The seconds since the start; undefined where the kernel does not count them. */
+/** Returns seconds since boot, or undefined if the kernel has no PSI. */
 export function readPressure(host: HostFiles): Waited | undefined {
   const text = host.text('/proc/pressure/io');
   if (text === undefined) return undefined;
@@ -82,7 +80,7 @@ export function readPressure(host: HostFiles): Waited | undefined {
   return { some: total('some'), full: total('full') };
 }
 
-/** The part of the time between two readings that are so many seconds apart. */
+/** Returns the stalled fraction of the `seconds` between two readings. */
 export const waitedBetween = (before: Waited, after: Waited, seconds: number): Waited => ({
   some: Math.min(1, (after.some - before.some) / seconds),
   full: Math.min(1, (after.full - before.full) / seconds),

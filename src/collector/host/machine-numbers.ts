@@ -1,42 +1,42 @@
 import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
-import { countOf, divided, namedCount, sumOf, ticksPerSecond } from './kernel-files.ts';
+import { countOf, namedCount, sumOf, ticksToSeconds } from './kernel-files.ts';
 
-/** Processors, memory and network of the host; undefined where `/proc` does not tell them. `last` is the previous result. */
+/** Reads the host's CPU, memory and network counters. Returns undefined if `/proc` is unreadable. */
 export function machineNumbers(host: HostFiles, devices: readonly string[], last?: HostSample): HostSample | undefined {
   const upSeconds = readUptime(host);
   if (upSeconds === undefined) return undefined;
-  return { upSeconds, ...processors(host), ...memory(host, last), ...network(host, devices) };
+  return { upSeconds, ...readCpu(host), ...readMemory(host, last), ...readNetwork(host, devices) };
 }
 
 export const readUptime = (host: HostFiles): number | undefined => countOf(host.text('/proc/uptime')?.split(' ')[0]);
 
-/** The network interfaces that are hardware. What passes a bridge, a bond or a tunnel passes one of them, too. */
+/** Lists hardware interfaces. Traffic on a bridge, bond or tunnel also passes through one of these. */
 export const networkDevicesOf = (host: HostFiles): readonly string[] =>
   host.list('/sys/class/net').filter((name) => host.link(`/sys/class/net/${name}/device`) !== undefined);
 
-function processors(host: HostFiles) {
-  const words = /^cpu +(.*)/.exec(host.text('/proc/stat') ?? '')?.[1]?.split(' ') ?? [];
-  const [user, nice, system, idle, ioWait, irq, softIrq, stolen] = words.map(countOf);
+function readCpu(host: HostFiles) {
+  const fields = /^cpu +(.*)/.exec(host.text('/proc/stat') ?? '')?.[1]?.split(' ') ?? [];
+  const [user, nice, system, idle, ioWait, irq, softIrq, stolen] = fields.map(countOf);
   const busy = sumOf([user, nice, system, irq, softIrq]);
   return {
-    cpuSeconds: divided(sumOf([busy, idle, ioWait, stolen]), ticksPerSecond),
-    busySeconds: divided(busy, ticksPerSecond),
-    stolenSeconds: divided(stolen, ticksPerSecond),
-    ioWaitSeconds: divided(ioWait, ticksPerSecond),
+    cpuSeconds: ticksToSeconds(sumOf([busy, idle, ioWait, stolen])),
+    busySeconds: ticksToSeconds(busy),
+    stolenSeconds: ticksToSeconds(stolen),
+    ioWaitSeconds: ticksToSeconds(ioWait),
   };
 }
 
-function memory(host: HostFiles, last: HostSample | undefined) {
+function readMemory(host: HostFiles, last: HostSample | undefined) {
   const info = host.text('/proc/meminfo');
-  const used = (all: string, free: string): number | undefined => {
-    const [whole, left] = [namedCount(info, all), namedCount(info, free)];
-    return whole === undefined || left === undefined ? undefined : Math.max(0, whole - left);
+  const usedBytes = (totalName: string, freeName: string): number | undefined => {
+    const [total, available] = [namedCount(info, totalName), namedCount(info, freeName)];
+    return total === undefined || available === undefined ? undefined : Math.max(0, total - available);
   };
   return {
     memoryBytes: namedCount(info, 'MemTotal'),
-    memoryUsedBytes: used('MemTotal', 'MemAvailable'),
-    swapUsedBytes: used('SwapTotal', 'SwapFree'),
+    memoryUsedBytes: usedBytes('MemTotal', 'MemAvailable'),
+    swapUsedBytes: usedBytes('SwapTotal', 'SwapFree'),
     // Without swap the counter cannot move, and /proc/vmstat is the most expensive of these files.
     swappedPages: (namedCount(info, 'SwapTotal') === 0 ? last?.swappedPages : undefined) ?? readSwappedPages(host),
   };
@@ -47,13 +47,16 @@ function readSwappedPages(host: HostFiles): number | undefined {
   return sumOf([namedCount(events, 'pswpin'), namedCount(events, 'pswpout')]);
 }
 
-function network(host: HostFiles, devices: readonly string[]) {
-  // Under a host root our own process may have another network than the host.
+function readNetwork(host: HostFiles, devices: readonly string[]) {
+  // With a host root, etcdoc can be in a different network namespace than the host.
   const table = host.text(`/proc/${host.root === '/' ? 'self' : 1}/net/dev`) ?? '';
-  const all = [...table.matchAll(/^ *([^\s:]+): *(.*)$/gm)].map(([, name = '', counts = '']) => ({ name, counts }));
-  const hardware = all.filter(({ name }) => devices.includes(name));
-  const counted = hardware.length > 0 ? hardware : all.filter(({ name }) => name !== 'lo');
+  const interfaces = [...table.matchAll(/^ *([^\s:]+): *(.*)$/gm)].map(([, name = '', counts = '']) => ({
+    name,
+    counts,
+  }));
+  const hardware = interfaces.filter(({ name }) => devices.includes(name));
+  const counted = hardware.length > 0 ? hardware : interfaces.filter(({ name }) => name !== 'lo');
   const rows = counted.map(({ counts }) => counts.split(/ +/));
-  const column = (at: number) => sumOf(rows.map((row) => countOf(row[at])));
-  return { receivedBytes: column(0), sentBytes: column(8) };
+  const sumColumn = (index: number) => sumOf(rows.map((row) => countOf(row[index])));
+  return { receivedBytes: sumColumn(0), sentBytes: sumColumn(8) };
 }

@@ -8,55 +8,54 @@ import { deviceOf, mountsOf } from './block-device.ts';
 import { readDisks } from './disk-statistics.ts';
 import { openFilesOf } from './member-process.ts';
 
-/** Where a member keeps its files; the paths can be opened from here. */
+/** The location of a member's files, as paths that etcdoc can open. */
 export type MemberDisk = {
   readonly logDirectory: string;
-  /** That of the database and the snapshots; undefined where only the log is at hand. */
+  /** Holds the database and the snapshots. Undefined if only the WAL is available. */
   readonly databaseDirectory: string | undefined;
-  /** The block device of the log, as `/proc/diskstats` names it. */
+  /** The WAL's block device, as named in `/proc/diskstats`. */
   readonly device: string | undefined;
-  /** Where they may be found when its process is gone: in a container the same paths may be others. */
+  /** Where to look after the process exits. This is a guess, because a container's paths can differ from the host's. */
   readonly place?: DataPlace | undefined;
 };
 
-/** By the files that its process has open. */
+/** Locates a member's data through the open files of its process. */
 export function diskOfProcess(host: HostFiles, pid: number): MemberDisk | undefined {
   const files = openFilesOf(host, pid);
-  const log = files.find((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(path));
-  if (log === undefined) return undefined;
+  const walFile = files.find((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal$/.test(path));
+  if (walFile === undefined) return undefined;
   const database = files.find((path) => path.endsWith('/member/snap/db'));
-  const fromHere = (file: string) => join(host.root, 'proc', String(pid), 'root', dirname(file));
+  const toLocalDirectory = (file: string) => join(host.root, 'proc', String(pid), 'root', dirname(file));
   return {
-    logDirectory: fromHere(log),
-    databaseDirectory: database && fromHere(database),
-    device: deviceAt(host, pid, log),
+    logDirectory: toLocalDirectory(walFile),
+    databaseDirectory: database && toLocalDirectory(database),
+    device: findDeviceName(host, pid, walFile),
     place:
       database === undefined
         ? undefined
-        : { dataDir: join(host.root, database, '../../..'), walDir: join(host.root, dirname(log)) },
+        : { dataDir: join(host.root, database, '../../..'), walDir: join(host.root, dirname(walFile)) },
   };
 }
 
-/** By a directory that is known, if its log is that of this member. */
-export async function diskOfPlace(place: DataPlace | undefined, memberId: string): Promise<MemberDisk | undefined> {
-  if (place === undefined || (await logOwnerIn(place))?.memberId !== memberId) return undefined;
-  const logDirectory = await logDirectoryOf(place);
+/** Returns undefined unless the WAL at `location` belongs to this member. */
+export async function diskOfPlace(location: DataPlace | undefined, memberId: string): Promise<MemberDisk | undefined> {
+  if (location === undefined || (await logOwnerIn(location))?.memberId !== memberId) return undefined;
+  const walDirectory = await logDirectoryOf(location);
   let databaseDirectory: string | undefined;
-  for (const path of [join(place.dataDir, 'member', 'snap'), join(place.dataDir, 'snap')])
+  for (const path of [join(location.dataDir, 'member', 'snap'), join(location.dataDir, 'snap')])
     databaseDirectory ??= (await guardedFs.exists(path)) ? path : undefined;
-  const real = await guardedFs.realpath(logDirectory).catch(() => undefined);
-  return real === undefined
+  const realPath = await guardedFs.realpath(walDirectory).catch(() => undefined);
+  return realPath === undefined
     ? undefined
-    : { logDirectory, databaseDirectory, device: deviceAt(openHost(), 'self', real) };
+    : { logDirectory: walDirectory, databaseDirectory, device: findDeviceName(openHost(), 'self', realPath) };
 }
 
-function deviceAt(host: HostFiles, pid: number | 'self', path: string): string | undefined {
+function findDeviceName(host: HostFiles, pid: number | 'self', path: string): string | undefined {
   const mounts = mountsOf(host, pid);
   const mount = mountAt(mounts, path);
   return mount && deviceOf(host, mounts, mount)?.name;
 }
 
-/** What the device of the log has done. */
 export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumbers {
   const disk = device === undefined ? undefined : readDisks(host, device).get(device);
   if (disk === undefined) return {};
@@ -67,10 +66,10 @@ export function deviceNumbers(host: HostFiles, { device }: MemberDisk): HostNumb
   };
 }
 
-/** Adding up the files takes a call for each one, so it is repeated only after this time, or when the disk usage has changed by this much. */
+/** Summing file sizes takes a call per file, so it is repeated only after this time or change in disk usage. */
 const recount = { ms: 60_000, bytes: 16 * 1024 * 1024 };
 
-/** Returns a function that measures the size of a member's files and the usage of their file systems. What cannot be read is left out. */
+/** Returns a function that measures a member's files and their file systems. Unreadable values are omitted. */
 export function createSpaceReader() {
   let counted: { readonly mono: number; readonly usedBytes: number; readonly bytes: number } | undefined;
 
@@ -78,34 +77,34 @@ export function createSpaceReader() {
     const mono = performance.now();
     if (counted && mono - counted.mono < recount.ms && Math.abs(usedBytes - counted.usedBytes) < recount.bytes)
       return counted.bytes;
-    const bytes = await bytesIn(directories).catch(() => undefined);
+    const bytes = await sumFileSizes(directories).catch(() => undefined);
     counted = bytes === undefined ? undefined : { mono, usedBytes, bytes };
     return bytes;
   };
 
-  return async ({ logDirectory, databaseDirectory }: MemberDisk): Promise<HostNumbers> => {
+  return async ({ logDirectory: walDirectory, databaseDirectory }: MemberDisk): Promise<HostNumbers> => {
     if (databaseDirectory === undefined) return {};
-    const directories = [databaseDirectory, logDirectory];
+    const directories = [databaseDirectory, walDirectory];
     // The files can belong to another user, or be gone with the process.
-    const [space, ofLog] = await Promise.all(directories.map((path) => guardedFs.statfs(path).catch(() => undefined)));
-    if (space === undefined) return {};
-    const isLogApart = ofLog && ofLog.blocks > 0 && ofLog.blocks !== space.blocks;
-    const isLogFuller = isLogApart && ofLog.bavail * ofLog.bsize < space.bavail * space.bsize;
-    const diskUsedBytes = (space.blocks - space.bfree) * space.bsize;
-    const logUsedBytes = isLogApart ? (ofLog.blocks - ofLog.bfree) * ofLog.bsize : 0;
+    const [dbFs, walFs] = await Promise.all(directories.map((path) => guardedFs.statfs(path).catch(() => undefined)));
+    if (dbFs === undefined) return {};
+    const isWalSeparate = walFs && walFs.blocks > 0 && walFs.blocks !== dbFs.blocks;
+    const isWalFuller = isWalSeparate && walFs.bavail * walFs.bsize < dbFs.bavail * dbFs.bsize;
+    const diskUsedBytes = (dbFs.blocks - dbFs.bfree) * dbFs.bsize;
+    const walUsedBytes = isWalSeparate ? (walFs.blocks - walFs.bfree) * walFs.bsize : 0;
     return {
-      ...(isLogFuller && { logDiskFreeBytes: ofLog.bavail * ofLog.bsize }),
+      ...(isWalFuller && { logDiskFreeBytes: walFs.bavail * walFs.bsize }),
       diskUsedBytes,
-      diskBytes: diskUsedBytes + space.bavail * space.bsize,
-      etcdDataBytes: ofLog && (await countBytes(directories, diskUsedBytes + logUsedBytes)),
+      diskBytes: diskUsedBytes + dbFs.bavail * dbFs.bsize,
+      etcdDataBytes: walFs && (await countBytes(directories, diskUsedBytes + walUsedBytes)),
     };
   };
 }
 
 const blockBytes = 512;
 
-/** As `du` counts. */
-async function bytesIn(directories: readonly string[]): Promise<number> {
+/** Counts allocated blocks, like `du`. */
+async function sumFileSizes(directories: readonly string[]): Promise<number> {
   let blocks = 0;
   for (const directory of directories)
     for (const name of await guardedFs.list(directory))

@@ -8,21 +8,20 @@ import { type LocalAddress, listeningSockets } from '../discovery/tcp-table.ts';
 import { namedCount, ticksPerSecond } from './kernel-files.ts';
 import { type ProcessStat, processStat } from './process-numbers.ts';
 
-/** That a member runs on this host, and as which process where that can be seen. */
+/** A member that runs on this host. `process` is undefined if it is hidden or ambiguous. */
 export type RunsHere = { readonly process: ProcessStat | undefined };
 
-/** K3s has etcd in its own process. */
+/** K3s embeds etcd. */
 const isEtcd = ({ name }: ProcessStat): boolean => /^(etcd(?!oc|ctl|utl)|k3s)/.test(name);
 
-/** The processes of this host that may be members. */
 export const etcdProcesses = (host: HostFiles): readonly ProcessStat[] =>
   processIds(host)
     .flatMap((pid) => processStat(host, pid) ?? [])
     .filter(isEtcd);
 
 /**
- * Whether a member runs on this host. That it answers at an address of this host is not enough: a tunnel does that, too. So one of `processes` must have
- * started when its metrics page says, to the hundredth of a second, and have its name or be asked at such an address.
+ * Detects whether a member is local. A local address is no proof, because it can be a tunnel. A process must match the
+ * start time on the metrics page to 10 ms, and either have the member's name or be polled at a local address.
  */
 export async function runsHere(
   host: HostFiles,
@@ -30,49 +29,50 @@ export async function runsHere(
   member: MemberSample,
   page: MetricsSample,
 ): Promise<RunsHere | undefined> {
-  const started = processes.filter(startedWith(host, page));
-  const nameOf = ({ pid }: ProcessStat) => readFlags((host.text(`/proc/${pid}/cmdline`) ?? '').split('\0')).name;
-  const named = started.filter((one) => nameOf(one) === member.name);
+  const started = processes.filter(createStartMatcher(host, page));
+  const readName = ({ pid }: ProcessStat) => readFlags((host.text(`/proc/${pid}/cmdline`) ?? '').split('\0')).name;
+  const named = started.filter((stat) => readName(stat) === member.name);
   if (named.length === 1) return { process: named[0] };
-  const possible = started.filter((one) => member.name === '' || (nameOf(one) ?? member.name) === member.name);
-  if (possible.length === 0) return (await listensUnseen(host, member, page)) ? { process: undefined } : undefined;
-  if ((await ownAddressesAt([page.from, member.endpoint])).length === 0) return undefined;
-  return { process: possible.length === 1 ? possible[0] : undefined };
+  const candidates = started.filter((stat) => member.name === '' || (readName(stat) ?? member.name) === member.name);
+  if (candidates.length === 0)
+    return (await hasHiddenListener(host, member, page)) ? { process: undefined } : undefined;
+  if ((await resolveLocalUrls([page.from, member.endpoint])).length === 0) return undefined;
+  return { process: candidates.length === 1 ? candidates[0] : undefined };
 }
 
-/** The same of a member whose metrics page does not come in time: one of `processes` listens at its endpoint. */
+/** Detects a local member without its metrics page, by the process that listens on its endpoint. */
 export async function listensHere(
   host: HostFiles,
   processes: readonly ProcessStat[],
   { endpoint }: Pick<MemberSample, 'endpoint'>,
 ): Promise<RunsHere | undefined> {
-  const sockets = processes.length === 0 ? [] : socketsAt(await ownAddressesAt([endpoint]));
-  const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => hasOpen(host, pid, sockets));
+  const sockets = processes.length === 0 ? [] : listSockets(await resolveLocalUrls([endpoint]));
+  const process = sockets.length === 0 ? undefined : processes.find(({ pid }) => ownsSocket(host, pid, sockets));
   return process && { process };
 }
 
-function startedWith(host: HostFiles, { set }: MetricsSample): (one: ProcessStat) => boolean {
-  const [bootSeconds, at] = [namedCount(host.text('/proc/stat'), 'btime'), startedAt(set)];
-  if (bootSeconds === undefined || at === undefined) return () => false;
-  const ticks = Math.round((at / 1000 - bootSeconds) * ticksPerSecond);
-  // The kernel gives its own start in whole seconds, and not always the same.
+function createStartMatcher(host: HostFiles, { set }: MetricsSample): (stat: ProcessStat) => boolean {
+  const [bootSeconds, startMs] = [namedCount(host.text('/proc/stat'), 'btime'), startedAt(set)];
+  if (bootSeconds === undefined || startMs === undefined) return () => false;
+  const ticks = Math.round((startMs / 1000 - bootSeconds) * ticksPerSecond);
+  // The kernel reports the boot time in whole seconds, and the value can vary by one.
   return ({ startTicks }) => [0, ticksPerSecond].includes(Math.abs(startTicks - ticks));
 }
 
 /**
- * In a container or a confined service the processes of the host are hidden. There a member counts as here when its peers reach it at this host, and
- * its page is served here by a process that we cannot see. A tunnel that was started beside us can be seen.
+ * A container or confined service cannot see the host's processes. There, a member is local if its peer URL is local
+ * and a hidden process serves its metrics page on this host. A tunnel started alongside etcdoc would be visible.
  */
-async function listensUnseen(host: HostFiles, { peerUrls }: MemberSample, page: MetricsSample): Promise<boolean> {
+async function hasHiddenListener(host: HostFiles, { peerUrls }: MemberSample, page: MetricsSample): Promise<boolean> {
   if (processStat(host, 2)?.name === 'kthreadd') return false;
-  const addresses = await ownAddressesAt([page.from]);
-  if (addresses.length === 0 || (peerUrls.length > 0 && (await ownAddressesAt(peerUrls)).length === 0)) return false;
-  const sockets = socketsAt(addresses);
-  return sockets.length > 0 && !processIds(host).some((pid) => hasOpen(host, pid, sockets));
+  const addresses = await resolveLocalUrls([page.from]);
+  if (addresses.length === 0 || (peerUrls.length > 0 && (await resolveLocalUrls(peerUrls)).length === 0)) return false;
+  const sockets = listSockets(addresses);
+  return sockets.length > 0 && !processIds(host).some((pid) => ownsSocket(host, pid, sockets));
 }
 
-/** The sockets that listen at these addresses, by the names that open files have. */
-const socketsAt = (addresses: readonly LocalAddress[]): readonly string[] =>
+/** Lists the sockets that listen on these addresses, as they are named in `/proc/PID/fd`. */
+const listSockets = (addresses: readonly LocalAddress[]): readonly string[] =>
   ['tcp', 'tcp6']
     .flatMap((table) => [...listeningSockets(`/proc/self/net/${table}`)])
     .filter(({ local }) =>
@@ -80,21 +80,21 @@ const socketsAt = (addresses: readonly LocalAddress[]): readonly string[] =>
     )
     .map(({ inode }) => `socket:[${inode}]`);
 
-const hasOpen = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
+const ownsSocket = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
   openFilesOf(host, pid).some((file) => sockets.includes(file));
 
-const lookUpMs = 300;
+const dnsTimeoutMs = 300;
 
-async function ownAddressesAt(urls: readonly string[]) {
+async function resolveLocalUrls(urls: readonly string[]) {
   const parsed = urls.flatMap((url) => URL.parse(url) ?? []);
-  return (await Promise.all(parsed.map((url) => ownAddressesOf(url, lookUpMs)))).flat();
+  return (await Promise.all(parsed.map((url) => ownAddressesOf(url, dnsTimeoutMs)))).flat();
 }
 
-/** A process opens its own files early: the many that follow are connections. */
-const mostFiles = 2000;
+/** etcd opens its files early, so higher descriptors are connections. */
+const maxDescriptors = 2000;
 
-/** What a process has open, by the paths that it sees itself; nothing when we may not look. */
+/** Returns paths in the mount namespace of the process, or none if permission is denied. */
 export function openFilesOf(host: HostFiles, pid: number): readonly string[] {
-  const numbers = host.list(`/proc/${pid}/fd`).toSorted((a, b) => Number(a) - Number(b));
-  return numbers.slice(0, mostFiles).flatMap((number) => host.link(`/proc/${pid}/fd/${number}`) ?? []);
+  const descriptors = host.list(`/proc/${pid}/fd`).toSorted((a, b) => Number(a) - Number(b));
+  return descriptors.slice(0, maxDescriptors).flatMap((fd) => host.link(`/proc/${pid}/fd/${fd}`) ?? []);
 }

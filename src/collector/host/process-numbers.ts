@@ -2,80 +2,84 @@ import type { HostNumbers } from '../../model/sample/host-sample.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { countOf, namedCount } from './kernel-files.ts';
 
-/** What `/proc/PID/stat` says of a process. */
+/** Fields of `/proc/PID/stat`. */
 export type ProcessStat = {
   readonly pid: number;
   readonly name: string;
-  /** When it started, in ticks since the host did. With it the id tells one process from all others. */
+  /** Start time in ticks since boot. Together with the PID, it identifies the process. */
   readonly startTicks: number;
   readonly majorFaults: number | undefined;
   readonly threads?: number | undefined;
 };
 
-/** Undefined when the process has ended or is hidden. */
+/** Returns undefined if the process has exited or is hidden. */
 export function processStat(host: HostFiles, pid: number): ProcessStat | undefined {
-  // The name may hold spaces and brackets.
+  // The name can contain spaces and parentheses.
   const [, name, rest = ''] = /^\d+ \((.*)\) (.*)/s.exec(host.text(`/proc/${pid}/stat`) ?? '') ?? [];
-  const words = rest.split(' ', 20);
-  const startTicks = countOf(words[19]);
-  if (name === undefined || startTicks === undefined || words[0] === 'Z') return undefined;
-  return { pid, name, startTicks, majorFaults: countOf(words[9]), threads: countOf(words[17]) };
+  const fields = rest.split(' ', 20);
+  const startTicks = countOf(fields[19]);
+  if (name === undefined || startTicks === undefined || fields[0] === 'Z') return undefined;
+  return { pid, name, startTicks, majorFaults: countOf(fields[9]), threads: countOf(fields[17]) };
 }
 
-/** What keeps a process from running: other processes, its CPU limit, and memory that has to be read from a disk. */
-export function processNumbers(host: HostFiles, { pid, majorFaults }: ProcessStat, around: Surroundings): HostNumbers {
-  let [waitedNs, turns] = [0, 0];
-  for (const file of around.threadFiles) {
+/** Reads the counters that show why a process stalls: run queue wait, CPU throttling and paging. */
+export function processNumbers(
+  host: HostFiles,
+  { pid, majorFaults }: ProcessStat,
+  context: ProcessContext,
+): HostNumbers {
+  let [waitedNs, timeslices] = [0, 0];
+  for (const file of context.threadFiles) {
     const text = host.text(file);
     // The thread has exited.
     if (text === undefined) continue;
     const [, waited, count] = /^\d+ (\d{1,20}) (\d{1,20})\s*$/.exec(text) ?? [];
     waitedNs += Number(waited);
-    turns += Number(count);
+    timeslices += Number(count);
   }
   // A kernel that does not count this writes zeros, and an unknown format gives NaN.
-  const etcdTurns = turns || undefined;
+  const etcdTurns = timeslices || undefined;
   return {
     etcdWaitSeconds: etcdTurns && waitedNs / 1e9,
     etcdTurns,
-    etcdThrottles: around.limitFile === undefined ? undefined : namedCount(host.text(around.limitFile), 'nr_throttled'),
+    etcdThrottles:
+      context.limitFile === undefined ? undefined : namedCount(host.text(context.limitFile), 'nr_throttled'),
     etcdMajorFaults: majorFaults,
-    etcdSwappedBytes: around.swapUsedBytes === 0 ? 0 : namedCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
+    etcdSwappedBytes: context.swapUsedBytes === 0 ? 0 : namedCount(host.text(`/proc/${pid}/status`), 'VmSwap'),
   };
 }
 
-/** What is known already, and spares reading. */
-type Surroundings = ProcessFiles & { readonly swapUsedBytes: number | undefined };
+type ProcessContext = ProcessFiles & { readonly swapUsedBytes: number | undefined };
 
 export type ProcessFiles = { readonly limitFile: string | undefined; readonly threadFiles: readonly string[] };
 
-/** Finds the files that `processNumbers` reads. They change only with the threads and the CPU limit of the process. */
+/** Finds the files for `readStallStats`. They change only with the threads and the CPU limit of the process. */
 export const findProcessFiles = (host: HostFiles, pid: number): ProcessFiles => ({
   limitFile: limitFileOf(host, pid),
   threadFiles: host.list(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/schedstat`),
 });
 
-/** The file that counts how often a process has reached its CPU limit: of its control group, or of one above it with a smaller limit. */
+/** Finds `cpu.stat` of the cgroup with the tightest CPU limit, among the process's cgroup and its ancestors. */
 export function limitFileOf(host: HostFiles, pid: number): string | undefined {
   const groups = host.text(`/proc/${pid}/cgroup`) ?? '';
-  const first = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
-  const group = first ?? /^0::(.*)$/m.exec(groups)?.[1];
-  // So the kernel names a group outside of those that we can see.
+  const v1Group = /^\d+:(?:[^:]*,)?cpu(?:,[^:]*)?:(.*)$/m.exec(groups)?.[1];
+  const group = v1Group ?? /^0::(.*)$/m.exec(groups)?.[1];
+  // A path with `/..` is outside our cgroup namespace.
   if (group === undefined || group.includes('/..')) return undefined;
-  const top = first === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
+  const root = v1Group === undefined ? '/sys/fs/cgroup' : '/sys/fs/cgroup/cpu';
   const names = group.split('/').filter((name) => name !== '');
-  const upwards = names.map((_, up) => [top, ...names.slice(0, names.length - up)].join('/'));
-  const limited = upwards.flatMap((directory) => {
-    const share = shareOf(host, directory, first !== undefined);
+  const ancestors = names.map((_, up) => [root, ...names.slice(0, names.length - up)].join('/'));
+  const limited = ancestors.flatMap((directory) => {
+    const share = readCpuLimit(host, directory, v1Group !== undefined);
     return share === undefined ? [] : { directory, share };
   });
   const [smallest] = limited.toSorted((a, b) => a.share - b.share);
-  return `${smallest?.directory ?? upwards[0] ?? top}/cpu.stat`;
+  return `${smallest?.directory ?? ancestors[0] ?? root}/cpu.stat`;
 }
 
-/** How many processors a control group may use; undefined without a limit. */
-function shareOf(host: HostFiles, directory: string, isFirstVersion: boolean): number | undefined {
-  const files = isFirstVersion ? ['cpu.cfs_quota_us', 'cpu.cfs_period_us'] : ['cpu.max'];
+/** Returns a cgroup's limit in cores, or undefined if it has none. */
+function readCpuLimit(host: HostFiles, directory: string, isCgroupV1: boolean): number | undefined {
+  const files = isCgroupV1 ? ['cpu.cfs_quota_us', 'cpu.cfs_period_us'] : ['cpu.max'];
   const [quota, period] = files.flatMap((file) => host.text(`${directory}/${file}`)?.trim().split(' ')).map(countOf);
   return quota !== undefined && period ? quota / period : undefined;
 }

@@ -14,7 +14,7 @@ import { ticksPerSecond } from './kernel-files.ts';
 import { openFilesOf } from './member-process.ts';
 import type { ProcessStat } from './process-numbers.ts';
 
-/** Returns a function that inspects the files that this etcd needs at its next start. What cannot be read is left out. */
+/** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
   let caReaders: readonly CaReader[] | undefined;
   return async () => {
@@ -45,11 +45,11 @@ async function classifyStorage(
   if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
   const mount = mountAt(mountsOf(host, pid), path);
   if (mount === undefined) return undefined;
-  // If etcdoc or init runs on the same mount, this is a sandbox such as a CI job, or an appliance with a persistent overlay.
+  // A mount shared with etcdoc or init means a sandbox such as a CI job, or an appliance with a persistent overlay.
   const isShared = (point: string) =>
     [mountsOf(host, 'self'), mountsOf(host, 1)].some((mounts) => {
-      const own = mountAt(mounts, point);
-      return own?.device === mount.device && own.root === mount.root;
+      const other = mountAt(mounts, point);
+      return other?.device === mount.device && other.root === mount.root;
     });
   if (mount.root.includes('/kubernetes.io~empty-dir/')) return isShared(path) ? undefined : 'empty-dir';
   if (mount.type === 'tmpfs' || mount.type === 'ramfs') return 'memory';
@@ -87,8 +87,8 @@ async function openCaFiles(host: HostFiles, { pid, name, startTicks }: ProcessSt
 }
 
 /**
- * Distributions rewrite identical files, so a file time proves nothing. A certificate is new if it was issued after `loadedAt`,
- * or if it was not in the file at the first read.
+ * Distributions rewrite identical files, so a file time proves nothing. A certificate is new if it was issued after
+ * `loadedAt`, or if it was not in the file at the first read.
  */
 export function watchCaFile(files: HostFiles, flag: CaFile['flag'], path: string, loadedAt: number): CaReader {
   let firstSeen: readonly string[] | undefined;
@@ -103,7 +103,7 @@ export function watchCaFile(files: HostFiles, flag: CaFile['flag'], path: string
       firstSeen ??= all.map(({ fingerprint256 }) => fingerprint256);
       const isRewritten = statSync(files.path(path)).ctimeMs > loadedAt;
       const added = all.filter(
-        (one) => !firstSeen?.includes(one.fingerprint256) || (isRewritten && Date.parse(one.validFrom) > loadedAt),
+        (cert) => !firstSeen?.includes(cert.fingerprint256) || (isRewritten && Date.parse(cert.validFrom) > loadedAt),
       );
       const change = added.length === all.length ? 'replaced' : 'extended';
       const notAfter = Math.max(...all.map(({ validTo }) => Date.parse(validTo)));

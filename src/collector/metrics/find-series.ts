@@ -1,7 +1,8 @@
 import { singleSeries } from '../../model/metrics/registry.ts';
+import { largestValue } from '../../model/sample/metric-set.ts';
 import { EtcdError } from '../wire/etcd-error.ts';
 
-/** The place of one series in a page, as offsets. `family` is its name without suffix. A line is `cut` when the page ends within it. */
+/** The offsets of one series in a page. `family` is the metric name without a histogram suffix. */
 export type SeriesLine = {
   family: string;
   start: number;
@@ -12,16 +13,16 @@ export type SeriesLine = {
   cut: boolean;
 };
 
-/** Whether the page ends within a line, as after a connection that closed early. */
+/** Whether the page ends in the middle of a line, as when the connection closes early. */
 export function isCut(page: Buffer): boolean {
   return page.at(-1) !== newline;
 }
 
 /**
- * The lines of the wanted families, in page order. Each yields the same object with new values. The lines of other families are skipped
- * unread, from their HELP or TYPE line to the next one.
+ * Yields the lines of the requested families in page order, reusing one object. Other families are skipped without
+ * parsing, from their HELP or TYPE line to the next one.
  */
-export function* findSeries(page: Buffer, wanted: ReadonlySet<string>): Generator<SeriesLine, void> {
+export function* findSeries(page: Buffer, families: ReadonlySet<string>): Generator<SeriesLine, void> {
   const line: SeriesLine = {
     family: '',
     start: 0,
@@ -31,79 +32,77 @@ export function* findSeries(page: Buffer, wanted: ReadonlySet<string>): Generato
     end: 0,
     cut: false,
   };
-  let named = '';
-  let at = 0;
-  while (at < page.length) {
-    if (page[at] === hash) {
-      const declared = declaredFamily(page, at, named);
-      named = declared ?? named;
-      if (declared !== undefined && !wanted.has(declared)) {
-        const next = page.indexOf(comment, at);
-        if (findSingle(page, at, next, declared, wanted, line)) yield line;
-        if (next < 0) return;
-        at = next + 1;
-        continue;
-      }
-      if (declared !== undefined) line.family = declared;
-      at = afterLine(page, at);
+  let lastDeclared = '';
+  let offset = 0;
+  while (offset < page.length) {
+    if (page[offset] !== hash) {
+      const stop = findLineEnd(page, offset);
+      line.cut = stop === page.length;
+      if (splitLine(page, offset, stop, line) && (isInFamily(page, line) || matchByName(page, families, line)))
+        yield line;
+      offset = stop + 1;
       continue;
     }
-    const newlineAt = page.indexOf(newline, at);
-    const stop = newlineAt < 0 ? page.length : newlineAt;
-    if (findParts(page, at, stop, line) && (isOfFamily(page, line) || isWanted(page, wanted, line))) {
-      line.cut = newlineAt < 0;
-      yield line;
+    const declared = readDeclaredFamily(page, offset, lastDeclared);
+    lastDeclared = declared ?? lastDeclared;
+    if (declared === undefined || families.has(declared)) {
+      line.family = declared ?? line.family;
+      offset = findLineEnd(page, offset) + 1;
+      continue;
     }
-    at = stop + 1;
+    const next = page.indexOf(commentStart, offset);
+    if (findSingleSeries(page, offset, next, declared, families, line)) yield line;
+    if (next < 0) return;
+    offset = next + 1;
   }
 }
 
-/** As bytes, because a text would be encoded again at each search. */
-const comment = Buffer.from('\n# ');
+/** A Buffer, because a string would be encoded again for each search. */
+const commentStart = Buffer.from('\n# ');
 const hash = 35;
 const newline = 10;
 const space = 32;
 const brace = 123;
-const maxLine = 64 * 1024;
+const maxLineBytes = 64 * 1024;
 const suffixes = ['', '_bucket', '_count', '_sum'];
 
-/** The family that a `# HELP` or `# TYPE` line is about; undefined for any other comment. Every second one is that of the line before. */
-function declaredFamily(page: Buffer, at: number, before: string): string | undefined {
-  if (!hasTextAt(page, '# HELP ', at) && !hasTextAt(page, '# TYPE ', at)) return undefined;
-  if (hasTextAt(page, before, at + 7) && !isNameCharacter(page[at + 7 + before.length])) return before;
-  let end = at + 7;
+/** Returns the family of a `# HELP` or `# TYPE` line. These come in pairs, so `previous` saves a string. */
+function readDeclaredFamily(page: Buffer, offset: number, previous: string): string | undefined {
+  if (!hasTextAt(page, '# HELP ', offset) && !hasTextAt(page, '# TYPE ', offset)) return undefined;
+  if (hasTextAt(page, previous, offset + 7) && !isNameCharacter(page[offset + 7 + previous.length])) return previous;
+  let end = offset + 7;
   while (isNameCharacter(page[end])) end += 1;
-  return textBetween(page, at + 7, end);
+  return textBetween(page, offset + 7, end);
 }
 
-/** Finds the one series that is wanted of a family, in its lines from `start` to the next comment. */
-function findSingle(
+/** Finds the only requested series of a family, between `start` and the next comment. */
+function findSingleSeries(
   page: Buffer,
   start: number,
   next: number,
   family: string,
-  wanted: ReadonlySet<string>,
+  families: ReadonlySet<string>,
   line: SeriesLine,
 ): boolean {
   const key = singleSeries.get(family);
-  if (key === undefined || !wanted.has(key)) return false;
-  const before = page.subarray(0, next < 0 ? page.length : next).indexOf(`\n${key} `, start);
-  const stop = before < 0 ? -1 : page.indexOf(newline, before + 1);
+  if (key === undefined || !families.has(key)) return false;
+  const newlineAt = page.subarray(0, next < 0 ? page.length : next).indexOf(`\n${key} `, start);
+  const stop = newlineAt < 0 ? -1 : page.indexOf(newline, newlineAt + 1);
   if (stop < 0) return false;
   line.family = key;
   line.cut = false;
-  return findParts(page, before + 1, stop, line);
+  return splitLine(page, newlineAt + 1, stop, line);
 }
 
-/** Finds key and value in the line from `start` to `stop`; false when the line is blank or no series. */
-function findParts(page: Buffer, start: number, stop: number, line: SeriesLine): boolean {
-  if (stop - start > maxLine) throw new EtcdError('too-large', 'the page has a line longer than 64 KiB');
+/** Stores the offsets of the key and the value in `line`. Returns false if the line is not a series. */
+function splitLine(page: Buffer, start: number, stop: number, line: SeriesLine): boolean {
+  if (stop - start > maxLineBytes) throw new EtcdError('too-large', 'the page has a line longer than 64 KiB');
   let end = stop;
   while (end > start && isBlank(page[end - 1])) end -= 1;
   let nameEnd = start;
   while (isNameCharacter(page[nameEnd])) nameEnd += 1;
   if (nameEnd === start) return false;
-  const keyEnd = page[nameEnd] === brace ? closingBrace(page, nameEnd, end) : nameEnd;
+  const keyEnd = page[nameEnd] === brace ? findLabelsEnd(page, nameEnd, end) : nameEnd;
   let valueStart = keyEnd;
   while (valueStart < end && isBlank(page[valueStart])) valueStart += 1;
   line.start = start;
@@ -114,37 +113,37 @@ function findParts(page: Buffer, start: number, stop: number, line: SeriesLine):
   return true;
 }
 
-/** The offset after the brace that closes the labels. A brace within quotes does not count. */
-function closingBrace(page: Buffer, open: number, end: number): number {
+/** Returns the offset after the brace that closes the labels, ignoring quoted braces. */
+function findLabelsEnd(page: Buffer, open: number, end: number): number {
   let quoted = false;
-  for (let at = open + 1; at < end; at += 1) {
-    const code = page[at];
-    if (code === 92 && quoted) at += 1;
+  for (let offset = open + 1; offset < end; offset += 1) {
+    const code = page[offset];
+    if (code === 92 && quoted) offset += 1;
     else if (code === 34) quoted = !quoted;
-    else if (code === 125 && !quoted) return at + 1;
+    else if (code === 125 && !quoted) return offset + 1;
   }
   return end;
 }
 
 /** Whether the line belongs to the family of the HELP or TYPE line above it. */
-function isOfFamily(page: Buffer, { family, start, nameEnd }: SeriesLine): boolean {
+function isInFamily(page: Buffer, { family, start, nameEnd }: SeriesLine): boolean {
   if (family === '' || !hasTextAt(page, family, start)) return false;
   const rest = nameEnd - start - family.length;
   return rest === 0 || suffixes.some((suffix) => suffix.length === rest && hasTextAt(page, suffix, nameEnd - rest));
 }
 
-/** Whether a series without a HELP or TYPE line is wanted, by its own name or by that of its histogram. Sets the family of the line. */
-function isWanted(page: Buffer, wanted: ReadonlySet<string>, line: SeriesLine): boolean {
+/** Matches a series that has no HELP or TYPE line by its own or its histogram's name, and sets `line.family`. */
+function matchByName(page: Buffer, families: ReadonlySet<string>, line: SeriesLine): boolean {
   const name = textBetween(page, line.start, line.nameEnd);
-  const family = [name, name.replace(/_(?:bucket|count|sum)$/, '')].find((candidate) => wanted.has(candidate));
+  const family = [name, name.replace(/_(?:bucket|count|sum)$/, '')].find((candidate) => families.has(candidate));
   if (family === undefined) return false;
   line.family = family;
   return true;
 }
 
-function afterLine(page: Buffer, at: number): number {
-  const end = page.indexOf(newline, at);
-  return end < 0 ? page.length : end + 1;
+function findLineEnd(page: Buffer, offset: number): number {
+  const end = page.indexOf(newline, offset);
+  return end < 0 ? page.length : end;
 }
 
 function isBlank(code = space): boolean {
@@ -155,10 +154,10 @@ function isNameCharacter(code = space): boolean {
   return (code >= 97 && code <= 122) || code === 95 || (code >= 65 && code <= 90) || (code >= 48 && code <= 58);
 }
 
-/** Whether the page has this text (ASCII) at an offset. */
-export function hasTextAt(page: Buffer, text: string, at: number): boolean {
+/** `text` must be ASCII. */
+export function hasTextAt(page: Buffer, text: string, offset: number): boolean {
   for (let index = 0; index < text.length; index += 1) {
-    if (page[at + index] !== text.charCodeAt(index)) return false;
+    if (page[offset + index] !== text.charCodeAt(index)) return false;
   }
   return true;
 }
@@ -166,3 +165,31 @@ export function hasTextAt(page: Buffer, text: string, at: number): boolean {
 export function textBetween(page: Buffer, start: number, end: number): string {
   return page.toString('utf8', start, end);
 }
+
+/** Returns NaN if the value is not finite, and undefined if it is malformed. Ignores a timestamp or exemplar. */
+export function parseValue(page: Buffer, start: number, end: number): number | undefined {
+  const count = parseDigits(page, start, end);
+  if (count !== undefined) return count;
+  const match = valuePattern.exec(textBetween(page, start, end));
+  if (match === null) return undefined;
+  const value = Number(match[1]);
+  return Math.abs(value) <= largestValue ? value : Number.NaN;
+}
+
+/** A double holds integers of this length exactly. */
+const maxDigits = 15;
+
+/** Most values have only digits, and are parsed without creating a string. */
+function parseDigits(page: Buffer, start: number, end: number): number | undefined {
+  if (end <= start || end - start > maxDigits) return undefined;
+  let count = 0;
+  for (let offset = start; offset < end; offset += 1) {
+    const digit = (page[offset] ?? 0) - 48;
+    if (digit < 0 || digit > 9) return undefined;
+    count = count * 10 + digit;
+  }
+  return count;
+}
+
+const valuePattern =
+  /^([+-]?(?:\d+(?:\.\d*)?(?:[eE][+-]?\d+)?|\.\d+(?:[eE][+-]?\d+)?|Inf(?:inity)?|NaN))(?:[ \t]+-?\d+(?:\.\d+)?)?(?:[ \t]+#.*|[ \t]*)$/i;

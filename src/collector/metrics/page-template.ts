@@ -10,7 +10,7 @@ export type PageTemplate = {
   readonly text: Buffer;
   /** Where each part ends in `text`, except for the last one. */
   readonly ends: Uint32Array;
-  /** The index of each value in the shape, or -1 for a series that is not wanted. */
+  /** The index of each value in the shape, or -1 for a series that is skipped. */
   readonly indexes: Int32Array;
   readonly valueCount: number;
 };
@@ -21,8 +21,8 @@ const hash = 35;
 const maxValueLength = 1024;
 
 /**
- * Returns the template of a page whose wanted values begin at `valueStarts`, or undefined if the page is cut. The other
- * series of `sparseFamily` are fixed with their value, so the template stops matching when one of them leaves 0.
+ * `valueStarts` has the offsets of the requested values. Returns undefined if the page is truncated. The other series
+ * of `sparseFamily` are fixed with their value, so the template stops matching when one of them leaves 0.
  */
 export function createTemplate(
   page: Buffer,
@@ -36,15 +36,15 @@ export function createTemplate(
   let [length, copied, next] = [0, 0, 0];
   for (let start = 0, end = 0; start < page.length; start = end + 1) {
     end = page.indexOf(newline, start);
-    const wantedStart = valueStarts[next] ?? page.length;
-    const isWanted = wantedStart <= end;
-    if (!isWanted && (page[start] === hash || hasTextAt(page, sparseFamily, start))) continue;
-    const valueStart = isWanted ? wantedStart : start + page.subarray(start, end).lastIndexOf(space) + 1;
+    const nextStart = valueStarts[next] ?? page.length;
+    const isRequested = nextStart <= end;
+    if (!isRequested && (page[start] === hash || hasTextAt(page, sparseFamily, start))) continue;
+    const valueStart = isRequested ? nextStart : start + page.subarray(start, end).lastIndexOf(space) + 1;
     if (valueStart === start) continue;
     length += page.copy(text, length, copied, valueStart);
     copied = end;
     ends.push(length);
-    indexes.push(isWanted ? next++ : -1);
+    indexes.push(isRequested ? next++ : -1);
   }
   length += page.copy(text, length, copied);
   return {
@@ -59,21 +59,21 @@ export function createTemplate(
 export function readValues(page: Buffer, { text, ends, indexes, valueCount }: PageTemplate): Float64Array | undefined {
   const values = new Float64Array(valueCount);
   const { length } = page;
-  let at = 0;
+  let offset = 0;
   let from = 0;
   for (let part = 0; part < ends.length; part += 1) {
     const to = ends[part] ?? 0;
-    const start = at + to - from;
-    if (start >= length || text.compare(page, at, start, from, to) !== 0) return undefined;
-    at = start;
-    while (at < length && page[at] !== newline) at += 1;
-    if (at - start > maxValueLength) return undefined;
+    const start = offset + to - from;
+    if (start >= length || text.compare(page, offset, start, from, to) !== 0) return undefined;
+    offset = start;
+    while (offset < length && page[offset] !== newline) offset += 1;
+    if (offset - start > maxValueLength) return undefined;
     from = to;
     const index = indexes[part] ?? -1;
     if (index < 0) continue;
-    const value = parseValue(page, start, at);
+    const value = parseValue(page, start, offset);
     if (value === undefined) return undefined;
     values[index] = value;
   }
-  return text.compare(page, at, length, from) === 0 ? values : undefined;
+  return text.compare(page, offset, length, from) === 0 ? values : undefined;
 }

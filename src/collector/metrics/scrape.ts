@@ -1,15 +1,16 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
+import type { Declarations } from '../../model/metrics/families.ts';
 import type { Shape } from '../../model/sample/metric-set.ts';
 import { createPageReader, type PageReaderOptions } from '../wire/page-reader.ts';
 import { releasePage } from '../wire/page-room.ts';
-import { declarationsOf } from './declarations.ts';
 import { parseMetrics } from './parse-metrics.ts';
 
 /** Reads metrics pages over connections that stay open between reads. */
-export type Scraper = Omit<ReturnType<typeof createScraper>, 'scrapeAll' | 'text'>;
+export type Scraper = Pick<ReturnType<typeof createScraper>, 'scrape' | 'drop'>;
 
 type ScraperOptions = Pick<PageReaderOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
   readonly wanted: ReadonlySet<string>;
-  /** The URLs by their text without secrets: `scrape` gets the text, and only the text gets into samples and errors. */
+  /** Maps redacted URLs to the real ones. Only the redacted form reaches `scrape`, samples and errors. */
   readonly urls?: ReadonlyMap<string, URL> | undefined;
 };
 
@@ -18,14 +19,14 @@ export function createScraper({ wanted, urls, ...options }: ScraperOptions) {
   const pages = createPageReader({ ...options, what: 'metrics page', maxMiB: 16, headers: () => headers });
   const read = (from: string, deadlineMs: number) => pages.read(urls?.get(from) ?? new URL(from), deadlineMs);
   return {
-    /** The metrics page at `url`, whole within `deadlineMs`. Rejects with an EtcdError. */
+    /** The deadline covers the whole response. Rejects with an EtcdError. */
     scrape: async (from: string, deadlineMs: number, previous?: Shape | undefined) => {
       const { body, ...page } = await read(from, deadlineMs);
       const set = parseMetrics(body, wanted, previous);
       releasePage(body);
       return { from, bytes: body.length, ...page, set };
     },
-    /** The same with every family that the page declares. */
+    /** Like `scrape`, but parses every family that the page declares. */
     scrapeAll: async (from: string, deadlineMs: number, previous?: Shape | undefined) => {
       const { body } = await read(from, deadlineMs);
       const declared = declarationsOf(body);
@@ -33,14 +34,23 @@ export function createScraper({ wanted, urls, ...options }: ScraperOptions) {
       releasePage(body);
       return { declared, set };
     },
-    /** Another page of the same server, over the same connection. */
+    /** Reads any other page of the server over the same connection. */
     text: async (from: string, deadlineMs: number) => {
       const { body } = await read(from, deadlineMs);
       const text = body.toString();
       releasePage(body);
       return text;
     },
-    /** Closes the connections. The next read opens a new one, with the TLS files as they are then. */
+    /** Closes the connections. The next read reconnects with the current TLS files. */
     drop: pages.drop,
   };
+}
+
+export function declarationsOf(page: Buffer): Declarations {
+  const declared = new Map<string, Record<string, string>>();
+  for (const [, keyword = '', name = '', text = ''] of page
+    .toString()
+    .matchAll(/^# (HELP|TYPE) ([\w:]+) ?(.{0,500})/gm))
+    getOrCreate(declared, name, (): Record<string, string> => ({}))[keyword.toLowerCase()] = text.trim();
+  return declared;
 }

@@ -7,50 +7,50 @@ import { allNodes, nameInKey, type ReadValues } from './node-keys.ts';
 
 export type SoughtMember = Pick<MemberSample, 'id' | 'name' | 'peerUrls' | 'clientUrls'>;
 
-/** One pass through all nodes, for those that have the address of a member. */
+/** A paginated scan of all nodes for the addresses of members. */
 export type AddressSearch = {
   readonly hosts: readonly string[];
-  /** How many nodes there were. */
+  /** The number of nodes when the search started. */
   readonly count: number;
   /** Monotonic ms. */
   readonly begunAt: number;
-  /** The least time until the next one. */
+  /** Minimum time until the next search. */
   readonly pauseMs: number;
-  /** The key at which it goes on; undefined when it has ended. */
+  /** The key to continue from, or undefined once the search has finished. */
   readonly next: Uint8Array | undefined;
   readonly pages: number;
   readonly matches: readonly { readonly host: string; readonly node: string }[];
-  /** Why what it has found does not count. */
+  /** Why the result is unusable. */
   readonly problem?: string | undefined;
 };
 
-/** A node with many images has some tens of kB, and an answer may have 4 MiB. */
+/** A node with many images takes tens of kB, and a response is limited to 4 MiB. */
 export const pageSize = 25;
 export const mostNodes = 1000;
-const tooMany = `clusters with more than ${mostNodes} nodes are not searched by address`;
-/** The first look may be the only one. Later ones read one page each, so that they are no burst of reads. */
-const atFirst = { pages: 8, ms: 1000 };
-const pause = { leastMs: 5000, mostMs: 3_600_000 };
+const tooManyNodes = `clusters with more than ${mostNodes} nodes are not searched by address`;
+/** The first sample can be the only one. Later samples read one page each, to avoid a burst of reads. */
+const initialBudget = { pages: 8, ms: 1000 };
+const backoff = { leastMs: 5000, mostMs: 3_600_000 };
 
-/** The hosts in the URLs of a member that can tell its node: not loopback, and not those of another member too. */
-export function ownHostsOf(member: SoughtMember, all: readonly SoughtMember[]): string[] {
-  const others = all.filter(({ id }) => id !== member.id).flatMap(hostsOf);
-  return hostsOf(member).filter((host) => host !== '' && !isLoopback(host) && !others.includes(host));
+/** Lists the hosts in a member's URLs that can identify its node, so neither loopback nor shared ones. */
+export function ownHostsOf(member: SoughtMember, members: readonly SoughtMember[]): string[] {
+  const others = members.filter(({ id }) => id !== member.id).flatMap(listHosts);
+  return listHosts(member).filter((host) => host !== '' && !isLoopback(host) && !others.includes(host));
 }
 
-type Sought = { readonly prefix: string; readonly count: number; readonly hosts: readonly string[] };
+type SearchQuery = { readonly prefix: string; readonly count: number; readonly hosts: readonly string[] };
 
-/** Goes on with a search, or begins one when it is due: ever more seldom while nodes come and go, and else once an hour. */
+/** Continues a search, or starts one if it is due: with backoff while the node count changes, otherwise hourly. */
 export async function searchOn(
   read: ReadValues,
-  { prefix, count, hosts }: Sought,
-  before: AddressSearch | undefined,
+  { prefix, count, hosts }: SearchQuery,
+  last: AddressSearch | undefined,
   now: number,
 ): Promise<AddressSearch> {
-  const isSame = before !== undefined && hosts.every((host) => before.hosts.includes(host));
-  if (isSame && before.next !== undefined) return nextPage(read, prefix, before);
-  if (isSame && now - before.begunAt < (count === before.count ? pause.mostMs : before.pauseMs)) return before;
-  const pauseMs = isSame ? Math.min(2 * before.pauseMs, pause.mostMs) : pause.leastMs;
+  const isSame = last !== undefined && hosts.every((host) => last.hosts.includes(host));
+  if (isSame && last.next !== undefined) return readNextPage(read, prefix, last);
+  if (isSame && now - last.begunAt < (count === last.count ? backoff.mostMs : last.pauseMs)) return last;
+  const pauseMs = isSame ? Math.min(2 * last.pauseMs, backoff.mostMs) : backoff.leastMs;
   let search: AddressSearch = {
     hosts,
     count,
@@ -60,19 +60,19 @@ export async function searchOn(
     pages: 0,
     matches: [],
   };
-  if (count > mostNodes) return { ...search, next: undefined, problem: tooMany };
-  const until = performance.now() + atFirst.ms;
-  do search = await nextPage(read, prefix, search);
+  if (count > mostNodes) return { ...search, next: undefined, problem: tooManyNodes };
+  const deadline = performance.now() + initialBudget.ms;
+  do search = await readNextPage(read, prefix, search);
   while (
-    before === undefined &&
+    last === undefined &&
     search.next !== undefined &&
-    search.pages < atFirst.pages &&
-    performance.now() < until
+    search.pages < initialBudget.pages &&
+    performance.now() < deadline
   );
   return search;
 }
 
-/** The one node that has any of these hosts, or why there is none. */
+/** Returns the only node that has one of these hosts, or the reason why there is none. */
 export function nodeAt(
   hosts: readonly string[],
   search: AddressSearch | undefined,
@@ -85,14 +85,14 @@ export function nodeAt(
   return { ...(name !== undefined && { name }), why: 'no node has its address' };
 }
 
-async function nextPage(read: ReadValues, prefix: string, search: AddressSearch): Promise<AddressSearch> {
-  if (search.pages * pageSize >= mostNodes) return { ...search, next: undefined, problem: tooMany };
-  const all = allNodes(prefix);
-  const { kvs, more } = await read({ ...all, key: search.next ?? all.key, limit: pageSize });
+async function readNextPage(read: ReadValues, prefix: string, search: AddressSearch): Promise<AddressSearch> {
+  if (search.pages * pageSize >= mostNodes) return { ...search, next: undefined, problem: tooManyNodes };
+  const range = allNodes(prefix);
+  const { kvs, more } = await read({ ...range, key: search.next ?? range.key, limit: pageSize });
   const matches = [...search.matches];
   let next: Uint8Array | undefined;
   for (const { key, value } of kvs.slice(0, pageSize)) {
-    const addresses = nodeAddressesOf(value)?.map(asHost);
+    const addresses = nodeAddressesOf(value)?.map(toUrlHost);
     if (addresses === undefined)
       return { ...search, next: undefined, problem: 'node addresses are encrypted or unreadable' };
     const node = shorten(nameInKey(textOf(key)));
@@ -102,10 +102,10 @@ async function nextPage(read: ReadValues, prefix: string, search: AddressSearch)
   return { ...search, next, pages: search.pages + 1, matches };
 }
 
-const hostsOf = ({ peerUrls, clientUrls }: SoughtMember): string[] => [
+const listHosts = ({ peerUrls, clientUrls }: SoughtMember): string[] => [
   ...new Set([...peerUrls, ...clientUrls].map((url) => URL.parse(url)?.hostname ?? '')),
 ];
 
-/** An address as a URL has it: in lower case, and one of IPv6 in brackets and in its short form. */
-const asHost = (address: string): string | undefined =>
+/** Normalizes an address like a URL host: lowercase, with IPv6 compressed and in brackets. */
+const toUrlHost = (address: string): string | undefined =>
   URL.parse(`http://${address.includes(':') ? `[${address}]` : address}`)?.hostname;

@@ -1,25 +1,32 @@
 import { seesLeader } from '../../model/sample/access.ts';
-import type { ControlPlaneSample } from '../../model/sample/control-plane-sample.ts';
+import type {
+  ComponentKind,
+  ComponentLease,
+  ControlPlaneSample,
+  RoleNodes,
+} from '../../model/sample/control-plane-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { endsWithin } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
+import { textOf } from '../etcd-files/fields.ts';
+import { type LeaseState, leaseStateOf, nodeRolesOf } from '../etcd-files/node-objects.ts';
+import { below } from '../wire/grpc/key-ranges.ts';
 import { isDenied } from '../wire/grpc/rpc-error-text.ts';
-import { readLeases, type StoredLeases } from './component-leases.ts';
-import type { ReadValues } from './node-keys.ts';
+import { mostNodes, pageSize } from './address-search.ts';
+import { allNodes, nameInKey, nodeKey, type ReadValues } from './node-keys.ts';
 import { type NodeReaders, readingCluster } from './node-reads.ts';
-import { createNodeRoles } from './node-roles.ts';
 import { afterRefusalMs } from './read-nodes.ts';
 
-const everyMs = 15_000;
-/** How long a sample waits for its read. The first one may be the only one. */
+const intervalMs = 15_000;
+/** How long a sample waits for its read. The first sample can be the only one. */
 const waitMs = { first: 1000, usual: 100 };
-/** What could not be read again for so long no longer counts. */
-const outdatedMs = 30_000;
+/** A result is dropped when its refresh is this much overdue. */
+const staleAfterMs = 30_000;
 
 /**
- * Adds to the samples of one cluster what it holds of the control plane of Kubernetes, under `prefix`. `hasAllMembers`: the samples have every member, so
- * that they can be compared with the nodes.
+ * Adds the state of the Kubernetes control plane, stored under `prefix`, to the samples of one cluster. Members are
+ * compared with nodes only if the samples have all members.
  */
 export function createControlPlane(prefix: string, hasAllMembers: boolean) {
   const roles = createNodeRoles(prefix);
@@ -31,8 +38,8 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
 
   const readAll = async (read: ReadValues, { at, mono, members }: ClusterSample) => {
     isBusy = true;
-    dueAt = mono + everyMs;
-    const failed = (error: unknown): undefined => {
+    dueAt = mono + intervalMs;
+    const backOffIfDenied = (error: unknown): undefined => {
       if (isDenied(error)) dueAt = mono + afterRefusalMs;
     };
     let problem: string | undefined;
@@ -40,30 +47,170 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean) {
       problem = isDenied(error)
         ? 'this user is not allowed to read leases'
         : `leases cannot be read: ${errorMessage(error)}`;
-      return failed(error);
+      return backOffIfDenied(error);
     });
     if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in an unknown format';
     const leases = [...(stored?.leases.values() ?? [])].map(({ lease }) => lease);
     last = { ...last, readAt: at, leases, problem: problem && shorten(problem) };
-    // An etcd on hosts of its own has nothing to do with the roles of nodes.
-    const ofMembers = hasAllMembers ? members.flatMap(({ node }) => node?.name ?? []) : [];
-    const roleNodes = ofMembers.length === 0 ? undefined : await roles.read(read, ofMembers, mono).catch(failed);
+    // Node roles are irrelevant to an external etcd.
+    const memberNodes = hasAllMembers ? members.flatMap(({ node }) => node?.name ?? []) : [];
+    const roleNodes =
+      memberNodes.length === 0 ? undefined : await roles.read(read, memberNodes, mono).catch(backOffIfDenied);
     last = { ...last, roleNodes };
     isBusy = false;
   };
 
   return async (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
-    const read = isBusy || sample.mono < dueAt ? undefined : bestReader(sample, readers);
+    const read = isBusy || sample.mono < dueAt ? undefined : pickReader(sample, readers);
     if (read !== undefined) await endsWithin(readAll(read, sample), last === undefined ? waitMs.first : waitMs.usual);
-    return last === undefined || sample.mono > dueAt + outdatedMs ? sample : { ...sample, controlPlane: last };
+    return last === undefined || sample.mono > dueAt + staleAfterMs ? sample : { ...sample, controlPlane: last };
   };
 }
 
-/** In the data of a member that is cut off or behind, leases would seem to have run out. */
-function bestReader(sample: ClusterSample, readers: NodeReaders): ReadValues | undefined {
+/** Picks the most up-to-date member, because leases look expired on one that is partitioned or lagging. */
+function pickReader(sample: ClusterSample, readers: NodeReaders): ReadValues | undefined {
   const [best] = sample.members
     .filter((member) => readers.has(member.id) && seesLeader(member) !== false)
     .toSorted((a, b) => Number((b.status?.revision ?? 0n) - (a.status?.revision ?? 0n)));
-  const values = best && readers.get(best.id);
-  return values && readingCluster(values, sample.clusterId, best.status?.revision ?? 0n);
+  const reader = best && readers.get(best.id);
+  return reader && readingCluster(reader, sample.clusterId, best.status?.revision ?? 0n);
+}
+
+export type StoredLeases = {
+  /** Wall clock, in ms. */
+  readonly readAt: number;
+  /** By etcd key, each with its mod revision. */
+  readonly leases: ReadonlyMap<string, { readonly lease: ComponentLease; readonly revision: bigint }>;
+  readonly hasUnreadable: boolean;
+};
+
+const maxApiServers = 30;
+/** An API server renews its lease every ten seconds, but declares a duration of an hour. */
+const apiServerSeconds = 40;
+/** The default duration of a leader election lease. */
+const defaultLeaderSeconds = 15;
+
+/** Reads the leases of the API servers, scheduler and controller manager. Rejects if a call fails. */
+export async function readLeases(
+  read: ReadValues,
+  prefix: string,
+  readAt: number,
+  previous: StoredLeases | undefined,
+): Promise<StoredLeases> {
+  const leases = new Map<string, { lease: ComponentLease; revision: bigint }>();
+  let hasUnreadable = false;
+
+  const addLease = (key: string, revision: bigint, lease: ComponentLease) => {
+    const cached = previous?.leases.get(key);
+    const earliest = previous !== undefined && cached !== undefined ? previous.readAt : 0;
+    const renewedAt = Math.min(readAt, Math.max(earliest, lease.renewedAt));
+    leases.set(key, cached?.revision === revision ? cached : { lease: { ...lease, renewedAt }, revision });
+  };
+
+  const readKind = async (kind: ComponentKind, range: Omit<Parameters<ReadValues>[0], 'want'>) => {
+    for (const { key, value, modRevision } of (await read(range)).kvs.slice(0, range.limit)) {
+      const state = leaseStateOf(value);
+      hasUnreadable ||= state === undefined;
+      const lease = state && toComponentLease(kind, state);
+      if (lease) addLease(textOf(key), modRevision, lease);
+    }
+  };
+
+  const system = `${prefix}/leases/kube-system`;
+  await readKind('apiserver', { ...below(`${system}/apiserver-`), limit: maxApiServers });
+  if (leases.size === 0) {
+    // Fallback before Kubernetes 1.27 and for encrypted Leases: each API server keeps a short-lived key with its
+    // address.
+    const { kvs } = await read({ ...below(`${prefix}/masterleases/`), limit: maxApiServers, want: 'keys' });
+    for (const { key, modRevision } of kvs.slice(0, maxApiServers)) {
+      const host = shorten(nameInKey(textOf(key)));
+      addLease(textOf(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
+    }
+  }
+  for (const kind of ['scheduler', 'controller-manager'] as const)
+    await readKind(kind, { key: Buffer.from(`${system}/kube-${kind}`), limit: 1 });
+  return { readAt, leases, hasUnreadable };
+}
+
+function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLease | undefined {
+  const { holder, acquiredAt, renewedAt, seconds = defaultLeaderSeconds, host, program } = state;
+  if (renewedAt === undefined) return undefined;
+  if (kind === 'apiserver')
+    return program === 'kube-apiserver'
+      ? { kind, host: host ?? holder, renewedAt, seconds: apiServerSeconds }
+      : undefined;
+  // The holder identity is the host name and a UUID.
+  const leader = holder === '' ? {} : { host: holder.replace(/_[0-9a-f-]{36}$/, ''), since: acquiredAt };
+  return { kind, ...leader, renewedAt, seconds };
+}
+
+/**
+ * The first role that a member's node has applies. RKE2, K3s and RKE have a separate etcd role, and their control plane
+ * nodes need not run a member.
+ */
+const memberRoles = [['etcd'], ['control-plane', 'master']] as const;
+
+/** The first sample can be the only one. Later reads fetch one page each, to avoid a burst. */
+const initialPages = 4;
+/** The pause between scans grows with the number of nodes. */
+const scanPauseMs = { perPage: 300_000, most: 3_600_000 };
+const maxRereads = 10;
+
+type RolesByNode = Map<string, { readonly roles: readonly string[]; readonly revision: bigint }>;
+
+/** Scans all nodes periodically to find the ones that should run an etcd member. */
+export function createNodeRoles(prefix: string) {
+  let nodes: RolesByNode | undefined;
+  let scan: { readonly found: RolesByNode; next: Uint8Array; pages: number } | undefined;
+  let nextScanAt = 0;
+
+  const readPage = async (read: ReadValues, mono: number) => {
+    const range = allNodes(prefix);
+    scan ??= { found: new Map(), next: range.key, pages: 0 };
+    const { kvs, more, count } = await read({ ...range, key: scan.next, limit: pageSize });
+    let isUsable = count <= mostNodes && scan.pages * pageSize < mostNodes;
+    for (const { key, value, modRevision } of kvs.slice(0, pageSize)) {
+      const roles = nodeRolesOf(value);
+      if (roles === undefined) isUsable = false;
+      else scan.found.set(shorten(nameInKey(textOf(key))), { roles, revision: modRevision });
+      scan.next = Uint8Array.from([...key, 0]);
+    }
+    scan.pages += 1;
+    if (more && isUsable) return;
+    nodes = isUsable ? scan.found : undefined;
+    nextScanAt = mono + (isUsable ? Math.min(scan.pages * scanPauseMs.perPage, scanPauseMs.most) : scanPauseMs.most);
+    scan = undefined;
+  };
+
+  const rereadNode = async (read: ReadValues, cached: RolesByNode, name: string) => {
+    const minModRevision = (cached.get(name)?.revision ?? 0n) + 1n;
+    const { count, kvs } = await read({ key: nodeKey(prefix, name), limit: 1, minModRevision });
+    if (count === 0) cached.delete(name);
+    for (const { value, modRevision } of kvs)
+      cached.set(name, { roles: nodeRolesOf(value) ?? [], revision: modRevision });
+  };
+
+  return {
+    /** Rereads nodes whose role disagrees with `memberNodes`, so that a mismatch is never reported from stale data. */
+    read: async (read: ReadValues, memberNodes: readonly string[], mono: number): Promise<RoleNodes | undefined> => {
+      const pages = nextScanAt === 0 && scan === undefined ? initialPages : 1;
+      for (let page = 0; page < pages && mono >= nextScanAt; page++) await readPage(read, mono);
+      if (nodes === undefined) return undefined;
+      const { names } = selectRoleNodes(nodes, memberNodes);
+      const mismatched = [...names, ...memberNodes].filter(
+        (name) => names.includes(name) !== memberNodes.includes(name),
+      );
+      for (const name of mismatched.slice(0, maxRereads)) await rereadNode(read, nodes, name);
+      return selectRoleNodes(nodes, memberNodes);
+    },
+  };
+}
+
+function selectRoleNodes(nodes: RolesByNode, memberNodes: readonly string[]): RoleNodes {
+  const groups = memberRoles.map((aliases) => ({
+    role: aliases[0],
+    names: [...nodes].flatMap(([name, { roles }]) => (aliases.some((role) => roles.includes(role)) ? [name] : [])),
+  }));
+  const used = groups.find(({ names }) => names.some((name) => memberNodes.includes(name)));
+  return used ?? { role: 'control-plane', names: [] };
 }

@@ -11,8 +11,8 @@ import { createNodeReads, type NodeReaders, readingCluster } from './node-reads.
 import type { StoredNode } from './read-nodes.ts';
 import { createReadSchedule } from './read-schedule.ts';
 
-/** Gives the sample with what the log has since the one before, where a log is read. */
-type WithWrites = (sample: ClusterSample, listener: LogListener) => Promise<ClusterSample>;
+/** Adds the WAL writes since the previous sample, if a WAL is being followed. */
+type AddWrites = (sample: ClusterSample, listener: LogListener) => Promise<ClusterSample>;
 
 export type NodeOptions = {
   /** Also reads the control plane; see `createControlPlane`. */
@@ -21,46 +21,46 @@ export type NodeOptions = {
   readonly followsPods?: boolean | undefined;
 };
 
-/** Adds to each member of a sample its node of Kubernetes. */
-export function createMemberNodes(withWrites: WithWrites, options: NodeOptions = {}) {
-  let known:
-    | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createNodesOfCluster> }
+/** Adds each member's Kubernetes node to a sample. */
+export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {}) {
+  let current:
+    | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createClusterNodes> }
     | undefined;
-  let isWanted = false;
+  let isRequested = false;
   return {
     add: (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
       const { clusterId } = sample;
-      if (known === undefined || known.clusterId !== clusterId)
-        known = { clusterId, add: createNodesOfCluster(withWrites, options) };
-      const added = known.add(sample, readers, isWanted);
-      isWanted = false;
+      if (current === undefined || current.clusterId !== clusterId)
+        current = { clusterId, add: createClusterNodes(addWrites, options) };
+      const added = current.add(sample, readers, isRequested);
+      isRequested = false;
       return added;
     },
-    /** The next sample has the nodes as they are then. */
+    /** Requests up-to-date nodes for the next sample. */
     readNext: (): void => {
-      isWanted = true;
+      isRequested = true;
     },
   };
 }
 
-function createNodesOfCluster(withWrites: WithWrites, { controlPlane, followsPods }: NodeOptions) {
+function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }: NodeOptions) {
   const reads = createNodeReads();
   const schedule = createReadSchedule();
-  const logged = createLoggedNodes();
-  let withControlPlane: ReturnType<typeof createControlPlane> | undefined;
-  let membersBefore: readonly MemberSample[] = [];
+  const walTracker = createLoggedNodes();
+  let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
+  let previousMembers: readonly MemberSample[] = [];
   let pods: ReturnType<typeof createNodePods> | undefined;
 
-  const statesOf = ({ id, name }: MemberSample): [string, NodeState | undefined][] => {
+  const listNodeStates = ({ id, name }: MemberSample): [string, NodeState | undefined][] => {
     const stored = reads.last()?.nodes.get(id);
     return stored?.name === undefined
-      ? nodeNamesOf(name).map((one) => [one, undefined])
+      ? nodeNamesOf(name).map((nodeName) => [nodeName, undefined])
       : [[stored.name, stored.state]];
   };
 
-  const nodeOf = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
+  const toMemberNode = ({ name, state, lease }: StoredNode): MemberNode | undefined => {
     if (name === undefined || state === undefined) return undefined;
-    const kubeletAt = Math.max(lease?.renewedAt ?? 0, logged.renewalOf(name) ?? 0) || undefined;
+    const kubeletAt = Math.max(lease?.renewedAt ?? 0, walTracker.renewalOf(name) ?? 0) || undefined;
     return { name, ...state, kubeletAt, ...pods?.describe(name) };
   };
 
@@ -70,20 +70,20 @@ function createNodesOfCluster(withWrites: WithWrites, { controlPlane, followsPod
     if (!followsPods || last?.prefix === undefined) return;
     const nodes = [...last.nodes.values()];
     // Some clusters keep their control plane cordoned, and that is not maintenance.
-    const isStanding =
+    const isPermanent =
       nodes.length > 1 && nodes.every(({ state }) => state?.cordoned && state.cordonedAt === undefined);
     const cordoned = nodes.flatMap(({ name, state }) => {
-      const isInMaintenance = state?.cordoned && !isStanding && at - (state.cordonedAt ?? at) < standingSeconds * 1000;
+      const isInMaintenance = state?.cordoned && !isPermanent && at - (state.cordonedAt ?? at) < standingSeconds * 1000;
       return name !== undefined && isInMaintenance ? [[name, state] as const] : [];
     });
-    const values = readers.get(last.from.id);
+    const reader = readers.get(last.from.id);
     pods ??= createNodePods(last.prefix);
-    await pods.update(new Map(cordoned), values && readingCluster(values, clusterId, 0n), at);
+    await pods.update(new Map(cordoned), reader && readingCluster(reader, clusterId, 0n), at);
   };
 
-  const withNode = (member: MemberSample): MemberSample => {
+  const addNode = (member: MemberSample): MemberSample => {
     const stored: StoredNode = reads.last()?.nodes.get(member.id) ?? { problem: reads.problem() };
-    const node = nodeOf(stored);
+    const node = toMemberNode(stored);
     if (node === undefined)
       return stored.problem === undefined
         ? member
@@ -93,21 +93,21 @@ function createNodesOfCluster(withWrites: WithWrites, { controlPlane, followsPod
             nodePending: reads.isPending(),
             ...(stored.isEncrypted && { isNodeEncrypted: true }),
           };
-    const before = membersBefore.find(({ id }) => id === member.id)?.node;
-    return { ...member, node: isDeepStrictEqual(node, before) ? before : node };
+    const previous = previousMembers.find(({ id }) => id === member.id)?.node;
+    return { ...member, node: isDeepStrictEqual(node, previous) ? previous : node };
   };
 
-  return async (polled: ClusterSample, readers: NodeReaders, isWanted: boolean): Promise<ClusterSample> => {
-    const listener = logged.listen(new Map(polled.members.flatMap(statesOf)));
-    const sample = await withWrites(polled, listener);
-    const due = schedule.due(sample, listener.news, reads.last(), isWanted);
+  return async (polled: ClusterSample, readers: NodeReaders, isRequested: boolean): Promise<ClusterSample> => {
+    const listener = walTracker.listen(new Map(polled.members.flatMap(listNodeStates)));
+    const sample = await addWrites(polled, listener);
+    const due = schedule.due(sample, listener.news, reads.last(), isRequested);
     if (due !== undefined) await reads.read(sample, readers, due.whole, due.waitMs);
     await updatePods(sample, readers);
-    const members = sample.members.map(withNode);
-    membersBefore = members;
+    const members = sample.members.map(addNode);
+    previousMembers = members;
     const prefix = reads.last()?.prefix;
     if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
-    withControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);
-    return withControlPlane({ ...sample, members }, readers);
+    addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers);
+    return addControlPlane({ ...sample, members }, readers);
   };
 }

@@ -2,10 +2,10 @@ import type { EtcdClient, WantedValues } from '../wire/grpc/etcd-client.ts';
 import { below } from '../wire/grpc/key-ranges.ts';
 import type { KeyRange } from '../wire/grpc/rpcs.ts';
 
-/** Reads keys from the data of one member. */
-export type ReadValues = (wanted: WantedValues) => ReturnType<EtcdClient['values']>;
+/** Reads keys from one member's local data. */
+export type ReadValues = (request: WantedValues) => ReturnType<EtcdClient['values']>;
 
-/** Where API servers keep nodes: by default, and on OpenShift. */
+/** The API server's storage prefix: the default, and OpenShift's. */
 export const nodePrefixes: readonly string[] = ['/registry', '/kubernetes.io'];
 
 export const leaseNamespace = 'kube-node-lease';

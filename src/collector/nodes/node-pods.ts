@@ -9,7 +9,7 @@ const limits = { pods: 5000, bytes: 64 * 2 ** 20, podsPerPage: 50, rereadsPerSam
 
 type TrackedPod = PodState & { readonly key: Uint8Array; readonly revision: bigint };
 
-/** What is known of one cordoned node. `pods` is undefined until the scan has finished, and if it fails. */
+/** The state of one cordoned node. `pods` is undefined until a scan has succeeded. */
 type Drain = {
   pods?: TrackedPod[] | undefined;
   evictedAt?: number;
@@ -32,11 +32,11 @@ export function createNodePods(prefix: string) {
       for (const name of drains.keys()) if (!cordoned.has(name)) drains.delete(name);
       if (read === undefined) return;
       for (const [name, { cordonedAt = at }] of cordoned) {
-        const known = drains.get(name);
-        if (known?.work !== undefined) continue;
-        const drain = known ?? {};
+        const existing = drains.get(name);
+        if (existing?.work !== undefined) continue;
+        const drain = existing ?? {};
         drains.set(name, drain);
-        const work = known
+        const work = existing
           ? rereadPods(drain, read, at)
           : scanPods(drain, read, { prefix, node: name, cordonedAt }, at);
         drain.work = work.catch(() => undefined).finally(() => (drain.work = undefined));
@@ -51,6 +51,7 @@ export function createNodePods(prefix: string) {
   };
 }
 
+type RangePage = Awaited<ReturnType<ReadValues>>;
 type Scan = { readonly prefix: string; readonly node: string; readonly cordonedAt: number };
 
 /** managedFields gives the time of a cordon in whole seconds, on the clock of another API server. */
@@ -59,20 +60,24 @@ const cordonSlackMs = 5000;
 async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordonedAt }: Scan, at: number): Promise<void> {
   const { key: first, end } = below(`${prefix}/pods/`);
   const pods: TrackedPod[] = [];
+  /** Returns false for an encrypted or unreadable pod, which could be on this node. */
+  const trackPod = ({ key, value, modRevision }: RangePage['kvs'][number]): boolean => {
+    const pod = podStateOf(value, node);
+    if (pod === undefined) return false;
+    if (pod === 'other') return true;
+    if (pod.isUpgradeJob) drain.isUpgrading = true;
+    // A pod that was created after the cordon tolerates it, and a drain does not wait for it.
+    else if (pod.leaves || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
+      pods.push({ ...pod, key: Uint8Array.from(key), revision: modRevision });
+    return true;
+  };
   let bytes = 0;
   for (let key: Uint8Array | undefined = first; key !== undefined; ) {
-    const { kvs, count, more }: Awaited<ReturnType<ReadValues>> = await read({ key, end, limit: limits.podsPerPage });
+    const { kvs, count, more }: RangePage = await read({ key, end, limit: limits.podsPerPage });
     if (count > limits.pods || bytes > limits.bytes) return;
-    for (const { key: podKey, value, modRevision } of kvs) {
-      bytes += value.length;
-      const pod = podStateOf(value, node);
-      // An encrypted or unreadable pod may be on this node.
-      if (pod === undefined) return;
-      if (pod === 'other') continue;
-      if (pod.isUpgradeJob) drain.isUpgrading = true;
-      // A pod that was created after the cordon tolerates it, and a drain does not wait for it.
-      else if (pod.leaves || (pod.createdAt ?? 0) <= cordonedAt + cordonSlackMs)
-        pods.push({ ...pod, key: Uint8Array.from(podKey), revision: modRevision });
+    for (const entry of kvs) {
+      bytes += entry.value.length;
+      if (!trackPod(entry)) return;
     }
     const last = more ? kvs.at(-1) : undefined;
     key = last && Buffer.concat([last.key, Uint8Array.of(0)]);
@@ -81,21 +86,21 @@ async function scanPods(drain: Drain, read: ReadValues, { prefix, node, cordoned
   drain.pods = pods;
 }
 
-/** Pods take turns, so the count can lag behind a large drain. It is never too low. */
+/** Rereads pods round-robin, so the count can lag behind a large drain. It is never too low. */
 async function rereadPods(drain: Drain, read: ReadValues, at: number): Promise<void> {
   const { pods = [] } = drain;
   const due = pods.slice(0, limits.rereadsPerSample);
   if (due.length === 0) return;
-  const reread = async (before: TrackedPod): Promise<TrackedPod[]> => {
-    const { count, kvs } = await read({ key: before.key, limit: 1, minModRevision: before.revision + 1n });
+  const reread = async (tracked: TrackedPod): Promise<TrackedPod[]> => {
+    const { count, kvs } = await read({ key: tracked.key, limit: 1, minModRevision: tracked.revision + 1n });
     const [changed] = kvs;
-    const now = changed && podStateOf(changed.value, before.node);
+    const current = changed && podStateOf(changed.value, tracked.node);
     // A StatefulSet recreates a pod under the same key.
-    const isGone = count === 0 || now === 'other' || (now !== undefined && now.uid !== before.uid);
-    if (isGone || (now?.leaves && !before.leaves)) drain.evictedAt = at;
+    const isGone = count === 0 || current === 'other' || (current !== undefined && current.uid !== tracked.uid);
+    if (isGone || (current?.leaves && !tracked.leaves)) drain.evictedAt = at;
     if (isGone) return [];
-    return [changed && now ? { ...before, ...now, revision: changed.modRevision } : before];
+    return [changed && current ? { ...tracked, ...current, revision: changed.modRevision } : tracked];
   };
-  const kept = await Promise.all(due.map(reread));
-  drain.pods = [...pods.slice(due.length), ...kept.flat()];
+  const remaining = await Promise.all(due.map(reread));
+  drain.pods = [...pods.slice(due.length), ...remaining.flat()];
 }

@@ -5,15 +5,15 @@ import { isDenied, wantsToken } from '../wire/grpc/rpc-error-text.ts';
 import { type AddressSearch, nodeAt, ownHostsOf, type SoughtMember, searchOn } from './address-search.ts';
 import { allNodes, leaseKey, nodeKey, nodePrefixes, type ReadValues } from './node-keys.ts';
 
-/** What etcd has of the nodes of its members. Without a prefix it has no nodes at all. */
+/** The members' nodes as stored in etcd. `prefix` is undefined if etcd holds no nodes. */
 export type StoredNodes = {
   readonly prefix?: string | undefined;
-  /** By the id of the member. */
+  /** By member ID. */
   readonly nodes: ReadonlyMap<string, StoredNode>;
   readonly search?: AddressSearch | undefined;
 };
 
-/** Without a name no node was found; without a state `problem` says why. */
+/** `name` is undefined if no node was found. If `state` is undefined, `problem` has the reason. */
 export type StoredNode = {
   readonly name?: string | undefined;
   readonly state?: NodeState | undefined;
@@ -26,48 +26,48 @@ export type StoredNode = {
 type StoredLease = {
   readonly renewedAt?: number | undefined;
   readonly revision?: bigint | undefined;
-  /** When it may be read again, monotonic ms. */
+  /** Time of the next read, in monotonic ms. */
   readonly dueAt: number;
 };
 
 export type NodeRequest = {
   readonly read: ReadValues;
   readonly members: readonly SoughtMember[];
-  /** Reads also what seems unchanged: after a restore the revisions that are known mean nothing. */
+  /** Ignores cached revisions, which are meaningless after a restore. */
   readonly whole: boolean;
   /** Monotonic ms. */
   readonly now: number;
 };
 
-/** A refusal counts as a failed call in etcd's metrics. */
+/** Long, because each denied request counts as a failed call in etcd's metrics. */
 export const afterRefusalMs = 300_000;
-/** Half of the time in which a kubelet renews its lease. */
+/** Half of the kubelet's lease renewal interval. */
 const leaseEveryMs = 5000;
 
-/** One look at the nodes of all members; only what has changed since `before` is sent. Rejects when a call fails. */
-export async function readNodes(request: NodeRequest, before: StoredNodes | undefined): Promise<StoredNodes> {
+/** Reads the nodes of all members. etcd sends only values that changed since `last`. Rejects if a call fails. */
+export async function readNodes(request: NodeRequest, last: StoredNodes | undefined): Promise<StoredNodes> {
   const { read, members, now } = request;
   const nodes = new Map<string, StoredNode>();
-  const found = before?.prefix === undefined ? await findPrefix(read) : undefined;
-  const prefix = before?.prefix ?? found?.prefix;
+  const found = last?.prefix === undefined ? await findPrefix(read) : undefined;
+  const prefix = last?.prefix ?? found?.prefix;
   if (prefix === undefined) return { nodes };
   const byName = members.map(async ({ id, name }) => {
-    const known = before?.nodes.get(id);
-    for (const one of new Set([known?.name ?? [], nodeNamesOf(name)].flat())) {
-      const node = await readNode(request, prefix, one, known?.name === one ? known : undefined);
+    const cached = last?.nodes.get(id);
+    for (const nodeName of new Set([cached?.name ?? [], nodeNamesOf(name)].flat())) {
+      const node = await readNode(request, prefix, nodeName, cached?.name === nodeName ? cached : undefined);
       if (node === undefined) continue;
       nodes.set(id, node);
       return;
     }
   });
   await Promise.all(byName);
-  const left = members.filter(({ id }) => !nodes.has(id));
-  if (left.length === 0) return { prefix, nodes, search: before?.search?.next ? undefined : before?.search };
+  const unmatched = members.filter(({ id }) => !nodes.has(id));
+  if (unmatched.length === 0) return { prefix, nodes, search: last?.search?.next ? undefined : last?.search };
   const count = found?.count ?? (await countNodes(read, prefix));
   if (count === 0) return { nodes };
-  const hosts = left.flatMap((member) => ownHostsOf(member, members));
-  const search = hosts.length === 0 ? undefined : await searchOn(read, { prefix, count, hosts }, before?.search, now);
-  const byAddress = left.map(async (member) => {
+  const hosts = unmatched.flatMap((member) => ownHostsOf(member, members));
+  const search = hosts.length === 0 ? undefined : await searchOn(read, { prefix, count, hosts }, last?.search, now);
+  const byAddress = unmatched.map(async (member) => {
     const { name, why } = nodeAt(ownHostsOf(member, members), search);
     const node = name === undefined ? undefined : await readNode(request, prefix, name, undefined);
     nodes.set(member.id, node ?? { problem: `no node has this member's name, and ${why}` });
@@ -80,18 +80,18 @@ const countNodes = async (read: ReadValues, prefix: string): Promise<number> =>
   (await read({ ...allNodes(prefix), limit: 1, want: 'count' })).count;
 
 async function findPrefix(read: ReadValues): Promise<{ prefix: string; count: number } | undefined> {
-  let refusal: unknown;
+  let denial: unknown;
   for (const prefix of nodePrefixes) {
     try {
       const count = await countNodes(read, prefix);
       if (count > 0) return { prefix, count };
     } catch (error) {
-      // A user may have the right to one prefix alone.
+      // A user can have permission for only one of the prefixes.
       if (!isDenied(error) || wantsToken(error)) throw error;
-      refusal = error;
+      denial = error;
     }
   }
-  if (refusal !== undefined) throw refusal;
+  if (denial !== undefined) throw denial;
   return undefined;
 }
 
@@ -99,15 +99,15 @@ async function readNode(
   request: NodeRequest,
   prefix: string,
   name: string,
-  known: StoredNode | undefined,
+  cached: StoredNode | undefined,
 ): Promise<StoredNode | undefined> {
-  const node = await readKey(request, nodeKey(prefix, name), known, nodeIn);
+  const node = await readKey(request, nodeKey(prefix, name), cached, decodeNode);
   return (
-    node && { ...node, name, lease: node.state && (await readLease(request, leaseKey(prefix, name), known?.lease)) }
+    node && { ...node, name, lease: node.state && (await readLease(request, leaseKey(prefix, name), cached?.lease)) }
   );
 }
 
-function nodeIn(value: Uint8Array): StoredNode {
+function decodeNode(value: Uint8Array): StoredNode {
   const state = nodeStateOf(value);
   if (state !== undefined) return { state };
   const isEncrypted = envelopeOf(value).encoding === 'encrypted';
@@ -117,11 +117,11 @@ function nodeIn(value: Uint8Array): StoredNode {
   };
 }
 
-async function readLease(request: NodeRequest, key: Uint8Array, known: StoredLease | undefined): Promise<StoredLease> {
+async function readLease(request: NodeRequest, key: Uint8Array, cached: StoredLease | undefined): Promise<StoredLease> {
   const { now, whole } = request;
-  if (known !== undefined && now < known.dueAt && !whole) return known;
+  if (cached !== undefined && now < cached.dueAt && !whole) return cached;
   try {
-    const lease = await readKey<Omit<StoredLease, 'dueAt'>>(request, key, known, (value) => ({
+    const lease = await readKey<Omit<StoredLease, 'dueAt'>>(request, key, cached, (value) => ({
       renewedAt: renewalOf(value),
     }));
     return { ...lease, dueAt: now + leaseEveryMs };
@@ -131,17 +131,17 @@ async function readLease(request: NodeRequest, key: Uint8Array, known: StoredLea
   }
 }
 
-/** What a key holds now: `known` when it has not changed, undefined when it is not there. */
+/** Returns `cached` if the key is unchanged, and undefined if it does not exist. */
 async function readKey<T extends Pick<StoredNode, 'revision'>>(
   { read, whole }: NodeRequest,
   key: Uint8Array,
-  known: T | undefined,
-  contentOf: (value: Uint8Array) => T,
+  cached: T | undefined,
+  decode: (value: Uint8Array) => T,
 ): Promise<T | undefined> {
-  const minModRevision = whole || known?.revision === undefined ? undefined : known.revision + 1n;
+  const minModRevision = whole || cached?.revision === undefined ? undefined : cached.revision + 1n;
   const { count, kvs } = await read({ key, limit: 1, minModRevision });
   const [changed] = kvs;
-  if (changed !== undefined) return { ...contentOf(changed.value), revision: changed.modRevision };
-  // etcd counts a key also when it is too old to be sent.
-  return count > 0 ? known : undefined;
+  if (changed !== undefined) return { ...decode(changed.value), revision: changed.modRevision };
+  // `count` includes keys that `minModRevision` filters out.
+  return count > 0 ? cached : undefined;
 }

@@ -1,63 +1,80 @@
+import { isDeepStrictEqual } from 'node:util';
 import { seesLeader } from '../../model/sample/access.ts';
 import { furthestStatus } from '../../model/sample/furthest-status.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import type { LogNews } from './logged-nodes.ts';
+import { type NodeState, nodeStateOf, renewalOf } from '../etcd-files/node-objects.ts';
+import type { Write } from '../wire/write.ts';
+import type { LogListener } from '../write-log/write-counter.ts';
+import { leaseNamespace, nameInKey } from './node-keys.ts';
 import type { LastRead } from './node-reads.ts';
 
-/** The least time between two reads. While a node is cordoned, the cordon of a second one has to be seen at once. */
-const everyMs = { cordoned: 900, usual: 2900, withoutNodes: 7900 };
+/** Minimum time between reads. While one node is cordoned, a second cordon must be seen immediately. */
+const intervalMs = { cordoned: 900, usual: 2900, withoutNodes: 7900 };
 
-/** The last writes of a leader that has ended are applied only after the election: for so long each sample reads. */
+/** Every sample reads for this long after a change, because a lost leader's last writes apply after the election. */
 const afterChangeMs = 2500;
 
-/** How long a sample waits for its read. The first one may be the only one. */
+/** How long a sample waits for its read. The first sample can be the only one. */
 const waitMs = { first: 1500, urgent: 800, usual: 150 };
 
-/** See `NodeRequest` for `whole`. */
+/** See `NodeRequest` for `isFull`. */
 type DueRead = { readonly whole: boolean; readonly waitMs: number };
 
 /** Decides for which samples the nodes are read. */
 export function createReadSchedule() {
-  let members: string | undefined;
-  /** When a member last came, went or restarted, or a leader was elected; monotonic ms. */
+  let fingerprint: string | undefined;
+  /** Time of the last election, or of a member joining, leaving or restarting, in monotonic ms. */
   let changedAt = 0;
-  /** The log does not tell how the nodes are until they were read at this time or later, from a member that has applied this index. */
-  let doubt = { mono: 0, index: 0 };
+  /** The WAL is trusted only after a read at or after this time, from a member that has applied this index. */
+  let barrier = { mono: 0, index: 0 };
   let awaitsChange = false;
 
   const isConfirmed = (last: LastRead | undefined): boolean =>
     last !== undefined &&
-    last.sample.mono >= doubt.mono &&
-    (last.from.status?.appliedIndex ?? doubt.index) >= doubt.index;
+    last.sample.mono >= barrier.mono &&
+    (last.from.status?.appliedIndex ?? barrier.index) >= barrier.index;
+
+  const trackChanges = (sample: ClusterSample, wal: LogNews, last: LastRead | undefined, hasChanged: boolean) => {
+    const { mono, writes } = sample;
+    if (hasChanged) changedAt = mono;
+    awaitsChange = wal.changed || (awaitsChange && !isConfirmed(last));
+    const lacksNode = sample.members.some(({ id }) => last?.nodes.get(id)?.name === undefined);
+    if (hasChanged || wal.changed || wal.missed || (wal.written && lacksNode) || !isWalCaughtUp(sample))
+      barrier = { mono, index: writes?.index ?? 0 };
+  };
+
+  const shouldRefresh = (sample: ClusterSample, last: LastRead, isFull: boolean, isRequested: boolean): boolean => {
+    const hasNodes = last.prefix !== undefined;
+    if (isFull && hasNodes) return true;
+    const isUnchanged = isConfirmed(last) || (!isFull && isStillEmpty(sample, last));
+    if (isUnchanged && last.search?.next === undefined) return false;
+    const isUrgent = hasNodes && (isRequested || sample.mono - changedAt < afterChangeMs);
+    return awaitsChange || isUrgent || sample.mono - last.sample.mono >= pickIntervalMs(last);
+  };
 
   return {
-    /** To be called once for each sample. `isWanted`: somebody has asked for this one. */
-    due: (sample: ClusterSample, news: LogNews, last: LastRead | undefined, isWanted: boolean): DueRead | undefined => {
-      const { mono, writes } = sample;
-      const before = members;
-      members = stateOfMembers(sample);
-      const hasChanged = members !== before;
-      if (hasChanged) changedAt = mono;
-      awaitsChange = news.changed || (awaitsChange && !isConfirmed(last));
-      const lacksNode = sample.members.some(({ id }) => last?.nodes.get(id)?.name === undefined);
-      if (hasChanged || news.changed || news.missed || (news.written && lacksNode) || !logHasAll(sample))
-        doubt = { mono, index: writes?.index ?? 0 };
-
-      if (last === undefined) return { whole: true, waitMs: before === undefined ? waitMs.first : waitMs.usual };
-      const whole = last.sample.mono < changedAt;
+    /** Call once per sample. Returns undefined if no read is due. */
+    due: (
+      sample: ClusterSample,
+      wal: LogNews,
+      last: LastRead | undefined,
+      isRequested: boolean,
+    ): DueRead | undefined => {
+      const previous = fingerprint;
+      fingerprint = fingerprintMembers(sample);
+      const hasChanged = fingerprint !== previous;
+      trackChanges(sample, wal, last, hasChanged);
+      if (last === undefined) return { whole: true, waitMs: previous === undefined ? waitMs.first : waitMs.usual };
+      const isFull = last.sample.mono < changedAt;
       const hasNodes = last.prefix !== undefined;
-      if (hasChanged && hasNodes) return { whole, waitMs: waitMs.urgent };
-      const read = { whole, waitMs: isWanted && hasNodes ? waitMs.urgent : waitMs.usual };
-      if (news.changed || (whole && hasNodes)) return read;
-      const isUnchanged = isConfirmed(last) || (!whole && staysWithoutNodes(sample, last));
-      if (isUnchanged && last.search?.next === undefined) return undefined;
-      const isSoon = hasNodes && (isWanted || mono - changedAt < afterChangeMs);
-      return awaitsChange || isSoon || mono - last.sample.mono >= pauseAfter(last) ? read : undefined;
+      if (hasChanged && hasNodes) return { whole: isFull, waitMs: waitMs.urgent };
+      if (!wal.changed && !shouldRefresh(sample, last, isFull, isRequested)) return undefined;
+      return { whole: isFull, waitMs: isRequested && hasNodes ? waitMs.urgent : waitMs.usual };
     },
   };
 }
 
-const stateOfMembers = ({ members }: ClusterSample): string =>
+const fingerprintMembers = ({ members }: ClusterSample): string =>
   members
     .map(({ id, name, status, statusError }) => [
       id,
@@ -69,8 +86,8 @@ const stateOfMembers = ({ members }: ClusterSample): string =>
     ])
     .join();
 
-/** Whether all that the cluster has committed was read from the log of a member that is well. */
-function logHasAll(sample: ClusterSample): boolean {
+/** Whether all committed entries have been read from the WAL of a member that has a leader. */
+function isWalCaughtUp(sample: ClusterSample): boolean {
   const { index, memberId } = sample.writes ?? {};
   const member = sample.members.find(({ id }) => id === memberId);
   const committed = furthestStatus(sample, 'raftIndex')?.raftIndex;
@@ -78,8 +95,8 @@ function logHasAll(sample: ClusterSample): boolean {
   return index >= committed && (member === undefined || seesLeader(member) === true);
 }
 
-/** Whether etcd had no nodes, and nothing was written since. */
-function staysWithoutNodes(sample: ClusterSample, { from, nodes }: LastRead): boolean {
+/** Whether etcd had no nodes, and nothing has been written since. */
+function isStillEmpty(sample: ClusterSample, { from, nodes }: LastRead): boolean {
   return (
     nodes.size === 0 &&
     from.status !== undefined &&
@@ -87,11 +104,59 @@ function staysWithoutNodes(sample: ClusterSample, { from, nodes }: LastRead): bo
   );
 }
 
-function pauseAfter({ nodes, search }: LastRead): number {
+function pickIntervalMs({ nodes, search }: LastRead): number {
   const states = [...nodes.values()].flatMap(({ state }) => state ?? []);
-  if (search?.next !== undefined) return everyMs.usual;
-  if (states.length === 0) return everyMs.withoutNodes;
-  // Some clusters keep all of them cordoned for good.
+  if (search?.next !== undefined) return intervalMs.usual;
+  if (states.length === 0) return intervalMs.withoutNodes;
+  // Some clusters keep all of these nodes cordoned permanently.
   const cordoned = states.filter((state) => state.cordoned).length;
-  return cordoned > 0 && cordoned < states.length ? everyMs.cordoned : everyMs.usual;
+  return cordoned > 0 && cordoned < states.length ? intervalMs.cordoned : intervalMs.usual;
+}
+
+/** Node writes seen in the WAL since the previous sample. */
+export type LogNews = {
+  /** A member's node was written with a new state. The write may have failed. */
+  changed: boolean;
+  /** Any node was written. */
+  written: boolean;
+  missed: boolean;
+};
+
+/** Tracks WAL writes to the members' nodes and their leases. */
+export function createLoggedNodes() {
+  const renewals = new Map<string, number | undefined>();
+
+  /** Returns a listener for one sample. `states` has every known or possible name of a member's node. */
+  const listen = (states: ReadonlyMap<string, NodeState | undefined>): LogListener & { news: LogNews } => {
+    const names = new Set(states.keys());
+    const activity: LogNews = { changed: false, written: false, missed: false };
+    for (const name of renewals.keys()) if (!names.has(name)) renewals.delete(name);
+
+    const onNode = (name: string, write: Write): void => {
+      activity.written = true;
+      // An empty name is a range delete of all nodes.
+      activity.changed ||= name === '';
+      if (!names.has(name)) return;
+      const state = write.kind === 'put' ? nodeStateOf(write.value) : undefined;
+      activity.changed ||= !isDeepStrictEqual(state, states.get(name));
+    };
+
+    const onLease = (name: string, write: Write): void => {
+      if (names.has(name)) renewals.set(name, write.kind === 'put' ? renewalOf(write.value) : undefined);
+    };
+
+    return {
+      news: activity,
+      onWrite: (key, { kubernetes, resource, namespace }, write) => {
+        if (!kubernetes) return;
+        if (resource === 'nodes') onNode(nameInKey(key), write);
+        else if (resource === 'leases' && namespace === leaseNamespace) onLease(nameInKey(key), write);
+      },
+      onMissed: () => {
+        activity.missed = true;
+      },
+    };
+  };
+
+  return { listen, renewalOf: (name: string): number | undefined => renewals.get(name) };
 }

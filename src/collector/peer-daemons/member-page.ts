@@ -12,71 +12,76 @@ import { EtcdError } from '../wire/etcd-error.ts';
 const format = 'etcdoc/member/v1';
 
 /**
- * The page on which a daemon gives the last raw samples of its own member, for etcdoc on hosts that cannot read its metrics; empty at first.
- * `now` is the monotonic clock of the samples, in ms.
+ * The page on which a daemon serves its local member's latest raw samples, for etcdoc on hosts that cannot read that
+ * member's metrics. `now` is the monotonic clock of the samples, in ms.
  */
 export function openMemberPage(now: () => number = () => performance.now()) {
   const instance = randomUUID();
   let samples: readonly ClusterSample[] = [];
-  let rest: string | undefined;
+  let cachedBody: string | undefined;
   return {
-    /** Takes each new sample; `localId` is the member on this host, undefined while it is unknown. */
+    /** `localId` is undefined until the local member has been identified. */
     take: (sample: ClusterSample, localId: string | undefined) => {
-      const own = ownOf(sample, localId);
-      samples = own === undefined ? [] : [...samples.slice(-1).filter((before) => givesRates(before, own)), own];
-      rest = undefined;
+      const local = toLocalSample(sample, localId);
+      samples =
+        local === undefined ? [] : [...samples.slice(-1).filter((before) => canComputeRates(before, local)), local];
+      cachedBody = undefined;
     },
-    /** The page as JSON; undefined while there is no sample. */
+    /** Returns JSON, or undefined if there is no sample yet. */
     text: () => {
       const last = samples.at(-1);
       if (last === undefined) return undefined;
-      rest ??= withoutSecrets(JSON.stringify(bodyOf(samples)));
+      cachedBody ??= withoutSecrets(JSON.stringify(toPageBody(samples)));
       const mono = now();
       const head = JSON.stringify({ etcdoc: format, instance, mono, ageSeconds: (mono - last.mono) / 1000 });
-      return `${head.slice(0, -1)},${rest.slice(1)}\n`;
+      return `${head.slice(0, -1)},${cachedBody.slice(1)}\n`;
     },
   };
 }
 
-/** The sample with only the member on this host, and without its node: who may know that reads it from etcd. */
-function ownOf(sample: ClusterSample, localId: string | undefined): ClusterSample | undefined {
+/** Keeps only the local member. Its node is removed, because reading nodes requires etcd permissions. */
+function toLocalSample(sample: ClusterSample, localId: string | undefined): ClusterSample | undefined {
   const { at, mono, intervalSeconds, clusterId } = sample;
   const member = sample.members.find(({ id }) => id === localId);
-  const own = member && { ...withOwnMetrics(member), node: undefined, nodeProblem: undefined, nodePending: undefined };
-  return own && { at, mono, intervalSeconds, clusterId, members: [own], endpoints: [] };
+  const local = member && {
+    ...dropRelayedData(member),
+    node: undefined,
+    nodeProblem: undefined,
+    nodePending: undefined,
+  };
+  return local && { at, mono, intervalSeconds, clusterId, members: [local], endpoints: [] };
 }
 
-/** The member without metrics and a host that come from another daemon: only what this daemon has read itself is passed on. */
-function withOwnMetrics(member: MemberSample): MemberSample {
-  const own = member.host?.from === undefined ? member : { ...member, host: undefined };
-  if (member.metrics?.relay === undefined) return own;
+/** A daemon serves only the metrics and host data that it has read itself. */
+function dropRelayedData(member: MemberSample): MemberSample {
+  const local = member.host?.from === undefined ? member : { ...member, host: undefined };
+  if (member.metrics?.relay === undefined) return local;
   const metricsError = { kind: 'other', text: 'it relays them from another daemon' } as const;
-  return { ...own, metrics: undefined, metricsError };
+  return { ...local, metrics: undefined, metricsError };
 }
 
-/** Whether rates can be computed from these two samples, so that a new reader has rates at once. */
-function givesRates(before: ClusterSample, now: ClusterSample): boolean {
-  const [old, young] = [before.members[0], now.members[0]];
-  return old?.metrics !== undefined && old.id === young?.id && !isGapBetween(before, now);
+/** The page includes the previous sample if that gives a new reader rates immediately. */
+function canComputeRates(before: ClusterSample, after: ClusterSample): boolean {
+  const [older, newer] = [before.members[0], after.members[0]];
+  return older?.metrics !== undefined && older.id === newer?.id && !isGapBetween(before, after);
 }
 
-function bodyOf(samples: readonly ClusterSample[]) {
+function toPageBody(samples: readonly ClusterSample[]) {
   const shapes = new Map<Shape, number>();
   const shapeId = ({ shape }: MetricSet): number => getOrCreate(shapes, shape, () => shapes.size);
   const recorded = samples.map((sample) => toRecorded(sample, shapeId));
   return { shapes: [...shapes.keys()].map(({ keys }) => keys), samples: recorded };
 }
 
-/** The samples that a daemon has of its member, the oldest first. Times are ms of the daemon's monotonic clock. */
+/** Samples are oldest first. Times are ms on the daemon's monotonic clock. */
 export type MemberPageContent = {
-  /** It changes when the daemon restarts, and then its clock changes too. */
+  /** Changes when the daemon restarts, which also resets its clock. */
   readonly instance: string;
-  /** The daemon's clock when it answered. */
+  /** The time of the response. */
   readonly mono: number;
   readonly samples: readonly { readonly mono: number; readonly everySeconds: number; readonly member: MemberSample }[];
 };
 
-/** The member that the page must be about. */
 export type ExpectedMember = {
   readonly memberId: string;
   readonly clusterId: string;
@@ -96,49 +101,50 @@ const schema = z.object({
     .max(2),
 });
 
-/** Reads the page of a daemon. Throws an EtcdError when it is no such page, or about another member or cluster. */
+/** Throws an EtcdError if the text is not a member page, or describes another member or cluster. */
 export function readMemberPage(text: string, expected: ExpectedMember): MemberPageContent {
   const { host, memberId, clusterId } = expected;
-  const page = parse(text, host);
+  const page = parsePage(text, host);
   const shapes = page.shapes.map((keys) => shapeOfPage(keys, expected.shape));
-  const setOf = (id: number, values: Float64Array): MetricSet => {
+  const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes[id];
-    if (shape?.keys.length !== values.length) throw new EtcdError('parse', `${noPage(host)} (values without series)`);
+    if (shape?.keys.length !== values.length)
+      throw new EtcdError('parse', `${formatBadPage(host)} (values without series)`);
     return { shape, values };
   };
-  const samples = page.samples.map((recorded) => fromRecorded(recorded, setOf));
-  const said = samples.flatMap(({ mono, intervalSeconds, clusterId: of, members: [member] }) =>
-    member === undefined ? [] : [{ mono, everySeconds: intervalSeconds, of, member }],
+  const samples = page.samples.map((recorded) => fromRecorded(recorded, toMetricSet));
+  const entries = samples.flatMap(({ mono, intervalSeconds, clusterId: cluster, members: [member] }) =>
+    member === undefined ? [] : [{ mono, everySeconds: intervalSeconds, of: cluster, member }],
   );
-  for (const { of, member } of said) {
-    // A daemon that reads only metrics does not know the cluster. Then the id of the member must do: it is one of 2^64.
-    if (of !== undefined && of !== clusterId) {
-      throw new EtcdError('cluster-mismatch', `the etcdoc daemon at ${host} monitors another cluster (${of})`);
+  for (const { of: cluster, member } of entries) {
+    // A metrics-only daemon does not know the cluster ID. The 64-bit member ID is unique enough.
+    if (cluster !== undefined && cluster !== clusterId) {
+      throw new EtcdError('cluster-mismatch', `the etcdoc daemon at ${host} monitors another cluster (${cluster})`);
     }
     if (member.id !== memberId) {
       throw new EtcdError('other', `the etcdoc daemon at ${host} monitors another member (${member.id})`);
     }
   }
-  if (said.some(({ mono, member }) => Math.max(mono, member.metrics?.mono ?? mono) > page.mono)) {
-    throw new EtcdError('parse', `${noPage(host)} (the sample is newer than the response)`);
+  if (entries.some(({ mono, member }) => Math.max(mono, member.metrics?.mono ?? mono) > page.mono)) {
+    throw new EtcdError('parse', `${formatBadPage(host)} (the sample is newer than the response)`);
   }
-  return { instance: page.instance, mono: page.mono, samples: said };
+  return { instance: page.instance, mono: page.mono, samples: entries };
 }
 
-function parse(text: string, host: string): z.infer<typeof schema> {
+function parsePage(text: string, host: string): z.infer<typeof schema> {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new EtcdError('parse', noPage(host), { cause: error });
+    throw new EtcdError('parse', formatBadPage(host), { cause: error });
   }
-  const read = schema.safeParse(value);
-  if (read.success) return read.data;
-  const { path = [], message } = read.error.issues[0] ?? {};
+  const result = schema.safeParse(value);
+  if (result.success) return result.data;
+  const { path = [], message } = result.error.issues[0] ?? {};
   const version = (value as { etcdoc?: unknown } | null)?.etcdoc;
-  if (path[0] !== 'etcdoc') throw new EtcdError('parse', `${noPage(host)} (${path.join('.')}: ${message})`);
-  if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw new EtcdError('parse', noPage(host));
+  if (path[0] !== 'etcdoc') throw new EtcdError('parse', `${formatBadPage(host)} (${path.join('.')}: ${message})`);
+  if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw new EtcdError('parse', formatBadPage(host));
   throw new EtcdError('parse', `the etcdoc daemon at ${host} runs an incompatible release (${version.slice(0, 40)})`);
 }
 
-const noPage = (host: string) => `${host} did not respond like an etcdoc daemon`;
+const formatBadPage = (host: string) => `${host} did not respond like an etcdoc daemon`;

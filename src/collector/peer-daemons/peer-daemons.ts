@@ -1,4 +1,8 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { isLoopback } from '../../model/basics/loopback.ts';
+import type { HostSample } from '../../model/sample/host-sample.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import { endsWithin } from '../../system/deadline.ts';
 import { type NamedFile, namedFile } from '../../system/named-file.ts';
 import { readDaemonToken } from '../../system/secret-file.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -7,45 +11,113 @@ import { EtcdError } from '../wire/etcd-error.ts';
 import type { ListedMember } from '../wire/grpc/etcd-client.ts';
 import { createPageReader } from '../wire/page-reader.ts';
 import { openTlsStore } from '../wire/tls-store.ts';
+import { createPeerMetrics, type PeerMetrics } from './peer-metrics.ts';
 
-/** Access to the daemons beside the members. */
+/** Access to the etcdoc daemons on the members' hosts. */
 export type PeerDaemonAccess = NonNullable<ReturnType<typeof openPeerDaemons>>;
 
-/** Undefined when the connection has no settings for them. Throws an EtcdError when the CA cannot be used. */
+/** Returns undefined if peer daemons are not configured. Throws an EtcdError if the CA is unusable. */
 export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const { daemons, dialTimeoutMs } = connection;
   if (daemons === undefined) return undefined;
   const { port, ca, caFrom, tokenFrom } = daemons;
   // When an untrusted process named the endpoints, only TLS proves that a daemon is ours.
   const tokenFile = connection.untrustedUser === undefined || ca !== undefined ? daemons.tokenFile : undefined;
-  // Without the client certificate for etcd: a daemon must not see it.
+  // Omits etcd's client certificate, which a daemon must not see.
   const tls = openTlsStore({ ca, caFrom, insecureSkipVerify: false });
-  const headers = () => ({ accept: 'application/json', ...bearer(namedFile(tokenFile, tokenFrom)) });
+  const headers = () => ({ accept: 'application/json', ...readAuthHeader(namedFile(tokenFile, tokenFrom)) });
   const pages = createPageReader({ tls, dialTimeoutMs, signal, what: 'member page', maxMiB: 4, headers });
   const scheme = ca === undefined ? 'http' : 'https';
   return {
     pages,
-    /** Where the daemon beside a member may answer. `answers`: the member has answered at `endpoint`. */
-    urlsBeside: (member: ListedMember, endpoint: string | undefined, answers: boolean) => {
-      const own = URL.parse(endpoint ?? '')?.hostname;
+    /** Lists candidate URLs for the daemon on a member's host. `isReachable` refers to `endpoint`. */
+    urlsBeside: (member: ListedMember, endpoint: string | undefined, isReachable: boolean) => {
+      const polled = URL.parse(endpoint ?? '')?.hostname;
       const peers = member.peerUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
-      // Loopback is the host of the member only when the member has answered there.
-      const hosts = [own, ...peers].filter((host) => host && (!isLoopback(host) || (host === own && answers)));
+      // Loopback is the member's host only if the member has responded there.
+      const hosts = [polled, ...peers].filter(
+        (host) => host && (!isLoopback(host) || (host === polled && isReachable)),
+      );
       return [...new Set(hosts)].map((host) => `${scheme}://${host}:${port}/member`);
     },
-    /** Uses the TLS files anew if they have changed. */
+    /** Reloads the TLS files if they have changed. */
     refresh: () => {
       if (tls.refresh()) pages.drop();
     },
   };
 }
 
-/** The token is read for each request, because it is renewed on disk. */
-function bearer(file: NamedFile | undefined): Readonly<Record<string, string>> {
+/** The token is read for each request, because it can be rotated on disk. */
+function readAuthHeader(file: NamedFile | undefined): Readonly<Record<string, string>> {
   if (file === undefined) return {};
   try {
     return { authorization: `Bearer ${readDaemonToken(file)}` };
   } catch (error) {
     throw new EtcdError('auth', errorMessage(error), { cause: error });
   }
+}
+
+/** How long a sample waits for the daemons. A slower response goes into the next sample. */
+const waitMs = 100;
+const timeoutMs = 2000;
+/** Most hosts run no daemon, but one that has responded before is likely to come back. */
+const backoffMs = { unknown: 300_000, known: 10_000 };
+
+type PeerState = {
+  readonly daemon: PeerMetrics;
+  host?: HostSample | undefined;
+  /** Monotonic ms. */
+  againAt: number;
+  /** How many more consecutive failures are treated as a daemon restart. */
+  failuresLeft: number;
+};
+
+const maxFailures = 12;
+
+/**
+ * Adds host metrics from peer daemons to remote members that are scraped directly. Errors are ignored, because no
+ * verdict depends on this data.
+ */
+export function createPeerHosts({ pages, urlsBeside }: Pick<PeerDaemonAccess, 'pages' | 'urlsBeside'>) {
+  const peers = new Map<string, PeerState>();
+
+  /** Only returns a host on which the member itself has just responded. */
+  const findUrl = (member: MemberSample): string | undefined => {
+    const { host, status, metrics, endpoint } = member;
+    if (host !== undefined || status === undefined || metrics === undefined || metrics.relay) return undefined;
+    return isLoopback(URL.parse(endpoint)?.hostname ?? 'localhost') ? undefined : urlsBeside(member, endpoint, true)[0];
+  };
+
+  const fetchHost = async (member: MemberSample, clusterId: string) => {
+    const url = findUrl(member);
+    if (url === undefined) return;
+    const peer = getOrCreate(
+      peers,
+      member.id,
+      (): PeerState => ({
+        daemon: createPeerMetrics(pages),
+        againAt: 0,
+        failuresLeft: 0,
+      }),
+    );
+    if (performance.now() < peer.againAt) return;
+    peer.againAt = Number.POSITIVE_INFINITY;
+    peer.host = await peer.daemon
+      .read(url, { memberId: member.id, clusterId }, timeoutMs)
+      .then(peer.daemon.hostWith, () => undefined);
+    peer.failuresLeft = peer.host ? maxFailures : peer.failuresLeft - 1;
+    peer.againAt = peer.host ? 0 : performance.now() + (peer.failuresLeft > 0 ? backoffMs.known : backoffMs.unknown);
+  };
+
+  return async (sample: ClusterSample): Promise<ClusterSample> => {
+    const { clusterId } = sample;
+    for (const id of peers.keys()) if (!sample.members.some((member) => member.id === id)) peers.delete(id);
+    if (clusterId === undefined || !sample.members.some(findUrl)) return sample;
+    await endsWithin(Promise.all(sample.members.map((member) => fetchHost(member, clusterId))), waitMs);
+    const members = sample.members.map((member) => {
+      const host = findUrl(member) && peers.get(member.id)?.host;
+      return host ? { ...member, host } : member;
+    });
+    return { ...sample, members };
+  };
 }

@@ -6,57 +6,61 @@ import { EtcdError } from '../wire/etcd-error.ts';
 import type { FetchedPage, PageReader } from '../wire/page-reader.ts';
 import type { MemberPageContent } from './member-page.ts';
 
-/** The metrics of one member from the daemon beside it, for when the member's own page cannot be read. */
+/** Reads a member's metrics from the daemon on its host, as a fallback for the member's own page. */
 export type PeerMetrics = ReturnType<typeof createPeerMetrics>;
 
 type MemberIds = { readonly memberId: string; readonly clusterId: string };
 
-/** What the last answer of the daemon said. Times are ms of our monotonic clock, unless said otherwise. */
-type LastAnswer = {
+/** Times are ms on the local monotonic clock, unless noted otherwise. */
+type LastResponse = {
   readonly url: string;
   readonly instance: string;
-  /** Our clock minus the daemon's clock: the smallest difference seen, because every answer needs time to arrive. */
+  /** Local clock minus the daemon's clock. The smallest difference seen includes the least network delay. */
   readonly offset: number;
   readonly receivedAt: number;
   /** The time of the newest sample, on the daemon's clock. */
   readonly newestAt: number;
   /** The sample that `read` returned last. */
   readonly returned: MetricsSample;
-  /** A newer sample of the same answer, for the next `read`. */
+  /** A newer sample from the same response, for the next `read`. */
   readonly next: MetricsSample | undefined;
   /** When the daemon should have a newer sample. */
   readonly dueAt: number;
 };
 
 export function createPeerMetrics(pages: PageReader) {
-  let last: LastAnswer | undefined;
+  let last: LastResponse | undefined;
   let shape: Shape | undefined;
   let clocks = { wall: Date.now(), mono: performance.now() };
   const hosts = new WeakMap<MetricsSample, HostSample>();
 
-  const ask = async (url: string, { memberId, clusterId }: MemberIds, deadlineMs: number): Promise<MetricsSample> => {
+  const fetchSample = async (
+    url: string,
+    { memberId, clusterId }: MemberIds,
+    deadlineMs: number,
+  ): Promise<MetricsSample> => {
     const { host } = new URL(url);
     const page = await pages.read(new URL(url), deadlineMs);
-    // What checks the page is large, and most runs ask no daemon.
+    // Loaded lazily, because the validator is large and most runs query no daemon.
     const { readMemberPage } = await import('./member-page.ts');
     const content = readMemberPage(page.body.toString(), { memberId, clusterId, host, shape });
-    const { newest, before } = samplesOf(content, host);
-    const same = last?.url === url && last.instance === content.instance ? last : undefined;
-    const offset = offsetOf(content, page, same);
-    const times = { offset, receivedAt: page.mono, dueAt: dueAt(newest, offset, page.mono) };
-    if (same?.newestAt === newest.metrics.mono) {
-      last = { ...same, ...times };
-      return same.returned;
+    const { newest, before } = extractSamples(content, host);
+    const previous = last?.url === url && last.instance === content.instance ? last : undefined;
+    const offset = estimateOffset(content, page, previous);
+    const times = { offset, receivedAt: page.mono, dueAt: computeDueTime(newest, offset, page.mono) };
+    if (previous?.newestAt === newest.metrics.mono) {
+      last = { ...previous, ...times };
+      return previous.returned;
     }
-    const take = (one: DaemonSample): MetricsSample => {
-      const sample = onOurClock(one, url, offset, page);
-      if (one.host !== undefined) hosts.set(sample, { ...one.host, from: url });
+    const convert = (remote: DaemonSample): MetricsSample => {
+      const sample = toLocalTime(remote, url, offset, page);
+      if (remote.host !== undefined) hosts.set(sample, { ...remote.host, from: url });
       return sample;
     };
-    const second = take(newest);
+    const second = convert(newest);
     shape = second.set.shape;
-    // A new reader gets both samples, one after the other, so that its second one already gives rates.
-    const first = same === undefined && before !== undefined ? take(before) : undefined;
+    // A new reader gets both samples in turn, so that its second poll already has rates.
+    const first = previous === undefined && before !== undefined ? convert(before) : undefined;
     const returned = first ?? second;
     const next = first && second;
     last = { url, instance: content.instance, ...times, newestAt: newest.metrics.mono, returned, next };
@@ -64,32 +68,31 @@ export function createPeerMetrics(pages: PageReader) {
   };
 
   return {
-    /** The newest sample of the daemon, with times of our clock. Until the next one is due, it returns the same again. Rejects with an EtcdError. */
+    /** Returns the daemon's newest sample in local time, cached until the next is due. Rejects with an EtcdError. */
     read: async (url: string, ids: MemberIds, deadlineMs: number) => {
       const now = { wall: Date.now(), mono: performance.now() };
-      // While this machine is suspended only the wall clock goes on. The offset is then wrong.
+      // Only the wall clock advances during a suspend, which invalidates the offset.
       if (Math.abs(now.wall - clocks.wall - (now.mono - clocks.mono)) > 2_000) last = undefined;
       clocks = now;
-      if (last?.url !== url) return ask(url, ids, deadlineMs);
+      if (last?.url !== url) return fetchSample(url, ids, deadlineMs);
       if (last.next !== undefined) {
         last = { ...last, returned: last.next, next: undefined };
         return last.returned;
       }
-      return now.mono < last.dueAt ? last.returned : ask(url, ids, deadlineMs);
+      return now.mono < last.dueAt ? last.returned : fetchSample(url, ids, deadlineMs);
     },
-    /** The host of the member, as the daemon saw it with a sample that `read` has returned. */
+    /** Returns the host metrics that came with a sample from `read`. */
     hostWith: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
   };
 }
 
-/** After so many intervals without a new sample the daemon has stopped sampling. */
-const mostIntervals = 3;
-/** For that a longer interval counts as this one. */
-const longestIntervalSeconds = 300;
-/** A daemon with a long interval is asked at least this often, to see whether it still runs. */
-const longestWaitMs = 15_000;
-/** How much faster one clock may run than another. */
-const drift = 500e-6;
+/** A daemon has stopped sampling if it misses this many intervals, each capped at `maxIntervalSeconds`. */
+const maxMissedIntervals = 3;
+const maxIntervalSeconds = 300;
+/** A daemon with a long interval is still queried this often, to check that it is running. */
+const maxCacheMs = 15_000;
+/** Maximum relative drift between two clocks. */
+const maxDrift = 500e-6;
 
 type DaemonSample = {
   readonly metrics: MetricsSample;
@@ -97,19 +100,22 @@ type DaemonSample = {
   readonly host: HostSample | undefined;
 };
 
-function samplesOf(
+function extractSamples(
   { mono, samples }: MemberPageContent,
   host: string,
 ): { newest: DaemonSample; before: DaemonSample | undefined } {
   const last = samples.at(-1);
   const { metrics, metricsError } = last?.member ?? {};
   const ageSeconds = (mono - Math.min(last?.mono ?? mono, metrics?.mono ?? mono)) / 1000;
-  if (last === undefined || ageSeconds > mostIntervals * Math.min(last.everySeconds, longestIntervalSeconds)) {
+  if (last === undefined || ageSeconds > maxMissedIntervals * Math.min(last.everySeconds, maxIntervalSeconds)) {
     throw new EtcdError('other', `the etcdoc daemon at ${host} last sampled ${formatDuration(ageSeconds)} ago`);
   }
   if (metrics === undefined) {
-    const why = metricsError?.text ?? 'no reason given';
-    throw new EtcdError(metricsError?.kind ?? 'other', `the etcdoc daemon at ${host} cannot read them either: ${why}`);
+    const reason = metricsError?.text ?? 'no reason given';
+    throw new EtcdError(
+      metricsError?.kind ?? 'other',
+      `the etcdoc daemon at ${host} cannot read them either: ${reason}`,
+    );
   }
   const { everySeconds } = last;
   const [first] = samples;
@@ -121,17 +127,17 @@ function samplesOf(
   };
 }
 
-function offsetOf(content: MemberPageContent, page: FetchedPage, last: LastAnswer | undefined): number {
+function estimateOffset(content: MemberPageContent, page: FetchedPage, last: LastResponse | undefined): number {
   const offset = page.mono - content.mono;
-  return last === undefined ? offset : Math.min(offset, last.offset + (page.mono - last.receivedAt) * drift);
+  return last === undefined ? offset : Math.min(offset, last.offset + (page.mono - last.receivedAt) * maxDrift);
 }
 
-function dueAt({ metrics, everySeconds }: DaemonSample, offset: number, now: number): number {
-  return Math.min(now + longestWaitMs, metrics.mono + offset + everySeconds * 1000);
+function computeDueTime({ metrics, everySeconds }: DaemonSample, offset: number, now: number): number {
+  return Math.min(now + maxCacheMs, metrics.mono + offset + everySeconds * 1000);
 }
 
-/** The daemon's sample as if it was read at `url`. Member and daemon are on one host, so the clock of the page is that of the member. */
-function onOurClock(
+/** Converts a sample as if it had been scraped at `url`. The daemon shares the member's host, and so its clock. */
+function toLocalTime(
   { metrics, everySeconds }: DaemonSample,
   url: string,
   offset: number,

@@ -4,49 +4,47 @@ import { errorMessage } from '../../text/errors.ts';
 import type { CertificateFile } from '../discovery/candidate.ts';
 import { openHost } from '../discovery/host-files.ts';
 
-/** When the certificates in these files expire. Files that cannot be read are left out. */
+/** Skips unreadable files. */
 export function certificateEnds(files: readonly CertificateFile[]): CertificateSample[] {
   return files.flatMap(({ what, path }) => {
-    const { ends } = endsIn({ what, path });
-    // In a chain the first certificate counts. In a CA bundle the newest one counts, because old CAs stay there for old clients.
-    const notAfter = isCaBundle(what) ? Math.max(...ends) : ends[0];
+    const { ends: expiries } = readExpiries({ what, path });
+    // A chain expires with its leaf. A CA bundle expires with its newest CA, because old ones stay for old clients.
+    const notAfter = isCaBundle(what) ? Math.max(...expiries) : expiries[0];
     return notAfter === undefined || !Number.isFinite(notAfter) ? [] : [{ what: `${what} ${path}`, notAfter }];
   });
 }
 
-/** The files that cannot be read, each with a sentence that says why and what to do. */
 export function unreadCertificates(
   files: readonly CertificateFile[],
 ): { readonly path: string; readonly text: string }[] {
   return files.flatMap(({ what, path }) => {
-    const { problem } = endsIn({ what, path });
+    const { problem } = readExpiries({ what, path });
     return problem === undefined ? [] : [{ path, text: `${what} ${problem}` }];
   });
 }
 
-const refusals = {
+const readErrors = {
   denied: 'cannot be read: permission denied (run as root)',
   absent: 'is configured but does not exist',
 } as const;
 
-/** Knows when the certificates in these files expire, and reads them once an hour. */
+/** Caches the expiry times of the certificates in these files for an hour. */
 export function watchCertificates(files: readonly CertificateFile[]) {
-  let ends: readonly CertificateSample[] = [];
+  let expiries: readonly CertificateSample[] = [];
   let problems: readonly string[] = [];
   let dueAt = Number.NEGATIVE_INFINITY;
   return {
-    /** Undefined when there are no certificates. */
+    /** Returns undefined if there are no certificates. */
     ends: (): readonly CertificateSample[] | undefined => {
       if (performance.now() >= dueAt) {
-        ends = certificateEnds(files);
+        expiries = certificateEnds(files);
         problems = unreadCertificates(files).map(({ text }) => `${text}; its expiry is not monitored`);
         dueAt = performance.now() + hourMs;
       }
-      return ends.length > 0 ? ends : undefined;
+      return expiries.length > 0 ? expiries : undefined;
     },
-    /** One sentence for each file that could not be read. */
     problems: () => problems,
-    /** To be called when a file has changed: `ends` then reads all of them again. */
+    /** Call when a file has changed. */
     readAgain: () => {
       dueAt = Number.NEGATIVE_INFINITY;
     },
@@ -55,11 +53,14 @@ export function watchCertificates(files: readonly CertificateFile[]) {
 
 const hourMs = 3_600_000;
 
-function endsIn({ what, path }: CertificateFile): { readonly ends: readonly number[]; readonly problem?: string } {
-  // Another user's process may have named it: only a small regular file is read.
-  const read = openHost().read(path);
-  if (read.state !== 'text')
-    return { ends: [], problem: `${path} ${read.state === 'unusable' ? read.reason : refusals[read.state]}` };
+function readExpiries({ what, path }: CertificateFile): {
+  readonly ends: readonly number[];
+  readonly problem?: string;
+} {
+  // Another user's process can name any path, so only a small regular file is read.
+  const file = openHost().read(path);
+  if (file.state !== 'text')
+    return { ends: [], problem: `${path} ${file.state === 'unusable' ? file.reason : readErrors[file.state]}` };
   try {
     const { all, leftOut }: Trusted = isCaBundle(what) ? readTrusted({ path }) : readCertificates({ path }, 'cert');
     return { ends: all.map(({ validTo }) => Date.parse(validTo)), ...(leftOut && { problem: leftOut }) };
@@ -68,4 +69,4 @@ function endsIn({ what, path }: CertificateFile): { readonly ends: readonly numb
   }
 }
 
-const isCaBundle = (what: CertificateFile['what']): boolean => what === 'CA' || what === 'peer CA';
+const isCaBundle = (role: CertificateFile['what']): boolean => role === 'CA' || role === 'peer CA';

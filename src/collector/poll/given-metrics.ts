@@ -7,7 +7,7 @@ import { hostsOf } from '../wire/member-addresses.ts';
 
 export type GivenMetrics = ReturnType<typeof createGivenMetrics>;
 
-/** The metrics URLs that a person gave. The page itself says which member it belongs to; the order of the URLs does not matter. */
+/** Maps configured metrics URLs to members by the ID on each page, so the order of the URLs does not matter. */
 export function createGivenMetrics(urls: readonly string[], scraper: Scraper) {
   const owners = new Map<string, string | undefined>();
   const triedAt = new Map<string, number>();
@@ -24,67 +24,66 @@ export function createGivenMetrics(urls: readonly string[], scraper: Scraper) {
       errors.set(url, sampleError(error));
     }
   };
-  const isOn = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
+  const isOnHosts = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
   return {
-    /** Reads the pages whose member is unknown. One that failed is tried again after 30 seconds, or at once with `retryNow`. */
+    /**
+     * Scrapes the URLs whose member is unknown. A failed URL is retried after `retryMs`, or at once with `retryNow`.
+     */
     identify: async (deadlineAt: number, retryNow: boolean) => {
       const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
       const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));
       await Promise.all(due.map((url) => identify(url, deadlineAt)));
     },
-    /** The URLs whose page names its member. */
     identified: () => [...owners].flatMap(([url, id]) => (id === undefined ? [] : [{ url, id }])),
-    /** The URLs whose member is unknown, and why. */
+    /** The URLs that could not be identified. */
     failed: (): EndpointSample[] => [...errors].map(([endpoint, error]) => ({ endpoint, error })),
-    /** One sentence for each URL that is not used for these members, with the reason. */
+    /** Returns a notice for each URL that none of these members uses. */
     unused: (members: readonly MemberSample[]) =>
       urls.flatMap((url) => {
         if (members.some((member) => isAccountedFor(member, url))) return [];
-        const why = errors.get(url)?.text ?? whyUnused(owners.get(url), members);
-        return why === undefined ? [] : [`metrics URL ${url} is not used: ${why}`];
+        const reason = errors.get(url)?.text ?? explainUnused(owners.get(url), members);
+        return reason === undefined ? [] : [`metrics URL ${url} is not used: ${reason}`];
       }),
-    /** The URLs of this member. On its hosts also those whose page does not name a member. */
+    /** Lists a member's URLs, including pages on its hosts that have no member ID. */
     urlsOf: (id: string, hosts: ReadonlySet<string>) =>
       urls.filter((url) => {
         const owner = owners.get(url);
-        return owner === undefined ? owners.has(url) && isOn(url, hosts) : owner === id;
+        return owner === undefined ? owners.has(url) && isOnHosts(url, hosts) : owner === id;
       }),
-    /** The URLs on these hosts that could not be read so far. They may still work later. */
-    unreadOn: (hosts: ReadonlySet<string>) => urls.filter((url) => !owners.has(url) && isOn(url, hosts)),
+    /** Lists the URLs on these hosts that have never been read, but could work later. */
+    unreadOn: (hosts: ReadonlySet<string>) => urls.filter((url) => !owners.has(url) && isOnHosts(url, hosts)),
   };
 }
 
-/** Whether the URL is used for this member, or the errors of the member already say why it is not. */
+/** Whether the member uses the URL, or its errors already explain why not. */
 function isAccountedFor(member: MemberSample, url: string): boolean {
   const { status, endpoint, metrics, metricsError } = member;
   if (metrics?.from === url || metricsError?.attempts?.some((attempt) => attempt.url === url)) return true;
-  const isSilent = status === undefined;
-  return isSilent && hostsOf(member, endpoint === '' ? [] : [endpoint]).has(new URL(url).hostname);
+  const isUnreachable = status === undefined;
+  return isUnreachable && hostsOf(member, endpoint === '' ? [] : [endpoint]).has(new URL(url).hostname);
 }
 
-/** Why the page of this member is not used; undefined when there is no reason yet. */
-function whyUnused(owner: string | undefined, members: readonly MemberSample[]): string | undefined {
+/** Returns undefined if the reason is not known yet. */
+function explainUnused(owner: string | undefined, members: readonly MemberSample[]): string | undefined {
   if (owner === undefined) return undefined;
   const member = members.find(({ id }) => id === owner);
   if (member === undefined) return `it belongs to member ${owner}, which is not queried`;
   const { name, metrics } = member;
-  // Metrics from a daemon are only a temporary replacement.
+  // A peer daemon is only a temporary fallback.
   return metrics && !metrics.relay ? `the metrics of ${name || owner} are read from ${metrics.from}` : undefined;
 }
 
-/** The id of the member that a page belongs to. etcd has it in a label. */
 export function serverIdOf(set: MetricSet): string | undefined {
   return seriesOf(set, 'etcd_server_id')[0]?.labels.server_id;
 }
 
-/** The URL of a metrics page: with the path `/metrics` when none is given. */
+/** Defaults the path to `/metrics`. */
 export function metricsPageUrl(url: string): string {
   const parsed = new URL(url);
   if (parsed.pathname === '/') parsed.pathname = '/metrics';
   return parsed.href;
 }
 
-/** Where the metrics page of a member usually is that answers at this endpoint. */
 export const usualPagesAt = (endpoint: string): readonly string[] => [
   metricsPageUrl(endpoint),
   `http://${new URL(endpoint).hostname}:2381/metrics`,

@@ -1,16 +1,16 @@
-/** Two runs never begin closer together because one of them was asked for by `runSoon`. */
-const leastGapMs = 500;
+/** Minimum time between the start of a run and one that `runSoon` triggers. */
+const minGapMs = 500;
 
-/** Runs `task` at once and then at the start of each interval. After a run that took too long it waits for the next start. */
+/** Runs `task` immediately and then at the start of each interval. Starts missed by a slow run are skipped. */
 export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promise<T>, intervalSeconds: number) {
   let seconds = intervalSeconds;
   let stopped = false;
-  /** How the next run was asked for, and how the last one was; undefined when it only was its time. */
+  /** The trigger of the next run, or undefined for a scheduled run. */
   let next: 'now' | 'soon' | undefined;
   let last: typeof next;
   let wake = () => {};
 
-  const until = async (due: () => number) => {
+  const sleepUntil = async (due: () => number) => {
     while (!stopped && performance.now() < due()) {
       const woken = Promise.withResolvers<void>();
       wake = woken.resolve;
@@ -29,27 +29,26 @@ export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promis
       if (stopped) return;
       yield result;
       const ended = performance.now();
-      await until(() => {
+      await sleepUntil(() => {
         if (next === 'now') return 0;
-        const usual = nextStart(start, ended, seconds * 1000);
-        return next === 'soon' ? Math.min(usual, start + leastGapMs) : usual;
+        const scheduled = findNextStart(start, ended, seconds * 1000);
+        return next === 'soon' ? Math.min(scheduled, start + minGapMs) : scheduled;
       });
-      start = next === undefined ? nextStart(start, ended, seconds * 1000) : performance.now();
+      start = next === undefined ? findNextStart(start, ended, seconds * 1000) : performance.now();
     }
   }
 
   return {
     results,
-    setInterval: (changed: number) => {
-      seconds = changed;
+    setInterval: (newSeconds: number) => {
+      seconds = newSeconds;
       wake();
     },
-    /** Runs the task at once instead of waiting. */
     runNow: () => {
       next = 'now';
       wake();
     },
-    /** Runs the task before its time, but never twice in a row: however often this is called, there are at most twice as many runs. */
+    /** Runs the task early, but never twice in a row, so calling this can at most double the rate. */
     runSoon: () => {
       if (last === 'soon') return;
       next ??= 'soon';
@@ -62,7 +61,7 @@ export function createIntervalTimer<T>(task: (intervalSeconds: number) => Promis
   };
 }
 
-/** The first start after `from` that is not before `ended`. */
-function nextStart(from: number, ended: number, lengthMs: number): number {
-  return from + lengthMs * Math.max(1, Math.ceil((ended - from) / lengthMs));
+/** Returns the first interval boundary after `from` that is not before `ended`. */
+function findNextStart(from: number, ended: number, intervalMs: number): number {
+  return from + intervalMs * Math.max(1, Math.ceil((ended - from) / intervalMs));
 }

@@ -1,18 +1,23 @@
 import { slowReadSeconds } from '../../model/metrics/evaluate-recipe.ts';
-import type { LinearizableSample } from '../../model/sample/sample.ts';
+import { furthestStatus } from '../../model/sample/reported-leader.ts';
+import type { ClusterSample, LinearizableSample } from '../../model/sample/sample.ts';
+import { createMemberNodes } from '../nodes/member-nodes.ts';
+import type { ReadValues } from '../nodes/node-keys.ts';
 import { EtcdError, sampleError } from '../wire/etcd-error.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { codes } from '../wire/grpc/grpc-call.ts';
-import { wantsToken } from '../wire/grpc/rpc-error-text.ts';
-import { lockKey } from '../wire/lock-key.ts';
+import { isDenied, wantsToken } from '../wire/grpc/rpc-error-text.ts';
+import { decodeLock, lockKey } from '../wire/lock-key.ts';
 import { SilentConnection } from '../wire/second-connection.ts';
+import type { ConnectionHere } from '../write-log/connection-here.ts';
+import { createLocalLog } from '../write-log/local-log.ts';
+import type { LogListener } from '../write-log/write-counter.ts';
 
-/** A voting member, and the client to read through it. */
 export type Reader = { readonly id: string; readonly client: EtcdClient };
 
 /**
- * Linearizable reads, less often than the polls and with their own deadline. Each read costs the leader a round of heartbeats (no raft
- * entry), so only one member reads at a time, in turn. A member whose last read failed or was slow reads again soon.
+ * Runs linearizable reads on their own schedule and deadline. Each costs the leader a round of heartbeats (but no raft
+ * entry), so members read one at a time, round-robin. A failed or slow read is repeated soon.
  */
 export function createLinearizableReads(everySeconds: number, deadlineMs: number, signal: AbortSignal) {
   const last = new Map<string, LinearizableSample>();
@@ -20,20 +25,20 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   const toRepeat = new Set<string>();
   let readAt = Number.NEGATIVE_INFINITY;
   let busy = false;
-  let turn = 0;
+  let nextIndex = 0;
 
   const read = async ({ id, client }: Reader) => {
     const at = Date.now();
     const started = performance.now();
     try {
-      const ask = () => client.getLatest(lockKey, deadlineMs, signal);
-      const { seconds } = await ask().catch((error) => {
-        if (error instanceof SilentConnection) return ask();
+      const readKey = () => client.getLatest(lockKey, deadlineMs, signal);
+      const { seconds } = await readKey().catch((error) => {
+        if (error instanceof SilentConnection) return readKey();
         throw error;
       });
       last.set(id, { at, seconds });
     } catch (error) {
-      // etcd checks the permission after the leader has confirmed itself, so the read itself worked.
+      // etcd checks permissions after confirming leadership, so a denial counts as success.
       const denied = wantsToken(error) || (error instanceof EtcdError && error.grpcCode === codes.permissionDenied);
       const seconds = (performance.now() - started) / 1000;
       last.set(id, denied ? { at, seconds } : { at, error: sampleError(error) });
@@ -48,20 +53,75 @@ export function createLinearizableReads(everySeconds: number, deadlineMs: number
   };
 
   return {
-    /** Begins a read when one is due and none is running. */
+    /** Starts a read in the background if one is due and none is running. */
     readIfDue: (readers: readonly Reader[]) => {
-      const [again] = [...toRepeat].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
-      const reader = again ?? readers[turn % Math.max(1, readers.length)];
-      const wait = again === undefined ? everySeconds : Math.min(repeatSeconds, everySeconds);
-      if (busy || reader === undefined || performance.now() < readAt + wait * 1000) return;
+      const [retry] = [...toRepeat].flatMap((id) => readers.find((reader) => reader.id === id) ?? []);
+      const reader = retry ?? readers[nextIndex % Math.max(1, readers.length)];
+      const waitSeconds = retry === undefined ? everySeconds : Math.min(repeatSeconds, everySeconds);
+      if (busy || reader === undefined || performance.now() < readAt + waitSeconds * 1000) return;
       busy = true;
-      if (again === undefined) turn += 1;
+      if (retry === undefined) nextIndex += 1;
       readAt = performance.now();
       void read(reader);
     },
-    /** The last read of a member. */
     lastOf: (id: string) => last.get(id),
   };
 }
 
 const repeatSeconds = 5;
+
+/** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */
+export function createClusterContent(connection: ConnectionHere, readsAll: boolean, followsPods?: boolean) {
+  const wal = readsAll ? createLocalLog(connection) : undefined;
+
+  const addWrites = async (sample: ClusterSample, listener?: LogListener): Promise<ClusterSample> => {
+    const writes = await wal?.read(sample.intervalSeconds, sample.clusterId, listener);
+    return writes === undefined ? sample : { ...sample, writes };
+  };
+
+  const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
+  const nodes = connection.withoutNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
+  const toNodeReader = ({ id, client }: Reader): [string, ReadValues] => [
+    id,
+    (request) => client.values(request, connection.commandTimeoutMs),
+  ];
+
+  return {
+    add: (sample: ClusterSample, readers: readonly Reader[]): Promise<ClusterSample> =>
+      nodes?.add(sample, new Map(readers.map(toNodeReader))) ?? addWrites(sample),
+    readNext: (): void => nodes?.readNext(),
+    close: (): void => wal?.close(),
+  };
+}
+
+type LockState = Pick<ClusterSample, 'reservation' | 'lockProblem'>;
+
+/** etcd counts and logs each denied request. */
+const retryDeniedMs = 30_000;
+
+/**
+ * Reads the maintenance lock for every sample, so that no safety decision rests on an older read. The read is
+ * serializable, goes to the member with the highest revision, and is skipped while that revision is unchanged.
+ */
+export function createLockReader() {
+  let last: { readonly sample: ClusterSample; readonly revision?: bigint; readonly state: LockState } | undefined;
+
+  return async (sample: ClusterSample, readers: readonly Reader[], deadlineMs: number): Promise<LockState> => {
+    const newest = furthestStatus(sample, 'revision');
+    if (last !== undefined && last.sample.clusterId === sample.clusterId) {
+      const isStillDenied = last.state.lockProblem === 'denied' && sample.mono - last.sample.mono < retryDeniedMs;
+      if (isStillDenied || (newest !== undefined && newest.revision === last.revision)) return last.state;
+    }
+    const isCurrent = ({ id }: Reader) =>
+      sample.members.some((member) => member.id === id && member.status?.revision === newest?.revision);
+    const reader = readers.find(isCurrent) ?? readers[0];
+    try {
+      if (reader === undefined) return { lockProblem: 'unreadable' };
+      const { kvs, revision } = await reader.client.values({ key: lockKey, limit: 1 }, deadlineMs);
+      last = { sample, revision, state: kvs[0] ? { reservation: decodeLock(kvs[0]) } : {} };
+    } catch (error) {
+      last = { sample, state: { lockProblem: isDenied(error) ? 'denied' : 'unreadable' } };
+    }
+    return last.state;
+  };
+}

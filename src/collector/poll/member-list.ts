@@ -6,49 +6,49 @@ import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
-/** Whom to ask, until when (monotonic ms), and what learns from the answers. */
-type Asking = {
+/** Responses are recorded in `cluster`. The deadline is in monotonic ms. */
+type ClusterQuery = {
   readonly client: (endpoint: string) => EtcdClient;
   readonly cluster: KnownCluster;
   readonly deadlineAt: number;
 };
 
-/** After the first answer, the other endpoints have so much time left to answer and decide which cluster is meant. */
+/** How long the other endpoints have to respond after the first one, before a cluster is selected. */
 const graceMs = 250;
-/** The same while an endpoint is silent that no member list names: it may lead to the cluster that is meant. */
+/** The extra wait for an endpoint that is in no member list, because it could lead to the intended cluster. */
 const longGraceMs = 1_000;
 
 /**
- * Asks all given endpoints for their member list, and decides which cluster is meant. If none responds, as on a node
- * whose etcd has not started yet, the list comes from `peers`.
+ * Requests the member list from all endpoints and selects a cluster. If none responds, as on a node whose etcd has not
+ * started yet, the list comes from `peers`.
  */
 export async function findCluster(
   endpoints: readonly string[],
-  asking: Asking,
+  query: ClusterQuery,
   peers?: ConfiguredPeers,
 ): Promise<void> {
-  const { cluster } = asking;
-  const asked = endpoints.map((endpoint) => identify(endpoint, asking));
-  const all = Promise.all(asked);
-  const first = firstAnswer(asked);
+  const { cluster } = query;
+  const requests = endpoints.map((endpoint) => identify(endpoint, query));
+  const allDone = Promise.all(requests);
+  const first = waitForFirstResponse(requests);
   // A frozen member uses up the deadline, so the peers are queried before it has timed out.
   if (peers !== undefined) await endsWithin(first, graceMs);
-  const fromPeers = peers === undefined || cluster.hasAnswer() ? undefined : queryPeers(peers, asking);
+  const fromPeers = peers === undefined || cluster.hasAnswer() ? undefined : queryPeers(peers, query);
   await first;
   const fallback = cluster.hasAnswer() ? undefined : await fromPeers;
   if (fallback !== undefined) {
     cluster.learnList(fallback.local.clusterId, fallback.members);
     for (const endpoint of endpoints) cluster.learnAnswer(endpoint, fallback.local);
   }
-  await endsWithin(all, graceMs);
-  if (cluster.isAnyUnknown()) await endsWithin(all, longGraceMs);
+  await endsWithin(allDone, graceMs);
+  if (cluster.isAnyUnknown()) await endsWithin(allDone, longGraceMs);
   if (cluster.areSeveral())
-    await endsWithin(Promise.all(endpoints.map((endpoint) => learnRevision(endpoint, asking))), graceMs);
+    await endsWithin(Promise.all(endpoints.map((endpoint) => fetchRevision(endpoint, query))), graceMs);
   cluster.decide();
 }
 
-/** Returns the first member list that contains the local member. An old address may belong to another cluster by now. */
-function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: Asking) {
+/** Returns the first member list with the local member. An old address can belong to another cluster by now. */
+function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: ClusterQuery) {
   const isLocal = (url: string) => endpointKey(url) === endpointKey(localPeerUrl);
   const lists = endpoints.map(async (endpoint) => {
     const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
@@ -59,17 +59,20 @@ function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, dead
   return Promise.any(lists).catch(() => undefined);
 }
 
-/** Asks these endpoints which member they belong to. */
-export async function identifyEndpoints(endpoints: readonly string[], asking: Asking): Promise<void> {
+/** Finds out which member responds at each endpoint. */
+export async function identifyEndpoints(endpoints: readonly string[], query: ClusterQuery): Promise<void> {
   await Promise.all(
     endpoints.map(async (endpoint) => {
-      if ((await identify(endpoint, asking)) && asking.cluster.areSeveral()) await learnRevision(endpoint, asking);
+      if ((await identify(endpoint, query)) && query.cluster.areSeveral()) await fetchRevision(endpoint, query);
     }),
   );
 }
 
-/** Gets the member list from the first of `sources` that answers. */
-export async function refreshList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Asking): Promise<void> {
+/** Takes the member list from the first of `sources` that responds for this cluster. */
+export async function refreshList(
+  sources: readonly EtcdClient[],
+  { cluster, deadlineAt }: ClusterQuery,
+): Promise<void> {
   for (const source of sources) {
     if (!hasTime(deadlineAt)) return;
     try {
@@ -77,33 +80,33 @@ export async function refreshList(sources: readonly EtcdClient[], { cluster, dea
       cluster.learnList(from.clusterId, members);
       if (from.clusterId === cluster.clusterId()) return;
     } catch {
-      // The next one is asked. When none answers, the old list stays.
+      // Try the next source. If none responds, the old list stays.
     }
   }
 }
 
-/** Learns which member answers at the endpoint, and whom it knows. Returns whether one does. */
-async function identify(endpoint: string, asking: Asking): Promise<boolean> {
-  const { client, cluster, deadlineAt } = asking;
+/** Records the member at the endpoint and its member list. Returns whether it responded. */
+async function identify(endpoint: string, query: ClusterQuery): Promise<boolean> {
+  const { client, cluster, deadlineAt } = query;
   try {
     const { from, members } = await againWhenClosed(() => client(endpoint).memberList(timeLeft(deadlineAt)));
-    // That of this cluster comes from a member that is polled: one that was removed may still answer, with an old list.
+    // The selected cluster's list comes only from polled members, because a removed member can serve an old one.
     if (from.clusterId !== cluster.clusterId()) cluster.learnList(from.clusterId, members);
     cluster.learnAnswer(endpoint, from);
     return true;
   } catch (error) {
-    if (isLearnerRefusal(error) && (await identifyLearner(endpoint, asking))) return true;
+    if (isLearnerRefusal(error) && (await identifyLearner(endpoint, query))) return true;
     cluster.learnFailure(endpoint, error);
     return false;
   }
 }
 
-/** A learner answers only Status: without a list of a voter it is the only known member. */
-async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: Asking): Promise<boolean> {
+/** A learner serves only Status, so it is the only known member until a voter returns a list. */
+async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: ClusterQuery): Promise<boolean> {
   try {
     const { from } = await client(endpoint).status(timeLeft(deadlineAt));
-    const itself = { id: from.memberId, name: '', peerUrls: [], clientUrls: [endpoint], learner: true };
-    if (!cluster.isListed(from.clusterId)) cluster.learnList(from.clusterId, [itself]);
+    const learner = { id: from.memberId, name: '', peerUrls: [], clientUrls: [endpoint], learner: true };
+    if (!cluster.isListed(from.clusterId)) cluster.learnList(from.clusterId, [learner]);
     cluster.learnAnswer(endpoint, from);
     return true;
   } catch {
@@ -111,14 +114,14 @@ async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }
   }
 }
 
-/** Without an answer the revision stays unknown. */
-async function learnRevision(endpoint: string, { client, cluster, deadlineAt }: Asking): Promise<void> {
+/** On failure, the revision stays unknown. */
+async function fetchRevision(endpoint: string, { client, cluster, deadlineAt }: ClusterQuery): Promise<void> {
   try {
     const { from, status } = await client(endpoint).status(timeLeft(deadlineAt));
     cluster.learnAnswer(endpoint, from, status.revision);
   } catch {}
 }
 
-/** Resolves when the first of them answers, or when none does. */
-const firstAnswer = (asked: readonly Promise<boolean>[]): Promise<unknown> =>
-  Promise.any(asked.map(async (one) => (await one) || Promise.reject())).catch(() => undefined);
+/** Resolves when one request has succeeded or all have failed. */
+const waitForFirstResponse = (requests: readonly Promise<boolean>[]): Promise<unknown> =>
+  Promise.any(requests.map(async (request) => (await request) || Promise.reject())).catch(() => undefined);

@@ -15,7 +15,7 @@ import { createMetricsSource } from './metrics-source.ts';
 type PollRequest = {
   readonly member: ListedMember;
   readonly clusterId: string;
-  /** URLs where the member may answer, best first. */
+  /** Candidate URLs, best first. */
   readonly addresses: readonly string[];
   readonly deadlineAt: number;
 };
@@ -24,37 +24,37 @@ export type MemberPoll = ReturnType<typeof createMemberPoll>;
 
 type MemberPollContext = {
   readonly client: (endpoint: string) => EtcdClient;
-  /** Undefined reads no metrics: a sample then has neither metrics nor an error about them. */
+  /** If undefined, the sample has neither metrics nor a metrics error. */
   readonly scraper: Scraper | undefined;
   /** See `createMetricsSource`. */
   readonly metricsPauseMs?: number | undefined;
   readonly givenMetrics: GivenMetrics;
   readonly peerDaemons?: PeerDaemonAccess | undefined;
-  /** Called with the member that answered at an endpoint, also when another one was expected. */
+  /** Called with the member that responded at an endpoint, even if another one was expected. */
   readonly learnAnswer: (endpoint: string, from: Answerer, revision?: bigint) => void;
 };
 
-/** Polls one member again and again, and remembers where it answered. */
+/** Polls one member, and remembers which endpoint works. */
 export function createMemberPoll(context: MemberPollContext) {
   const { client, scraper, givenMetrics, peerDaemons, learnAnswer } = context;
   const daemon = peerDaemons && createPeerMetrics(peerDaemons.pages);
   const source = scraper && createMetricsSource(scraper, daemon, context.metricsPauseMs);
-  /** The endpoint that worked last; kept for some failures. */
+  /** The endpoint that worked last. It is kept until `maxFailures` polls in a row have failed. */
   let preferred: string | undefined;
   let failures = 0;
-  let answeringEndpoint: string | undefined;
+  let activeEndpoint: string | undefined;
 
-  const askAt = async (endpoint: string, request: PollRequest): Promise<StatusSample> => {
+  const requestStatus = async (endpoint: string, request: PollRequest): Promise<StatusSample> => {
     const { deadlineAt } = request;
-    const asked = client(endpoint);
+    const etcd = client(endpoint);
     try {
-      const { from, status } = await asked.status(timeLeft(deadlineAt));
+      const { from, status } = await etcd.status(timeLeft(deadlineAt));
       expectMember(endpoint, from, request, status.revision);
       return status;
     } catch (error) {
-      // Whoever refuses to tell its Status may still say who it is.
+      // A server that denies Status can still identify itself through MemberList.
       if (isDenied(error) && hasTime(deadlineAt)) {
-        const list = await asked.memberList(timeLeft(deadlineAt)).catch(() => undefined);
+        const list = await etcd.memberList(timeLeft(deadlineAt)).catch(() => undefined);
         if (list !== undefined) expectMember(endpoint, list.from, request);
       }
       throw error;
@@ -74,52 +74,51 @@ export function createMemberPoll(context: MemberPollContext) {
     if (from.memberId !== member.id) throw new EtcdError('other', `${endpoint} is another member (${from.memberId})`);
   };
 
-  const answersAt = (endpoint: string) => {
+  const markReachable = (endpoint: string) => {
     preferred = endpoint;
-    answeringEndpoint = endpoint;
+    activeEndpoint = endpoint;
     failures = 0;
   };
 
-  const askStatus = async (request: PollRequest): Promise<{ status: StatusSample } | { statusError: SampleError }> => {
-    const order = inOrder(request.addresses, preferred, failures);
+  const pollStatus = async (request: PollRequest): Promise<{ status: StatusSample } | { statusError: SampleError }> => {
+    const order = orderAddresses(request.addresses, preferred, failures);
     let failure: SampleError | undefined;
     for (const endpoint of order) {
       try {
-        const status = await askAt(endpoint, request);
-        answersAt(endpoint);
+        const status = await requestStatus(endpoint, request);
+        markReachable(endpoint);
         return { status };
       } catch (error) {
         const thrown = sampleError(error);
         if (isDenied(error)) {
-          answersAt(endpoint);
+          markReachable(endpoint);
           return { statusError: thrown };
         }
-        // The error at the best address explains more than those at addresses that were a guess.
-        failure = failure === undefined || failure.kind === 'other' ? thrown : failure;
-        if (!worthAnotherAddress.has(thrown.kind) || !hasTime(request.deadlineAt)) break;
+        failure = pickError(failure, thrown);
+        if (!failoverErrors.has(thrown.kind) || !hasTime(request.deadlineAt)) break;
       }
     }
-    answeringEndpoint = undefined;
+    activeEndpoint = undefined;
     failures += 1;
-    if (failures >= mostFailures) preferred = undefined;
-    return { statusError: failure ?? { kind: 'other', text: unknownAddress(request.member) } };
+    if (failures >= maxFailures) preferred = undefined;
+    return { statusError: failure ?? { kind: 'other', text: describeMissingAddress(request.member) } };
   };
 
   return {
-    /** The endpoint where it answered last; undefined while it does not answer. */
-    answeringAt: () => answeringEndpoint,
+    /** Undefined while the member is unreachable. */
+    answeringAt: () => activeEndpoint,
     poll: async (request: PollRequest): Promise<MemberSample> => {
       const { member, clusterId, addresses, deadlineAt } = request;
-      const row = { id: member.id, name: member.name, peerUrls: member.peerUrls, clientUrls: member.clientUrls };
+      const identity = { id: member.id, name: member.name, peerUrls: member.peerUrls, clientUrls: member.clientUrls };
       if (member.name === '' && member.clientUrls.length === 0 && addresses.every((url) => url !== preferred)) {
         const statusError: SampleError = { kind: 'unstarted', text: 'added to the cluster but never started' };
-        return { ...row, endpoint: '', learner: member.learner, statusError, metricsError: statusError };
+        return { ...identity, endpoint: '', learner: member.learner, statusError, metricsError: statusError };
       }
-      const asking = askStatus(request);
-      const ownUrls = () => {
-        const at = preferred ?? addresses[0];
-        const derived = at === undefined ? [] : [...usualPagesAt(at)];
-        // On this machine the page may be on loopback, even if the member answered at another address.
+      const pendingStatus = pollStatus(request);
+      const directUrls = () => {
+        const best = preferred ?? addresses[0];
+        const derived = best === undefined ? [] : [...usualPagesAt(best)];
+        // A local member can serve metrics on loopback even if its API responded at another address.
         const local = addresses.map((url) => new URL(url).hostname).filter(isLoopback);
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));
         const hosts = hostsOf(member, addresses);
@@ -127,43 +126,54 @@ export function createMemberPoll(context: MemberPollContext) {
       };
       const daemonUrls = () =>
         peerDaemons?.urlsBeside(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
-      const memberAnswers = asking.then((answer) => 'status' in answer || answer.statusError.kind === 'auth');
-      const wanted = { id: member.id, clusterId, ownUrls, daemonUrls, memberAnswers, deadlineAt };
-      const [answer, read] = await Promise.all([asking, source?.read(wanted)]);
+      const isReachable = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
+      const metricsRequest = {
+        id: member.id,
+        clusterId,
+        ownUrls: directUrls,
+        daemonUrls,
+        memberAnswers: isReachable,
+        deadlineAt,
+      };
+      const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
       const endpoint = preferred ?? addresses[0] ?? '';
-      const learner = 'status' in answer ? answer.status.learner : member.learner;
-      const certificate = endpoint === '' ? undefined : client(endpoint).servingCertNotAfter();
-      // Where another cluster answers the API, the metrics page is that of its member.
-      const isOther = read !== undefined && 'statusError' in answer && answer.statusError.kind === 'cluster-mismatch';
-      const metrics = isOther ? { metricsError: answer.statusError } : read;
-      const host = !isOther && read?.metrics && daemon?.hostWith(read.metrics);
+      const learner = 'status' in result ? result.status.learner : member.learner;
+      const certNotAfter = endpoint === '' ? undefined : client(endpoint).servingCertNotAfter();
+      // If another cluster serves the API, the metrics page is that cluster's too.
+      const isOtherCluster =
+        scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
+      const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
+      const host = !isOtherCluster && scraped?.metrics && daemon?.hostWith(scraped.metrics);
       return {
-        ...row,
+        ...identity,
         endpoint,
         learner,
-        ...answer,
+        ...result,
         ...metrics,
         ...(host && { host }),
-        servingCertNotAfter: certificate,
+        servingCertNotAfter: certNotAfter,
       };
     },
   };
 }
 
-/** Errors after which another address is tried at once. */
-const worthAnotherAddress = new Set<SampleError['kind']>(['refused', 'dns', 'other', 'cluster-mismatch']);
+/** Errors after which the next address is tried immediately. */
+const failoverErrors = new Set<SampleError['kind']>(['refused', 'dns', 'other', 'cluster-mismatch']);
 
-/** After so many failed polls in a row the address that worked is no longer preferred. */
-const mostFailures = 3;
+const maxFailures = 3;
 
-/** The preferred address first. Without one, each poll begins with another: an address without an answer uses up the whole deadline. */
-function inOrder(addresses: readonly string[], preferred: string | undefined, failures: number): string[] {
+/** Without a preferred address the order rotates, because one unresponsive address uses up the whole deadline. */
+function orderAddresses(addresses: readonly string[], preferred: string | undefined, failures: number): string[] {
   if (preferred !== undefined) return [preferred, ...addresses.filter((url) => url !== preferred)];
   const first = addresses.length === 0 ? 0 : failures % addresses.length;
   return [...addresses.slice(first), ...addresses.slice(0, first)];
 }
 
-function unknownAddress(member: ListedMember): string {
+/** The error at the best address explains more than errors at guessed ones. */
+const pickError = (earlier: SampleError | undefined, later: SampleError): SampleError =>
+  earlier === undefined || earlier.kind === 'other' ? later : earlier;
+
+function describeMissingAddress(member: ListedMember): string {
   const urls = member.clientUrls.join(', ');
   return urls === '' ? 'it advertises no client URL' : `it advertises ${urls}, where another member responds`;
 }

@@ -1,14 +1,14 @@
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
+import { endsWithin, timeLeft } from '../../system/deadline.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import type { ClientContext } from '../wire/grpc/caller.ts';
-import { createEtcdClient, type EtcdClient } from '../wire/grpc/etcd-client.ts';
+import { createEtcdClient, type EtcdClient, type ListedMember } from '../wire/grpc/etcd-client.ts';
 import type { GivenMetrics } from './given-metrics.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
-import { createPollRounds, type RoundLimits } from './poll-rounds.ts';
 import { createSharedAddresses } from './shared-addresses.ts';
 import { createSharedPages } from './shared-pages.ts';
 
@@ -16,23 +16,23 @@ type MemberPollsContext = {
   readonly cluster: KnownCluster;
   readonly given: readonly string[];
   readonly clientContext: ClientContext;
-  /** Undefined reads no metrics. */
+  /** If undefined, no metrics are read. */
   readonly scraper: Scraper | undefined;
-  /** Makes a scraper with connections of its own. */
+  /** Creates a scraper with its own connections. */
   readonly openScraper: () => Scraper;
   readonly givenMetrics: GivenMetrics;
   readonly peerDaemons: PeerDaemonAccess | undefined;
 };
 
-/** Behind a shared address a page takes several connections, so that a failure says less than elsewhere. */
+/** Behind a shared address a scrape needs several connections, so a failure means less and is retried sooner. */
 const sharedPauseMs = 5_000;
 
-/** The polls of all members, and the connections over which they go. */
+/** Polls all members and owns their connections. */
 export function createMemberPolls(context: MemberPollsContext) {
   const { cluster, given, clientContext, scraper, givenMetrics, peerDaemons } = context;
   const clients = new Map<string, EtcdClient>();
   const polls = new Map<string, MemberPoll>();
-  /** The keys of the clients that were used for the present sample. */
+  /** The keys of the clients used for the current sample. */
   const used = new Set<string>();
   const shared = createSharedAddresses(given, clientContext);
   const pages = createSharedPages(context.openScraper);
@@ -44,11 +44,11 @@ export function createMemberPolls(context: MemberPollsContext) {
   };
 
   const openPoll = (id: string): MemberPoll => {
-    const kept = shared.clientOf(id);
+    const pinned = shared.clientOf(id);
     return createMemberPoll({
-      client: kept === undefined ? client : () => kept,
-      scraper: scraper && (kept === undefined ? scraper : pages.scraperOf(id, kept.endpoint, scraper)),
-      metricsPauseMs: kept && sharedPauseMs,
+      client: pinned === undefined ? client : () => pinned,
+      scraper: scraper && (pinned === undefined ? scraper : pages.scraperOf(id, pinned.endpoint, scraper)),
+      metricsPauseMs: pinned && sharedPauseMs,
       givenMetrics,
       peerDaemons,
       learnAnswer: cluster.learnAnswer,
@@ -56,19 +56,19 @@ export function createMemberPolls(context: MemberPollsContext) {
   };
 
   const rounds = createPollRounds((member, deadlineAt) => {
-    const kept = shared.clientOf(member.id);
-    const addresses = kept === undefined ? cluster.addresses(member) : [kept.endpoint];
-    const one = getOrCreate(polls, member.id, () => openPoll(member.id));
-    return one.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
+    const pinned = shared.clientOf(member.id);
+    const addresses = pinned === undefined ? cluster.addresses(member) : [pinned.endpoint];
+    const memberPoll = getOrCreate(polls, member.id, () => openPoll(member.id));
+    return memberPoll.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
   });
 
-  /** Polls the members that are not in `samples` yet, and puts them there. */
+  /** Polls the members that are missing from `samples`, and adds them. */
   const poll = async (limits: RoundLimits, samples: Map<string, MemberSample>): Promise<void> => {
     const members = cluster.members().filter(({ id }) => !samples.has(id));
     for (const sample of await rounds.poll(members, limits)) samples.set(sample.id, sample);
   };
 
-  const beginAnew = (id: string) => {
+  const resetMember = (id: string) => {
     polls.delete(id);
     rounds.beginAnew(id);
   };
@@ -77,41 +77,109 @@ export function createMemberPolls(context: MemberPollsContext) {
     client,
     poll,
     wasShared: shared.wasShared,
-    /** The client at which the member has answered last; undefined while it does not answer. */
+    /** Returns undefined while the member is unreachable. */
     clientOf: (id: string): EtcdClient | undefined => {
       const endpoint = polls.get(id)?.answeringAt();
       return endpoint === undefined ? undefined : (shared.clientOf(id) ?? client(endpoint));
     },
-    /** Looks for silent members behind the given addresses, and polls those that it finds once more. */
-    searchSharedAddresses: async (samples: Map<string, MemberSample>, withinMs: number): Promise<void> => {
+    /** Looks for unreachable members behind the configured addresses, and polls any that it finds again. */
+    searchSharedAddresses: async (samples: Map<string, MemberSample>, timeoutMs: number): Promise<void> => {
       const polled = [...samples.values()];
-      for (const id of shared.releaseUseless(polled)) beginAnew(id);
+      for (const id of shared.releaseUseless(polled)) resetMember(id);
       const found = await shared.search(polled, cluster.clusterId());
       for (const id of found) {
-        beginAnew(id);
+        resetMember(id);
         samples.delete(id);
       }
-      const deadlineAt = performance.now() + withinMs;
+      const deadlineAt = performance.now() + timeoutMs;
       if (found.length > 0) await poll({ deadlineAt, lateMembersAt: deadlineAt }, samples);
     },
     /** Forgets members that are gone, and closes the clients that were not used for this sample. */
     closeUnused: (): void => {
       const ids = new Set(cluster.members().map(({ id }) => id));
       for (const id of polls.keys()) if (!ids.has(id)) polls.delete(id);
-      for (const one of [rounds, shared, pages]) one.forget((id) => ids.has(id));
+      for (const tracker of [rounds, shared, pages]) tracker.forget((id) => ids.has(id));
       if (rounds.carriesOver()) return;
-      for (const [key, one] of clients) {
+      for (const [key, etcd] of clients) {
         if (used.has(key)) continue;
-        one.close();
+        etcd.close();
         clients.delete(key);
       }
       used.clear();
     },
     /** Closes every connection. The next call opens a new one. */
     drop: (): void => {
-      for (const one of clients.values()) one.close();
+      for (const etcd of clients.values()) etcd.close();
       shared.drop();
       pages.forget(() => false);
     },
   };
+}
+
+/** In monotonic ms. `shortDeadlineAt` applies to members that timed out in the last round. */
+export type RoundLimits = { readonly deadlineAt: number; readonly lateMembersAt: number };
+
+/**
+ * Polls all members in rounds. A round waits only briefly for a member that timed out last time, so that a dead member
+ * does not delay every sample. Its poll continues in the background, and rounds wait for it again once it ends without
+ * a timeout. `pollMember` must settle by the deadline.
+ */
+export function createPollRounds(pollMember: (member: ListedMember, deadlineAt: number) => Promise<MemberSample>) {
+  const inFlight = new Map<string, Promise<MemberSample>>();
+  const timedOut = new Map<string, MemberSample>();
+  let carried = false;
+
+  const startPoll = (member: ListedMember, deadlineAt: number): Promise<MemberSample> => {
+    const running = inFlight.get(member.id);
+    if (running !== undefined) {
+      carried = true;
+      return running;
+    }
+    const pending: Promise<MemberSample> = pollMember(member, deadlineAt)
+      .then((sample) => {
+        if (inFlight.get(member.id) !== pending) return sample;
+        if (sample.statusError?.kind === 'timeout') timedOut.set(member.id, sample);
+        else timedOut.delete(member.id);
+        return sample;
+      })
+      .finally(() => inFlight.get(member.id) === pending && inFlight.delete(member.id));
+    inFlight.set(member.id, pending);
+    return pending;
+  };
+
+  return {
+    poll: async (members: readonly ListedMember[], { deadlineAt, lateMembersAt }: RoundLimits) => {
+      const results = new Map<string, MemberSample>();
+      const timedOutBefore = new Map(timedOut);
+      const pending = members.map(async (member) => {
+        results.set(member.id, await startPoll(member, deadlineAt));
+      });
+      await Promise.all(pending.filter((_, index) => !timedOutBefore.has(members[index]?.id ?? '')));
+      await endsWithin(Promise.all(pending), timeLeft(lateMembersAt));
+      return members.flatMap((member) => {
+        const sample = results.get(member.id) ?? reuseFailure(timedOutBefore.get(member.id), member);
+        return sample === undefined ? [] : [sample];
+      });
+    },
+    /** Whether a round has reused a poll of an earlier round since the last call. */
+    carriesOver: () => {
+      const wasCarried = carried;
+      carried = false;
+      return wasCarried;
+    },
+    /** Makes the next round start a new poll of this member and wait for it. */
+    beginAnew: (id: string) => {
+      inFlight.delete(id);
+      timedOut.delete(id);
+    },
+    forget: (isKnown: (id: string) => boolean) => {
+      for (const id of timedOut.keys()) if (!isKnown(id)) timedOut.delete(id);
+    },
+  };
+}
+
+/** Returns the last failed sample with the member's current name and URLs. */
+function reuseFailure(sample: MemberSample | undefined, member: ListedMember): MemberSample | undefined {
+  const { name, peerUrls, clientUrls } = member;
+  return sample && { ...sample, name, peerUrls, clientUrls };
 }

@@ -15,21 +15,21 @@ type MetricsRead =
 type MetricsRequest = {
   readonly id: string;
   readonly clusterId: string;
-  /** Where this member's metrics page may be, best first. The list may change after the member has answered Status. */
+  /** Candidate URLs of the member's metrics page, best first. They can change once Status has responded. */
   readonly ownUrls: () => readonly string[];
-  /** Where a daemon beside this member may be. It is asked when the member's own page cannot be read. */
+  /** Candidate URLs of a peer daemon, used if no direct URL works. */
   readonly daemonUrls: () => readonly string[];
-  /** Whether the member answers Status this time. If it does not, a URL that fails may still be the right one. */
+  /** Whether the member responds to Status in this poll. If not, a failing URL can still be the right one. */
   readonly memberAnswers: Promise<boolean>;
   readonly deadlineAt: number;
 };
 
-/** Finds and reads the metrics of one member. The URLs are tried in order, and the one that works is remembered. */
+/** Reads the metrics of one member. Tries the URLs in order and remembers the one that works. */
 export type MetricsSource = { readonly read: (request: MetricsRequest) => Promise<MetricsRead> };
 
 type FailedUrl = { readonly url: string; readonly error: SampleError };
 
-/** When no URL works, all of them are tried again after `pauseMs`. */
+/** If all URLs fail, they are retried after `pauseMs`. */
 export function createMetricsSource(
   scraper: Pick<Scraper, 'scrape'>,
   daemon?: Pick<PeerMetrics, 'read'>,
@@ -39,28 +39,31 @@ export function createMetricsSource(
   let current: string | undefined;
   let shape: Shape | undefined;
   let failed: FailedUrl[] = [];
-  /** Nothing is tried before this time, after every URL has failed. */
   let pausedUntil = 0;
   let timeouts = 0;
-  /** When to try the member's own URLs again, while a daemon is used instead. */
-  let retryOwnAt = 0;
-  /** When the member stopped answering; undefined while it answers. */
-  let silentAt: number | undefined;
+  /** When to retry the direct URLs while a daemon is in use. */
+  let retryDirectAt = 0;
+  /** Undefined while the member is reachable. */
+  let unreachableSince: number | undefined;
 
-  const readUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample> => {
-    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, limitMs, shape);
+  const readUrl = async (url: string, request: MetricsRequest, timeoutMs: number): Promise<MetricsSample> => {
+    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, timeoutMs, shape);
     const { id: memberId, clusterId, memberAnswers } = request;
-    const sample = await daemon.read(url, { memberId, clusterId }, limitMs);
-    // A sample from before the member fell silent does not show that it runs now.
-    if (!(await memberAnswers) && sample.mono <= (silentAt ?? Number.POSITIVE_INFINITY)) {
+    const sample = await daemon.read(url, { memberId, clusterId }, timeoutMs);
+    // A sample from before the member became unreachable does not prove that it is running.
+    if (!(await memberAnswers) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
       throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
     }
     return sample;
   };
 
-  const tryUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample | undefined> => {
+  const tryUrl = async (
+    url: string,
+    request: MetricsRequest,
+    timeoutMs: number,
+  ): Promise<MetricsSample | undefined> => {
     try {
-      const sample = await readUrl(url, request, limitMs);
+      const sample = await readUrl(url, request, timeoutMs);
       const owner = serverIdOf(sample.set);
       if (owner !== undefined && owner !== request.id) {
         throw new EtcdError('other', `the page belongs to member ${owner}`, { code: 'other-member' });
@@ -73,78 +76,88 @@ export function createMetricsSource(
   };
 
   const remember = (url: string, { set, relay }: MetricsSample) => {
-    if (relay && current !== url) retryOwnAt = performance.now() + retryOwnMs;
+    if (relay && current !== url) retryDirectAt = performance.now() + retryDirectMs;
     current = url;
     if (!relay) shape = set.shape;
     failed = [];
     timeouts = 0;
   };
 
+  const trackReachability = (isUp: boolean): boolean => {
+    if (!isUp) unreachableSince ??= performance.now();
+    else if (unreachableSince !== undefined) {
+      // After a restart the member's own page may be readable.
+      unreachableSince = undefined;
+      retryDirectAt = 0;
+    }
+    return isUp;
+  };
+
+  const isUntried = (url: string) => failed.every((attempt) => attempt.url !== url);
+  const nextDaemonUrl = (request: MetricsRequest) => request.daemonUrls().find(isUntried);
+  const nextUrl = (request: MetricsRequest) => request.ownUrls().find(isUntried) ?? nextDaemonUrl(request);
+
+  const expireAttempts = (request: MetricsRequest) => {
+    const usesDaemon = current !== undefined && request.daemonUrls().includes(current);
+    if (usesDaemon && performance.now() >= retryDirectAt) current = undefined;
+    if (current !== undefined) failed = [];
+    if (timeouts < maxTimeouts) failed = failed.filter(({ error }) => error.kind !== 'timeout');
+  };
+
+  /** A busy member can be slow, so its URL is abandoned only after several timeouts. */
+  const handleTimeout = async (request: MetricsRequest, hasFallback: boolean): Promise<MetricsRead | undefined> => {
+    timeouts += 1;
+    const daemonUrl = hasFallback && hasTime(request.deadlineAt) ? nextDaemonUrl(request) : undefined;
+    const metrics = daemonUrl && (await tryUrl(daemonUrl, request, timeLeft(request.deadlineAt)));
+    if (!daemonUrl || !metrics) return timeouts < maxTimeouts ? { metricsError: combineErrors(failed) } : undefined;
+    if (timeouts >= maxTimeouts) remember(daemonUrl, metrics);
+    return { metrics };
+  };
+
+  /** Returns undefined if the next URL should be tried. */
+  const readCandidate = async (url: string, request: MetricsRequest, isUp: Promise<boolean>) => {
+    const leftMs = timeLeft(request.deadlineAt);
+    // A new URL gets half of the time, so that the daemon can still be queried after a timeout.
+    const hasFallback = url !== current && !request.daemonUrls().includes(url) && nextDaemonUrl(request) !== undefined;
+    const metrics = await tryUrl(url, request, hasFallback ? leftMs / 2 : leftMs);
+    if (metrics !== undefined) {
+      remember(url, metrics);
+      return { metrics };
+    }
+    if (await isUp) return failed.at(-1)?.error.kind === 'timeout' ? handleTimeout(request, hasFallback) : undefined;
+    // The member is down. The URL that worked is tried first when it is back.
+    const metricsError = combineErrors(failed);
+    failed = [];
+    return { metricsError };
+  };
+
   return {
     read: async (request) => {
-      const isUp = request.memberAnswers.then((answers) => {
-        if (!answers) silentAt ??= performance.now();
-        else if (silentAt !== undefined) {
-          // After a restart the member's own page may be readable.
-          silentAt = undefined;
-          retryOwnAt = 0;
-        }
-        return answers;
-      });
+      const isUp = request.memberAnswers.then(trackReachability);
       if (pausedUntil !== 0) {
-        if (performance.now() < pausedUntil && (await isUp)) return { metricsError: summary(failed) };
+        if (performance.now() < pausedUntil && (await isUp)) return { metricsError: combineErrors(failed) };
         failed = [];
         pausedUntil = 0;
       }
-      const isUntried = (url: string) => failed.every((one) => one.url !== url);
-      const daemonUrls = () => request.daemonUrls().filter(isUntried);
-      const nextUrl = () => request.ownUrls().find(isUntried) ?? daemonUrls()[0];
-      const isDaemon = (url: string) => request.daemonUrls().includes(url);
-      if (current !== undefined && isDaemon(current) && performance.now() >= retryOwnAt) current = undefined;
-      if (current !== undefined) failed = [];
-      if (timeouts < mostTimeouts) failed = failed.filter(({ error }) => error.kind !== 'timeout');
-      for (let url = current ?? nextUrl(); url !== undefined; url = nextUrl()) {
-        const left = timeLeft(request.deadlineAt);
-        // If a new URL times out, half of the time is left to ask the daemon.
-        const leavesTime = url !== current && !isDaemon(url) && daemonUrls().length > 0;
-        const sample = await tryUrl(url, request, leavesTime ? left / 2 : left);
-        if (sample !== undefined) {
-          remember(url, sample);
-          return { metrics: sample };
-        }
-        if (!(await isUp)) {
-          // The member is down. The URL that worked is tried first when it is back.
-          const metricsError = summary(failed);
-          failed = [];
-          return { metricsError };
-        }
-        if (failed.at(-1)?.error.kind === 'timeout') {
-          // A busy member may be late. Only after several timeouts another URL is used.
-          timeouts += 1;
-          const [daemonUrl] = leavesTime && hasTime(request.deadlineAt) ? daemonUrls() : [];
-          const metrics = daemonUrl && (await tryUrl(daemonUrl, request, timeLeft(request.deadlineAt)));
-          if (daemonUrl && metrics) {
-            if (timeouts >= mostTimeouts) remember(daemonUrl, metrics);
-            return { metrics };
-          }
-          if (timeouts < mostTimeouts) return { metricsError: summary(failed) };
-        }
+      expireAttempts(request);
+      for (let url = current ?? nextUrl(request); url !== undefined; url = nextUrl(request)) {
+        const result = await readCandidate(url, request, isUp);
+        if (result !== undefined) return result;
         current = undefined;
         if (!hasTime(request.deadlineAt)) break;
       }
-      if (nextUrl() === undefined) pausedUntil = performance.now() + pauseMs;
-      return { metricsError: summary(failed) };
+      if (nextUrl(request) === undefined) pausedUntil = performance.now() + pauseMs;
+      return { metricsError: combineErrors(failed) };
     },
   };
 }
 
-/** How long a daemon is used before the member's own URLs are tried again. */
-const retryOwnMs = 300_000;
-/** After so many timeouts in a row a URL counts as unreachable. */
-const mostTimeouts = 3;
+const retryDirectMs = 300_000;
+/** A URL counts as unreachable after this many consecutive timeouts. */
+const maxTimeouts = 3;
 
-/** One error for all URLs that were tried. Its kind is that of the first. */
-function summary(failed: readonly FailedUrl[]): SampleError {
+/** Combines the errors of all URLs into one, which has the kind of the first. */
+function combineErrors(failed: readonly FailedUrl[]): SampleError {
   const kind: ErrorKind = failed[0]?.error.kind ?? 'other';
   const tried = failed.map(({ url, error }) => `${url}: ${error.text}`);
   const text = tried.length === 0 ? 'no metrics address is known' : tried.join('; ');
@@ -152,8 +165,8 @@ function summary(failed: readonly FailedUrl[]): SampleError {
 }
 
 /**
- * Returns what reads a member that is known only by its metrics page: no endpoint was given, or none answers. `statusError` says why;
- * undefined when there are no endpoints.
+ * Returns a function that samples a member known only by its metrics page, because no endpoint is configured or
+ * reachable. `statusError` is the endpoints' error, if there are any.
  */
 export function createMetricsOnly(scraper: Scraper) {
   const sources = new Map<string, MetricsSource>();
@@ -163,8 +176,15 @@ export function createMetricsOnly(scraper: Scraper) {
     deadlineAt: number,
   ): Promise<MemberSample> => {
     const source = getOrCreate(sources, id, () => createMetricsSource(scraper));
-    const memberAnswers = Promise.resolve(false);
-    const request = { id, clusterId: '', ownUrls: () => [url], daemonUrls: () => [], memberAnswers, deadlineAt };
+    const isReachable = Promise.resolve(false);
+    const request = {
+      id,
+      clusterId: '',
+      ownUrls: () => [url],
+      daemonUrls: () => [],
+      memberAnswers: isReachable,
+      deadlineAt,
+    };
     const read = await source.read(request);
     const learner = read.metrics !== undefined && total(read.metrics.set, 'etcd_server_is_learner') === 1;
     return { id, name: '', endpoint: url, peerUrls: [], clientUrls: [], learner, statusError, ...read };

@@ -47,8 +47,8 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
       const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: Number.NEGATIVE_INFINITY });
       return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
     });
-    const isAtRisk = members.some((one) =>
-      [at, at + lookAheadMs].some((time) => findLatentFaults(one, members, time).length > 0),
+    const isAtRisk = members.some((member) =>
+      [at, at + lookAheadMs].some((time) => findLatentFaults(member, members, time).length > 0),
     );
     const cordons = members.filter(({ node }) => node?.cordoned).map(({ id }) => id);
     const idle = members.flatMap((member) => {

@@ -2,8 +2,9 @@ import { wantedFamilies } from '../../model/metrics/registry.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
+import { createLocalHosts } from '../host/local-hosts.ts';
 import { createScraper } from '../metrics/scrape.ts';
-import { openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
+import { createPeerHosts, openPeerDaemons } from '../peer-daemons/peer-daemons.ts';
 import { byUrlWithoutSecrets, parseEndpoint } from '../wire/endpoint.ts';
 import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { passwordRuleFor } from '../wire/grpc/password-rule.ts';
@@ -17,7 +18,6 @@ import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { createLinearizableReads, type Reader } from './linearizable-reads.ts';
 import { createLockReader } from './lock-reader.ts';
-import { createMemberHosts } from './member-hosts.ts';
 import { findCluster, identifyEndpoints, refreshList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
 import { createMetricsOnly } from './metrics-source.ts';
@@ -29,211 +29,258 @@ import { createUnknownAddresses } from './unknown-addresses.ts';
 
 export type PollerOptions = {
   readonly intervalSeconds: number;
-  /** The least time that a sample may take, also when the interval is shorter (1500). */
+  /** Minimum deadline of a sample, however short the interval is. */
   readonly leastDeadlineMs?: number | undefined;
-  /** Seconds between linearizable reads (30); each goes to one member, in turn. */
+  /** Defaults to 30. Each read goes to one member, round-robin. */
   readonly linearizableEverySeconds?: number | undefined;
   /**
-   * Asks for nothing but the member list, Status and the nodes. Until somebody answers there is time up to the command timeout; from then on the members
-   * that are silent get `leastDeadlineMs`.
+   * Requests only the member list, Status and the nodes. The first response can take up to the command timeout, and
+   * the remaining members then get `minDeadlineMs`.
    */
   readonly statusOnly?: boolean | undefined;
-  /** Takes a sample before its time when a connection to a member is lost, so that its end is seen at once. */
+  /** Takes a sample early when a connection is lost, so that a member's exit is seen immediately. */
   readonly sampleAfterLoss?: boolean | undefined;
   /** Scans the pods once when the node of a member is cordoned, and then follows its drain. */
   readonly followsPods?: boolean | undefined;
 };
 
-/** The live source: one sample per interval, in which failures are data. It can be iterated once. */
+/** The live source. It yields one sample per interval, with failures as data, and can be iterated once. */
 export type Poller = Source & {
   readonly setInterval: (seconds: number) => void;
-  /** Takes the next sample at once. */
   readonly sampleNow: () => void;
   /** Ends the iteration and closes every connection. */
   readonly close: () => void;
 };
 
-/** On a busy machine a healthy member may need so long to answer. */
+/** A healthy member can take this long to respond on a busy machine. */
 export const usualLeastDeadlineMs = 1500;
 
-/**
- * A poller for a cluster. Throws an EtcdError when an endpoint or a TLS file cannot be used. It connects when it is iterated.
- * All requests for one sample share a deadline: 90% of the interval or `leastDeadlineMs`, but never more than the command timeout.
- */
+/** Connects on first iteration. Throws an EtcdError if an endpoint or a TLS file is unusable. */
 export function createPoller(connection: ConnectionHere, options: PollerOptions): Poller {
-  const endpoints = connection.endpoints.map((endpoint) => parseEndpoint(endpoint).origin);
-  const { dialTimeoutMs, commandTimeoutMs } = connection;
-  const { statusOnly = false, leastDeadlineMs = usualLeastDeadlineMs } = options;
-  const tls = openTlsStore(connection.tls);
   const closing = new AbortController();
-  const tokens = createTokens(connection.user, passwordRuleFor(connection));
-  const metricsUrls = byUrlWithoutSecrets(connection.metricsUrls.map(metricsPageUrl));
-  const wanted = new Set([...wantedFamilies, ...(connection.families ?? [])]);
-  const openScraper = () => createScraper({ tls, dialTimeoutMs, wanted, urls: metricsUrls, signal: closing.signal });
-  const scraper = openScraper();
-  const peerDaemons = statusOnly ? undefined : openPeerDaemons(connection, closing.signal);
-  const givenMetrics = createGivenMetrics(statusOnly ? [] : [...metricsUrls.keys()], scraper);
-  const cluster = createKnownCluster(endpoints, connection.expand);
-  const readMetricsOnly = createMetricsOnly(scraper);
-  const certificates = watchCertificates(connection.certificateFiles ?? []);
-  const linearizable = createLinearizableReads(
-    options.linearizableEverySeconds ?? 30,
-    commandTimeoutMs,
-    closing.signal,
-  );
-  const readLock = createLockReader();
-  const content = createClusterContent(connection, !statusOnly, options.followsPods);
-  const withHosts = createMemberHosts(connection, peerDaemons);
-  const withFlags = createStartFlags(scraper.text);
-  const withPeerPorts = createPeerPorts(connection, closing.signal, statusOnly);
-  const withPeerTls = statusOnly ? undefined : createPeerTls(connection, closing.signal);
-  const explainRejections = createRejectionExplainer(connection, closing.signal);
-  const withProbes = async (sample: ClusterSample) =>
-    withHosts(await withPeerPorts(await explainRejections(sample, tls.current())));
-  const clientContext = {
-    dialTimeoutMs,
-    tls,
-    tokens,
-    signal: closing.signal,
-    onLost: () => {
-      if (options.sampleAfterLoss) timer.runSoon();
-    },
-  };
-
-  const polls = createMemberPolls({
-    cluster,
-    given: endpoints,
-    clientContext,
-    openScraper,
-    scraper: statusOnly ? undefined : scraper,
-    givenMetrics,
-    peerDaemons,
+  const context = createContext(connection, options, closing.signal, () => {
+    if (options.sampleAfterLoss) timer.runSoon();
   });
-  const { client } = polls;
-  const readPages = statusOnly ? { scraper, urls: [...metricsUrls.keys()] } : undefined;
-  const withUnknownAddresses = createUnknownAddresses({ ...polls, readPages });
-
-  const dropConnections = () => {
-    scraper.drop();
-    peerDaemons?.pages.drop();
-    polls.drop();
-  };
-
-  const getsNoPassword = ({ endpoint }: EtcdClient) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
-
-  /** The ids of the members that saw no leader in the last sample. */
-  let withoutLeader: ReadonlySet<string> = new Set();
-
-  const listSources = () => {
-    // One that sees no leader may have been removed without knowing it.
-    const answering = readers()
-      .toSorted((a, b) => Number(withoutLeader.has(a.id)) - Number(withoutLeader.has(b.id)))
-      .map((reader) => reader.client);
-    // Newer servers give the list only to clients with a token.
-    const inOrder = answering.toSorted((a, b) => Number(getsNoPassword(a)) - Number(getsNoPassword(b)));
-    return inOrder.length > 0 ? inOrder : endpoints.map(client);
-  };
-
-  const readers = (): Reader[] =>
-    cluster.members().flatMap(({ id, learner }) => {
-      const answering = learner ? undefined : polls.clientOf(id);
-      return answering === undefined ? [] : [{ id, client: answering }];
-    });
-
-  const takeSample = async (intervalSeconds: number): Promise<ClusterSample> => {
-    const at = Date.now();
-    const mono = performance.now();
-    const usualMs = Math.min(Math.max(intervalSeconds * 900, leastDeadlineMs), commandTimeoutMs);
-    const deadlineAt = mono + (statusOnly ? commandTimeoutMs : usualMs);
-    const limits = { deadlineAt, lateMembersAt: mono + Math.max(150, intervalSeconds * 250) };
-    if (tls.refresh()) {
-      dropConnections();
-      certificates.readAgain();
-    }
-    peerDaemons?.refresh();
-    const samples = new Map<string, MemberSample>();
-    const asking = { client, cluster, deadlineAt };
-    // A slow metrics page may use half of the time. The other half is for polling the members.
-    const identified = endsWithin(
-      givenMetrics.identify(deadlineAt, cluster.clusterId() === undefined),
-      timeLeft((mono + deadlineAt) / 2),
-    );
-    if (cluster.clusterId() === undefined) {
-      await Promise.all([identified, findCluster(endpoints, asking, connection.expand ? connection.peers : undefined)]);
-      // However long finding the cluster took: a healthy member is not to be called hung for it.
-      await polls.poll({ ...limits, deadlineAt: performance.now() + usualMs }, samples);
-      if (cluster.clusterId() === undefined)
-        return sampleWithoutCluster(at, mono, intervalSeconds, Math.max(deadlineAt, performance.now() + usualMs / 2));
-    } else {
-      await Promise.all([
-        identifyEndpoints(cluster.withoutOwner(), asking),
-        refreshList(listSources(), asking),
-        identified.then(() => polls.poll(limits, samples)),
-      ]);
-      // Members that are new in the list.
-      await polls.poll(limits, samples);
-    }
-    await polls.searchSharedAddresses(samples, usualMs);
-    const polled = await withUnknownAddresses(cluster.members().flatMap(({ id }) => samples.get(id) ?? []));
-    withoutLeader = new Set(polled.flatMap((one) => (seesLeader(one) === false ? one.id : [])));
-    const answering = readers();
-    if (!statusOnly) linearizable.readIfDue(answering);
-    polls.closeUnused();
-    const members = withFlags(polled).map(
-      (one): MemberSample => ({ ...one, linearizable: linearizable.lastOf(one.id) }),
-    );
-    const unassigned = cluster.unassigned();
-    const given = connection.endpointsGiven && unassigned.length > 0 ? endpoints : undefined;
-    const unasked = cluster.unasked();
-    const known = { clusterId: cluster.clusterId(), ...(unasked.length > 0 && { unasked }) };
-    const read = { members, endpoints: unassigned, given, certificates: certificates.ends() };
-    const sample = { at, mono, intervalSeconds, ...known, ...read };
-    if (cluster.isGone(members)) cluster.reset();
-    else cluster.decide();
-    const lock = await readLock(sample, answering, usualMs);
-    // Last, so that no answer of a member is timed while the log is read.
-    const complete = await content.add(await withProbes(sample), answering);
-    return {
-      ...(withPeerTls?.(complete) ?? complete),
-      ...lock,
-      ...notices(connection.metricsUrlsGiven ? givenMetrics.unused(members) : []),
-    };
-  };
-
-  /** The sample when no endpoint gives a member list. */
-  const sampleWithoutCluster = async (at: number, mono: number, intervalSeconds: number, deadlineAt: number) => {
-    const failures = cluster.unassigned().map((one) => withOrigin(one, connection.origin));
-    const known = givenMetrics.identified();
-    const members = await Promise.all(known.map((one) => readMetricsOnly(one, failures[0]?.error, deadlineAt)));
-    // Without endpoints only the metrics pages can fail.
-    const failed = endpoints.length > 0 ? failures : givenMetrics.failed();
-    const read = { certificates: certificates.ends(), members, endpoints: failed };
-    return withProbes({ at, mono, intervalSeconds, ...read, ...notices() });
-  };
-
-  const notices = (more: readonly string[] = []): Pick<ClusterSample, 'notices'> => {
-    const problems = [cluster.problem() ?? [], tls.problem() ?? [], certificates.problems(), more].flat();
-    return problems.length === 0 ? {} : { notices: problems };
-  };
-
-  const timer = createIntervalTimer(takeSample, options.intervalSeconds);
+  const timer = createIntervalTimer((seconds) => takeSample(context, seconds), options.intervalSeconds);
   return {
     setInterval: timer.setInterval,
     sampleNow: () => {
-      content.readNext();
+      context.content.readNext();
       timer.runNow();
     },
     close: () => {
       closing.abort();
       timer.stop();
-      content.close();
-      dropConnections();
+      context.content.close();
+      dropConnections(context);
     },
     [Symbol.asyncIterator]: timer.results,
   };
 }
 
-/** Adds to the error where the endpoint comes from, when no person gave it. */
-function withOrigin({ endpoint, error }: EndpointSample, origin: string | undefined): EndpointSample {
+async function takeSample(context: PollContext, intervalSeconds: number): Promise<ClusterSample> {
+  const { cluster } = context;
+  const round = startRound(context, intervalSeconds);
+  reloadTlsFiles(context);
+  if (cluster.clusterId() === undefined) await pollNewCluster(context, round);
+  else await pollKnownCluster(context, round);
+  if (cluster.clusterId() === undefined) return sampleWithoutCluster(context, round);
+
+  const members = await locateUnreachableMembers(context, round);
+  context.leaderlessIds = new Set(members.flatMap((member) => (seesLeader(member) === false ? member.id : [])));
+  const voters = listReachableVoters(context);
+  if (!context.options.statusOnly) context.linearizable.readIfDue(voters);
+  context.polls.closeUnused();
+
+  let sample = assembleSample(context, round, members);
+  const polled = sample.members;
+  if (cluster.isGone(polled)) cluster.reset();
+  else cluster.decide();
+  const lock = await context.readLock(sample, voters, round.timeoutMs);
+  sample = await addProbes(context, sample);
+  // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
+  sample = await context.content.add(sample, voters);
+  sample = context.addPeerTls?.(sample) ?? sample;
+  const unusedUrls = context.connection.metricsUrlsGiven ? context.givenMetrics.unused(polled) : [];
+  return { ...sample, ...lock, ...collectNotices(context, unusedUrls) };
+}
+
+/** The deadlines and partial results of one sample. */
+type Round = ReturnType<typeof startRound>;
+
+/** Requests share one deadline: 90% of the interval, at least `minDeadlineMs` and at most the command timeout. */
+function startRound(
+  { connection: { commandTimeoutMs }, options, cluster, polls }: PollContext,
+  intervalSeconds: number,
+) {
+  const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
+  const minMs = options.leastDeadlineMs ?? usualLeastDeadlineMs;
+  const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
+  const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
+  const limits = { deadlineAt, lateMembersAt: time.mono + Math.max(150, intervalSeconds * 250) };
+  const query = { client: polls.client, cluster, deadlineAt };
+  return { time, timeoutMs, limits, query, samples: new Map<string, MemberSample>() };
+}
+
+function reloadTlsFiles(context: PollContext): void {
+  if (context.tls.refresh()) {
+    dropConnections(context);
+    context.certificates.readAgain();
+  }
+  context.peerDaemons?.refresh();
+}
+
+async function pollNewCluster(context: PollContext, round: Round): Promise<void> {
+  const { connection, endpoints, polls } = context;
+  const peers = connection.expand ? connection.peers : undefined;
+  await Promise.all([identifyMetricsUrls(context, round), findCluster(endpoints, round.query, peers)]);
+  // The deadline restarts, so that a slow search for the cluster cannot make a healthy member look hung.
+  await polls.poll({ ...round.limits, deadlineAt: performance.now() + round.timeoutMs }, round.samples);
+}
+
+async function pollKnownCluster(context: PollContext, round: Round): Promise<void> {
+  const { cluster, polls } = context;
+  const identified = identifyMetricsUrls(context, round);
+  await Promise.all([
+    identifyEndpoints(cluster.withoutOwner(), round.query),
+    refreshList(rankMemberListSources(context), round.query),
+    identified.then(() => polls.poll(round.limits, round.samples)),
+  ]);
+  // The refreshed list can have new members.
+  await polls.poll(round.limits, round.samples);
+}
+
+/** Waits for at most half of the deadline, to leave time for polling the members. */
+function identifyMetricsUrls({ givenMetrics, cluster }: PollContext, { time, limits: { deadlineAt } }: Round) {
+  const identified = givenMetrics.identify(deadlineAt, cluster.clusterId() === undefined);
+  return endsWithin(identified, timeLeft((time.mono + deadlineAt) / 2));
+}
+
+/** Searches behind load balancers, then marks members without a working address. Returns all members in list order. */
+async function locateUnreachableMembers(context: PollContext, { samples, timeoutMs }: Round) {
+  await context.polls.searchSharedAddresses(samples, timeoutMs);
+  return context.markUnknownAddresses(context.cluster.members().flatMap(({ id }) => samples.get(id) ?? []));
+}
+
+function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
+  const { cluster, linearizable } = context;
+  const unassigned = cluster.unassigned();
+  const unasked = cluster.unasked();
+  return {
+    ...time,
+    clusterId: cluster.clusterId(),
+    ...(unasked.length > 0 && { unasked }),
+    members: context.addFlags(members).map((member) => ({ ...member, linearizable: linearizable.lastOf(member.id) })),
+    endpoints: unassigned,
+    given: context.connection.endpointsGiven && unassigned.length > 0 ? context.endpoints : undefined,
+    certificates: context.certificates.ends(),
+  };
+}
+
+/** Samples only the configured metrics URLs, for when no endpoint returns a member list. */
+async function sampleWithoutCluster(context: PollContext, { time, limits, timeoutMs }: Round): Promise<ClusterSample> {
+  const { connection, cluster, givenMetrics, certificates, readMetricsOnly } = context;
+  const deadlineAt = Math.max(limits.deadlineAt, performance.now() + timeoutMs / 2);
+  const failures = cluster.unassigned().map((failure) => appendOrigin(failure, connection.origin));
+  const pages = givenMetrics.identified();
+  const members = await Promise.all(pages.map((page) => readMetricsOnly(page, failures[0]?.error, deadlineAt)));
+  // Without endpoints only the metrics pages can fail.
+  const endpoints = context.endpoints.length > 0 ? failures : givenMetrics.failed();
+  const sample = { ...time, certificates: certificates.ends(), members, endpoints, ...collectNotices(context) };
+  return addProbes(context, sample);
+}
+
+async function addProbes(context: PollContext, polled: ClusterSample): Promise<ClusterSample> {
+  let sample = await context.explainRejections(polled, context.tls.current());
+  sample = await context.addPeerPorts(sample);
+  sample = await context.addLocalHosts(sample);
+  return context.addPeerHosts?.(sample) ?? sample;
+}
+
+function collectNotices({ cluster, tls, certificates }: PollContext, extra: readonly string[] = []) {
+  const notices = [cluster.problem() ?? [], tls.problem() ?? [], certificates.problems(), extra].flat();
+  return notices.length === 0 ? {} : { notices };
+}
+
+function rankMemberListSources(context: PollContext): EtcdClient[] {
+  const { leaderlessIds, tokens, endpoints, polls } = context;
+  const isAnonymous = ({ endpoint }: EtcdClient) => tokens.whyNotSent(new URL(endpoint)) !== undefined;
+  const clients = listReachableVoters(context)
+    // A member without a leader may have been removed without knowing it.
+    .toSorted((a, b) => Number(leaderlessIds.has(a.id)) - Number(leaderlessIds.has(b.id)))
+    .map(({ client }) => client)
+    // Newer servers return the list only to clients with a token.
+    .toSorted((a, b) => Number(isAnonymous(a)) - Number(isAnonymous(b)));
+  return clients.length > 0 ? clients : endpoints.map(polls.client);
+}
+
+const listReachableVoters = ({ cluster, polls }: PollContext): Reader[] =>
+  cluster.members().flatMap(({ id, learner }) => {
+    const client = learner ? undefined : polls.clientOf(id);
+    return client === undefined ? [] : [{ id, client }];
+  });
+
+/** Says in the error where a discovered endpoint came from. */
+function appendOrigin({ endpoint, error }: EndpointSample, origin: string | undefined): EndpointSample {
   return { endpoint, error: origin === undefined ? error : { ...error, text: `${error.text} (from ${origin})` } };
+}
+
+function dropConnections({ scraper, peerDaemons, polls }: PollContext): void {
+  scraper.drop();
+  peerDaemons?.pages.drop();
+  polls.drop();
+}
+
+/** The connections and state that last from one sample to the next. */
+type PollContext = ReturnType<typeof createContext>;
+
+function createContext(connection: ConnectionHere, options: PollerOptions, signal: AbortSignal, onLost: () => void) {
+  const endpoints = connection.endpoints.map((endpoint) => parseEndpoint(endpoint).origin);
+  const { dialTimeoutMs, commandTimeoutMs } = connection;
+  const { statusOnly = false } = options;
+  const tls = openTlsStore(connection.tls);
+  const tokens = createTokens(connection.user, passwordRuleFor(connection));
+  const urls = byUrlWithoutSecrets(connection.metricsUrls.map(metricsPageUrl));
+  const families = new Set([...wantedFamilies, ...(connection.families ?? [])]);
+  const openScraper = () => createScraper({ tls, dialTimeoutMs, wanted: families, urls, signal });
+  const scraper = openScraper();
+  const peerDaemons = statusOnly ? undefined : openPeerDaemons(connection, signal);
+  const metricsUrls = createGivenMetrics(statusOnly ? [] : [...urls.keys()], scraper);
+  const cluster = createKnownCluster(endpoints, connection.expand);
+  const polls = createMemberPolls({
+    cluster,
+    given: endpoints,
+    clientContext: { dialTimeoutMs, tls, tokens, signal, onLost },
+    openScraper,
+    scraper: statusOnly ? undefined : scraper,
+    givenMetrics: metricsUrls,
+    peerDaemons,
+  });
+  const readPages = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
+  return {
+    connection,
+    options,
+    endpoints,
+    tls,
+    tokens,
+    scraper,
+    peerDaemons,
+    givenMetrics: metricsUrls,
+    cluster,
+    polls,
+    /** The members that had no leader in the last sample. */
+    leaderlessIds: new Set<string>(),
+    readMetricsOnly: createMetricsOnly(scraper),
+    certificates: watchCertificates(connection.certificateFiles ?? []),
+    linearizable: createLinearizableReads(options.linearizableEverySeconds ?? 30, commandTimeoutMs, signal),
+    readLock: createLockReader(),
+    content: createClusterContent(connection, !statusOnly, options.followsPods),
+    addLocalHosts: createLocalHosts(connection),
+    addPeerHosts: peerDaemons && createPeerHosts(peerDaemons),
+    addFlags: createStartFlags(scraper.text),
+    addPeerPorts: createPeerPorts(connection, signal, statusOnly),
+    addPeerTls: statusOnly ? undefined : createPeerTls(connection, signal),
+    explainRejections: createRejectionExplainer(connection, signal),
+    markUnknownAddresses: createUnknownAddresses({ ...polls, readPages }),
+  };
 }

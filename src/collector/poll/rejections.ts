@@ -12,39 +12,39 @@ import { oneLine } from '../wire/tls-error-text.ts';
 import type { TlsMaterial } from '../wire/tls-store.ts';
 
 const intervalMs = 30_000;
-/** A later result counts for the next sample. */
+/** A slower result goes into the next sample. */
 const waitMs = 300;
 
 type Options = Pick<Connection, 'dialTimeoutMs' | 'hostRoot'>;
-type Inquiry = { readonly mono: number; readonly tls: TlsMaterial; error?: SampleError | undefined };
+type Probe = { readonly mono: number; readonly tls: TlsMaterial; error?: SampleError | undefined };
 
 /** Replaces "client certificate rejected" with a more exact error where the evidence points at the server's CA file. */
 export function createRejectionExplainer(options: Options, closing: AbortSignal) {
-  const inquiries = new Map<string, Inquiry>();
+  const probes = new Map<string, Probe>();
 
   return async (sample: ClusterSample, tls: TlsMaterial): Promise<ClusterSample> => {
     const { members, endpoints, mono } = sample;
     const failures = [...endpoints, ...members.map(({ endpoint, statusError }) => ({ endpoint, error: statusError }))];
-    for (const [endpoint, inquiry] of inquiries)
-      if (inquiry.tls !== tls || !failures.some((one) => one.endpoint === endpoint && one.error))
-        inquiries.delete(endpoint);
+    for (const [endpoint, probe] of probes)
+      if (probe.tls !== tls || !failures.some((entry) => entry.endpoint === endpoint && entry.error))
+        probes.delete(endpoint);
     const rejected = failures.filter(({ error }) => isRejection(error));
     if (rejected.length === 0) return sample;
     const running = rejected.map(async ({ endpoint, error }) => {
-      const last = inquiries.get(endpoint);
+      const last = probes.get(endpoint);
       if (last !== undefined && mono - last.mono < intervalMs) return;
-      const inquiry: Inquiry = { ...last, mono, tls };
-      inquiries.set(endpoint, inquiry);
-      inquiry.error = await findStaleCa(endpoint, error, tls, options, closing).catch(() => undefined);
+      const probe: Probe = { ...last, mono, tls };
+      probes.set(endpoint, probe);
+      probe.error = await findStaleCa(endpoint, error, tls, options, closing).catch(() => undefined);
     });
     await endsWithin(Promise.all(running), waitMs);
     const explain = (endpoint: string, error: SampleError) =>
-      (isRejection(error) && inquiries.get(endpoint)?.error) || error;
+      (isRejection(error) && probes.get(endpoint)?.error) || error;
     return {
       ...sample,
-      endpoints: endpoints.map((one) => ({ ...one, error: explain(one.endpoint, one.error) })),
-      members: members.map((one) =>
-        one.statusError ? { ...one, statusError: explain(one.endpoint, one.statusError) } : one,
+      endpoints: endpoints.map((entry) => ({ ...entry, error: explain(entry.endpoint, entry.error) })),
+      members: members.map((entry) =>
+        entry.statusError ? { ...entry, statusError: explain(entry.endpoint, entry.statusError) } : entry,
       ),
     };
   };
@@ -56,13 +56,13 @@ const isRejection = (error: SampleError | undefined): boolean =>
 async function findStaleCa(
   endpoint: string,
   error: SampleError | undefined,
-  { ownCertificate: own, files }: TlsMaterial,
+  { ownCertificate: clientCert, files }: TlsMaterial,
   { dialTimeoutMs, hostRoot }: Options,
   closing: AbortSignal,
 ): Promise<SampleError | undefined> {
-  if (own === undefined || files.ca === undefined) return undefined;
+  if (clientCert === undefined || files.ca === undefined) return undefined;
   const cas = readTrusted({ path: files.ca }).all;
-  const ca = cas.find(({ publicKey }) => own.verify(publicKey));
+  const ca = cas.find(({ publicKey }) => clientCert.verify(publicKey));
   if (ca === undefined) return undefined;
   const { chain, trustedNames } = await readServerHello(new URL(endpoint), dialTimeoutMs, closing);
   if (!chain[0]?.verify(ca.publicKey)) return undefined;

@@ -1,44 +1,48 @@
 import { refusesStatus, unstarted } from '../../model/sample/access.ts';
+import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
+import { total } from '../../model/sample/series-index.ts';
 import { hasTime, timeLeft } from '../../system/deadline.ts';
+import type { Scraper } from '../metrics/scrape.ts';
+import { againWhenClosed } from '../wire/another-try.ts';
 import { endpointKey } from '../wire/endpoint.ts';
 import type { ClientContext } from '../wire/grpc/caller.ts';
 import { createEtcdClient, type EtcdClient } from '../wire/grpc/etcd-client.ts';
 import { ownAddressesOf } from '../wire/member-addresses.ts';
-import { linkTo, pagesOf } from './peer-links.ts';
+import { serverIdOf } from './given-metrics.ts';
 
-/** Connections that are opened at once. When all of them lead to one member, the address is taken for that of this member. */
-const atOnce = 6;
-/** A load balancer that chooses by chance misses one of three members in 24 connections once in 17,000 times. */
-const mostRounds = 4;
+/** If this many parallel connections all reach one member, the address is assumed to be that member's. */
+const batchSize = 6;
+/** With 24 connections, a random load balancer misses a given one of three members once in 17,000 searches. */
+const maxRounds = 4;
 const searchMs = 1_000;
-/** How often a member with a kept connection is tried at its own address. */
-const ownAgainMs = 10_000;
-/** The pause between searches while the same members are missing: where an address is known to lead to several members, and where none is. */
+/** How often a member with a pinned connection is retried at its own address. */
+const retryDirectMs = 10_000;
+/** The pause between searches for the same members, depending on whether any address is known to be shared. */
 const pauseMs = { shared: 5_000, single: 60_000 };
 
 /**
- * Given addresses that lead to several members in turn: a Kubernetes Service, a load balancer. When members do not answer elsewhere, a few
- * connections are opened there, each is asked who answers, and one is kept for each member.
+ * Handles configured addresses that lead to several members, such as a Service or a load balancer. If members are
+ * otherwise unreachable, it opens several connections there and pins one to each member.
  */
-export function createSharedAddresses(given: readonly string[], context: ClientContext) {
-  const kept = new Map<string, EtcdClient>();
+export function createSharedAddresses(endpoints: readonly string[], context: ClientContext) {
+  const pinned = new Map<string, EtcdClient>();
   const shared = new Set<string>();
-  /** For each member that has answered: whether it did so last over a kept connection. */
-  const wasKept = new Map<string, boolean>();
-  /** Members with a kept connection that have answered at their own address since. */
-  const atOwnAddress = new Set<string>();
-  let ownTriedMono = performance.now();
-  /** Whether connections of the last search got no answer in time: they may have led to other members. */
-  let isUnsure = false;
+  /** Whether each member's last response came over a pinned connection. */
+  const wasPinned = new Map<string, boolean>();
+  /** Pinned members that have since responded at their own address. */
+  const direct = new Set<string>();
+  let directTriedMono = performance.now();
+  /** Whether some connections of the last search failed. They could have led to other members. */
+  let wasInconclusive = false;
   let last = { missing: new Set<string>(), mono: Number.NEGATIVE_INFINITY };
 
-  /** A new connection and who answers there. From then on its calls go to that member or fail. */
-  const connect = async (endpoint: string, clusterId: string | undefined, until: number) => {
+  /** Opens a connection and identifies its member. Later calls reach that member or fail. */
+  const connect = async (endpoint: string, clusterId: string | undefined, deadlineAt: number) => {
     const member = { id: '', clusterId, addresses: [endpoint], nameOf: () => 'another member', withinMs: searchMs };
     const client = createEtcdClient(endpoint, { ...context, member: () => member });
     try {
-      member.id = (await client.memberList(timeLeft(until))).from.memberId;
+      member.id = (await client.memberList(timeLeft(deadlineAt))).from.memberId;
       return [{ id: member.id, client }];
     } catch {
       client.close();
@@ -46,102 +50,112 @@ export function createSharedAddresses(given: readonly string[], context: ClientC
     }
   };
 
-  const searchAt = async (endpoint: string, missing: readonly MemberSample[], at: Search): Promise<string[]> => {
-    const there = at.members.filter((one) => answers(one) && endpointKey(one.endpoint) === endpoint);
-    const wanted = new Set([...missing, ...there].map(({ id }) => id));
-    const seen = new Set(there.map(({ id }) => id));
+  const searchEndpoint = async (
+    endpoint: string,
+    missing: readonly MemberSample[],
+    search: Search,
+  ): Promise<string[]> => {
+    const atEndpoint = search.members.filter(
+      (member) => isReachable(member) && endpointKey(member.endpoint) === endpoint,
+    );
+    const targets = new Set([...missing, ...atEndpoint].map(({ id }) => id));
+    const seen = new Set(atEndpoint.map(({ id }) => id));
     const found: string[] = [];
-    const isDone = () => [...wanted].every((id) => kept.has(id));
-    for (let round = 0; round < mostRounds && !isDone() && hasTime(at.until); round += 1) {
-      const tries = Array.from({ length: atOnce }, () => connect(endpoint, at.clusterId, at.until));
-      const opened = (await Promise.all(tries)).flat();
+    const pinOrClose = (id: string, client: EtcdClient): void => {
+      if (shared.has(endpoint) && targets.has(id) && !pinned.has(id)) {
+        pinned.set(id, client);
+        found.push(id);
+      } else client.close();
+    };
+    const isDone = () => [...targets].every((id) => pinned.has(id));
+    for (let round = 0; round < maxRounds && !isDone() && hasTime(search.until); round += 1) {
+      const attempts = Array.from({ length: batchSize }, () => connect(endpoint, search.clusterId, search.until));
+      const opened = (await Promise.all(attempts)).flat();
       for (const { id } of opened) seen.add(id);
-      isUnsure = opened.length < atOnce;
+      wasInconclusive = opened.length < batchSize;
       if (seen.size > 1) shared.add(endpoint);
-      for (const { id, client } of opened) {
-        if (shared.has(endpoint) && wanted.has(id) && !kept.has(id)) {
-          kept.set(id, client);
-          found.push(id);
-        } else client.close();
-      }
+      for (const { id, client } of opened) pinOrClose(id, client);
       if (!shared.has(endpoint) || opened.length === 0) break;
     }
     return found;
   };
 
-  /** One that its peers have lost is behind no address. One that answers is missing when its metrics page is that of another member. */
+  /** Skips members that their peers have lost. A reachable member is missing if it got another member's metrics. */
   const isMissing = (member: MemberSample, members: readonly MemberSample[]): boolean => {
-    if (kept.has(member.id) || unstarted(member)) return false;
-    if (answers(member))
+    if (pinned.has(member.id) || unstarted(member)) return false;
+    if (isReachable(member))
       return (member.metricsError?.attempts ?? []).some(
         ({ url, code }) => url === `${member.endpoint}/metrics` && code === 'other-member',
       );
-    // Where others answer at their own addresses, this one will too when it is back.
-    const isListGood = members.some((one) => answers(one) && !given.includes(endpointKey(one.endpoint)));
-    return (!isListGood || wasKept.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
+    // If others respond at their own addresses, this member will too when it is back.
+    const isListUsable = members.some(
+      (other) => isReachable(other) && !endpoints.includes(endpointKey(other.endpoint)),
+    );
+    return (!isListUsable || wasPinned.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
   };
 
-  /** Nobody waits for this: an address without an answer must not delay a sample. */
-  const tryOwnAddresses = (member: MemberSample, members: readonly MemberSample[]) => {
+  /** Runs in the background, so that an unresponsive address cannot delay a sample. */
+  const tryDirectAddresses = (member: MemberSample, members: readonly MemberSample[]) => {
     for (const address of ownAddressesOf(member, members).filter((url) => !shared.has(endpointKey(url)))) {
       const client = createEtcdClient(address, { ...context, onLost: undefined });
       void client
         .memberList(searchMs)
-        .then(({ from }) => from.memberId === member.id && atOwnAddress.add(member.id))
+        .then(({ from }) => from.memberId === member.id && direct.add(member.id))
         .catch(() => undefined)
         .finally(client.close);
     }
   };
 
   const release = (id: string) => {
-    kept.get(id)?.close();
-    kept.delete(id);
+    pinned.get(id)?.close();
+    pinned.delete(id);
   };
 
   return {
-    /** The connection that is kept for this member. */
-    clientOf: (id: string): EtcdClient | undefined => kept.get(id),
-    /** Whether the last answer of this member came through an address that leads to several. */
-    wasShared: (id: string): boolean => wasKept.get(id) === true,
-    /** Closes the connections of members that have not answered or can be asked at their own address now, and returns their ids. */
+    clientOf: (id: string): EtcdClient | undefined => pinned.get(id),
+    /** Whether the member's last response came through a shared address. */
+    wasShared: (id: string): boolean => wasPinned.get(id) === true,
+    /** Unpins members that did not respond or are now directly reachable, and returns their IDs. */
     releaseUseless: (members: readonly MemberSample[]): string[] => {
-      for (const { id } of members.filter(answers)) wasKept.set(id, kept.has(id));
-      const useless = members.filter((one) => kept.has(one.id) && (!answers(one) || atOwnAddress.has(one.id)));
-      atOwnAddress.clear();
-      for (const { id } of useless) release(id);
-      if (performance.now() - ownTriedMono >= ownAgainMs) {
-        ownTriedMono = performance.now();
-        for (const member of members) if (kept.has(member.id)) tryOwnAddresses(member, members);
+      for (const { id } of members.filter(isReachable)) wasPinned.set(id, pinned.has(id));
+      const unneeded = members.filter(
+        (member) => pinned.has(member.id) && (!isReachable(member) || direct.has(member.id)),
+      );
+      direct.clear();
+      for (const { id } of unneeded) release(id);
+      if (performance.now() - directTriedMono >= retryDirectMs) {
+        directTriedMono = performance.now();
+        for (const member of members) if (pinned.has(member.id)) tryDirectAddresses(member, members);
       }
-      return useless.map(({ id }) => id);
+      return unneeded.map(({ id }) => id);
     },
-    /** Returns the ids of the members for which a connection is kept from now on. Opens none while all members answer. */
+    /** Returns the IDs of newly pinned members. Opens no connections while all members respond. */
     search: async (members: readonly MemberSample[], clusterId: string | undefined): Promise<string[]> => {
-      const missing = members.filter((one) => isMissing(one, members));
+      const missing = members.filter((member) => isMissing(member, members));
       const isNew = missing.some(({ id }) => !last.missing.has(id));
-      const isDue = performance.now() - last.mono >= (shared.size > 0 || isUnsure ? pauseMs.shared : pauseMs.single);
+      const isDue =
+        performance.now() - last.mono >= (shared.size > 0 || wasInconclusive ? pauseMs.shared : pauseMs.single);
       last = { ...last, missing: new Set(missing.map(({ id }) => id)) };
       if (missing.length === 0 || !(isNew || isDue)) return [];
-      const at = { members, clusterId, until: performance.now() + searchMs };
-      const addresses = given.filter((endpoint) => shared.has(endpoint) || mayBeShared(endpoint, members));
-      const found = (await Promise.all(addresses.map((endpoint) => searchAt(endpoint, missing, at)))).flat();
+      const search = { members, clusterId, until: performance.now() + searchMs };
+      const addresses = endpoints.filter((endpoint) => shared.has(endpoint) || canBeShared(endpoint, members));
+      const found = (await Promise.all(addresses.map((endpoint) => searchEndpoint(endpoint, missing, search)))).flat();
       for (const id of found) {
-        wasKept.set(id, true);
+        wasPinned.set(id, true);
         last.missing.delete(id);
       }
       if (addresses.length > 0) last.mono = performance.now();
       return found;
     },
-    /** Forgets the members that are no longer known. */
     forget: (isKnown: (id: string) => boolean): void => {
-      for (const id of wasKept.keys()) {
+      for (const id of wasPinned.keys()) {
         if (isKnown(id)) continue;
         release(id);
-        wasKept.delete(id);
+        wasPinned.delete(id);
       }
     },
     drop: (): void => {
-      for (const client of kept.values()) client.close();
+      for (const client of pinned.values()) client.close();
     },
   };
 }
@@ -152,13 +166,77 @@ type Search = {
   readonly until: number;
 };
 
-const answers = (member: MemberSample): boolean => member.status !== undefined || refusesStatus(member);
+const isReachable = (member: MemberSample): boolean => member.status !== undefined || refusesStatus(member);
 
-/** Whether a member answers there, and the member list does not have it as the address of that one alone. */
-const mayBeShared = (endpoint: string, members: readonly MemberSample[]): boolean =>
+/** Whether a member responds at the endpoint without being the only one to advertise it. */
+const canBeShared = (endpoint: string, members: readonly MemberSample[]): boolean =>
   members.some(
-    (one) =>
-      answers(one) &&
-      endpointKey(one.endpoint) === endpoint &&
-      !ownAddressesOf(one, members).map(endpointKey).includes(endpoint),
+    (member) =>
+      isReachable(member) &&
+      endpointKey(member.endpoint) === endpoint &&
+      !ownAddressesOf(member, members).map(endpointKey).includes(endpoint),
   );
+
+/** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
+export type Link = 'connected' | 'lost' | 'unknown';
+
+export const pagesOf = (members: readonly MemberSample[]): readonly MetricSet[] =>
+  members.flatMap(({ metrics }) => metrics?.set ?? []);
+
+/** A peer that was never connected has no series, and counts as lost. */
+export function linkTo(id: string, pages: readonly MetricSet[]): Link {
+  if (pages.length === 0) return 'unknown';
+  return pages.some((page) => (total(page, 'etcd_network_active_peers', { Remote: id }) ?? 0) > 0)
+    ? 'connected'
+    : 'lost';
+}
+
+/** How many connections are opened to find one member's page. */
+const maxScrapeAttempts = 16;
+
+/** Scrapes through a shared address, pinning each connection to the member whose page it returns. */
+export function createSharedPages(openScraper: () => Scraper) {
+  const pinned = new Map<string, Scraper>();
+
+  const pin = (scraper: Scraper, owner: string) => {
+    if (pinned.get(owner) === scraper) return;
+    if (pinned.has(owner)) scraper.drop();
+    else pinned.set(owner, scraper);
+  };
+
+  const createScrape =
+    (id: string): Scraper['scrape'] =>
+    async (url, timeoutMs, shape) => {
+      const deadlineAt = performance.now() + timeoutMs;
+      for (let attempt = 1; ; attempt += 1) {
+        const scraper = pinned.get(id) ?? openScraper();
+        const page = await againWhenClosed(() => scraper.scrape(url, timeLeft(deadlineAt), shape)).catch(
+          (error: unknown) => {
+            scraper.drop();
+            throw error;
+          },
+        );
+        const owner = serverIdOf(page.set) ?? id;
+        if (owner !== id && pinned.get(id) === scraper) pinned.delete(id);
+        pin(scraper, owner);
+        if (owner === id || attempt === maxScrapeAttempts) return page;
+      }
+    };
+
+  return {
+    /** Returns a scraper that reads this member's page at `address`, and uses `fallback` for other URLs. */
+    scraperOf: (id: string, address: string, fallback: Scraper): Scraper => ({
+      ...fallback,
+      scrape: (url, ...rest) =>
+        (endpointKey(url) === endpointKey(address) ? createScrape(id) : fallback.scrape)(url, ...rest),
+    }),
+    /** Closes the connections of members that are no longer known. */
+    forget: (isKnown: (id: string) => boolean): void => {
+      for (const [id, scraper] of pinned) {
+        if (isKnown(id)) continue;
+        scraper.drop();
+        pinned.delete(id);
+      }
+    },
+  };
+}

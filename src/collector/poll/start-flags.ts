@@ -5,24 +5,24 @@ import { readFlags } from '../discovery/command-line.ts';
 const deadlineMs = 2000;
 
 /**
- * Adds to each member the few flags that matter of its command line, which etcd shows beside its metrics. The page is read once for each
- * connection to the member, beside the polls, and nothing else of it is kept.
+ * Adds selected command line flags to each member, from `/debug/vars`. The page is read in the background, once per
+ * connection, and nothing else from it is retained.
  */
-export function createStartFlags(text: (url: string, deadlineMs: number) => Promise<string>) {
-  const known = new Map<string, { readonly connectedMono: number | undefined; flags?: StartFlags | undefined }>();
+export function createStartFlags(readText: (url: string, deadlineMs: number) => Promise<string>) {
+  const cache = new Map<string, { readonly connectedMono: number | undefined; flags?: StartFlags | undefined }>();
 
-  const withFlags = (member: MemberSample, all: readonly MemberSample[]): MemberSample => {
+  const addFlags = (member: MemberSample, members: readonly MemberSample[]): MemberSample => {
     const { id, status } = member;
     if (status === undefined) return member;
-    const before = known.get(id);
-    if (before !== undefined && before.connectedMono === status.connectedMono)
-      return before.flags === undefined ? member : { ...member, flags: before.flags };
-    if (!hasOwnPages(member, all)) return member;
-    const asked: NonNullable<typeof before> = { connectedMono: status.connectedMono };
-    known.set(id, asked);
-    text(`${member.endpoint}/debug/vars`, deadlineMs).then(
+    const cached = cache.get(id);
+    if (cached !== undefined && cached.connectedMono === status.connectedMono)
+      return cached.flags === undefined ? member : { ...member, flags: cached.flags };
+    if (!hasDirectHttp(member, members)) return member;
+    const entry: NonNullable<typeof cached> = { connectedMono: status.connectedMono };
+    cache.set(id, entry);
+    readText(`${member.endpoint}/debug/vars`, deadlineMs).then(
       (page) => {
-        asked.flags = startFlagsIn(page);
+        entry.flags = startFlagsIn(page);
       },
       () => undefined,
     );
@@ -30,23 +30,23 @@ export function createStartFlags(text: (url: string, deadlineMs: number) => Prom
   };
 
   return (members: readonly MemberSample[]): readonly MemberSample[] => {
-    for (const id of known.keys()) if (!members.some((member) => member.id === id)) known.delete(id);
-    return members.map((member) => withFlags(member, members));
+    for (const id of cache.keys()) if (!members.some((member) => member.id === id)) cache.delete(id);
+    return members.map((member) => addFlags(member, members));
   };
 }
 
-/** Whether its client port has just answered HTTP, and leads to no other member. */
-const hasOwnPages = ({ id, endpoint, metrics }: MemberSample, all: readonly MemberSample[]): boolean =>
-  metrics?.from === `${endpoint}/metrics` && all.every((other) => other.id === id || other.endpoint !== endpoint);
+/** Whether the member's client port has just served HTTP, and is not shared with another member. */
+const hasDirectHttp = ({ id, endpoint, metrics }: MemberSample, members: readonly MemberSample[]): boolean =>
+  metrics?.from === `${endpoint}/metrics` && members.every((other) => other.id === id || other.endpoint !== endpoint);
 
-/** Undefined where the command line does not say how etcd runs: it has a config file, takes all from its environment, or is part of another program. */
+/** Returns undefined if etcd uses a config file, is configured only by its environment, or is embedded. */
 export function startFlagsIn(page: string): StartFlags | undefined {
-  const flags = readFlags(commandLineIn(page));
+  const flags = readFlags(parseCmdline(page));
   if (flags['config-file'] !== undefined || flags['advertise-client-urls'] === undefined) return undefined;
-  const ms = (name: string) => (/^[1-9]\d{0,8}$/.test(flags[name] ?? '') ? Number(flags[name]) : undefined);
+  const parseMs = (name: string) => (/^[1-9]\d{0,8}$/.test(flags[name] ?? '') ? Number(flags[name]) : undefined);
   return {
-    heartbeatMs: ms('heartbeat-interval'),
-    electionMs: ms('election-timeout'),
+    heartbeatMs: parseMs('heartbeat-interval'),
+    electionMs: parseMs('election-timeout'),
     forcesNewCluster: /^(1|t|true)$/i.test(flags['force-new-cluster'] ?? '') || undefined,
     tuning: Object.entries(flags)
       .filter(isTuningFlag)
@@ -55,7 +55,7 @@ export function startFlagsIn(page: string): StartFlags | undefined {
   };
 }
 
-function commandLineIn(page: string): readonly string[] {
+function parseCmdline(page: string): readonly string[] {
   try {
     const { cmdline } = JSON.parse(page);
     return Array.isArray(cmdline) ? cmdline.map(String) : [];

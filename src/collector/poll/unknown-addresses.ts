@@ -1,107 +1,179 @@
 import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { timings } from '../../model/basics/timings.ts';
 import { advertisesLoopback } from '../../model/checks/advertised.ts';
-import { answered } from '../../model/sample/access.ts';
+import { answered, isLearner, seesLeader, tellsNothing } from '../../model/sample/access.ts';
+import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { endsWithin } from '../../system/deadline.ts';
-import { type Clients, listMisleads, type PageSources, readAnyPage, worksWithSilent } from './address-proofs.ts';
+import type { Scraper } from '../metrics/scrape.ts';
+import { againWhenClosed } from '../wire/another-try.ts';
+import { endpointKey } from '../wire/endpoint.ts';
+import type { EtcdClient } from '../wire/grpc/etcd-client.ts';
+import { isDenied } from '../wire/grpc/rpc-error-text.ts';
+import { ownAddressesOf } from '../wire/member-addresses.ts';
+import { serverIdOf, usualPagesAt } from './given-metrics.ts';
 import { type Link, linkTo, pagesOf } from './peer-links.ts';
 
 type Context = Clients & {
   readonly wasShared: (id: string) => boolean;
-  /** Given where the polls read no metrics: one page is then read when a member is silent. */
+  /** Set if the polls read no metrics. One page is then read when a member is unreachable. */
   readonly readPages: PageSources | undefined;
 };
 
-/** What is remembered of a member since its last answer. */
-type Silence = {
-  /** Where and when (monotonic ms) it gave that answer; undefined when it has never answered. */
+/** A member's state since its last response. */
+type Outage = {
+  /** The endpoint and time (monotonic ms) of that response, or undefined if there never was one. */
   readonly last?: { readonly endpoint: string; readonly mono: number };
-  /** The first error after it. */
   endedBy?: SampleError | undefined;
-  /** Whether it was shown that its addresses are the reason. */
+  /** Whether its addresses are proven to be the cause. */
   isShown?: boolean;
   triedMono?: number;
   /** When its peers last had no connection to it. */
   lostMono?: number;
 };
 
-/** What could not be shown is tried again after so long. */
-const againMs = 10_000;
-/** A read that works does so at once. One that takes longer counts for the next sample. */
-const readMs = 200;
+const retryMs = 10_000;
+/** A working read is fast. A slower result goes into the next sample. */
+const readWaitMs = 200;
 
 /**
- * Tells members to which no known address leads from those that are down, and gives them the error `address`. One that its peers have lost is
- * down, wherever it is. While all members answer, nothing is asked.
+ * Distinguishes members without a working address from members that are down, and gives them an `address` error. A
+ * member that its peers have lost is always down. Sends no requests while all members respond.
  */
 export function createUnknownAddresses(context: Context) {
-  const silences = new Map<string, Silence>();
+  const outages = new Map<string, Outage>();
 
-  /** Shows once that the addresses are the reason; that holds until the member answers. */
-  const tryToShow = async (member: MemberSample, members: readonly MemberSample[], works: () => Promise<boolean>) => {
-    const silence = getOrCreate(silences, member.id, (): Silence => ({}));
-    silence.endedBy ??= member.statusError;
+  /** A proof that the addresses are the cause holds until the member responds. */
+  const tryToProve = async (
+    member: MemberSample,
+    members: readonly MemberSample[],
+    checkQuorum: () => Promise<boolean>,
+  ) => {
+    const outage = getOrCreate(outages, member.id, (): Outage => ({}));
+    outage.endedBy ??= member.statusError;
     const now = performance.now();
-    if (silence.isShown || isRecent(silence) || now - (silence.triedMono ?? -againMs) < againMs) return;
-    silence.triedMono = now;
-    const show = async (proof: Promise<boolean>) => {
-      if (await proof) silence.isShown = true;
+    if (outage.isShown || isRecent(outage) || now - (outage.triedMono ?? -retryMs) < retryMs) return;
+    outage.triedMono = now;
+    const applyProof = async (proof: Promise<boolean>) => {
+      if (await proof) outage.isShown = true;
     };
     await Promise.all([
-      endsWithin(show(works()), readMs),
-      silence.last ?? show(listMisleads(member, members, context)),
+      endsWithin(applyProof(checkQuorum()), readWaitMs),
+      outage.last ?? applyProof(listMisleads(member, members, context)),
     ]);
   };
 
-  const errorOf = (member: MemberSample, error: SampleError, link: Link, members: readonly MemberSample[]) => {
-    const silence = silences.get(member.id) ?? {};
-    const { last, endedBy = error, isShown } = silence;
+  const classifyError = (member: MemberSample, error: SampleError, link: Link, members: readonly MemberSample[]) => {
+    const outage = outages.get(member.id) ?? {};
+    const { last, endedBy = error, isShown } = outage;
     const hasMoved =
-      context.wasShared(member.id) || members.some((one) => one.status && one.endpoint === last?.endpoint);
-    if (link === 'lost') silence.lostMono = performance.now();
-    if (link === 'lost') return isShown || hasMoved ? lostByPeers : error;
-    // The connection that led to it fell silent: that says more than what its other addresses do.
-    if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return isShown ? unknown(error) : endedBy;
+      context.wasShared(member.id) || members.some((other) => other.status && other.endpoint === last?.endpoint);
+    if (link === 'lost') {
+      outage.lostMono = performance.now();
+      return isShown || hasMoved ? lostByPeers : error;
+    }
+    if (isShown) return toAddressError(error);
+    // The failure of the connection that used to reach the member says more than its other addresses do.
+    if (hasMoved && (endedBy.kind === 'timeout' || link === 'unknown')) return endedBy;
     // Peers can still report a connection to a frozen or powered-off member, but not to one whose port is closed.
-    const isClosed = error.code === 'port-closed' && !isRecent(silence);
-    return isShown || (link === 'connected' && (hasMoved || isClosed)) ? unknown(error) : error;
+    const isClosed = error.code === 'port-closed' && !isRecent(outage);
+    return link === 'connected' && (hasMoved || isClosed) ? toAddressError(error) : error;
   };
 
   return async (members: readonly MemberSample[]): Promise<readonly MemberSample[]> => {
-    for (const id of silences.keys()) if (!members.some((one) => one.id === id)) silences.delete(id);
+    for (const id of outages.keys()) if (!members.some((other) => other.id === id)) outages.delete(id);
     const mono = performance.now();
-    for (const { id, endpoint } of members.filter(answered)) silences.set(id, { last: { endpoint, mono } });
-    const silent = members.filter(mayLackAddress);
-    if (silent.length === 0) return members;
-    let works: Promise<boolean> | undefined;
-    const worksOnce = () => {
-      works ??= worksWithSilent(members, context);
-      return works;
+    for (const { id, endpoint } of members.filter(answered)) outages.set(id, { last: { endpoint, mono } });
+    const unreachable = members.filter(canBeAddressProblem);
+    if (unreachable.length === 0) return members;
+    let quorumCheck: Promise<boolean> | undefined;
+    const checkQuorumOnce = () => {
+      quorumCheck ??= worksWithSilent(members, context);
+      return quorumCheck;
     };
     const [pages] = await Promise.all([
       context.readPages ? readAnyPage(members, context.readPages) : pagesOf(members),
-      ...silent.map((member) => tryToShow(member, members, worksOnce)),
+      ...unreachable.map((member) => tryToProve(member, members, checkQuorumOnce)),
     ]);
     return members.map((member) =>
-      member.statusError && silent.includes(member)
-        ? { ...member, statusError: errorOf(member, member.statusError, linkTo(member.id, pages), members) }
+      member.statusError && unreachable.includes(member)
+        ? { ...member, statusError: classifyError(member, member.statusError, linkTo(member.id, pages), members) }
         : member,
     );
   };
 }
 
-const ofTheWay: ReadonlySet<ErrorKind | undefined> = new Set(['refused', 'dns', 'timeout', 'reset', 'other'] as const);
+const networkErrors: ReadonlySet<ErrorKind | undefined> = new Set([
+  'refused',
+  'dns',
+  'timeout',
+  'reset',
+  'other',
+] as const);
 
-/** A certificate need not be valid for an address that was a guess. */
-const mayLackAddress = (member: MemberSample): boolean =>
+/** Includes TLS errors, because a certificate need not be valid for a guessed address. */
+const canBeAddressProblem = (member: MemberSample): boolean =>
   !answered(member) &&
-  (ofTheWay.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
+  (networkErrors.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
 
 /** A member that is stopping or starting is connected to its peers while its client port is closed. */
-const isRecent = ({ last, lostMono = 0 }: Silence): boolean =>
+const isRecent = ({ last, lostMono = 0 }: Outage): boolean =>
   last !== undefined && performance.now() - Math.max(last.mono, lostMono) < timings.failoverSeconds * 1000;
 
-const unknown = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
+const toAddressError = ({ text }: SampleError): SampleError => ({ kind: 'address', text });
 
 const lostByPeers: SampleError = { kind: 'other', text: 'the reachable members have no connection to it' };
+
+/** Clients by endpoint, and by the ID of a reachable member. */
+export type Clients = {
+  readonly client: (endpoint: string) => EtcdClient;
+  readonly clientOf: (id: string) => EtcdClient | undefined;
+};
+
+export type PageSources = { readonly scraper: Scraper; readonly urls: readonly string[] };
+
+const probeTimeoutMs = 1_000;
+
+/** A linearizable read that succeeds without a reachable quorum proves that unreachable members are running. */
+export async function worksWithSilent(members: readonly MemberSample[], { clientOf }: Clients): Promise<boolean> {
+  const voters = members.filter((member) => !isLearner(member));
+  if (voters.filter((member) => !tellsNothing(member)).length > voters.length / 2) return false;
+  const [reader] = voters.flatMap((member) => (seesLeader(member) === true ? (clientOf(member.id) ?? []) : []));
+  // etcd checks permissions after confirming leadership, so a denial counts as success.
+  return (await reader?.read('linearizable', probeTimeoutMs).then(() => true, isDenied)) ?? false;
+}
+
+/** If even reachable members fail at their advertised addresses, a failure there says nothing about `target`. */
+export async function listMisleads(
+  target: MemberSample,
+  members: readonly MemberSample[],
+  { client }: Clients,
+): Promise<boolean> {
+  const reachable = members.filter(({ status }) => status !== undefined);
+  if (reachable.length === 0) return false;
+  if (ownAddressesOf(target, members).length === 0) return true;
+  const comparable = advertisesLoopback(target) ? reachable.filter(advertisesLoopback) : reachable;
+  const advertised = comparable.flatMap((member) =>
+    ownAddressesOf(member, members).map((address) => ({ one: member, address })),
+  );
+  if (advertised.some(({ one: member, address }) => endpointKey(address) === endpointKey(member.endpoint)))
+    return false;
+  const attempts = advertised.map(async ({ one: member, address }) => {
+    if ((await client(address).status(probeTimeoutMs)).from.memberId !== member.id) throw new Error('another member');
+  });
+  return Promise.any(attempts).then(
+    () => false,
+    () => true,
+  );
+}
+
+/** Returns the first readable metrics page of any of these members, or an empty list. */
+export function readAnyPage(members: readonly MemberSample[], { scraper, urls }: PageSources): Promise<MetricSet[]> {
+  const defaults = members.flatMap(({ status, endpoint }) => (status === undefined ? [] : usualPagesAt(endpoint)));
+  const reads = [...new Set([...urls, ...defaults])].map(async (url) => {
+    const { set } = await againWhenClosed(() => scraper.scrape(url, probeTimeoutMs));
+    if (!members.some(({ id, status }) => status && id === serverIdOf(set))) throw new Error('another member');
+    return [set];
+  });
+  return Promise.any(reads).catch(() => []);
+}

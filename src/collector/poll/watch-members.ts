@@ -5,21 +5,21 @@ import { createPoller, usualLeastDeadlineMs } from './poller.ts';
 
 type WatchOptions = {
   readonly windowSeconds: number;
-  /** The bounds that the configuration changed. */
+  /** Threshold overrides from the configuration. */
   readonly bounds?: ClusterView['bounds'];
   readonly signal: AbortSignal;
 };
 
 export type MemberWatch = ReturnType<typeof watchMembers>;
 
-/** The members as they are, once a second, for work that has to see what it does to them. */
+/** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
 export function watchMembers(connection: Connection, { windowSeconds, bounds, signal }: WatchOptions) {
-  const leastDeadlineMs = usualLeastDeadlineMs + extraDialMs(connection);
-  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs });
+  const minDeadlineMs = usualLeastDeadlineMs + extraDialMs(connection);
+  const poller = createPoller(connection, { intervalSeconds: 1, leastDeadlineMs: minDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: bounds } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });
-  /** Waits for the next sample; undefined when the signal has fired. */
+  /** Waits for the next sample. Returns undefined once the signal has aborted. */
   const next = async (): Promise<ClusterView | undefined> => {
     const { done, value } = await samples.next();
     return done === true ? undefined : monitor.push(value);

@@ -7,14 +7,14 @@ import { byUrlWithoutSecrets } from '../wire/endpoint.ts';
 import { openTlsStore } from '../wire/tls-store.ts';
 import { metricsPageUrl, serverIdOf } from './given-metrics.ts';
 
-/** A sample in which the members have all families of their pages, but for those of `partly`, which keep what they had. */
-type WholePages = {
+/** A sample with all metric families. The members in `partialIds` keep only the families that they had. */
+type FullPages = {
   readonly sample: ClusterSample;
   readonly declared: Declarations;
   readonly partly: readonly string[];
 };
 
-/** Returns what reads the pages of a sample once more, with all their families. Its connections end with the signal. */
+/** Returns a function that scrapes a sample's pages again with all families. The signal closes its connections. */
 export function openWholePages(connection: Connection, signal: AbortSignal) {
   const { dialTimeoutMs, commandTimeoutMs } = connection;
   const urls = byUrlWithoutSecrets(connection.metricsUrls.map(metricsPageUrl));
@@ -22,23 +22,26 @@ export function openWholePages(connection: Connection, signal: AbortSignal) {
   signal.addEventListener('abort', scraper.drop);
   const shapes = new Map<string, Shape>();
 
-  async function readOne({ id, metrics }: MemberSample) {
-    // The page itself cannot be reached where a daemon passes it on.
+  async function scrapeMember({ id, metrics }: MemberSample) {
+    // A page that a daemon relays is not directly reachable.
     if (metrics === undefined || metrics.relay !== undefined) return undefined;
-    const whole = await scraper.scrapeAll(metrics.from, commandTimeoutMs, shapes.get(id)).catch(() => undefined);
-    // An address that leads to several members may have given the page of another one.
-    if (whole && (serverIdOf(whole.set) ?? id) !== id) return undefined;
-    if (whole) shapes.set(id, whole.set.shape);
-    return whole && { declared: whole.declared, metrics: { ...metrics, set: whole.set, mono: performance.now() } };
+    const page = await scraper.scrapeAll(metrics.from, commandTimeoutMs, shapes.get(id)).catch(() => undefined);
+    // A shared address can return another member's page.
+    if (page && (serverIdOf(page.set) ?? id) !== id) return undefined;
+    if (page) shapes.set(id, page.set.shape);
+    return page && { declared: page.declared, metrics: { ...metrics, set: page.set, mono: performance.now() } };
   }
 
-  return async (sample: ClusterSample): Promise<WholePages> => {
-    const pages = await Promise.all(sample.members.map(readOne));
-    const members = sample.members.map((member, at) => ({ ...member, metrics: pages[at]?.metrics ?? member.metrics }));
+  return async (sample: ClusterSample): Promise<FullPages> => {
+    const pages = await Promise.all(sample.members.map(scrapeMember));
+    const members = sample.members.map((member, index) => ({
+      ...member,
+      metrics: pages[index]?.metrics ?? member.metrics,
+    }));
     return {
       sample: { ...sample, members },
       declared: new Map(pages.flatMap((page) => [...(page?.declared ?? [])])),
-      partly: members.flatMap(({ id, metrics }, at) => (metrics && !pages[at] ? [id] : [])),
+      partly: members.flatMap(({ id, metrics }, index) => (metrics && !pages[index] ? [id] : [])),
     };
   };
 }

@@ -7,13 +7,13 @@ import { filesOf } from './recording-files.ts';
 import { bodyLine, fromRecorded, type Header, headerLine, recordingFormat } from './recording-format.ts';
 import { asArray, lineCure, NoRecording, type RecordedLine, recordedLines } from './recording-lines.ts';
 
-/** The samples of all files of a recording, without waiting. After a missing file every sample has a notice about it. */
+/** Yields the samples of all files of a recording. Every sample after a missing file carries a notice. */
 export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   let missing = 0;
   for await (const { content, missingBefore } of filesOf(path)) {
     missing += missingBefore;
     const notice = `${plural(missing, '# file')} of the recording ${plural(missing, 'is', 'are')} missing`;
-    for await (const sample of samplesIn(content, skip)) yield missing === 0 ? sample : withNotice(sample, notice);
+    for await (const sample of readFileSamples(content, skip)) yield missing === 0 ? sample : addNotice(sample, notice);
   }
 }
 
@@ -38,52 +38,54 @@ export async function* readSamplesFrom(
   for await (const sample of readSamples(path, skip)) yield { number: number++, sample };
 }
 
-const withNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
+const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
   ...sample,
   notices: [...(sample.notices ?? []), notice],
 });
 
-/** Of a packed file each sample waits for the next, so that the last one can say that the file is cut off. */
-async function* samplesIn(content: Content, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
+/** In a compressed file each sample is held back until the next, so that the last one can report a truncation. */
+async function* readFileSamples(content: Content, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
   const { name, packing } = content;
-  let sampleOf: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
-  let held: ClusterSample | undefined;
-  let isCut = false;
-  const onCut = () => {
-    isCut = true;
+  let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
+  let pending: ClusterSample | undefined;
+  let isTruncated = false;
+  const onTruncated = () => {
+    isTruncated = true;
   };
-  for await (const line of recordedLines(content, onCut, skip)) {
-    const sample = sampleOf?.(line);
-    sampleOf ??= createReader(name, headerIn(name, line));
+  for await (const line of recordedLines(content, onTruncated, skip)) {
+    const sample = parseLine?.(line);
+    parseLine ??= createLineParser(name, parseHeader(name, line));
     if (sample === undefined) continue;
-    if (held !== undefined) yield held;
-    if (packing.length > 0) held = sample;
+    if (pending !== undefined) yield pending;
+    if (packing.length > 0) pending = sample;
     else yield sample;
   }
-  if (sampleOf === undefined) throw new NoRecording(`${name} is empty, not a recording`);
-  if (held !== undefined) yield isCut ? withNotice(held, 'the compressed recording is truncated here') : held;
+  if (parseLine === undefined) throw new NoRecording(`${name} is empty, not a recording`);
+  if (pending !== undefined)
+    yield isTruncated ? addNotice(pending, 'the compressed recording is truncated here') : pending;
 }
 
-function headerIn(name: string, { number, value }: RecordedLine): Header {
+function parseHeader(name: string, { number, value }: RecordedLine): Header {
   const { data, error } = headerLine.safeParse(value);
   if (data !== undefined) return data;
-  const where = `${name} line ${number}`;
+  const location = `${name} line ${number}`;
   const { etcdoc: format, sample, shape, level } = Object(value) as Readonly<Record<string, unknown>>;
-  if (format === recordingFormat) throw new Error(`${where}: ${schemaError(error)}: use the unmodified recording`);
+  if (format === recordingFormat)
+    throw new Error(`${location}: ${formatSchemaError(error)}: use the unmodified recording`);
   if (String(format).startsWith('etcdoc/recording/'))
-    throw new Error(`${where}: it was recorded by a newer etcdoc: upgrade etcdoc to read it`);
+    throw new Error(`${location}: it was recorded by a newer etcdoc: upgrade etcdoc to read it`);
   if (sample !== undefined || shape !== undefined)
-    throw new Error(`${where}: the start of the recording is missing: use the whole file`);
-  if (Array.isArray(value)) throw new NoRecording(`${where}: ${asArray}`);
-  const instead = level === undefined ? '' : ', but a log: read it with etcdoc diagnose logs --log-file FILE';
-  throw new NoRecording(`${where}: not an etcdoc recording${instead}`);
+    throw new Error(`${location}: the start of the recording is missing: use the whole file`);
+  if (Array.isArray(value)) throw new NoRecording(`${location}: ${asArray}`);
+  const hint = level === undefined ? '' : ', but a log: read it with etcdoc diagnose logs --log-file FILE';
+  throw new NoRecording(`${location}: not an etcdoc recording${hint}`);
 }
 
-/** Reads the lines after a header, one after the other; not each is a sample. */
-function createReader(name: string, first: Header): (line: RecordedLine) => ClusterSample | undefined {
+/** Returns a stateful parser for the lines after a header. It returns undefined for headers and shapes. */
+function createLineParser(name: string, first: Header): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
   const shapes = new Map<number, Shape>();
-  const setOf = (id: number, values: Float64Array): MetricSet => {
+  const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes.get(id);
     if (shape === undefined) throw new Error(`refers to shape ${id}, which is not defined earlier`);
     if (shape.keys.length !== values.length)
@@ -91,23 +93,23 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
     return { shape, values };
   };
   const read = (value: unknown): ClusterSample | undefined => {
-    const joined = 'etcdoc' in Object(value) ? headerLine.safeParse(value).data : undefined;
-    if (joined) {
-      if (joined.run === header.run && (joined.part ?? 0) < (header.part ?? 0))
+    const nextHeader = 'etcdoc' in Object(value) ? headerLine.safeParse(value).data : undefined;
+    if (nextHeader) {
+      if (nextHeader.run === header.run && (nextHeader.part ?? 0) < (header.part ?? 0))
         throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');
-      header = joined;
+      header = nextHeader;
       shapes.clear();
       return undefined;
     }
     const { data: body, error } = bodyLine.safeParse(value);
-    if (body === undefined) throw new Error(`${schemaError(error)}: ${lineCure}`);
+    if (body === undefined) throw new Error(`${formatSchemaError(error)}: ${lineCure}`);
     if ('keys' in body) {
       shapes.set(body.shape, shapeOfPage(body.keys));
       return undefined;
     }
     if (isInSeconds(body.sample.at, header))
       throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
-    return fromRecorded(body.sample, setOf);
+    return fromRecorded(body.sample, toMetricSet);
   };
   return ({ number, value }) => {
     try {
@@ -118,14 +120,14 @@ function createReader(name: string, first: Header): (line: RecordedLine) => Clus
   };
 }
 
-/** As a program leaves it that has converted the times. No clock goes back to a thousandth of what it showed. */
+/** Detects timestamps that another program converted to seconds. No real clock jumps back that far. */
 const isInSeconds = (at: number, { startedAt }: Header): boolean =>
   startedAt > 1e12 && Math.abs(at * 1000 - startedAt) < 365 * 86_400_000;
 
 type Issue = { readonly path: readonly PropertyKey[]; readonly message: string; readonly errors?: readonly Issue[][] };
 
-/** The first error of the schema, with the path of the field. */
-function schemaError(error: { readonly issues: readonly unknown[] }): string {
+/** Formats the first issue, with the path of its field. */
+function formatSchemaError(error: { readonly issues: readonly unknown[] }): string {
   const issue = error.issues[0] as Issue;
   const deepest = issue.errors?.flat().toSorted((a, b) => b.path.length - a.path.length)[0] ?? issue;
   return `${deepest.path.join('.') || 'the line'}: ${deepest.message.replace('Invalid input: ', '')}`;

@@ -1,16 +1,17 @@
 import * as z from 'zod';
 import { largestValue } from '../../model/sample/metric-set.ts';
+import { type ErrorCode, type ErrorKind, errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 
 // zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
 z.config({ jitless: true });
 
-/** A schema for each field of a type of the model, no more and no less: a field that is forgotten here does not compile. */
+/** Requires exactly one schema for each field of a model type, so that a forgotten field does not compile. */
 export type FieldsOf<T> = Readonly<Record<keyof T, z.ZodType>>;
 
 export const text = z.string().overwrite(shorten);
 export const texts = z.array(z.string()).overwrite(shortenAll);
-/** Every number has bounds: with a clock that is far off, a loop over time would never end. Times are ms that a Date can hold. */
+/** Milliseconds within the range of a Date. Every number is bounded, or a loop over time might never end. */
 export const time = z.number().min(-8.64e15).max(8.64e15);
 export const seconds = z.number().min(-8.64e12).max(8.64e12);
 export const value = z.number().min(-largestValue).max(largestValue);
@@ -32,11 +33,46 @@ export const seriesValues = z.custom<readonly (number | null)[]>().transform((va
 function toNumbers(values: unknown): Float64Array | undefined {
   if (!Array.isArray(values)) return undefined;
   const numbers = new Float64Array(values.length);
-  for (let at = 0; at < values.length; at += 1) {
-    const one: unknown = values[at];
-    if (one === null) numbers[at] = Number.NaN;
-    else if (typeof one === 'number' && Math.abs(one) <= largestValue) numbers[at] = one;
+  for (let index = 0; index < values.length; index += 1) {
+    const item: unknown = values[index];
+    if (item === null) numbers[index] = Number.NaN;
+    else if (typeof item === 'number' && Math.abs(item) <= largestValue) numbers[index] = item;
     else return undefined;
   }
   return numbers;
 }
+
+/** A later release may add codes. An unknown code is dropped, and the error keeps its kind. */
+const code = z.enum(errorCodes).optional().catch(undefined);
+const attempts = z
+  .array(z.object({ url: text, code }))
+  .max(1000)
+  .readonly();
+
+export const recordedError = z
+  .object({ kind: z.enum(errorKinds), code, text, attempts: attempts.optional() } satisfies FieldsOf<SampleError>)
+  .overwrite((error) => {
+    const legacy = error.code === undefined ? inferLegacyCode(error) : undefined;
+    return legacy === undefined ? error : { ...error, code: legacy };
+  });
+
+/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. This list is frozen. */
+const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
+  ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
+  ['refused', /^no route to/, 'no-route'],
+  ['refused', /^not permitted to connect/, 'connect-forbidden'],
+  ['timeout', /^\S+ could not be connected to/, 'connect-timeout'],
+  ['auth', /no password is sent/, 'password-withheld'],
+  ['auth', /user name is empty/, 'user-required'],
+  ['auth', /authentication failed/, 'wrong-password'],
+  ['auth', /permission denied/, 'permission-denied'],
+  ['tls', /^the certificate of .* expired on/, 'server-cert-expired'],
+  ['tls', /^the certificate of .* is not signed by/, 'server-ca-unknown'],
+  ['tls', /^the certificate of .* is not valid for that name/, 'server-name-mismatch'],
+  ['tls', /^the client certificate .* expired on/, 'client-cert-expired'],
+  ['tls', /^the server requires a client certificate/, 'client-cert-missing'],
+  ['tls', /^the server rejects the client certificate/, 'client-cert-rejected'],
+];
+
+const inferLegacyCode = (error: SampleError): ErrorCode | undefined =>
+  legacyMessages.find(([kind, pattern]) => kind === error.kind && pattern.test(error.text))?.[2];

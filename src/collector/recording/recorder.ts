@@ -17,32 +17,32 @@ import { writeErrorText } from '../../text/errors.ts';
 import { recordingFormat, toRecorded } from './recording-format.ts';
 
 export type RecorderOptions = {
-  /** When a file has this many bytes, the next one is begun (64 MiB). */
+  /** The size at which a file is rotated. Defaults to 64 MiB. */
   readonly maxBytes?: number | undefined;
-  /** The most files of one recording, the present one included (16). The oldest is deleted when there are more. */
+  /** How many files are retained, including the current one. Defaults to 16. */
   readonly maxFiles?: number | undefined;
-  /** Called with one sentence when a file is full, and when one is deleted. */
+  /** Called when a file is rotated or deleted. */
   readonly tell?: ((text: string) => void) | undefined;
 };
 
 /**
- * Writes samples to a file that only its owner can read. It holds no values and no secrets; of keys the names of those that are written most.
- * When the file is full it is renamed to the same name with the next free number, and a new file is begun under the given name. Files of others are
+ * Writes samples to a file that only its owner can read. A recording has the names of the most written keys, but no
+ * values or secrets. A full file is rotated to the next free numeric suffix. Files that the recorder did not create are
  * never changed or deleted.
  */
 export type Recorder = ReturnType<typeof openRecorder>;
 
-/** Begins a recording. Throws one sentence when the file exists or cannot be created. Links are not followed. */
+/** Throws if the file exists or cannot be created. Symlinks are not followed. */
 export function openRecorder(path: string, options: RecorderOptions = {}) {
   const { maxBytes = 64 * 1024 * 1024, maxFiles = 16, tell = () => {} } = options;
   const run = Date.now();
-  let file = create(path);
-  let open = true;
+  let file = createFile(path);
+  let isOpen = true;
   let part = 0;
   let bytes = 0;
   let bytesBefore = 0;
-  /** The files that are full, the oldest first. */
-  const fullFiles: FullFile[] = [];
+  /** Oldest first. */
+  const rotatedFiles: RotatedFile[] = [];
   let problem: string | undefined;
   let marks: Mark[] = [];
   let shapes = new Map<Shape, number>();
@@ -56,7 +56,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
       bytes += count;
     }
   };
-  const begin = () => {
+  const startFile = () => {
     bytesBefore += bytes;
     bytes = 0;
     part += 1;
@@ -65,7 +65,7 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
   };
   const rotate = () => {
     const { ino } = fstatSync(file);
-    open = false;
+    isOpen = false;
     closeSync(file);
     const full = { path: renameToFree(path, part), ino };
     try {
@@ -74,53 +74,53 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
       renameSync(full.path, path);
       throw error;
     }
-    open = true;
-    begin();
-    fullFiles.push(full);
+    isOpen = true;
+    startFile();
+    rotatedFiles.push(full);
     tell(`${path} was full and was rotated to ${full.path}`);
-    while (fullFiles.length >= maxFiles) drop(fullFiles.shift());
+    while (rotatedFiles.length >= maxFiles) deleteFile(rotatedFiles.shift());
   };
-  const drop = (oldest: FullFile | undefined) => {
+  const deleteFile = (oldest: RotatedFile | undefined) => {
     if (oldest === undefined || lstatSync(oldest.path, { throwIfNoEntry: false })?.ino !== oldest.ino) return;
     rmSync(oldest.path);
     tell(`${oldest.path} was deleted: a recording keeps its newest ${maxFiles} files`);
   };
   const shapeId = ({ shape }: MetricSet): number => {
-    const known = shapes.get(shape);
-    if (known !== undefined) return known;
+    const existing = shapes.get(shape);
+    if (existing !== undefined) return existing;
     const id = shapes.size;
     writeLine({ shape: id, keys: shape.keys });
     shapes.set(shape, id);
     return id;
   };
-  const end = () => {
-    if (!open) return;
-    open = false;
+  const closeFile = () => {
+    if (!isOpen) return;
+    isOpen = false;
     closeSync(file);
   };
-  const guarded = (work: () => void) => {
+  const stopOnError = (work: () => void) => {
     if (problem !== undefined) return;
     try {
       work();
     } catch (error) {
       problem = `recording to ${path} stopped: ${writeErrorText(error)}`;
       try {
-        end();
+        closeFile();
       } catch {
         // The first error is the one to report.
       }
     }
   };
 
-  guarded(begin);
+  stopOnError(startFile);
   return {
     path,
     write: (sample: ClusterSample) =>
-      guarded(() => {
-        if (!open) return;
+      stopOnError(() => {
+        if (!isOpen) return;
         if (bytes >= maxBytes) rotate();
-        const all = [...(sample.marks ?? []), ...marks];
-        writeLine({ sample: toRecorded(all.length === 0 ? sample : { ...sample, marks: all }, shapeId) });
+        const allMarks = [...(sample.marks ?? []), ...marks];
+        writeLine({ sample: toRecorded(allMarks.length === 0 ? sample : { ...sample, marks: allMarks }, shapeId) });
         marks = [];
       }),
     /** Puts a mark into the next sample. */
@@ -128,21 +128,21 @@ export function openRecorder(path: string, options: RecorderOptions = {}) {
       marks.push(mark);
     },
     close: () =>
-      guarded(() => {
-        if (open) fsyncSync(file);
-        end();
+      stopOnError(() => {
+        if (isOpen) fsyncSync(file);
+        closeFile();
       }),
-    /** The bytes written, in all files together. */
+    /** The total across all files. */
     bytes: () => bytesBefore + bytes,
-    files: () => fullFiles.length + 1,
-    /** Why the recording has stopped, in one sentence; undefined while it goes on. */
+    files: () => rotatedFiles.length + 1,
+    /** Why the recording stopped, or undefined while it is running. */
     problem: () => problem,
   };
 }
 
-type FullFile = { readonly path: string; readonly ino: number };
+type RotatedFile = { readonly path: string; readonly ino: number };
 
-function create(path: string): number {
+function createFile(path: string): number {
   try {
     return openNew(path);
   } catch (error) {
@@ -155,12 +155,12 @@ function openNew(path: string): number {
   return openSync(path, O_CREAT | O_EXCL | O_NOFOLLOW | O_WRONLY, 0o600);
 }
 
-/** Renames the file to its name with the first free number from `least` on, and returns the new name. */
-function renameToFree(path: string, least: number): string {
-  for (let number = least; ; number += 1) {
+/** Appends the first free number from `minNumber` to the file's name, and returns the new name. */
+function renameToFree(path: string, minNumber: number): string {
+  for (let number = minNumber; ; number += 1) {
     const name = `${path}.${number}`;
     try {
-      // Renaming replaces an existing file. By creating it first, we know that it is ours.
+      // A rename overwrites its target, so the name is claimed first with an exclusive create.
       closeSync(openNew(name));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;

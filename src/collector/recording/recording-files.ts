@@ -1,15 +1,16 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { type Content, contentsOf } from '../../system/input/contents.ts';
+import { InputError, whyUnread } from '../../system/input/input-error.ts';
 import { standardInput } from '../../system/input/open-file.ts';
+import { isText, linesOf, textOf } from '../../system/input/text.ts';
 import { type Header, headerLine } from './recording-format.ts';
-import { NoRecording, recordedLines, unreadable } from './recording-lines.ts';
 
-/** A file of a recording, and how many files are missing between it and the one before. */
+/** `missingBefore` counts the files that are missing between this one and the previous one. */
 type RecordingFile = { readonly content: Content; readonly missingBefore: number };
 
-/** Where a file of a recording is: `index` is its place in an archive. */
-type Place = {
+/** `index` is the file's position in an archive. */
+type PartLocation = {
   readonly path: string;
   readonly index: number;
   readonly header?: Header;
@@ -17,40 +18,43 @@ type Place = {
 };
 
 /**
- * The files of the recording that ends with this one, the oldest first: the recorder gave the earlier ones the same name and a number. They may be
- * compressed, or all in one archive. Files of another run are left out. What is not a regular file can be read only once, so it is taken alone.
+ * Yields the rotated files of a recording, oldest first, and then `path` itself. They can be compressed, or all in one
+ * archive. Files of other runs are skipped. A pipe can be read only once, so it is used alone.
  */
 export async function* filesOf(path: string): AsyncGenerator<RecordingFile, void> {
   if (path === standardInput && process.stdin.isTTY)
     throw new Error('standard input is a terminal: pass the recording file');
-  const places = (await isRegular(path)) ? await placesOf(path) : undefined;
-  if (places === undefined) {
-    for await (const content of opened(path)) yield { content, missingBefore: 0 };
-    return;
-  }
-  // An archive is gone through again only for a file that stands before the last one.
-  for (let next = 0; next < places.length; ) {
-    const [from, before] = [places[next]?.path ?? path, next];
+  const parts = (await isRegularFile(path)) ? await findParts(path) : undefined;
+  if (parts !== undefined) yield* openInOrder(path, parts);
+  else for await (const content of openContents(path)) yield { content, missingBefore: 0 };
+}
+
+async function* openInOrder(path: string, parts: readonly PartLocation[]): AsyncGenerator<RecordingFile, void> {
+  // An archive is reopened only if its files are out of order.
+  for (let next = 0; next < parts.length; ) {
+    const [from, before] = [parts[next]?.path ?? path, next];
     let index = 0;
-    for await (const content of opened(from)) {
-      if (places[next]?.index !== index++) continue;
+    for await (const content of openContents(from)) {
+      if (parts[next]?.index !== index++) continue;
       // The recorder deletes the oldest files itself, so only a file missing between two others is a gap.
       yield {
         content,
-        missingBefore: next === 0 ? 0 : Math.max(0, partOf(places[next]) - partOf(places[next - 1]) - 1),
+        missingBefore: next === 0 ? 0 : Math.max(0, getPartNumber(parts[next]) - getPartNumber(parts[next - 1]) - 1),
       };
       next += 1;
-      if (places[next]?.path !== from) break;
+      if (parts[next]?.path !== from) break;
     }
     if (next === before) throw new Error(`cannot read the recording ${from}: it changed while it was read`);
   }
 }
 
-const partOf = (place: Place | undefined): number => place?.header?.part ?? 0;
-const inOrder = (places: readonly Place[]) =>
-  [...new Map(places.map((one) => [partOf(one), one])).values()].sort((a, b) => partOf(a) - partOf(b));
+const getPartNumber = (location: PartLocation | undefined): number => location?.header?.part ?? 0;
+const sortParts = (parts: readonly PartLocation[]) =>
+  [...new Map(parts.map((location) => [getPartNumber(location), location])).values()].sort(
+    (a, b) => getPartNumber(a) - getPartNumber(b),
+  );
 
-async function* opened(path: string): AsyncGenerator<Content, void> {
+async function* openContents(path: string): AsyncGenerator<Content, void> {
   try {
     yield* contentsOf(path);
   } catch (error) {
@@ -58,46 +62,49 @@ async function* opened(path: string): AsyncGenerator<Content, void> {
   }
 }
 
-/** Undefined for a single file that is no recording: reading it tells what it is. */
-async function placesOf(path: string): Promise<readonly Place[] | undefined> {
-  const inside = await placesIn(path);
-  const [own] = inside;
-  if (own === undefined || own.entry !== undefined) return inArchive(path, inside);
-  const { run, part } = own.header ?? {};
+/** Returns undefined for a single file that is not a recording. Reading it produces the specific error. */
+async function findParts(path: string): Promise<readonly PartLocation[] | undefined> {
+  const entries = await listEntries(path);
+  const [current] = entries;
+  if (current === undefined || current.entry !== undefined) return selectArchiveParts(path, entries);
+  const { run, part } = current.header ?? {};
   if (run === undefined || part === undefined) return undefined;
-  const earlier: Place[] = [];
-  for (const file of await numbered(await realpath(path))) {
-    const found = await placesIn(file).catch(() => []);
+  const earlier: PartLocation[] = [];
+  for (const file of await listRotatedFiles(await realpath(path))) {
+    const found = await listEntries(file).catch(() => []);
     earlier.push(
-      ...found.filter((one) => one.header?.run === run && one.header.part !== undefined && partOf(one) < part),
+      ...found.filter(
+        (location) =>
+          location.header?.run === run && location.header.part !== undefined && getPartNumber(location) < part,
+      ),
     );
   }
-  return inOrder([...earlier, own]);
+  return sortParts([...earlier, current]);
 }
 
-function inArchive(path: string, inside: readonly Place[]): readonly Place[] | undefined {
-  const recorded = inside.filter(({ header }) => header !== undefined);
-  if (inside.length === 1 && recorded.length === 0) return undefined;
+function selectArchiveParts(path: string, entries: readonly PartLocation[]): readonly PartLocation[] | undefined {
+  const recorded = entries.filter(({ header }) => header !== undefined);
+  if (entries.length === 1 && recorded.length === 0) return undefined;
   const [first, ...others] = Map.groupBy(recorded, ({ header, index }) => header?.run ?? `file ${index}`).values();
-  if (first === undefined) throw new NoRecording(`${path}: none of its ${inside.length} files is an etcdoc recording`);
-  if (others.length === 0) return inOrder(first);
-  const names = [first, ...others.slice(0, 2)].map((files) => inOrder(files).at(-1)?.entry);
+  if (first === undefined) throw new NoRecording(`${path}: none of its ${entries.length} files is an etcdoc recording`);
+  if (others.length === 0) return sortParts(first);
+  const names = [first, ...others.slice(0, 2)].map((files) => sortParts(files).at(-1)?.entry);
   throw new Error(
     `${path} contains ${others.length + 1} recordings, such as ${names.join(', ')}: unpack it and pass one`,
   );
 }
 
-async function placesIn(path: string): Promise<readonly Place[]> {
-  const places: Place[] = [];
-  for await (const content of opened(path)) {
-    const header = await headerOf(content);
-    places.push({ path, index: places.length, entry: content.entry, ...(header && { header }) });
+async function listEntries(path: string): Promise<readonly PartLocation[]> {
+  const parts: PartLocation[] = [];
+  for await (const content of openContents(path)) {
+    const header = await readHeader(content);
+    parts.push({ path, index: parts.length, entry: content.entry, ...(header && { header }) });
   }
-  return places;
+  return parts;
 }
 
-/** The first line of a recording; undefined when the file is no recording or cannot be read. */
-async function headerOf(content: Content): Promise<Header | undefined> {
+/** Returns undefined if the file is unreadable or not a recording. */
+async function readHeader(content: Content): Promise<Header | undefined> {
   try {
     for await (const { value } of recordedLines(content)) return headerLine.parse(value);
   } catch {
@@ -106,18 +113,89 @@ async function headerOf(content: Content): Promise<Header | undefined> {
   return undefined;
 }
 
-const compressed = /\.(?:gz|zst|xz|bz2|lz4|zip)$/i;
+const compressedSuffix = /\.(?:gz|zst|xz|bz2|lz4|zip)$/i;
 
-/** The files in the same directory with the same name and a number. */
-async function numbered(path: string): Promise<readonly string[]> {
-  const name = basename(path).replace(compressed, '');
+async function listRotatedFiles(path: string): Promise<readonly string[]> {
+  const name = basename(path).replace(compressedSuffix, '');
   const names = await readdir(dirname(path)).catch(() => []);
   const isNumbered = (other: string) =>
-    other.startsWith(name) && /^\.\d+$/.test(other.slice(name.length).replace(compressed, ''));
+    other.startsWith(name) && /^\.\d+$/.test(other.slice(name.length).replace(compressedSuffix, ''));
   const files = names.filter(isNumbered).map((other) => join(dirname(path), other));
-  const areFiles = await Promise.all(files.map(isRegular));
-  return files.filter((_, at) => areFiles[at]);
+  const areFiles = await Promise.all(files.map(isRegularFile));
+  return files.filter((_, index) => areFiles[index]);
 }
 
-const isRegular = async (path: string): Promise<boolean> =>
+const isRegularFile = async (path: string): Promise<boolean> =>
   (await stat(path).catch(() => undefined))?.isFile() === true;
+
+/** A parsed line and its number, counted from 1. */
+export type RecordedLine = { readonly number: number; readonly value: unknown };
+
+export class NoRecording extends Error {}
+
+const maxLineLength = 64 * 1024 * 1024;
+
+/** Matches lines that users add by hand: blank lines, comments and Markdown fences. */
+const ignoredLine = /^\s*(?:$|#|\/\/|```)/;
+
+/**
+ * Yields the lines of one file. An incomplete last line is ignored, because the recorder stopped there. A truncated
+ * compressed file ends with `onTruncated`. Lines for which `skip` returns true are not parsed.
+ */
+export async function* recordedLines(
+  { name, beginning, kind, bytes }: Content,
+  onTruncated?: () => void,
+  skip?: (text: string) => boolean,
+): AsyncGenerator<RecordedLine, void> {
+  // Only the start is checked, because a file can end in zeros after a power loss.
+  if (kind === undefined && !isText(beginning.subarray(0, 16)))
+    throw new NoRecording(`${name}: not an etcdoc recording: it is not text`);
+  let [number, parsedCount] = [0, 0];
+  const parseLine = (text: string, isIncomplete: boolean | undefined): unknown => {
+    number += 1;
+    if (text.length > maxLineLength)
+      throw new NoRecording(`${name} line ${number}: longer than 64 MiB, so not a recording`);
+    if (ignoredLine.test(text) || (parsedCount > 0 && skip?.(text))) return undefined;
+    const value = tryParseJson(text);
+    if (value !== undefined) parsedCount += 1;
+    else if (parsedCount === 0)
+      throw new NoRecording(`${name} line ${number}: ${explainMissingHeader(text, beginning)}`);
+    else if (!isIncomplete) throw new Error(`${name} line ${number}: not JSON: ${lineCure}`);
+    return value;
+  };
+  try {
+    for await (const { texts, isUnended } of linesOf(textOf(bytes), maxLineLength))
+      for (const text of texts) {
+        const value = parseLine(text, isUnended);
+        if (value !== undefined) yield { number, value };
+      }
+  } catch (error) {
+    if (error instanceof InputError && error.fault === 'cut' && parsedCount > 0) return onTruncated?.();
+    if (!(error instanceof InputError || 'code' in (error as Error))) throw error;
+    throw unreadable(name, error);
+  }
+}
+
+export const unreadable = (name: string, cause: unknown): Error =>
+  new Error(`cannot read the recording ${name}: ${whyUnread(cause)}`, { cause });
+
+export const lineCure = 'it was edited or damaged: use the unmodified recording, or delete this line';
+
+function tryParseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+function explainMissingHeader(line: string, beginning: Buffer): string {
+  if (line.trim() === '[') return asArray;
+  if (line.trim() === '{' && beginning.includes('etcdoc/recording/'))
+    return 'its JSON spans several lines: compact it with jq -c . FILE > NEW';
+  if (/^(?:etcd|go|process)_\w+[{ ]/.test(line))
+    return 'not an etcdoc recording, but a /metrics page: create a recording with etcdoc record FILE';
+  return 'not JSON, so not an etcdoc recording';
+}
+
+export const asArray = "it is a JSON array, but a recording has one object per line: jq -c '.[]' FILE > NEW";

@@ -33,7 +33,7 @@ const status = z.object({
 const clock = z.object({ offsetSeconds: seconds, errorSeconds: seconds } satisfies FieldsOf<samples.ClockSample>);
 const relay = z.object({ from: text, everySeconds: seconds.positive() } satisfies FieldsOf<samples.Relay>);
 
-/** In the place of the series there are their numbers and the id of the shape, which holds their keys. */
+/** A recording stores the values of the series, and the ID of the shape that has their keys. */
 type RecordedMetrics = Omit<samples.MetricsSample, 'set'> & {
   readonly shape: number;
   readonly values: readonly number[];
@@ -109,7 +109,6 @@ const reservation = z.object({
 
 const unasked = z.object({ id: text, name: text, learner: z.boolean() } satisfies FieldsOf<samples.UnaskedMember>);
 
-/** A sample as a line of a recording has it. */
 export const recordedSample = z.object({
   at: time,
   mono: time,
@@ -130,10 +129,9 @@ export const recordedSample = z.object({
   marks: z.array(mark).optional(),
 } satisfies FieldsOf<samples.ClusterSample>);
 
-/** What the first line of a recording says it is. */
 export const recordingFormat = 'etcdoc/recording/v1';
 
-/** The first line: the format, and when the file was begun (ms since epoch). The files of one recording have the same `run`; `part` counts them from 1. */
+/** The first line of a file. The files of one recording share `run`, and `part` numbers them from 1. */
 export const headerLine = z.object({
   etcdoc: z.literal(recordingFormat),
   startedAt: time,
@@ -143,60 +141,66 @@ export const headerLine = z.object({
 
 export type Header = z.infer<typeof headerLine>;
 
-/** Name and labels of a series. A key that is too long is refused: if it was cut, it would name another series. */
+/** The name and labels of a series. A long key is rejected, because truncating it would name another series. */
 export const seriesKey = z.string().max(longestText);
 
-/** Each other line: the keys of a shape, once, before the first sample that names it; or a sample. */
+/** Every later line is a sample or a shape. A shape is written once, before the first sample that uses it. */
 export const bodyLine = z.union([
   z.object({ sample: recordedSample }),
   z.object({ shape, keys: z.array(seriesKey).max(200_000) }),
 ]);
 
-/** What is only read: also the lists in it. */
 type DeepReadonly<T> = T extends object ? { readonly [Name in keyof T]: DeepReadonly<T[Name]> } : T;
 
-/** A sample as JSON can hold it: 64-bit numbers as decimal strings, the series as numbers. `shapeId` gives the id of their keys. */
+/** Converts a sample for JSON: 64-bit integers become decimal strings, and series keys become a shape ID. */
 export function toRecorded(
   sample: samples.ClusterSample,
   shapeId: (set: MetricSet) => number,
 ): DeepReadonly<z.input<typeof recordedSample>> {
   return {
     ...sample,
-    members: sample.members.map((one) => ({
-      ...one,
-      status: one.status && { ...one.status, ...decimals(one.status) },
-      metrics: one.metrics && toRecordedMetrics(one.metrics, shapeId),
+    members: sample.members.map((entry) => ({
+      ...entry,
+      status: entry.status && { ...entry.status, ...stringifyCounters(entry.status) },
+      metrics: entry.metrics && toRecordedMetrics(entry.metrics, shapeId),
     })),
-    endpoints: sample.endpoints.map(({ cluster, ...one }) => ({
-      ...one,
+    endpoints: sample.endpoints.map(({ cluster, ...entry }) => ({
+      ...entry,
       cluster: cluster && { ...cluster, revision: cluster.revision?.toString() },
     })),
   };
 }
 
 function toRecordedMetrics({ set, ...rest }: samples.MetricsSample, shapeId: (set: MetricSet) => number) {
-  return { ...rest, shape: shapeId(set), values: Array.from(set.values, (one) => (Number.isNaN(one) ? null : one)) };
+  return {
+    ...rest,
+    shape: shapeId(set),
+    values: Array.from(set.values, (value) => (Number.isNaN(value) ? null : value)),
+  };
 }
 
-/** The sample that was recorded. `setOf` finds the keys of the series, and throws when they do not fit the numbers. */
+/** `toMetricSet` looks up the keys of the shape, and throws if they do not match the values. */
 export function fromRecorded(
   recorded: z.output<typeof recordedSample>,
-  setOf: (shape: number, values: Float64Array) => MetricSet,
+  toMetricSet: (shape: number, values: Float64Array) => MetricSet,
 ): samples.ClusterSample {
   const members = recorded.members.map(
-    (one): samples.MemberSample => ({ ...one, metrics: one.metrics && fromRecordedMetrics(one.metrics, setOf) }),
+    (entry): samples.MemberSample => ({
+      ...entry,
+      metrics: entry.metrics && fromRecordedMetrics(entry.metrics, toMetricSet),
+    }),
   );
   return { ...recorded, members };
 }
 
 function fromRecordedMetrics(
   { shape, values, ...rest }: z.infer<typeof metrics>,
-  setOf: Parameters<typeof fromRecorded>[1],
+  toMetricSet: Parameters<typeof fromRecorded>[1],
 ): samples.MetricsSample {
-  return { ...rest, set: setOf(shape, values) };
+  return { ...rest, set: toMetricSet(shape, values) };
 }
 
-function decimals({ term, raftIndex, appliedIndex, revision }: samples.StatusSample) {
+function stringifyCounters({ term, raftIndex, appliedIndex, revision }: samples.StatusSample) {
   return {
     term: String(term),
     raftIndex: String(raftIndex),

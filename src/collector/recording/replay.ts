@@ -3,15 +3,15 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { readSamples } from './read-samples.ts';
 
 export type ReplayOptions = {
-  /** Where to begin, in ms since epoch. The samples before it come at once, to fill the history. */
+  /** Where to start, in ms since epoch. Earlier samples are delivered immediately, to fill the history. */
   readonly at?: number | undefined;
   /** Called when the samples before `at` have all been delivered. */
   readonly onReached?: (() => void) | undefined;
-  /** A multiple of real time (1). 0 pauses, Infinity gives everything at once. */
+  /** A multiple of real time, 1 by default. 0 pauses, and Infinity never waits. */
   readonly speed?: number | undefined;
 };
 
-/** Replays a recording as a source that can be iterated once. Iterating throws one sentence with the line number when the file is no recording. */
+/** A source that can be iterated once. Iterating throws, with the line number, if the recording is invalid. */
 export function createReplay(path: string, options: ReplayOptions = {}) {
   let speed = options.speed ?? 1;
   let closed = false;
@@ -20,34 +20,36 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
 
   /** Waits for `gapMs` of the recording's time. The speed may change during the wait. */
   const waitFor = async (gapMs: number) => {
-    let left = Math.min(gapMs, longestGapMs);
-    while (left > 0 && !closed && Number.isFinite(speed)) {
-      const running = speed;
+    let leftMs = Math.min(gapMs, maxGapMs);
+    while (leftMs > 0 && !closed && Number.isFinite(speed)) {
+      const currentSpeed = speed;
       const started = performance.now();
       waiting = new AbortController();
-      await pause(running > 0 ? left / running : idleMs, undefined, { signal: waiting.signal }).catch(() => undefined);
-      left -= (performance.now() - started) * running;
+      await pause(currentSpeed > 0 ? leftMs / currentSpeed : idleMs, undefined, { signal: waiting.signal }).catch(
+        () => undefined,
+      );
+      leftMs -= (performance.now() - started) * currentSpeed;
     }
   };
 
   async function* samples(): AsyncGenerator<ClusterSample, void> {
-    let before: ClusterSample | undefined;
+    let previous: ClusterSample | undefined;
     let isSeeking = true;
     for await (const sample of readSamples(path)) {
       if (sample.at >= (options.at ?? Number.NEGATIVE_INFINITY)) {
         if (isSeeking) options.onReached?.();
         isSeeking = false;
-        if (before !== undefined) await waitFor(sample.mono - before.mono);
+        if (previous !== undefined) await waitFor(sample.mono - previous.mono);
       }
       if (closed) return;
       yield sample;
-      before = sample;
+      previous = sample;
     }
   }
 
   return {
-    setSpeed: (changed: number) => {
-      speed = changed;
+    setSpeed: (newSpeed: number) => {
+      speed = newSpeed;
       wake();
     },
     close: () => {
@@ -61,5 +63,5 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
 /** How often a paused replay wakes up. */
 const idleMs = 60_000;
 
-/** A longer gap, as of a machine that was suspended, is cut to this. */
-const longestGapMs = 60_000;
+/** Caps long gaps, such as from a suspended machine. */
+const maxGapMs = 60_000;

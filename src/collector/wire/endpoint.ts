@@ -1,6 +1,6 @@
 import { EtcdError } from './etcd-error.ts';
 
-/** The URL of an endpoint that a person or a member list gives. Throws an EtcdError that says what is wrong with it. */
+/** Defaults to http and strips credentials. Throws an EtcdError if the endpoint is invalid. */
 export function parseEndpoint(text: string): URL {
   if (/^unixs?:/.test(text))
     throw new EtcdError('other', `${text}: unix sockets are not supported, use an http(s) URL`);
@@ -20,16 +20,16 @@ export function endpointKey(text: string): string {
   return URL.parse(text)?.origin ?? text;
 }
 
-/** Scheme, host and path of a URL. A user, a password and a query may be secrets, and are never shown or stored. */
+/** Drops the user, password and query, which can be secrets and must never be shown or stored. */
 export const urlWithoutSecrets = ({ origin, pathname }: URL): string => `${origin}${pathname}`;
 
-/** The URLs by their text without secrets. Where two have the same text, the second gets a number: `#2`. */
+/** Duplicate keys get a suffix such as `#2`. */
 export function byUrlWithoutSecrets(urls: readonly string[]): ReadonlyMap<string, URL> {
-  const found = new Map<string, URL>();
+  const index = new Map<string, URL>();
   for (const text of urls) {
     const url = new URL(text);
-    const plain = urlWithoutSecrets(url);
-    found.set(found.has(plain) ? `${plain}#${found.size + 1}` : plain, url);
+    const redacted = urlWithoutSecrets(url);
+    index.set(index.has(redacted) ? `${redacted}#${index.size + 1}` : redacted, url);
   }
-  return found;
+  return index;
 }

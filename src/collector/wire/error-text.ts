@@ -7,71 +7,71 @@ import type { TlsMaterial } from './tls-store.ts';
 export type FailureContext = {
   readonly url: URL;
   readonly tls: TlsMaterial | undefined;
-  /** Whether the server had sent anything. If it closes without a word, the scheme is often wrong. */
+  /** Whether the server sent anything. If it closes without sending, the scheme is often wrong. */
   readonly spoke?: boolean | undefined;
-  /** Whether it agreed to no HTTP/1.1 in the TLS handshake, as a port for gRPC alone does. */
+  /** Whether ALPN did not select HTTP/1.1, as on a gRPC-only port. */
   readonly withoutHttp?: boolean | undefined;
 };
 
-const metricsElsewhere = 'its metrics are usually on port 2381 or 2382 (--metrics-urls)';
+const metricsPortHint = 'its metrics are usually on port 2381 or 2382 (--metrics-urls)';
 
-/** A failure of a socket, of TLS or of HTTP as one sentence that says what to do. */
+/** Converts a socket, TLS or HTTP failure to an error whose message says what to do. */
 export function explainFailure(error: unknown, context: FailureContext): EtcdError {
   if (error instanceof EtcdError) return error;
-  const { code, message, data } = rootCause(error);
+  const { code, message, data } = findRootCause(error);
   const { url } = context;
-  const say = (kind: EtcdError['kind'], text: string, errorCode?: ErrorCode) =>
+  const toError = (kind: EtcdError['kind'], text: string, errorCode?: ErrorCode) =>
     new EtcdError(kind, text, { cause: error, code: errorCode });
-  const refused = refusedCertificate(code, message, context.tls);
-  if (refused !== undefined) return say('tls', refused.message, refused.errorCode);
-  const where = url.host;
+  const rejection = refusedCertificate(code, message, context.tls);
+  if (rejection !== undefined) return toError('tls', rejection.message, rejection.errorCode);
+  const host = url.host;
   if (/WRONG_VERSION_NUMBER|wrong version number|PACKET_LENGTH_TOO_LONG|HTTP_REQUEST/.test(`${code} ${message}`)) {
-    return say('tls', `${where} does not speak TLS: try http://${where}`, 'not-tls');
+    return toError('tls', `${host} does not speak TLS: try http://${host}`, 'not-tls');
   }
   switch (code) {
     case 'ECONNREFUSED':
-      return say('refused', `connection refused (nothing is listening on ${where})`, 'port-closed');
+      return toError('refused', `connection refused (nothing is listening on ${host})`, 'port-closed');
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_FAIL':
     case 'EAI_NODATA':
-      return say('dns', `${url.hostname} does not resolve (${code})`);
+      return toError('dns', `${url.hostname} does not resolve (${code})`);
     case 'ETIMEOUT':
-      return say('dns', `${url.hostname} does not resolve: no name server responds`);
+      return toError('dns', `${url.hostname} does not resolve: no name server responds`);
     case 'EHOSTUNREACH':
     case 'ENETUNREACH':
     case 'EHOSTDOWN':
     case 'ENETDOWN':
     case 'EADDRNOTAVAIL':
-      return say('refused', `no route to ${where} (${code})`, 'no-route');
+      return toError('refused', `no route to ${host} (${code})`, 'no-route');
     case 'ETIMEDOUT':
-      return say('timeout', `connection to ${where} timed out`);
+      return toError('timeout', `connection to ${host} timed out`);
     case 'EACCES':
     case 'EPERM':
-      return say('refused', `connecting to ${where} is not permitted from this host (${code})`, 'connect-forbidden');
+      return toError('refused', `connecting to ${host} is not permitted from this host (${code})`, 'connect-forbidden');
     case 'EMFILE':
     case 'ENFILE':
-      return say('local', `etcdoc has run out of file descriptors (${code}): raise ulimit -n`);
+      return toError('local', `etcdoc has run out of file descriptors (${code}): raise ulimit -n`);
     case 'HPE_HEADER_OVERFLOW':
     case 'UND_ERR_HEADERS_OVERFLOW':
-      return say('too-large', `${where} sent more than 16 KiB of HTTP headers`);
+      return toError('too-large', `${host} sent more than 16 KiB of HTTP headers`);
     case 'ECONNRESET':
     case 'EPIPE':
     case 'ECONNABORTED':
     case 'UND_ERR_SOCKET':
     case 'ERR_SOCKET_CLOSED':
       if (context.withoutHttp !== true) return createClosedError(context, error);
-      return say('reset', `${describeClosed(url)}, like a gRPC-only port: ${metricsElsewhere}`);
+      return toError('reset', `${describeClosed(url)}, like a gRPC-only port: ${metricsPortHint}`);
   }
   if (isHttp2(data)) {
-    return say('http', `${where} speaks only gRPC, not HTTP/1: ${metricsElsewhere}`);
+    return toError('http', `${host} speaks only gRPC, not HTTP/1: ${metricsPortHint}`);
   }
-  if (/does not match the HTTP/.test(message)) return say('http', `${where} does not speak HTTP`);
+  if (/does not match the HTTP/.test(message)) return toError('http', `${host} does not speak HTTP`);
   if (code.startsWith('HPE_') || code.startsWith('UND_ERR_RES')) {
-    return say('http', `${where} sent a malformed or incomplete HTTP response (${message})`);
+    return toError('http', `${host} sent a malformed or incomplete HTTP response (${message})`);
   }
-  if (/SSL|TLS|EPROTO|OSSL/.test(code)) return say('tls', `the TLS handshake with ${where} failed: ${message}`);
-  return say('other', `${where}: ${message}`);
+  if (/SSL|TLS|EPROTO|OSSL/.test(code)) return toError('tls', `the TLS handshake with ${host} failed: ${message}`);
+  return toError('other', `${host}: ${message}`);
 }
 
 /** A server that speaks only HTTP/2 answers any request with a SETTINGS frame (type 4). */
@@ -88,8 +88,8 @@ export function createClosedError({ url, spoke }: FailureContext, cause: unknown
   return new EtcdError('reset', text, { cause, code: 'maybe-tls' });
 }
 
-/** The innermost error that has a code. Where several addresses failed, it is that of the first. */
-function rootCause(error: unknown): { code: string; message: string; data: string } {
+/** Returns the innermost error that has a code. If several addresses failed, the first one counts. */
+function findRootCause(error: unknown): { code: string; message: string; data: string } {
   let found = { code: '', message: errorMessage(error), data: '' };
   let next: unknown = error;
   for (let depth = 0; depth < 8 && next instanceof Error; depth += 1) {

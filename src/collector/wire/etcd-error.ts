@@ -25,14 +25,25 @@ export class EtcdError extends Error {
   }
 }
 
-/** Converts an error to the form that samples store. */
 export function sampleError(error: unknown): SampleError {
   if (!(error instanceof EtcdError)) return { kind: 'other', text: shorten(errorMessage(error)) };
   return { kind: error.kind, ...(error.errorCode && { code: error.errorCode }), text: error.message };
 }
 
-/** The errors of a deadline; `late` is the text for when its time is over. */
-export const deadlineErrors = (late: string): DeadlineErrors => ({
-  late: () => new EtcdError('timeout', late),
+export const deadlineErrors = (timeoutMessage: string): DeadlineErrors => ({
+  late: () => new EtcdError('timeout', timeoutMessage),
   stopped: () => new EtcdError('other', 'stopped'),
 });
+
+const maxAttempts = 3;
+
+/** A load balancer closes the connection without a response if it picked a member that is down. */
+export async function againWhenClosed<T>(request: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await request();
+    } catch (error) {
+      if (attempt === maxAttempts || !(error instanceof EtcdError && error.kind === 'reset')) throw error;
+    }
+  }
+}

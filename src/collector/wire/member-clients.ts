@@ -13,71 +13,71 @@ import { createWritingClient } from './grpc/writing-client.ts';
 import { memberAddressesOf } from './member-addresses.ts';
 import { openTlsStore } from './tls-store.ts';
 
-/** Clients of members: the same one each time, opened when it is first wanted. What is about a member goes to that member or fails. */
+/** One lazily opened client per member. A member-specific call reaches that member or fails. */
 export type MemberClients = ReturnType<typeof createMemberClients>;
 
 type KnownMembers = Pick<ClusterView, 'members' | 'clusterId'>;
 
-/** What the clients of a connection share. */
 export const clientContextOf = (connection: Connection): ClientContext => ({
   dialTimeoutMs: connection.dialTimeoutMs,
   tls: openTlsStore(connection.tls),
   tokens: createTokens(connection.user, passwordRuleFor(connection)),
 });
 
-export function createMemberClients(first: KnownMembers, connection: Connection) {
-  let view = first;
+export function createMemberClients(initialView: KnownMembers, connection: Connection) {
+  let view = initialView;
   const context = clientContextOf(connection);
-  const open: { readonly close: () => void }[] = [];
+  const openClients: { readonly close: () => void }[] = [];
   const perMember = <Client extends { readonly close: () => void }>(
     create: (endpoint: string, context: MemberContext) => Client,
   ) => {
-    const known = new Map<string, Client>();
-    const opened = (memberId: string): Client => {
-      let seen: { readonly in: KnownMembers; readonly member: MeantMember } | undefined;
+    const clients = new Map<string, Client>();
+    const openClient = (memberId: string): Client => {
+      let cached: { readonly view: KnownMembers; readonly member: MeantMember } | undefined;
       const member = () => {
-        if (seen?.in !== view) seen = { in: view, member: memberIn(view, memberId, connection) };
-        return seen.member;
+        if (cached?.view !== view) cached = { view, member: toTargetMember(view, memberId, connection) };
+        return cached.member;
       };
-      const client = create(endpointIn(view, memberId), { ...context, member });
-      open.push(client);
+      const client = create(requireEndpoint(view, memberId), { ...context, member });
+      openClients.push(client);
       return client;
     };
-    return (memberId: string) => getOrCreate(known, memberId, () => opened(memberId));
+    return (memberId: string) => getOrCreate(clients, memberId, () => openClient(memberId));
   };
   return {
     client: perMember(createEtcdClient),
-    /** For the calls that write. */
     writer: perMember(createWritingClient),
-    /** Takes a newer view: it may have other members, and other addresses of the same ones. */
+    /** A newer view can have different members or addresses. */
     see(newer: KnownMembers) {
       view = newer;
     },
     close() {
-      for (const client of open) client.close();
+      for (const client of openClients) client.close();
     },
   };
 }
 
-function memberIn(view: KnownMembers, id: string, { endpoints: given, commandTimeoutMs }: Connection): MeantMember {
-  const endpoint = endpointIn(view, id);
+function toTargetMember(view: KnownMembers, id: string, { endpoints, commandTimeoutMs }: Connection): MeantMember {
+  const endpoint = requireEndpoint(view, id);
   const { members, clusterId } = view;
   const owners = new Map(members.map((member) => [endpointKey(member.sample.endpoint), member.id]));
-  const known = { given, owners, ids: new Set(owners.values()) };
+  const known = { given: endpoints, owners, ids: new Set(owners.values()) };
   const sample = members.find((member) => member.id === id)?.sample;
-  // A given endpoint of which no member is known may be its own address, when it answered at another one last.
-  const unowned = given.filter((address) => !owners.has(endpointKey(address)));
-  const all = [endpoint, ...(sample === undefined ? [] : memberAddressesOf(sample, known)), ...unowned];
+  // A configured endpoint without a known member can also belong to this one.
+  const unowned = endpoints.filter((address) => !owners.has(endpointKey(address)));
+  const urls = [endpoint, ...(sample === undefined ? [] : memberAddressesOf(sample, known)), ...unowned];
   return {
     id,
     clusterId,
-    addresses: all.filter((url, at) => all.findIndex((other) => endpointKey(other) === endpointKey(url)) === at),
+    addresses: urls.filter(
+      (url, index) => urls.findIndex((other) => endpointKey(other) === endpointKey(url)) === index,
+    ),
     nameOf: (other) => members.find((member) => member.id === other)?.label ?? `the unknown member ${other}`,
     withinMs: commandTimeoutMs,
   };
 }
 
-function endpointIn({ members }: Pick<ClusterView, 'members'>, memberId: string): string {
+function requireEndpoint({ members }: Pick<ClusterView, 'members'>, memberId: string): string {
   const member = members.find(({ id }) => id === memberId);
   if (!member) throw new Error(`member ${memberId} is not in the view`);
   const endpoint = endpointOf(member);

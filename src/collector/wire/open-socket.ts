@@ -11,7 +11,7 @@ import type { TlsMaterial } from './tls-store.ts';
 
 type OpenSocketOptions = {
   readonly tls: TlsMaterial;
-  /** For the lookup of the name, TCP and TLS together. */
+  /** Covers DNS, TCP and TLS together. */
   readonly timeoutMs: number;
   readonly protocol: 'h2' | 'http/1.1';
   readonly signal: AbortSignal;
@@ -19,24 +19,24 @@ type OpenSocketOptions = {
   readonly onDial?: ((isDialing: boolean) => void) | undefined;
 };
 
-/** An open connection, with the certificate of the server where it uses TLS. */
 type OpenedSocket = { readonly socket: Socket; readonly certificate: X509Certificate | undefined };
 
-/** Opens a connection to the host of `url`; for https the server's certificate is checked. Rejects with an EtcdError. Uses no proxy. */
+/** Connects without a proxy, and verifies the server's certificate for https. Rejects with an EtcdError. */
 export function openSocket(url: URL, options: OpenSocketOptions): Promise<OpenedSocket> {
   const { tls, timeoutMs, protocol, signal, onDial } = options;
   onDial?.(true);
   return new Promise((resolve, reject) => {
     const host = withoutBrackets(url.hostname);
     const target = { host, port: portOf(url), lookup: lookUpWithin(timeoutMs) };
-    const socket = url.protocol === 'https:' ? secure(target, tls, protocol) : connectTcp({ ...target, noDelay: true });
+    const socket =
+      url.protocol === 'https:' ? openTlsSocket(target, tls, protocol) : connectTcp({ ...target, noDelay: true });
     let connected = false;
     const { deadline, done } = startDeadline(timeoutMs, signal, {
       late: () => {
-        const what = connected
+        const problem = connected
           ? 'accepts connections but did not complete the TLS handshake'
           : 'did not accept a connection';
-        return new EtcdError('timeout', `${url.host} ${what} within ${timeoutMs} ms`, {
+        return new EtcdError('timeout', `${url.host} ${problem} within ${timeoutMs} ms`, {
           code: connected ? undefined : 'connect-timeout',
         });
       },
@@ -50,17 +50,17 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     };
     const fail = (error: unknown) => {
       settle();
-      // It may still emit an error, which would end the process if nobody listened.
+      // The socket can still emit an error, which would crash the process without a listener.
       socket.on('error', () => undefined);
       socket.destroy();
       reject(explainFailure(error, { url, tls }));
     };
-    const onClose = () => fail(new EtcdError('reset', closedEarly(url)));
+    const onClose = () => fail(new EtcdError('reset', describeEarlyClose(url)));
     const onError = (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? onClose() : fail(error));
     const onReady = () => {
       const certificate = 'getPeerX509Certificate' in socket ? socket.getPeerX509Certificate() : undefined;
-      const refusal = refuse(socket, url, certificate, tls);
-      if (refusal !== undefined) return fail(refusal);
+      const rejection = verifyServer(socket, url, certificate, tls);
+      if (rejection !== undefined) return fail(rejection);
       settle();
       resolve({ socket, certificate });
     };
@@ -78,32 +78,32 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
 
 type Target = { readonly host: string; readonly port: number; readonly lookup: LookupFunction };
 
-function secure(target: Target, tls: TlsMaterial, protocol: string): TLSSocket {
+function openTlsSocket(target: Target, tls: TlsMaterial, protocol: string): TLSSocket {
   const socket = connectTls({
     ...target,
     ...(isIP(target.host) === 0 ? { servername: target.host } : {}),
     ...(tls.context === undefined ? {} : { secureContext: tls.context }),
     ALPNProtocols: [protocol],
-    // `refuse` checks the certificate before a byte is sent: after a refusal by Node itself the error could not describe it.
+    // `verifyServer` checks the certificate before any data is sent. Node's own rejection would not expose it.
     rejectUnauthorized: false,
   });
   socket.setNoDelay(true);
   return socket;
 }
 
-function refuse(
+function verifyServer(
   socket: Socket | TLSSocket,
   url: URL,
   certificate: X509Certificate | undefined,
   tls: TlsMaterial,
 ): EtcdError | undefined {
   if (!('authorized' in socket) || socket.authorized || tls.files.insecureSkipVerify) return undefined;
-  const why: unknown = socket.authorizationError;
-  const code = why instanceof Error ? ((why as NodeJS.ErrnoException).code ?? why.message) : String(why);
+  const reason: unknown = socket.authorizationError;
+  const code = reason instanceof Error ? ((reason as NodeJS.ErrnoException).code ?? reason.message) : String(reason);
   return rejectedServer(code, url.host, certificate, tls);
 }
 
-function closedEarly(url: URL): string {
+function describeEarlyClose(url: URL): string {
   if (url.protocol === 'http:') return `${url.host} closed the connection immediately`;
   return `${url.host} closed the connection during the TLS handshake; if it does not use TLS, try http://${url.host}`;
 }

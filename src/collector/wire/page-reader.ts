@@ -11,31 +11,30 @@ import type { TlsStore } from './tls-store.ts';
 /** Reads pages over connections that stay open between reads. */
 export type PageReader = ReturnType<typeof createPageReader>;
 
-/** A page, how many seconds it took, and when all of it had arrived (`mono`, monotonic ms). */
+/** `seconds` is the duration of the request, and `mono` is its completion time in monotonic ms. */
 export type FetchedPage = {
   readonly body: Buffer;
   readonly seconds: number;
   readonly mono: number;
-  /** The clock of the host that answered, from the Date header. */
+  /** The server's clock, from the Date header. */
   readonly clock?: ClockSample | undefined;
 };
 
 export type PageReaderOptions = {
   readonly tls: TlsStore;
   readonly dialTimeoutMs: number;
-  /** What errors call the page: `metrics page`. */
+  /** The page's name in errors, such as `metrics page`. */
   readonly what: string;
   readonly maxMiB: number;
-  /** The headers of each request. When it throws, the read fails with that error. */
+  /** Called for each request. If it throws, the read fails with that error. */
   readonly headers: () => Readonly<Record<string, string>>;
-  /** Stops every read. */
   readonly signal: AbortSignal;
 };
 
-/** A reader that follows no redirects, uses no proxy, takes no compressed page and none above `maxMiB`. */
+/** Follows no redirects, uses no proxy, and rejects pages that are compressed or larger than `maxMiB`. */
 export function createPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: PageReaderOptions) {
   const { what, maxMiB, headers } = options;
-  const withoutHttp = new Set<string>();
+  const grpcOnlyHosts = new Set<string>();
   const connect: OpenSocket = (url, done) => {
     openSocket(url, {
       tls: tls.current(),
@@ -44,10 +43,10 @@ export function createPageReader({ tls, dialTimeoutMs, signal: stop, ...options 
       signal: connecting.signal,
     }).then(
       ({ socket }) => {
-        // After a TLS alert the socket emits an error and then ends normally: undici would report only the end.
+        // After a TLS alert the socket emits an error and then ends normally. undici would report only the end.
         socket.once('error', (error) => socket.destroy(error));
-        if ('alpnProtocol' in socket && socket.alpnProtocol === false) withoutHttp.add(url.host);
-        else withoutHttp.delete(url.host);
+        if ('alpnProtocol' in socket && socket.alpnProtocol === false) grpcOnlyHosts.add(url.host);
+        else grpcOnlyHosts.delete(url.host);
         done(null, socket);
       },
       (error: Error) => done(error, null),
@@ -55,65 +54,69 @@ export function createPageReader({ tls, dialTimeoutMs, signal: stop, ...options 
   };
   let agent: Promise<PageAgent> | undefined;
   let connecting = new AbortController();
-  const load = async () => (await import('./page-agent.ts')).openPageAgent(connect);
+  const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
 
-  const fetchPage = async (url: URL, signal: AbortSignal, over: Promise<PageAgent>, onHead: () => void) => {
-    const asked = headers();
-    const { get } = await over;
-    const askedAt = Date.now();
-    let answeredAt = askedAt;
+  const fetchPage = async (url: URL, signal: AbortSignal, via: Promise<PageAgent>, onHead: () => void) => {
+    const requestHeaders = headers();
+    const { get } = await via;
+    const sentAt = Date.now();
+    let receivedAt = sentAt;
     const accept: PageRequest['accept'] = (head, bytes) => {
       if (bytes === 0) {
         onHead();
-        answeredAt = Date.now();
-        rejectHead(head, url);
+        receivedAt = Date.now();
+        validateHead(head, url);
       } else if (bytes > maxMiB * 1024 * 1024) {
         throw new EtcdError('too-large', `the ${what} of ${url.host} is larger than ${maxMiB} MiB`);
       }
     };
-    const { head, body } = await get(url, { headers: asked, signal, accept });
-    return { body, clock: clockOf(head.headers.date, askedAt, answeredAt) };
+    const { head, body } = await get(url, { headers: requestHeaders, signal, accept });
+    return { body, clock: clockOf(head.headers.date, sentAt, receivedAt) };
   };
 
-  const fetchFrom = (url: URL, signal: AbortSignal, deadlineMs: number) => {
-    let isAnswering = false;
+  const fetchHedged = (url: URL, signal: AbortSignal, deadlineMs: number) => {
+    let isResponding = false;
     const onHead = () => {
-      isAnswering = true;
+      isResponding = true;
     };
-    const silent = new AbortController();
-    const ask = () => {
-      agent ??= load();
-      return fetchPage(url, AbortSignal.any([signal, silent.signal]), agent, onHead);
+    const stalled = new AbortController();
+    const send = () => {
+      agent ??= loadAgent();
+      return fetchPage(url, AbortSignal.any([signal, stalled.signal]), agent, onHead);
     };
-    const askAnew = (_: number, ended: AbortSignal) => {
-      const second = load();
-      ended.addEventListener('abort', () => void second.then((one) => one.destroy()));
+    const sendHedge = (_: number, ended: AbortSignal) => {
+      const second = loadAgent();
+      ended.addEventListener('abort', () => void second.then((hedgeAgent) => hedgeAgent.destroy()));
       return fetchPage(url, signal, second, onHead);
     };
-    return overTwoConnections({ ask, askAnew, dropSilent: () => silent.abort() }, deadlineMs, () => isAnswering);
+    return overTwoConnections(
+      { ask: send, askAnew: sendHedge, dropSilent: () => stalled.abort() },
+      deadlineMs,
+      () => isResponding,
+    );
   };
 
   return {
-    /** The page at `url`, whole within `deadlineMs`. Rejects with an EtcdError. */
+    /** The deadline covers the whole response. Rejects with an EtcdError. */
     read: async (url: URL, deadlineMs: number) => {
       const started = performance.now();
-      const late = `${url.host} did not send a complete ${what} within ${deadlineMs} ms`;
-      const { deadline, done } = startDeadline(deadlineMs, stop, deadlineErrors(late));
+      const timeoutMessage = `${url.host} did not send a complete ${what} within ${deadlineMs} ms`;
+      const { deadline, done } = startDeadline(deadlineMs, stop, deadlineErrors(timeoutMessage));
       try {
         deadline.throwIfAborted();
         // A request that still waits for its connection ignores the signal.
-        const { body, clock } = await untilAborted(deadline, fetchFrom(url, deadline, deadlineMs));
+        const { body, clock } = await untilAborted(deadline, fetchHedged(url, deadline, deadlineMs));
         const mono = performance.now();
         const seconds = (mono - started) / 1000;
         return { body, seconds, mono, ...(clock && { clock }) };
       } catch (error) {
         if (deadline.aborted) throw deadline.reason;
-        throw explainFailure(error, { url, tls: tls.current(), withoutHttp: withoutHttp.has(url.host) });
+        throw explainFailure(error, { url, tls: tls.current(), withoutHttp: grpcOnlyHosts.has(url.host) });
       } finally {
         done();
       }
     },
-    /** Closes the connections. The next read opens a new one, with the TLS files as they are then. */
+    /** Closes the connections. The next read reconnects with the current TLS files. */
     drop: () => {
       connecting.abort();
       connecting = new AbortController();
@@ -123,10 +126,10 @@ export function createPageReader({ tls, dialTimeoutMs, signal: stop, ...options 
   };
 }
 
-function rejectHead({ statusCode, headers }: Head, url: URL): void {
+function validateHead({ statusCode, headers }: Head, url: URL): void {
   if (statusCode !== 200) {
     const kind = statusCode === 401 || statusCode === 403 ? 'auth' : 'http';
-    throw new EtcdError(kind, refusal(url, statusCode, headers.location));
+    throw new EtcdError(kind, describeHttpStatus(url, statusCode, headers.location));
   }
   const encoding = headers['content-encoding'];
   if (encoding !== undefined && encoding !== 'identity') {
@@ -134,21 +137,21 @@ function rejectHead({ statusCode, headers }: Head, url: URL): void {
   }
 }
 
-/** How far the clock in a Date header is from ours. The header has whole seconds, and was written between `askedAt` and `answeredAt` (wall ms). */
-export function clockOf(date: unknown, askedAt: number, answeredAt: number): ClockSample | undefined {
+/** The Date header has whole seconds, and was written between `sentAt` and `receivedAt` (wall clock ms). */
+export function clockOf(date: unknown, sentAt: number, receivedAt: number): ClockSample | undefined {
   const stated = typeof date === 'string' ? Date.parse(date) : Number.NaN;
-  if (Number.isNaN(stated) || answeredAt < askedAt) return undefined;
-  const [least, most] = [stated - answeredAt, stated + 1000 - askedAt];
-  return { offsetSeconds: (least + most) / 2000, errorSeconds: (most - least) / 2000 };
+  if (Number.isNaN(stated) || receivedAt < sentAt) return undefined;
+  const [minMs, maxMs] = [stated - receivedAt, stated + 1000 - sentAt];
+  return { offsetSeconds: (minMs + maxMs) / 2000, errorSeconds: (maxMs - minMs) / 2000 };
 }
 
-function refusal(url: URL, status: number, location: unknown): string {
-  const at = urlWithoutSecrets(url);
+function describeHttpStatus(url: URL, status: number, location: unknown): string {
+  const redacted = urlWithoutSecrets(url);
   if (status >= 300 && status < 400) {
-    // The target may contain the secrets of the URL that was asked.
+    // The target can contain secrets from the requested URL.
     const target = typeof location === 'string' ? URL.parse(location, url.href) : null;
-    return `${at} redirects (HTTP ${status}) to ${target === null ? 'nowhere' : urlWithoutSecrets(target)}, which is not followed`;
+    return `${redacted} redirects (HTTP ${status}) to ${target === null ? 'nowhere' : urlWithoutSecrets(target)}, which is not followed`;
   }
   const hint = status === 400 && url.protocol === 'http:' ? `; if it uses TLS, try https://${url.host}` : '';
-  return `${at} returned HTTP ${status}${hint}`;
+  return `${redacted} returned HTTP ${status}${hint}`;
 }

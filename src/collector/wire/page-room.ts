@@ -1,36 +1,33 @@
-/**
- * Memory for pages while they are read. Each poll brings a page of some hundred kilobytes from each member, and memory that is new each time
- * costs more than the copy into it: so whoever has read a page gives its memory back.
- */
-const free: ArrayBuffer[] = [];
+/** Each poll reads a few hundred kB per member, and allocating that costs more than filling it. */
+const pool: ArrayBuffer[] = [];
 
-/** As many as are read at once in a usual cluster. */
-const mostFree = 7;
-const usualBytes = 256 * 1024;
-/** What is larger than usual pages ever are is not kept. */
-const largestKept = 4 * 1024 * 1024;
+/** Enough for the concurrent reads of a typical cluster. */
+const maxPooled = 7;
+const initialBytes = 256 * 1024;
+const maxPooledBytes = 4 * 1024 * 1024;
 
 /** Collects the chunks of one page. */
 export function createPageRoom() {
-  let room = Buffer.from(free.pop() ?? new ArrayBuffer(usualBytes));
+  let buffer = Buffer.from(pool.pop() ?? new ArrayBuffer(initialBytes));
   let bytes = 0;
   return {
     add(chunk: Buffer): number {
-      if (bytes + chunk.length > room.length) {
+      if (bytes + chunk.length > buffer.length) {
         const larger = Buffer.from(new ArrayBuffer(2 * (bytes + chunk.length)));
-        room.copy(larger, 0, 0, bytes);
-        room = larger;
+        buffer.copy(larger, 0, 0, bytes);
+        buffer = larger;
       }
-      chunk.copy(room, bytes);
+      chunk.copy(buffer, bytes);
       bytes += chunk.length;
       return bytes;
     },
-    page: (): Buffer => room.subarray(0, bytes),
+    page: (): Buffer => buffer.subarray(0, bytes),
   };
 }
 
-/** Gives back the memory of a page that nobody reads any more. */
+/** Returns a page's memory to the pool. The page must not be read afterwards. */
 export function releasePage(page: Buffer): void {
   const { buffer } = page;
-  if (free.length < mostFree && buffer.byteLength <= largestKept && buffer instanceof ArrayBuffer) free.push(buffer);
+  if (pool.length < maxPooled && buffer.byteLength <= maxPooledBytes && buffer instanceof ArrayBuffer)
+    pool.push(buffer);
 }

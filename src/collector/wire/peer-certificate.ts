@@ -7,31 +7,31 @@ import { shorten, shortenAll } from '../../text/shorten.ts';
 import { listUsages } from './key-usage.ts';
 import { oneLine } from './tls-error-text.ts';
 
-/** What counts for etcd in the certificate that was shown at `url`; undefined where it cannot be read. `caFile` is that of --cacert. */
+/** Extracts the fields that matter to etcd. Returns undefined if the dates are unreadable. `caFile` is --cacert. */
 export function describeCertificate(
-  shown: X509Certificate,
+  cert: X509Certificate,
   url: URL,
   caFile: string | undefined,
 ): PeerCertificate | undefined {
   const host = withoutBrackets(url.hostname);
-  const [notBefore, notAfter] = [Date.parse(shown.validFrom), Date.parse(shown.validTo)];
+  const [notBefore, notAfter] = [Date.parse(cert.validFrom), Date.parse(cert.validTo)];
   if (Number.isNaN(notBefore + notAfter)) return undefined;
-  const names = [...(shown.subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g)];
+  const names = [...(cert.subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,]+)/g)];
   return {
-    subject: shorten(oneLine(shown.subject ?? '')),
-    issuer: shorten(oneLine(shown.issuer ?? '')),
+    subject: shorten(oneLine(cert.subject ?? '')),
+    issuer: shorten(oneLine(cert.issuer ?? '')),
     names: shortenAll(names.map(([, name = '']) => name)),
-    fitsHost: (isIP(host) === 0 ? shown.checkHost(host, { subject: 'never' }) : shown.checkIP(host)) !== undefined,
-    usages: listUsages(shown),
+    fitsHost: (isIP(host) === 0 ? cert.checkHost(host, { subject: 'never' }) : cert.checkIP(host)) !== undefined,
+    usages: listUsages(cert),
     notBefore,
     notAfter,
-    isOfOurCa: caFile === undefined ? undefined : isSignedBy(shown, caFile),
+    isOfOurCa: caFile === undefined ? undefined : isSignedBy(cert, caFile),
   };
 }
 
-function isSignedBy(shown: X509Certificate, caFile: string): boolean | undefined {
+function isSignedBy(cert: X509Certificate, caFile: string): boolean | undefined {
   try {
-    return readCertificates({ path: caFile }).all.some(({ publicKey }) => shown.verify(publicKey));
+    return readCertificates({ path: caFile }).all.some(({ publicKey }) => cert.verify(publicKey));
   } catch {
     return undefined;
   }

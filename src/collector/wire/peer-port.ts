@@ -1,20 +1,23 @@
-import type { KnownPeer, PeerPortSample } from '../../model/sample/peer-port-sample.ts';
+import type { X509Certificate } from 'node:crypto';
+import { connect as connectTcp, isIP } from 'node:net';
+import { connect as connectTls, type TLSSocket } from 'node:tls';
+import type { KnownPeer, PeerPortSample, PortState } from '../../model/sample/peer-port-sample.ts';
 import { mostMembers } from '../../model/sample/sample.ts';
 import { endsWithin } from '../../system/deadline.ts';
-import { portOf } from '../../text/host.ts';
+import { lookUpWithin } from '../../system/host-addresses.ts';
+import { portOf, withoutBrackets } from '../../text/host.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { describeCertificate } from './peer-certificate.ts';
-import { tryPort } from './try-port.ts';
 
 export type PeerPortOptions = {
   readonly timeoutMs: number;
-  /** For so long at least the client port has to be silent after the peer port has answered. */
+  /** Minimum wait for the client port after the peer port has responded. */
   readonly silenceMs: number;
   readonly caFile: string | undefined;
   readonly signal: AbortSignal;
 };
 
-/** What the peer port at `url` shows to anybody. */
+/** Reads what a peer port shows to an unauthenticated client. */
 export async function askPeerPort(url: URL, { timeoutMs, caFile, signal }: PeerPortOptions): Promise<PeerPortSample> {
   const { state, certificate, isClosed, text } = await tryPort(new URL('/members', url), timeoutMs, signal);
   return {
@@ -23,38 +26,38 @@ export async function askPeerPort(url: URL, { timeoutMs, caFile, signal }: PeerP
     state,
     certificate: certificate && describeCertificate(certificate, url, caFile),
     wantsCertificate: url.protocol === 'https:' && state === 'answers' ? isClosed && text === '' : undefined,
-    members: membersIn(text),
+    members: parseMembers(text),
   };
 }
 
 /**
- * The peer port of a member that gives no answer, and its client port beside it: one that is busy or waits for its disk still speaks HTTP and TLS
- * on both. Undefined where the client port takes no connection, or `ask` finds nothing.
+ * Probes both ports of an unresponsive member. One that is merely busy or waiting for its disk still speaks HTTP and
+ * TLS on both. Returns undefined if the client port accepts no connection, or `probePeer` finds nothing.
  */
 export async function askBothPorts(
   endpoint: URL,
-  ask: () => Promise<PeerPortSample | undefined>,
+  probePeer: () => Promise<PeerPortSample | undefined>,
   { timeoutMs, silenceMs, signal }: PeerPortOptions,
 ): Promise<PeerPortSample | undefined> {
-  const enough = new AbortController();
+  const done = new AbortController();
   const connected = Promise.withResolvers<boolean>();
-  const stop = AbortSignal.any([signal, enough.signal]);
+  const stop = AbortSignal.any([signal, done.signal]);
   const client = tryPort(new URL('/version', endpoint), 3 * timeoutMs, stop, () => connected.resolve(true));
   if (!(await Promise.race([connected.promise, client.then(() => false)]))) return undefined;
-  const began = performance.now();
-  const port = await ask();
+  const startedAt = performance.now();
+  const port = await probePeer();
   // A process that is short of CPU time is slow on both ports.
-  if (port?.state === 'answers') await endsWithin(client, Math.max(silenceMs, 2 * (performance.now() - began)));
-  enough.abort();
+  if (port?.state === 'answers') await endsWithin(client, Math.max(silenceMs, 2 * (performance.now() - startedAt)));
+  done.abort();
   return port && { ...port, clientState: (await client).state };
 }
 
-/** The port after that of an endpoint, where etcd's peers usually are; undefined unless what answers there is of etcd. */
+/** Probes the client port plus one, the conventional peer port. Returns undefined unless it looks like etcd. */
 export async function guessPeerPort(endpoint: URL, options: PeerPortOptions): Promise<PeerPortSample | undefined> {
   const url = URL.parse(`${endpoint.protocol}//${endpoint.hostname}:${portOf(endpoint) + 1}`);
   if (url === null) return undefined;
   let port = await askPeerPort(url, options);
-  // Clients may have TLS and peers none, or the other way round.
+  // The client port and the peer port can differ in whether they use TLS.
   if (port.state === 'closes' || (port.state === 'answers' && url.protocol === 'http:' && !isOfEtcd(port))) {
     const other = new URL(`${url.protocol === 'http:' ? 'https' : 'http'}://${url.hostname}:${portOf(url)}`);
     port = await askPeerPort(other, options);
@@ -62,28 +65,105 @@ export async function guessPeerPort(endpoint: URL, options: PeerPortOptions): Pr
   return isOfEtcd(port) ? port : undefined;
 }
 
-/** With TLS etcd tells a stranger nothing but its certificate: that has to be of the CA that we were given for etcd, or name etcd. */
+/** Over TLS an anonymous client sees only the certificate, which must be signed by our CA or mention etcd. */
 export const isOfEtcd = ({ members, certificate, wantsCertificate }: PeerPortSample): boolean =>
   members !== undefined ||
   (wantsCertificate === true &&
     certificate !== undefined &&
     (certificate.isOfOurCa === true || /etcd/i.test(`${certificate.subject} ${certificate.issuer}`)));
 
-/** The members in an answer to /members; undefined for any other text. */
-function membersIn(answer: string): readonly KnownPeer[] | undefined {
-  const bodyAt = answer.indexOf('\r\n\r\n');
-  if (bodyAt < 0 || !/^x-etcd-cluster-id:/im.test(answer.slice(0, bodyAt))) return undefined;
+/** Parses a raw HTTP response to /members. Returns undefined for anything else. */
+function parseMembers(response: string): readonly KnownPeer[] | undefined {
+  const bodyAt = response.indexOf('\r\n\r\n');
+  if (bodyAt < 0 || !/^x-etcd-cluster-id:/im.test(response.slice(0, bodyAt))) return undefined;
   try {
-    const listed: readonly Readonly<Record<string, unknown>>[] = JSON.parse(answer.slice(bodyAt));
+    const listed: readonly Readonly<Record<string, unknown>>[] = JSON.parse(response.slice(bodyAt));
     return listed.slice(0, mostMembers).map(({ name, peerURLs, clientURLs }) => ({
       name: typeof name === 'string' ? shorten(name) : '',
-      peerUrls: textsIn(peerURLs),
-      clientUrls: textsIn(clientURLs),
+      peerUrls: toStrings(peerURLs),
+      clientUrls: toStrings(clientURLs),
     }));
   } catch {
     return undefined;
   }
 }
 
-const textsIn = (list: unknown): string[] =>
-  Array.isArray(list) ? shortenAll(list.filter((one) => typeof one === 'string')) : [];
+const toStrings = (list: unknown): string[] =>
+  Array.isArray(list) ? shortenAll(list.filter((item) => typeof item === 'string')) : [];
+
+export type PortAnswer = {
+  readonly state: PortState;
+  readonly certificate?: X509Certificate | undefined;
+  /** Whether the server closed the connection. */
+  readonly isClosed?: boolean | undefined;
+  /** The raw HTTP response, including headers. Empty if there was none. */
+  readonly text: string;
+};
+
+/** A member list is far smaller. */
+const maxResponseBytes = 65_536;
+
+/**
+ * Requests one page over a new connection, and reports how far it got before it finished, timed out or was stopped.
+ * Never rejects. It sends no certificate or password, so it need not trust the server.
+ */
+export function tryPort(url: URL, timeoutMs: number, stop: AbortSignal, onConnect?: () => void): Promise<PortAnswer> {
+  if (stop.aborted) return Promise.resolve({ state: 'unreachable', text: '' });
+  return new Promise((resolve) => {
+    const host = withoutBrackets(url.hostname);
+    const target = { host, port: portOf(url), lookup: lookUpWithin(timeoutMs) };
+    const isSecure = url.protocol === 'https:';
+    const socket = isSecure
+      ? connectTls({ ...target, ...(isIP(host) === 0 && { servername: host }), rejectUnauthorized: false })
+      : connectTcp(target);
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    let state: PortState = 'unreachable';
+    let certificate: X509Certificate | undefined;
+    let isClosed = false;
+    const end = () => {
+      clearTimeout(timer);
+      stop.removeEventListener('abort', end);
+      resolve({ state, certificate, isClosed, text: Buffer.concat(chunks).toString() });
+      socket.destroy();
+    };
+    const onClose = () => {
+      isClosed = true;
+      if (state === 'silent') state = 'closes';
+      end();
+    };
+    const timer = setTimeout(end, timeoutMs);
+    stop.addEventListener('abort', end);
+    socket.once('connect', () => {
+      if (state === 'unreachable') state = 'silent';
+      onConnect?.();
+    });
+    socket.once(isSecure ? 'secureConnect' : 'connect', () => {
+      if (isSecure) {
+        state = 'answers';
+        certificate = (socket as TLSSocket).getPeerX509Certificate();
+      }
+      socket.write(`GET ${url.pathname} HTTP/1.0\r\nHost: ${url.host}\r\nConnection: close\r\n\r\n`);
+    });
+    socket.on('data', (chunk: Buffer) => {
+      state = 'answers';
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > maxResponseBytes || isComplete(Buffer.concat(chunks))) end();
+    });
+    socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => {
+      if (code === 'ECONNREFUSED') state = 'refuses';
+      // Up to TLS 1.2, a server that requires a client certificate sends its alert during the handshake.
+      if (code.includes('ALERT')) state = 'answers';
+      onClose();
+    });
+    socket.on('close', onClose);
+  });
+}
+
+/** etcd leaves the connection open after its response. */
+function isComplete(response: Buffer): boolean {
+  const headBytes = response.indexOf('\r\n\r\n') + 4;
+  const [, length] = /^content-length: *(\d+)/im.exec(response.toString('latin1', 0, headBytes)) ?? [];
+  return length !== undefined && response.length >= headBytes + Number(length);
+}

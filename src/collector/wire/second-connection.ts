@@ -1,50 +1,51 @@
 import { endsWithin, timeLeft } from '../../system/deadline.ts';
 import { EtcdError } from './etcd-error.ts';
 
-/** What a call gets whose connection was silent while another one to the same address worked: it says nothing of the server. */
+/** A connection stalled while another to the same address worked, so the server is not at fault. */
 export class SilentConnection extends EtcdError {
   constructor(endpoint: string) {
     super('reset', `the connection to ${endpoint} stalled`);
   }
 }
 
-/** After so long without an answer a second connection is tried, also when the call itself may take longer. */
-const patienceMs = 1000;
+/** Maximum wait before a second connection is tried, however long the deadline is. */
+const maxHedgeDelayMs = 1000;
 
-type Ways<T> = {
-  /** Asks over the connection that is open. */
+type HedgedRequest<T> = {
+  /** Uses the existing connection. */
   readonly ask: () => Promise<T>;
-  /** Asks over a new one, which ends with the call. */
+  /** Uses a new connection, which must close when `signal` aborts. */
   readonly askAnew: (deadlineMs: number, signal: AbortSignal) => Promise<T>;
-  /** Closes the first connection: it was silent, and another one to the same address works. */
+  /** Closes the first connection after the second one has won. */
   readonly dropSilent: () => void;
 };
 
 /**
- * Asks for something that changes nothing. When the answer is late, the connection may be dead and the server well: then it is asked over a
- * second connection too, within the same time, and the first answer counts. If both fail, the error is that of the first.
+ * Sends a read-only request. A slow response can mean a dead connection to a healthy server, so the request is repeated
+ * on a second connection within the same deadline, and the first response wins. If both fail, the first connection's
+ * error is thrown.
  */
 export async function overTwoConnections<T>(
-  { ask, askAnew, dropSilent }: Ways<T>,
+  { ask, askAnew, dropSilent }: HedgedRequest<T>,
   deadlineMs: number,
-  isAnswering = () => false,
+  isResponding = () => false,
 ): Promise<T> {
-  const until = performance.now() + deadlineMs;
-  const answer = ask();
-  const settled = answer.then(
+  const deadlineAt = performance.now() + deadlineMs;
+  const primary = ask();
+  const settled = primary.then(
     () => undefined,
     () => undefined,
   );
-  if ((await endsWithin(settled, Math.min(deadlineMs / 2, patienceMs))) || isAnswering()) return answer;
+  if ((await endsWithin(settled, Math.min(deadlineMs / 2, maxHedgeDelayMs))) || isResponding()) return primary;
   const ended = new AbortController();
-  const again = askAnew(timeLeft(until), ended.signal).then((late) => {
+  const hedge = askAnew(timeLeft(deadlineAt), ended.signal).then((response) => {
     if (!ended.signal.aborted) dropSilent();
-    return late;
+    return response;
   });
   try {
-    return await Promise.any([answer, again]);
+    return await Promise.any([primary, hedge]);
   } catch {
-    return await answer;
+    return await primary;
   } finally {
     ended.abort();
   }

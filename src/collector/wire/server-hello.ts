@@ -15,11 +15,12 @@ export type ServerHello = {
 export const internalErrorAlert = 80;
 
 /**
- * Reads the plain-text first flight of a TLS 1.2 handshake (RFC 5246, 7.4) and hangs up. Never rejects, and verifies nothing.
- * node:tls does not expose the accepted CAs, and it finishes the handshake, which etcd logs as a client without a certificate.
+ * Reads the plain-text first flight of a TLS 1.2 handshake (RFC 5246, 7.4) and hangs up. Never rejects, and verifies
+ * nothing. node:tls does not expose the accepted CAs, and it finishes the handshake, which etcd logs as a client
+ * without a certificate.
  */
 export async function readServerHello(url: URL, timeoutMs: number, signal: AbortSignal): Promise<ServerHello> {
-  const hello = signal.aborted ? nothing : await exchangeHellos(url, timeoutMs, signal);
+  const hello = signal.aborted ? emptyHello : await exchangeHellos(url, timeoutMs, signal);
   if (hello.alert === undefined || hello.alert === internalErrorAlert) return hello;
   // The server can require TLS 1.3, which encrypts the certificate.
   const { certificate } = await tryPort(new URL('/version', url), timeoutMs, signal);
@@ -31,18 +32,18 @@ export function parseServerHello(bytes: Buffer): ServerHello | undefined {
   try {
     const records = splitItems(bytes, 3, 2);
     const other = records.find(({ type }) => type !== recordTypes.handshake);
-    if (other) return other.type === recordTypes.alert ? { chain: [], alert: other.body[1] } : nothing;
+    if (other) return other.type === recordTypes.alert ? { chain: [], alert: other.body[1] } : emptyHello;
     const messages = splitItems(Buffer.concat(records.map(({ body }) => body)), 1, 3);
-    const find = (wanted: number) => messages.find(({ type }) => type === wanted)?.body;
+    const find = (messageType: number) => messages.find(({ type }) => type === messageType)?.body;
     if (find(messageTypes.serverHelloDone) === undefined) return undefined;
     const [certificates, request] = [find(messageTypes.certificate), find(messageTypes.certificateRequest)];
-    if (certificates === undefined) return nothing;
+    if (certificates === undefined) return emptyHello;
     return {
       chain: splitItems(certificates.subarray(3), 0, 3).map(({ body }) => new X509Certificate(body)),
       trustedNames: request && parseTrustedNames(request),
     };
   } catch {
-    return nothing;
+    return emptyHello;
   }
 }
 
@@ -52,7 +53,7 @@ export const listChainNames = (chain: readonly X509Certificate[]): readonly stri
     chain.flatMap(({ subject, issuer }) => [subject, issuer]).map((name) => /^CN=(.*)$/m.exec(name)?.[1]),
   );
 
-const nothing: ServerHello = { chain: [] };
+const emptyHello: ServerHello = { chain: [] };
 const recordTypes = { alert: 21, handshake: 22 };
 const messageTypes = { certificate: 11, certificateRequest: 13, serverHelloDone: 14 };
 const maxBytes = 65_536;
@@ -68,7 +69,7 @@ function exchangeHellos(url: URL, timeoutMs: number, signal: AbortSignal): Promi
       clearTimeout(timer);
       signal.removeEventListener('abort', end);
       socket.destroy();
-      resolve(hello ?? nothing);
+      resolve(hello ?? emptyHello);
     };
     const timer = setTimeout(end, timeoutMs);
     signal.addEventListener('abort', end);
@@ -107,12 +108,12 @@ function buildClientHello(host: string): Buffer {
 /** Splits items that consist of a header, a length and a body. An incomplete last item is dropped. */
 function splitItems(bytes: Buffer, headerBytes: number, lengthBytes: number) {
   const items: { readonly type: number | undefined; readonly body: Buffer }[] = [];
-  for (let at = 0; at + headerBytes + lengthBytes <= bytes.length; ) {
-    const start = at + headerBytes + lengthBytes;
-    const end = start + bytes.readUIntBE(at + headerBytes, lengthBytes);
+  for (let offset = 0; offset + headerBytes + lengthBytes <= bytes.length; ) {
+    const start = offset + headerBytes + lengthBytes;
+    const end = start + bytes.readUIntBE(offset + headerBytes, lengthBytes);
     if (end > bytes.length) break;
-    items.push({ type: bytes[at], body: bytes.subarray(start, end) });
-    at = end;
+    items.push({ type: bytes[offset], body: bytes.subarray(start, end) });
+    offset = end;
   }
   return items;
 }
@@ -126,8 +127,10 @@ function parseTrustedNames(request: Buffer): readonly string[] | undefined {
 const commonNameOid = Buffer.from('0603550403', 'hex');
 
 function findCommonName(der: Buffer): string | undefined {
-  const at = der.indexOf(commonNameOid);
-  return at < 0 ? undefined : splitItems(der.subarray(at + commonNameOid.length), 1, 1)[0]?.body.toString('latin1');
+  const offset = der.indexOf(commonNameOid);
+  return offset < 0
+    ? undefined
+    : splitItems(der.subarray(offset + commonNameOid.length), 1, 1)[0]?.body.toString('latin1');
 }
 
 /** A mismatch proves something only if the list is complete, and no name depends on escaping or encoding. */

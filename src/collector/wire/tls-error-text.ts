@@ -1,10 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
-import type { TlsErrorCode } from '../../model/sample/tls-sample.ts';
+import { certificateUsages, type PeerCertificate, type TlsErrorCode } from '../../model/sample/peer-port-sample.ts';
 import { EtcdError } from './etcd-error.ts';
-import { listUsages } from './key-usage.ts';
 import type { TlsMaterial } from './tls-store.ts';
 
-const untrusted = new Set([
+const untrustedCodes = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   'UNABLE_TO_GET_ISSUER_CERT',
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
@@ -15,46 +14,49 @@ const untrusted = new Set([
   'INVALID_CA',
 ]);
 
-/** Why we did not accept the certificate of a server. `code` is the result of OpenSSL's verification. */
+/** `code` is the result of OpenSSL's verification. */
 export function rejectedServer(
   code: string,
   host: string,
   certificate: X509Certificate | undefined,
   tls: TlsMaterial,
 ): EtcdError {
-  const shown = `the certificate of ${host}${certificate === undefined ? '' : ` (${oneLine(certificate.subject)})`}`;
-  if (untrusted.has(code)) {
-    const by = tls.files.ca ?? 'any trusted CA';
+  const label = `the certificate of ${host}${certificate === undefined ? '' : ` (${oneLine(certificate.subject)})`}`;
+  if (untrustedCodes.has(code)) {
+    const trustedCa = tls.files.ca ?? 'any trusted CA';
     const issuer = certificate === undefined ? '' : `; it was issued by ${oneLine(certificate.issuer)}`;
-    return tlsError('server-ca-unknown', `${shown} is not signed by ${by}${issuer}: pass that CA with --cacert`);
+    return tlsError('server-ca-unknown', `${label} is not signed by ${trustedCa}${issuer}: pass that CA with --cacert`);
   }
   if (code === 'CERT_HAS_EXPIRED') {
     const isExpired = certificate !== undefined && Date.parse(certificate.validTo) < Date.now();
     return isExpired
-      ? tlsError('server-cert-expired', `${shown} expired on ${day(certificate.validTo)}: renew it on that member`)
-      : tlsError('server-ca-expired', `a CA certificate in the chain of ${shown} has expired: renew the CA`);
+      ? tlsError(
+          'server-cert-expired',
+          `${label} expired on ${formatDay(certificate.validTo)}: renew it on that member`,
+        )
+      : tlsError('server-ca-expired', `a CA certificate in the chain of ${label} has expired: renew the CA`);
   }
   if (code === 'CERT_NOT_YET_VALID')
     return tlsError(
       'server-cert-not-yet-valid',
-      `${shown} is not valid before ${day(certificate?.validFrom ?? '')}: check the clocks`,
+      `${label} is not valid before ${formatDay(certificate?.validFrom ?? '')}: check the clocks`,
     );
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
     return tlsError(
       'server-name-mismatch',
-      `${shown} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`,
+      `${label} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`,
     );
   }
-  return tlsError(undefined, `${shown} was not accepted: ${code}`);
+  return tlsError(undefined, `${label} was not accepted: ${code}`);
 }
 
-/** Why a server refused us by a TLS alert. It looks at our own certificate, because the alert is often vague or wrong. */
+/** Also inspects the client certificate, because the server's alert is often vague or wrong. */
 export function refusedCertificate(code: string, message: string, tls: TlsMaterial | undefined): EtcdError | undefined {
   const alert = /ALERT_([A-Z_]+)|alert (?:number )?(\d+)/.exec(`${code} ${message}`);
   if (alert === null || tls === undefined) return undefined;
   const name = alert[1] ?? alertNames[alert[2] ?? ''] ?? `alert ${alert[2]}`;
-  const { ownCertificate: own, files } = tls;
+  const { ownCertificate: clientCert, files } = tls;
   if (/PROTOCOL_VERSION/.test(name)) return tlsError('tls-version', 'the server does not support TLS 1.2 or later');
   if (name === 'INTERNAL_ERROR')
     return tlsError(
@@ -62,30 +64,30 @@ export function refusedCertificate(code: string, message: string, tls: TlsMateri
       'the server aborts the TLS handshake with an internal error: check its certificate and key',
     );
   if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
-  if (own === undefined)
+  if (clientCert === undefined)
     return tlsError(
       'client-cert-missing',
-      `the server requires a client certificate: pass one with --cert and --key (${words(name)})`,
+      `the server requires a client certificate: pass one with --cert and --key (${formatAlert(name)})`,
     );
-  if (Date.parse(own.validTo) < Date.now())
+  if (Date.parse(clientCert.validTo) < Date.now())
     return tlsError(
       'client-cert-expired',
-      `the client certificate ${files.cert} expired on ${day(own.validTo)}: renew it`,
+      `the client certificate ${files.cert} expired on ${formatDay(clientCert.validTo)}: renew it`,
     );
-  if (Date.parse(own.validFrom) > Date.now()) {
+  if (Date.parse(clientCert.validFrom) > Date.now()) {
     return tlsError(
       'client-cert-not-yet-valid',
-      `the client certificate ${files.cert} is not valid before ${day(own.validFrom)}: check the clocks`,
+      `the client certificate ${files.cert} is not valid before ${formatDay(clientCert.validFrom)}: check the clocks`,
     );
   }
-  if (!listUsages(own).includes('clientAuth'))
+  if (!listUsages(clientCert).includes('clientAuth'))
     return tlsError(
       'client-cert-usage',
       `the client certificate ${files.cert} lacks the key usage clientAuth: pass one that has it`,
     );
   return tlsError(
     name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
-    `the server rejects the client certificate ${files.cert}, issued by ${oneLine(own.issuer)} (${words(name)}): use one signed by a CA that it trusts`,
+    `the server rejects the client certificate ${files.cert}, issued by ${oneLine(clientCert.issuer)} (${formatAlert(name)}): use one signed by a CA that it trusts`,
   );
 }
 
@@ -105,16 +107,27 @@ const alertNames: Readonly<Record<string, string>> = {
   116: 'CERTIFICATE_REQUIRED',
 };
 
-function words(name: string): string {
+function formatAlert(name: string): string {
   return name.toLowerCase().replaceAll('_', ' ');
 }
 
-function day(date: string): string {
-  const at = Date.parse(date);
-  return Number.isNaN(at) ? 'an unknown date' : new Date(at).toISOString().slice(0, 10);
+function formatDay(date: string): string {
+  const timestamp = Date.parse(date);
+  return Number.isNaN(timestamp) ? 'an unknown date' : new Date(timestamp).toISOString().slice(0, 10);
 }
 
-/** The subject or issuer of a certificate in one line. */
+/** Formats a distinguished name on one line. */
 export function oneLine(name: string): string {
   return name.split('\n').join(', ');
+}
+
+const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
+const anyUsage = '2.5.29.37.0';
+
+/** A certificate without an extended key usage is valid for both. */
+export function listUsages(certificate: X509Certificate): PeerCertificate['usages'] {
+  // Despite its name, this is the extended key usage.
+  const usages = certificate.keyUsage ?? [];
+  const isUnrestricted = usages.length === 0 || usages.includes(anyUsage);
+  return certificateUsages.filter((usage) => isUnrestricted || usages.includes(usageIds[usage]));
 }

@@ -8,30 +8,30 @@ import { errorMessage } from '../../text/errors.ts';
 import type { TlsFiles } from './connection.ts';
 import { EtcdError } from './etcd-error.ts';
 
-/** The TLS files, all read at the same time: never an old key with a new certificate. */
+/** The TLS files are read together, so an old key is never paired with a new certificate. */
 export type TlsMaterial = {
   readonly files: TlsFiles;
-  /** Undefined when no file is named: then Node's own CAs count, and there is no client certificate. */
+  /** Undefined if no file is configured, which means the default CAs and no client certificate. */
   readonly context: SecureContext | undefined;
   readonly ownCertificate: X509Certificate | undefined;
-  /** Whether no block of the CA's file had to be left out. */
+  /** Whether every block of the CA file was usable. */
   readonly isWhole: boolean;
 };
 
-/** The TLS files, read again when they change on disk. The last good ones stay in use while the new ones cannot be used. */
+/** Reloads the TLS files when they change. The last good ones stay in use while the new ones are unusable. */
 export type TlsStore = WatchedFiles<TlsMaterial>;
 
-/** Reads the files. Throws an EtcdError that names the file that cannot be used. */
+/** Throws an EtcdError that names the unusable file. */
 export function openTlsStore(files: TlsFiles): TlsStore {
   if ((files.cert === undefined) !== (files.key === undefined)) {
     const [present, missing] = files.cert === undefined ? ['key', 'certificate'] : ['certificate', 'key'];
     throw new EtcdError('tls', `a client ${present} was given without its ${missing}: pass both --cert and --key`);
   }
-  let wasWhole = false;
+  let wasIntact = false;
   const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
     try {
-      const material = materialOf(files, isFirst ? files : {}, wasWhole);
-      wasWhole = material.isWhole;
+      const material = loadMaterial(files, isFirst ? files : {}, wasIntact);
+      wasIntact = material.isWhole;
       return material;
     } catch (error) {
       throw new EtcdError('tls', errorMessage(error), { cause: error });
@@ -40,21 +40,25 @@ export function openTlsStore(files: TlsFiles): TlsStore {
   return {
     ...watched,
     problem: () => {
-      const why = watched.problem();
-      return why && `TLS files changed but are not usable yet, so the previous ones stay in use: ${why}`;
+      const reason = watched.problem();
+      return reason && `TLS files changed but are not usable yet, so the previous ones stay in use: ${reason}`;
     },
   };
 }
 
-/** `wasWhole`: a bundle that was whole and is no more may be half written. */
-function materialOf(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>, wasWhole: boolean): TlsMaterial {
+/** A CA bundle that was intact is read strictly, because a broken block suggests a half-written file. */
+function loadMaterial(
+  files: TlsFiles,
+  { caFrom, certFrom, keyFrom }: Partial<TlsFiles>,
+  wasIntact: boolean,
+): TlsMaterial {
   const [ca, cert, key] = [namedFile(files.ca, caFrom), namedFile(files.cert, certFrom), namedFile(files.key, keyFrom)];
-  const trusted: Trusted | undefined = ca && (wasWhole ? readCertificates(ca) : readTrusted(ca));
+  const trusted: Trusted | undefined = ca && (wasIntact ? readCertificates(ca) : readTrusted(ca));
   const pair = cert && key && readKeyPair(cert, key);
-  const named = cert ?? ca;
+  const errorFile = cert ?? ca;
   return {
     files,
-    context: named && secureContext({ ca: trusted?.pem, ...pair }, named),
+    context: errorFile && secureContext({ ca: trusted?.pem, ...pair }, errorFile),
     ownCertificate: pair?.own,
     isWhole: trusted?.leftOut === undefined,
   };

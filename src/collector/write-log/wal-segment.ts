@@ -1,18 +1,19 @@
 import { join } from 'node:path';
+import { closing } from '../../system/closing.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { isLogFile } from '../etcd-files/log-file.ts';
+import { isLogFile, type LogOwner, readLogOwner } from '../etcd-files/log-file.ts';
 import { chunkBytes, createRecordParser } from '../etcd-files/record-parser.ts';
 
 export type WalSegment = Awaited<ReturnType<typeof openSegment>>;
 
-/** A WAL file is preallocated, so every read returns all the bytes that it asks for. This size covers one poll of a quiet cluster. */
-const smallestRead = 32 * 1024;
+/** Covers one poll of a quiet cluster. A WAL file is preallocated, so every read returns its full size. */
+const minReadBytes = 32 * 1024;
 
 /** The names of the WAL files in a directory, oldest first. */
 export const listSegments = async (directory: string): Promise<string[]> =>
   (await guardedFs.list(directory)).filter(isLogFile).sort();
 
-/** Opens a WAL file that etcd can still be writing. `load` reads a chunk off the main thread, and `next` parses its records. */
+/** Opens a WAL file that etcd can still be writing. `load` reads a chunk off the main thread, and `next` parses it. */
 export async function openSegment(directory: string, name: string) {
   const file = await guardedFs.open(join(directory, name));
   const { next, at, isPartial, forget, ...parser } = createRecordParser();
@@ -24,14 +25,14 @@ export async function openSegment(directory: string, name: string) {
 
   const load = async () => {
     // A damaged length can be any number.
-    const isPossible = parser.needed() <= chunkBytes || at() + parser.needed() <= (await file.stat()).size;
+    const fitsInFile = parser.needed() <= chunkBytes || at() + parser.needed() <= (await file.stat()).size;
     // The size follows the write rate, so that one read per poll is usually enough.
-    readBytes = Math.min(Math.max(2 * (at() - loadedAt), Math.floor(0.75 * readBytes), smallestRead), chunkBytes);
-    const buffer = parser.reserve(Math.max(readBytes, isPossible ? parser.needed() : 0));
+    readBytes = Math.min(Math.max(2 * (at() - loadedAt), Math.floor(0.75 * readBytes), minReadBytes), chunkBytes);
+    const buffer = parser.reserve(Math.max(readBytes, fitsInFile ? parser.needed() : 0));
     loadedAt = at();
     const count = await file.read(buffer, loadedAt);
     parser.filled(count);
-    isAtEof = count < buffer.length || !isPossible;
+    isAtEof = count < buffer.length || !fitsInFile;
   };
 
   const close = () => {
@@ -40,4 +41,34 @@ export async function openSegment(directory: string, name: string) {
   };
 
   return { name, inode: file.inode, load, next, at, isPartial, hasMore, isAtEof: () => isAtEof, forget, close };
+}
+
+/** `walDir` is set if the WAL is outside the data directory. */
+export type DataPlace = { readonly dataDir: string; readonly walDir?: string | undefined };
+
+/** Also accepts a `dataDir` that points at the `member` directory itself. */
+export async function logDirectoryOf({ dataDir, walDir }: DataPlace): Promise<string> {
+  if (walDir !== undefined) return walDir;
+  const inside = join(dataDir, 'wal');
+  return (await guardedFs.exists(inside)) ? inside : join(dataDir, 'member', 'wal');
+}
+
+/** Returns the owner of the WAL, or undefined if the WAL is missing or unreadable. */
+export async function logOwnerIn(location: DataPlace | undefined): Promise<LogOwner | undefined> {
+  if (location === undefined) return undefined;
+  try {
+    const directory = await logDirectoryOf(location);
+    using segment = closing(await openSegment(directory, (await listSegments(directory)).at(-1) ?? ''));
+    await segment.load();
+    // The metadata record precedes the entries in every file.
+    for (
+      let record = segment.next(false);
+      record !== undefined && record.type !== 'entry';
+      record = segment.next(false)
+    )
+      if (record.type === 'metadata') return readLogOwner(record.data);
+    return undefined;
+  } catch {
+    return undefined;
+  }
 }

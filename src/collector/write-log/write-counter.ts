@@ -15,59 +15,62 @@ import type { Request } from '../etcd-files/requests.ts';
 import { createAuthorFinder } from '../etcd-files/who-wrote.ts';
 import type { Write } from '../wire/write.ts';
 
-/** What is told apart between two samples, and how much of it a sample holds. */
-const most = { writers: 500, places: 5000, nodes: 1000 };
-const told = { writers: 100, writersWithKeys: 10, keys: 5 };
+const maxTracked = { writers: 500, keys: 5000, nodes: 1000 };
+const maxReported = { writers: 100, writersWithKeys: 10, keys: 5 };
 
-type Row = Count & {
+type WriterTotals = Count & {
   readonly place: KeyPlace;
   readonly writer: string | undefined;
   owner: string | undefined;
   readonly keys: Map<string, { writes: number; bytes: number }>;
 };
-type Placed = { readonly key: string; readonly place: KeyPlace };
+type ParsedKey = { readonly key: string; readonly place: KeyPlace };
 type Count = { puts: number; deletes: number; bytes: number };
 
-/** Who else wants to know what the log has. A value is valid only during the call. */
+/** Observes the writes in the WAL. A value is valid only during the call. */
 export type LogListener = {
-  readonly onWrite: (key: string, place: KeyPlace, write: Write) => void;
-  /** There were writes of which it was not told. */
+  readonly onWrite: (key: string, keyInfo: KeyPlace, write: Write) => void;
+  /** Called when some writes were not reported. */
   readonly onMissed: () => void;
 };
 
 /** Adds up writes between two samples. */
 export function createWriteCounter(withoutNodes = false) {
   const findAuthor = createAuthorFinder();
-  const rows = new Map<string, Row>();
-  /** Where each key belongs: most are written again and again. Samples share the text of a key, so that it takes memory only once. */
-  const places = new Map<string, Placed>();
+  const rows = new Map<string, WriterTotals>();
+  /** Most keys are written repeatedly. The cache also lets samples share one copy of each key string. */
+  const keyCache = new Map<string, ParsedKey>();
   const nodes = new Map<string, NodeSample>();
   let others: Count = { puts: 0, deletes: 0, bytes: 0 };
 
-  const placed = (key: string): Placed => {
-    const known = places.get(key);
-    if (known !== undefined) return known;
-    if (places.size >= most.places) places.clear();
-    const one = { key, place: placeOf(key) };
-    places.set(key, one);
-    return one;
+  const parseCached = (key: string): ParsedKey => {
+    const cached = keyCache.get(key);
+    if (cached !== undefined) return cached;
+    if (keyCache.size >= maxTracked.keys) keyCache.clear();
+    const parsed = { key, place: placeOf(key) };
+    keyCache.set(key, parsed);
+    return parsed;
   };
 
-  const rowOf = (place: KeyPlace, writer: string | undefined, owner: string | undefined): Row | undefined => {
-    const id = `${place.resource}\n${place.namespace ?? ''}\n${writer ?? ''}`;
-    const known = rows.get(id);
-    if (known !== undefined || rows.size >= most.writers) return known;
-    const row = { place, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() };
+  const getRow = (
+    keyInfo: KeyPlace,
+    writer: string | undefined,
+    owner: string | undefined,
+  ): WriterTotals | undefined => {
+    const id = `${keyInfo.resource}\n${keyInfo.namespace ?? ''}\n${writer ?? ''}`;
+    const cached = rows.get(id);
+    if (cached !== undefined || rows.size >= maxTracked.writers) return cached;
+    const row = { place: keyInfo, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() };
     rows.set(id, row);
     return row;
   };
 
-  const addOne = (write: Write, user: string | undefined, listener: LogListener | undefined) => {
-    const { key, place } = placed(keyText(write.key));
-    const { writer, owner } = findAuthor(write, place, user);
-    if (place.resource === 'nodes' && !withoutNodes) addNode(key, write);
-    listener?.onWrite(key, place, write);
-    const row = rowOf(place, writer, owner);
+  const addWrite = (write: Write, user: string | undefined, listener: LogListener | undefined) => {
+    const { key, place: keyInfo } = parseCached(formatKey(write.key));
+    const { writer, owner } = findAuthor(write, keyInfo, user);
+    if (keyInfo.resource === 'nodes' && !withoutNodes) addNode(key, write);
+    listener?.onWrite(key, keyInfo, write);
+    const row = getRow(keyInfo, writer, owner);
     const count = row ?? others;
     count.bytes += write.bytes;
     if (write.kind === 'put') count.puts += 1;
@@ -82,55 +85,60 @@ export function createWriteCounter(withoutNodes = false) {
   };
 
   const addNode = (key: string, write: Write) => {
-    const found = write.kind === 'delete' ? ({ state: 'deleted' } as const) : cordonOf(write.value);
+    const found = write.kind === 'delete' ? ({ state: 'deleted' } as const) : readCordon(write.value);
     const name = key.slice(key.lastIndexOf('/') + 1);
-    if (found !== undefined && nodes.size < most.nodes) nodes.set(name, { name, ...found });
+    if (found !== undefined && nodes.size < maxTracked.nodes) nodes.set(name, { name, ...found });
   };
 
   return {
     add: ({ writes, user }: Request, listener?: LogListener) => {
-      for (const write of writes) addOne(write, user, listener);
+      for (const write of writes) addWrite(write, user, listener);
     },
-    /** What was added since the last call, and begins anew. */
+    /** Returns the totals since the last call, and resets them. */
     take: () => {
-      const sorted = [...rows.values()].sort((a, b) => weight(b) - weight(a));
-      for (const { puts, deletes, bytes } of sorted.slice(told.writers)) {
+      const sorted = [...rows.values()].sort((a, b) => weigh(b) - weigh(a));
+      for (const { puts, deletes, bytes } of sorted.slice(maxReported.writers)) {
         others.puts += puts;
         others.deletes += deletes;
         others.bytes += bytes;
       }
-      const writers = sorted.slice(0, told.writers).map((row, rank) => sampleOf(row, rank < told.writersWithKeys));
+      const writers = sorted
+        .slice(0, maxReported.writers)
+        .map((row, rank) => toWriterSample(row, rank < maxReported.writersWithKeys));
       const written = [...nodes.values()];
-      const taken = { writers, others, ...(written.length > 0 && { nodes: written }) };
+      const totals = { writers, others, ...(written.length > 0 && { nodes: written }) };
       rows.clear();
       nodes.clear();
       others = { puts: 0, deletes: 0, bytes: 0 };
-      return taken;
+      return totals;
     },
   };
 }
 
-function cordonOf(value: Uint8Array): Omit<NodeSample, 'name'> | undefined {
+function readCordon(value: Uint8Array): Omit<NodeSample, 'name'> | undefined {
   const node = nodeStateOf(value);
   return node && (node.cordoned ? { state: 'cordoned', cordonedAt: node.cordonedAt } : { state: 'open' });
 }
 
-const longestKey = 1900;
+const maxKeyBytes = 1900;
 
-/** A key may be as long as a request: only its beginning is read. */
-function keyText(key: Uint8Array): string {
-  if (key.length <= longestKey) return textOf(key);
-  return `${textOf(key.subarray(0, longestKey))}... (${key.length} bytes)`;
+/** A key can be as long as a request, so only its start is decoded. */
+function formatKey(key: Uint8Array): string {
+  if (key.length <= maxKeyBytes) return textOf(key);
+  return `${textOf(key.subarray(0, maxKeyBytes))}... (${key.length} bytes)`;
 }
 
-const weight = ({ puts, deletes, bytes }: WriteCount) => writeWeight(puts + deletes, bytes);
+const weigh = ({ puts, deletes, bytes }: WriteCount) => writeWeight(puts + deletes, bytes);
 
-function sampleOf({ place, writer, owner, puts, deletes, bytes, keys }: Row, withKeys: boolean): WriterSample {
+function toWriterSample(
+  { place: keyInfo, writer, owner, puts, deletes, bytes, keys }: WriterTotals,
+  withKeys: boolean,
+): WriterSample {
   const heaviest = [...(withKeys ? keys : [])]
     .map(([key, count]): WrittenKey => ({ key, ...count }))
     .sort((a, b) => b.writes - a.writes || b.bytes - a.bytes)
-    .slice(0, told.keys);
-  const { resource, namespace } = place;
+    .slice(0, maxReported.keys);
+  const { resource, namespace } = keyInfo;
   return {
     resource,
     ...(namespace === undefined ? {} : { namespace }),

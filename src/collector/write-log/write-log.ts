@@ -1,24 +1,25 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { WritesSample } from '../../model/sample/writes-sample.ts';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readRequest } from '../etcd-files/requests.ts';
+import { type ConnectionHere, logBehind } from './connection-here.ts';
 import { createLogFollower } from './log-follower.ts';
 import { type DataPlace, logDirectoryOf } from './log-owner.ts';
 import { createWriteCounter, type LogListener } from './write-counter.ts';
 
-/** The part of one core that may be spent on looking into entries. What comes beyond it is only counted. */
-const mostOfCore = 0.1;
-/** So many are looked into whatever the clock says: on a busy host the time may pass while etcdoc waits for a processor. */
-const leastEntries = 64;
-/** Other work, such as taking the time of an answer, waits no longer than this. */
+/** The share of one core that decoding can use. Entries beyond this budget are only counted. */
+const maxCpuShare = 0.1;
+/** Decoded regardless of the budget, because a busy host can use it up while etcdoc waits for a CPU. */
+const minDecodedEntries = 64;
+/** Limits how long decoding blocks the event loop, and so how much it can skew a latency measurement. */
 const sliceMs = 5;
 /** A slow disk delays a sample by about this long at most. The next sample gets the remaining entries. */
 const maxWaitMs = 1000;
 /** Faster reads do not count as waiting, so that a large backlog on a healthy disk is read in full. */
 const slowLoadMs = 50;
-/** What is told while nothing can be. */
 export const withoutWrites: WritesSample = {
   seconds: 0,
   writers: [],
@@ -27,8 +28,8 @@ export const withoutWrites: WritesSample = {
 
 type Follower = ReturnType<typeof createLogFollower>;
 
-/** Who writes, from the log that a member keeps on the disk of this host. It is opened with the first call of `read`. */
-export function createWriteLog(place: DataPlace, withoutNodes = false) {
+/** Counts writes by writer in a local WAL, which is opened on the first `read`. */
+export function createWriteLog(location: DataPlace, withoutNodes = false) {
   let wal: { readonly directory: string; readonly follower: Follower } | undefined;
   const counter = createWriteCounter(withoutNodes);
   let readAt: number | undefined;
@@ -43,7 +44,7 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
       const start = performance.now();
       let spentMs = 0;
       for (; spentMs < sliceMs; spentMs = performance.now() - start) {
-        const hasBudget = count < leastEntries || spentMs < leftMs;
+        const hasBudget = count < minDecodedEntries || spentMs < leftMs;
         const entry = follower.next(hasBudget);
         if (entry === undefined) break;
         count += 1;
@@ -56,13 +57,13 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
       return spentMs >= sliceMs;
     };
 
-    let askedAt = performance.now();
+    let loadStartedAt = performance.now();
     for await (const _ of follower.loadNew()) {
-      const loadMs = performance.now() - askedAt;
+      const loadMs = performance.now() - loadStartedAt;
       if (loadMs > slowLoadMs) waitedMs += loadMs;
       while (readSlice()) await nextTurn();
       if (waitedMs > maxWaitMs) break;
-      askedAt = performance.now();
+      loadStartedAt = performance.now();
     }
     return unread.entries > 0 ? unread : undefined;
   };
@@ -71,12 +72,12 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
     try {
       counter.add(readRequest(data), listener);
     } catch {
-      // A request of the second API, with which 3.5 and older publish their members: no key is written.
+      // A v2 request, with which etcd 3.5 and older publish their members. It writes no key.
     }
   };
 
   const openWal = async () => {
-    const directory = await logDirectoryOf(place);
+    const directory = await logDirectoryOf(location);
     return { directory, follower: createLogFollower(directory) };
   };
 
@@ -88,7 +89,7 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
     const gaps = follower.gaps();
     let unread: WritesSample['unread'];
     if (isForeign()) for await (const _ of follower.loadNew()) follower.skipChunk();
-    else unread = await readNew(follower, intervalSeconds * 1000 * mostOfCore, listener);
+    else unread = await readNew(follower, intervalSeconds * 1000 * maxCpuShare, listener);
     const isNew = await follower.openAtEnd();
     follower.forget();
     const counts = counter.take();
@@ -108,13 +109,13 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
   };
 
   return {
-    /** What was written since the last call; a problem is in the sample. The log of another cluster than this one is not read. */
+    /** Returns the writes since the last call, with any failure in `problem`. Skips the WAL of another cluster. */
     read: async (
       intervalSeconds: number,
       clusterId: string | undefined,
       listener?: LogListener,
     ): Promise<WritesSample> => {
-      // A last sample may still be taken while the program ends.
+      // A last sample can still be taken during shutdown.
       if (closed) return withoutWrites;
       isReading = true;
       try {
@@ -122,7 +123,7 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
       } catch (error) {
         closeWal();
         counter.take();
-        return { ...withoutWrites, problem: shorten(problemOf(error)) };
+        return { ...withoutWrites, problem: shorten(describeWalError(error)) };
       } finally {
         isReading = false;
         if (closed) closeWal();
@@ -135,10 +136,67 @@ export function createWriteLog(place: DataPlace, withoutNodes = false) {
   };
 }
 
-function problemOf(error: unknown): string {
+function describeWalError(error: unknown): string {
   if (error instanceof HungError) return 'the WAL cannot be read: its file system is not responding';
   const { code, path } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return `only root can read the WAL in ${path}`;
   if (code === 'ENOENT') return `there is no WAL in ${path}`;
   return `the WAL cannot be read: ${errorMessage(error)}`;
+}
+
+/** Scanning the host's processes is slow, and a missing etcd rarely appears. */
+const searchEveryMs = 60_000;
+
+/** Counts writes in the WAL of the local member, and keeps searching until that WAL is found. */
+export function createLocalLog(connection: ConnectionHere) {
+  const { dataDir, walDir, withoutNodes } = connection;
+  const isPathFixed = connection.searchHere === undefined;
+  let sampler: ReturnType<typeof createWriteLog> | undefined;
+  let isFirst = true;
+  let problem: string | undefined;
+  /** A failure triggers a new search, because a restarted container has its files elsewhere. */
+  let hasFailed = false;
+  let searchAt = isPathFixed ? Number.POSITIVE_INFINITY : 0;
+  let isClosed = false;
+
+  const openConfigured = async () => {
+    isFirst = false;
+    if (dataDir === undefined) return;
+    const isMissing =
+      !isPathFixed && walDir === undefined && (await guardedFs.exists(await logDirectoryOf({ dataDir }))) === false;
+    if (!isMissing && !isClosed) sampler = createWriteLog({ dataDir, walDir }, withoutNodes);
+  };
+
+  const search = async (clusterId: string | undefined) => {
+    const { place, why, mayBeHere } = await logBehind(connection, clusterId);
+    if (place !== undefined && !isClosed) {
+      sampler?.close();
+      sampler = createWriteLog(place, withoutNodes);
+    }
+    problem = mayBeHere ? why : undefined;
+  };
+
+  return {
+    /** Returns the writes since the last call, or undefined if no queried member is local. */
+    read: async (
+      intervalSeconds: number,
+      clusterId: string | undefined,
+      listener?: LogListener,
+    ): Promise<WritesSample | undefined> => {
+      if (isFirst) await openConfigured();
+      if ((sampler === undefined || hasFailed) && clusterId !== undefined && performance.now() >= searchAt) {
+        searchAt = performance.now() + searchEveryMs;
+        await search(clusterId);
+      }
+      if (sampler === undefined)
+        return problem === undefined ? undefined : { ...withoutWrites, problem: shorten(problem) };
+      const sample = await sampler.read(intervalSeconds, clusterId, listener);
+      hasFailed = sample.problem !== undefined;
+      return sample;
+    },
+    close: () => {
+      isClosed = true;
+      sampler?.close();
+    },
+  };
 }

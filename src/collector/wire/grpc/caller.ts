@@ -10,45 +10,48 @@ import { rpcs } from './rpcs.ts';
 import { type Answerer, senderOf } from './sender.ts';
 import type { Authenticate, Tokens } from './tokens.ts';
 
-/** What the clients of one cluster share. */
+/** Shared by all clients of one cluster. */
 export type ClientContext = {
   readonly dialTimeoutMs: Connection['dialTimeoutMs'];
   readonly tls: TlsStore;
   readonly tokens: Tokens;
-  /** Ends every call when it fires, besides a signal of the call's own. */
+  /** Aborts every call that has no signal of its own. */
   readonly signal?: AbortSignal | undefined;
-  /** Called when a connection ends that the client did not close. */
+  /** Called when a connection closes unexpectedly. */
   readonly onLost?: (() => void) | undefined;
 };
 
-/** An answer, and how many seconds it took without connecting. */
-type Answer<T> = { readonly message: T; readonly seconds: number };
+/** `seconds` excludes the time to connect. */
+type TimedResponse<T> = { readonly message: T; readonly seconds: number };
 
-export type Ask = <T>(call: Call<T>, deadlineMs: number, signal?: AbortSignal, wanted?: Wanted) => Promise<Answer<T>>;
+export type Ask = <T>(
+  call: Call<T>,
+  deadlineMs: number,
+  signal?: AbortSignal,
+  check?: ServerCheck,
+) => Promise<TimedResponse<T>>;
 
-/** Which server gets a call: each new connection is asked first who answers there. */
-type Wanted = {
+/** Restricts a call to one server. Each new connection is identified before it is used. */
+type ServerCheck = {
   readonly withinMs: number;
-  /** What the address leads to in place of the wanted server; undefined when it is the right one. */
+  /** Names the server if it is the wrong one, and otherwise returns undefined. */
   readonly whyNot: (from: Answerer) => string | undefined;
 };
 
-/** A member that has refused a new token gets no other one for so long: each costs etcd a password hash. */
-const refusedAgainMs = 30_000;
+/** The pause in renewals after a member has rejected a fresh token. Each one costs etcd a password hash. */
+const renewalBackoffMs = 30_000;
 
-/** The address leads to another server than the wanted one. */
 export class OtherServer extends EtcdError {}
 
-/** Calls to one endpoint, each with a deadline of its own; a rejection is an EtcdError. */
+/** Each call has its own deadline and rejects with an EtcdError. */
 type Caller = { readonly link: Http2Link; readonly ask: Ask };
 
-/** Makes calls to one endpoint. It connects at the first one, and logs in where there is a user. */
+/** Connects on the first call, and authenticates if a user is configured. */
 export function createCaller(endpoint: string, context: ClientContext): Caller {
   const url = parseEndpoint(endpoint);
   const link = createHttp2Link(url, context.tls, context);
-  /** Why the connection made at `mono` gets no password. Each connection is looked at once: later another process may listen there. */
-  let decided: { readonly mono: number | undefined; readonly why: ReturnType<Tokens['whyNotSent']> } | undefined;
-  /** Who answers on a connection, once that was asked. */
+  /** Decided again for each connection, because a different process can be listening by then. */
+  let decision: { readonly mono: number | undefined; readonly why: ReturnType<Tokens['whyNotSent']> } | undefined;
   const servers = new WeakMap<Http2Connection, Answerer>();
 
   const explain = (error: unknown) => {
@@ -57,34 +60,42 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     return explainRpc(status, { url, tls: context.tls.current(), spoke: link.spoke() });
   };
 
-  /** Why no password and no token is sent over the present connection; undefined when they may be. */
-  const whyNotSent = async (): Promise<string | undefined> => {
+  /** Returns the reason to withhold credentials on this connection, or undefined if they are safe to send. */
+  const getWithholdReason = async (): Promise<string | undefined> => {
     const mono = link.connectedMono();
-    if (decided === undefined || decided.mono !== mono)
-      decided = { mono, why: context.tokens.whyNotSent(url, link.localAddress()) };
-    return decided.why;
+    if (decision === undefined || decision.mono !== mono)
+      decision = { mono, why: context.tokens.whyNotSent(url, link.localAddress()) };
+    return decision.why;
   };
 
-  /** Throws when another server answers on this connection than the wanted one. */
-  const expectServer = async ({ withinMs, whyNot }: Wanted, connection: Http2Connection, options: GrpcCallOptions) => {
-    const from = servers.get(connection) ?? (await whoAnswers(connection, withinMs, options));
+  /** Throws if the connection leads to the wrong server. */
+  const expectServer = async (
+    { withinMs: timeoutMs, whyNot }: ServerCheck,
+    connection: Http2Connection,
+    options: GrpcCallOptions,
+  ) => {
+    const from = servers.get(connection) ?? (await identifyServer(connection, timeoutMs, options));
     servers.set(connection, from);
     const other = whyNot(from);
     if (other !== undefined) throw new OtherServer('other', `${url.origin} is served by ${other}`);
   };
 
-  const whoAnswers = async (connection: Http2Connection, withinMs: number, { headers, signal }: GrpcCallOptions) => {
-    const late = deadlineErrors(`${url.host} did not respond within ${withinMs} ms`);
-    const { deadline, done } = startDeadline(withinMs, signal, late);
+  const identifyServer = async (
+    connection: Http2Connection,
+    timeoutMs: number,
+    { headers, signal }: GrpcCallOptions,
+  ) => {
+    const errors = deadlineErrors(`${url.host} did not respond within ${timeoutMs} ms`);
+    const { deadline, done } = startDeadline(timeoutMs, signal, errors);
     try {
       const options = { headers, signal: deadline };
-      const asked = rpcs.status(connection, options).catch((error: unknown) => {
-        // Some releases tell their Status to the role root alone, and the member list to every user.
+      const request = rpcs.status(connection, options).catch((error: unknown) => {
+        // Some releases allow Status only for the root role, but MemberList for every user.
         const explained = explain(error);
         if (isDenied(explained) && !wantsToken(explained)) return rpcs.memberList(connection, options);
         throw error;
       });
-      return senderOf((await untilAborted(deadline, asked)).header);
+      return senderOf((await untilAborted(deadline, request)).header);
     } catch (error) {
       if (deadline.aborted && !signal.aborted) link.drop(deadline.reason);
       throw error;
@@ -93,20 +104,20 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     }
   };
 
-  /** One attempt until the deadline. When it is over the connection is closed, because it may be half open. */
+  /** Closes the connection when the deadline passes, because it can be half open. */
   const attempt = async <T>(
     call: Call<T>,
     { deadline, uncounted }: Pick<ReturnType<typeof startDeadline>, 'deadline' | 'uncounted'>,
-    tokenFor: () => Promise<string | undefined>,
-    wanted?: Wanted,
-  ): Promise<Answer<T>> => {
+    getToken: () => Promise<string | undefined>,
+    check?: ServerCheck,
+  ): Promise<TimedResponse<T>> => {
     deadline.throwIfAborted();
     try {
       const connection = await untilAborted(deadline, link.connect());
-      const token = await tokenFor();
+      const token = await getToken();
       const headers: Record<string, string> = token === undefined ? {} : { token };
       const options: CallOptions = { headers, signal: deadline, uncounted, link };
-      if (wanted !== undefined) await expectServer(wanted, connection, options);
+      if (check !== undefined) await expectServer(check, connection, options);
       const started = performance.now();
       const message = await untilAborted(deadline, call(connection, options));
       return { message, seconds: (performance.now() - started) / 1000 };
@@ -127,17 +138,20 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     }
   };
 
-  /** When a new token was refused like the one before it; undefined since a call was answered. */
-  let refusedAgainAt: number | undefined;
+  /** When a fresh token was last rejected. A successful call resets this. */
+  let rejectedAt: number | undefined;
 
-  /** One attempt, of which is noted whether this member takes our token. */
-  const attemptWith = async <T>(isNew: boolean, ...args: Parameters<typeof attempt<T>>): Promise<Answer<T>> => {
+  /** Like `attempt`, and records whether the member accepts the token. */
+  const trackAttempt = async <T>(
+    isFreshToken: boolean,
+    ...args: Parameters<typeof attempt<T>>
+  ): Promise<TimedResponse<T>> => {
     try {
-      const answer = await attempt(...args);
-      refusedAgainAt = undefined;
-      return answer;
+      const response = await attempt(...args);
+      rejectedAt = undefined;
+      return response;
     } catch (error) {
-      if (isNew && wantsToken(error)) refusedAgainAt = performance.now();
+      if (isFreshToken && wantsToken(error)) rejectedAt = performance.now();
       throw error;
     }
   };
@@ -153,37 +167,37 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       }
     };
 
-  const ask: Ask = async (call, deadlineMs, signal, wanted) => {
+  const send: Ask = async (call, deadlineMs, signal, check) => {
     const time = startDeadline(
       deadlineMs,
       signal ?? context.signal,
       deadlineErrors(`${url.host} did not respond within ${deadlineMs} ms`),
     );
     let token: string | undefined;
-    const tokenFor = async () => {
-      token = (await whyNotSent()) === undefined ? await context.tokens.get(authenticate(time)) : undefined;
+    const getToken = async () => {
+      token = (await getWithholdReason()) === undefined ? await context.tokens.get(authenticate(time)) : undefined;
       return token;
     };
     try {
       try {
-        return await attemptWith(false, call, time, tokenFor, wanted);
+        return await trackAttempt(false, call, time, getToken, check);
       } catch (error) {
         if (!wantsToken(error)) throw error;
-        if (refusedAgainAt !== undefined && performance.now() - refusedAgainAt < refusedAgainMs) throw error;
+        if (rejectedAt !== undefined && performance.now() - rejectedAt < renewalBackoffMs) throw error;
         const { message, grpcCode } = error;
-        const why = await whyNotSent();
-        if (why !== undefined)
-          throw new EtcdError('auth', `${message}: ${why}`, { cause: error, code: 'password-withheld', grpcCode });
-        const refused = token;
-        context.tokens.refused(refused);
+        const reason = await getWithholdReason();
+        if (reason !== undefined)
+          throw new EtcdError('auth', `${message}: ${reason}`, { cause: error, code: 'password-withheld', grpcCode });
+        const rejected = token;
+        context.tokens.refused(rejected);
         const renewed = await context.tokens.get(authenticate(time));
-        if (renewed === undefined || renewed === refused) throw error;
-        return await attemptWith(true, call, time, tokenFor, wanted);
+        if (renewed === undefined || renewed === rejected) throw error;
+        return await trackAttempt(true, call, time, getToken, check);
       }
     } finally {
       time.done();
     }
   };
 
-  return { link, ask };
+  return { link, ask: send };
 }

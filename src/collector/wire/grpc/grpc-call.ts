@@ -4,13 +4,13 @@ import type { Http2Connection, Http2Link } from './http2-link.ts';
 
 export type GrpcCallOptions = { readonly headers: Readonly<Record<string, string>>; readonly signal: AbortSignal };
 
-/** `uncounted` is for what is done with an answer while the call goes on: the deadline of the call waits for it, and begins anew. */
+/** `uncounted` wraps work on a streamed response. It suspends the call's deadline and restarts it afterwards. */
 export type CallOptions = GrpcCallOptions & { readonly uncounted: Uncounted; readonly link: Http2Link };
 
-/** A call with its request, to be made over a connection. */
+/** A call that is bound to its request, but not yet to a connection. */
 export type Call<T> = (connection: Http2Connection, options: CallOptions) => Promise<T>;
 
-/** A call that failed: with the status of the server, or with the error that kept it from giving one as cause. */
+/** Has the server's gRPC status, or the transport error as its cause. */
 export class RpcFailure extends Error {
   readonly code: number;
 
@@ -21,7 +21,7 @@ export class RpcFailure extends Error {
   }
 }
 
-/** One unary gRPC call over a connection, from message bytes to message bytes. Rejects with an RpcFailure, or with the error of the connection. */
+/** Makes a unary call with encoded messages. Rejects with an RpcFailure or the connection's error. */
 export async function callGrpc(
   connection: Http2Connection,
   path: string,
@@ -38,28 +38,27 @@ export async function callGrpc(
     };
     const onAbort = () => fail(new RpcFailure(codes.canceled, 'the call was cancelled', signal.reason));
     signal.addEventListener('abort', onAbort, { once: true });
-    const said = noteStatus(stream, fail);
+    const metadata = collectMetadata(stream, fail);
     stream.on('data', (chunk: Buffer) => {
       length += chunk.length;
-      if (length > maxBytes) fail(new RpcFailure(codes.resourceExhausted, 'the response is larger than 4 MiB'));
+      if (length > maxUnaryBytes) fail(new RpcFailure(codes.resourceExhausted, 'the response is larger than 4 MiB'));
       else chunks.push(chunk);
     });
     stream.on('close', () => {
       signal.removeEventListener('abort', onAbort);
-      const failure = failureOf(said, stream.rstCode);
+      const failure = toFailure(metadata, stream.rstCode);
       if (failure !== undefined) return reject(failure);
       try {
-        resolve(messageIn(chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks, length)));
+        resolve(unframeMessage(chunks.length === 1 && chunks[0] ? chunks[0] : Buffer.concat(chunks, length)));
       } catch (error) {
         reject(error);
       }
     });
     if (signal.aborted) onAbort();
-    else stream.end(framed(request));
+    else stream.end(frameMessage(request));
   });
 }
 
-/** The HTTP/2 stream of a call. */
 const openStream = (connection: Http2Connection, path: string, headers: GrpcCallOptions['headers']) =>
   connection.request('POST', path, {
     'content-type': 'application/grpc',
@@ -68,25 +67,23 @@ const openStream = (connection: Http2Connection, path: string, headers: GrpcCall
     ...headers,
   });
 
-/** What a server says around its messages. */
-type Status = { head?: IncomingHttpHeaders; trailers?: IncomingHttpHeaders };
+type ResponseMetadata = { head?: IncomingHttpHeaders; trailers?: IncomingHttpHeaders };
 
-/** Notes what the server says beside its messages. Fails at once when the answer is none of etcd, or the connection has failed. */
-function noteStatus(stream: ClientHttp2Stream, fail: (failure: RpcFailure) => void): Status {
-  const said: Status = {};
+/** Collects headers and trailers. Calls `fail` as soon as the response is not gRPC or the connection fails. */
+function collectMetadata(stream: ClientHttp2Stream, fail: (failure: RpcFailure) => void): ResponseMetadata {
+  const metadata: ResponseMetadata = {};
   stream.on('response', (head) => {
-    said.head = head;
-    const refusal = notGrpc(head);
-    if (refusal !== undefined) fail(refusal);
+    metadata.head = head;
+    const failure = detectNonGrpc(head);
+    if (failure !== undefined) fail(failure);
   });
   stream.on('trailers', (trailers) => {
-    said.trailers = trailers;
+    metadata.trailers = trailers;
   });
   stream.on('error', (error) => fail(new RpcFailure(codes.unavailable, error.message, error)));
-  return said;
+  return metadata;
 }
 
-/** The gRPC status codes that are used here. */
 export const codes = {
   canceled: 1,
   unknown: 2,
@@ -96,22 +93,21 @@ export const codes = {
   unavailable: 14,
   unauthenticated: 16,
 } as const;
-const maxBytes = 4 * 1024 * 1024;
+const maxUnaryBytes = 4 * 1024 * 1024;
 const prefixBytes = 5;
 
 function cancel(stream: ClientHttp2Stream): void {
   if (!stream.destroyed) stream.close(constants.NGHTTP2_CANCEL);
 }
 
-function framed(message: Uint8Array): Buffer {
+function frameMessage(message: Uint8Array): Buffer {
   const frame = Buffer.alloc(prefixBytes + message.length);
   frame.writeUInt32BE(message.length, 1);
   frame.set(message, prefixBytes);
   return frame;
 }
 
-/** The one message of an answer, without its frame. */
-function messageIn(body: Buffer): Uint8Array {
+function unframeMessage(body: Buffer): Uint8Array {
   if (body.length < prefixBytes) throw new RpcFailure(codes.internal, 'the response has no message');
   if (body[0] !== 0) throw new RpcFailure(codes.internal, 'the response is unexpectedly compressed');
   if (body.readUInt32BE(1) !== body.length - prefixBytes)
@@ -119,46 +115,46 @@ function messageIn(body: Buffer): Uint8Array {
   return body.subarray(prefixBytes);
 }
 
-/** The failure when a proxy or a web server answers instead of etcd. */
-function notGrpc(head: IncomingHttpHeaders): RpcFailure | undefined {
+/** Detects a response from a proxy or web server instead of etcd. */
+function detectNonGrpc(head: IncomingHttpHeaders): RpcFailure | undefined {
   const status = Number(head[':status']);
   const type = head['content-type'] ?? 'no content type';
   if (status !== 200) return new RpcFailure(codes.unknown, `HTTP ${status}`);
   return type.startsWith('application/grpc') ? undefined : new RpcFailure(codes.unknown, `HTTP 200 with ${type}`);
 }
 
-function failureOf({ head, trailers }: Status, reset: number): RpcFailure | undefined {
+function toFailure({ head, trailers }: ResponseMetadata, resetCode: number): RpcFailure | undefined {
   const status = trailers?.['grpc-status'] ?? head?.['grpc-status'];
   if (status !== undefined) {
     if (status === '0') return undefined;
-    return new RpcFailure(Number(status), decoded(trailers?.['grpc-message'] ?? head?.['grpc-message']));
+    return new RpcFailure(Number(status), decodeStatusMessage(trailers?.['grpc-message'] ?? head?.['grpc-message']));
   }
-  if (head === undefined) return new RpcFailure(codes.unavailable, `stream closed with error code ${reset}`);
+  if (head === undefined) return new RpcFailure(codes.unavailable, `stream closed with error code ${resetCode}`);
   return new RpcFailure(codes.internal, 'the response has no gRPC status');
 }
 
-/** The protocol wants percent-encoding. The text of a server that does not encode stays as it is. */
-function decoded(text: string | string[] | undefined): string {
-  const said = String(text ?? '');
+/** gRPC requires percent-encoding, but text from a server that omits it is returned unchanged. */
+function decodeStatusMessage(text: string | string[] | undefined): string {
+  const encoded = String(text ?? '');
   try {
-    return decodeURIComponent(said);
+    return decodeURIComponent(encoded);
   } catch {
-    return said;
+    return encoded;
   }
 }
 
-/** The longest message of a stream that is taken; etcd cuts its own at little more than its limit for requests. */
-const maxMessage = 64 * 1024 * 1024;
+/** etcd fragments its stream messages at slightly above its request size limit. */
+const maxStreamMessageBytes = 64 * 1024 * 1024;
 
 /** `isLast` closes the client's side of the call. */
 type StreamRequest = { readonly bytes: Uint8Array; readonly isLast: boolean };
 
-/** `whole`: the server has sent all that there is. `stopped`: the signal came before that. */
-type StreamEnd = 'whole' | 'stopped';
+/** `stopped` means that the signal aborted before the server had finished. */
+type StreamEnd = 'complete' | 'stopped';
 
 /**
- * A gRPC call with one request and many answers, each given to `onMessage` as it comes. While a promise that it returns is pending nothing is
- * read, and the server has to wait. Rejects as callGrpc does, and with what `onMessage` throws.
+ * Makes a server-streaming call. Nothing is read while `onMessage` is pending, which applies backpressure. Rejects like
+ * `callGrpc`, or with the error that `onMessage` throws.
  */
 export async function streamGrpc(
   connection: Http2Connection,
@@ -178,8 +174,8 @@ export async function streamGrpc(
       resolve('stopped');
       cancel(stream);
     };
-    // With pause() and resume() Bun would let the server send as much again each time, and keep in memory what is not taken yet.
-    const takeAll = async () => {
+    // With pause() and resume(), Bun reopens the flow control window each time and buffers the unread data.
+    const consume = async () => {
       for await (const chunk of stream) {
         try {
           for (const message of messages.add(chunk)) await onMessage(message);
@@ -190,54 +186,54 @@ export async function streamGrpc(
       }
     };
     signal.addEventListener('abort', onAbort, { once: true });
-    const said = noteStatus(stream, fail);
+    const metadata = collectMetadata(stream, fail);
     stream.on('close', async () => {
       signal.removeEventListener('abort', onAbort);
-      await taken;
-      // Without a status the connection has ended, and not the call.
-      const hasEnded = said.trailers !== undefined || said.head?.['grpc-status'] !== undefined;
+      await consumed;
+      // A missing status means that the connection closed before the call finished.
+      const hasEnded = metadata.trailers !== undefined || metadata.head?.['grpc-status'] !== undefined;
       const failure = hasEnded
-        ? failureOf(said, stream.rstCode)
+        ? toFailure(metadata, stream.rstCode)
         : new RpcFailure(codes.unavailable, `stream closed with error code ${stream.rstCode}`);
-      if (failure === undefined) resolve('whole');
+      if (failure === undefined) resolve('complete');
       else reject(failure);
     });
-    // What is wrong with the stream itself is told by its events.
-    const taken = takeAll().catch(() => undefined);
+    // Stream errors are reported through the stream's events.
+    const consumed = consume().catch(() => undefined);
     if (signal.aborted) onAbort();
-    else if (request.isLast) stream.end(framed(request.bytes));
-    else stream.write(framed(request.bytes));
+    else if (request.isLast) stream.end(frameMessage(request.bytes));
+    else stream.write(frameMessage(request.bytes));
   });
 }
 
-/** Puts chunks together to messages. They are joined only when a message is whole: a large one comes in many chunks. */
+/** Reassembles messages from chunks. A large message has many, so they are joined only once it is complete. */
 export function createMessages() {
   let chunks: Buffer[] = [];
-  let held = 0;
+  let buffered = 0;
   let needed = prefixBytes;
   return {
-    /** The messages that are whole with this chunk. */
+    /** Returns the messages that this chunk completes. */
     add: (chunk: Buffer): readonly Uint8Array[] => {
       chunks.push(chunk);
-      held += chunk.length;
-      if (held < needed) return [];
+      buffered += chunk.length;
+      if (buffered < needed) return [];
       const { messages, rest } = splitMessages(chunks.length === 1 ? chunk : Buffer.concat(chunks));
       chunks = rest.length === 0 ? [] : [rest];
-      held = rest.length;
-      needed = prefixBytes + (held < prefixBytes ? 0 : rest.readUInt32BE(1));
+      buffered = rest.length;
+      needed = prefixBytes + (buffered < prefixBytes ? 0 : rest.readUInt32BE(1));
       return messages;
     },
   };
 }
 
-/** The whole messages, and what is there of the next one. */
 function splitMessages(bytes: Buffer): { readonly messages: readonly Uint8Array[]; readonly rest: Buffer } {
   const messages: Uint8Array[] = [];
   let rest = bytes;
   while (rest.length >= prefixBytes) {
     const length = rest.readUInt32BE(1);
     if (rest[0] !== 0) throw new RpcFailure(codes.internal, 'the response is unexpectedly compressed');
-    if (length > maxMessage) throw new RpcFailure(codes.resourceExhausted, 'a response is larger than 64 MiB');
+    if (length > maxStreamMessageBytes)
+      throw new RpcFailure(codes.resourceExhausted, 'a response is larger than 64 MiB');
     if (rest.length < prefixBytes + length) break;
     messages.push(rest.subarray(prefixBytes, prefixBytes + length));
     rest = rest.subarray(prefixBytes + length);

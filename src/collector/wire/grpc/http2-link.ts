@@ -8,40 +8,40 @@ import { EtcdError } from '../etcd-error.ts';
 import { openSocket } from '../open-socket.ts';
 import type { TlsStore } from '../tls-store.ts';
 
-/** A connection as long as it lasts. When it is lost its requests fail: a new one may lead to another server. */
+/** A single connection. Requests fail once it is lost, because a new one can lead to another server. */
 export type Http2Connection = {
   request(method: string, path: string, headers: OutgoingHttpHeaders): ClientHttp2Stream;
 };
 
-/** One HTTP/2 connection to an endpoint. It is opened when it is first wanted, and again after it was lost. */
+/** An HTTP/2 connection to an endpoint that is opened on demand, and reopened after a loss. */
 export type Http2Link = ReturnType<typeof createHttp2Link>;
 
-/** A certificate that expires within this time may be renewed any day. */
-const soonMs = 90 * 86_400_000;
+/** A certificate that expires within this time can be renewed any day. */
+const renewalWindowMs = 90 * 86_400_000;
 
-/** What a server may send before it hears that some of it was taken. With the usual 64 KiB, a long answer from 5 ms away comes at 10 MB/s. */
+/** The flow control window. The default of 64 KiB limits a response to 10 MB/s at 5 ms RTT. */
 const windowBytes = 4 * 1024 * 1024;
 
-type Opened = { readonly http2: ClientHttp2Session; readonly connection: Http2Connection };
+type OpenSession = { readonly http2: ClientHttp2Session; readonly connection: Http2Connection };
 
 type LinkOptions = {
   readonly dialTimeoutMs: number;
-  /** Called when a connection ends that was not dropped here: the server closed it, or the network did. */
+  /** Called when the server or the network closes the connection. */
   readonly onLost?: (() => void) | undefined;
   readonly lookAgainMs?: number | undefined;
 };
 
-/** A link to `url`. Each new connection uses the TLS files as they are then. */
+/** Each new connection uses the current TLS files. */
 export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   const { dialTimeoutMs, onLost, lookAgainMs = 60_000 } = options;
-  let session: Promise<Opened> | undefined;
+  let session: Promise<OpenSession> | undefined;
   let connecting = new AbortController();
-  let spoke = false;
+  let hasReceivedData = false;
   let isDialing = false;
   let certificate: X509Certificate | undefined;
   let seenMono = 0;
   let connectedMono: number | undefined;
-  let serverHere: LocalAddress | undefined;
+  let localServer: LocalAddress | undefined;
 
   const newSocket = (onDial?: (isDialing: boolean) => void) =>
     openSocket(url, {
@@ -52,10 +52,10 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       onDial,
     });
 
-  /** Only a new connection sees a renewed certificate, and the present one may last for months. */
-  const readCertificateAgain = () => {
-    const left = Date.parse(certificate?.validTo ?? '') - Date.now();
-    if (!(left < soonMs) || performance.now() - seenMono < lookAgainMs) return;
+  /** Only a new connection sees a renewed certificate, and the current one can last for months. */
+  const refreshCertificate = () => {
+    const leftMs = Date.parse(certificate?.validTo ?? '') - Date.now();
+    if (!(leftMs < renewalWindowMs) || performance.now() - seenMono < lookAgainMs) return;
     seenMono = performance.now();
     newSocket().then(
       (opened) => {
@@ -63,38 +63,38 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
         opened.socket.on('error', () => undefined).end();
         opened.socket.unref();
       },
-      // The present connection still works. If it is lost, the next one reports the error.
+      // The current connection still works. If it is lost, the next one reports the error.
       () => undefined,
     );
   };
 
-  const open = async (): Promise<Opened> => {
+  const open = async (): Promise<OpenSession> => {
     const dropped = connecting.signal;
-    spoke = false;
-    const { socket, certificate: shown } = await newSocket((value) => {
+    hasReceivedData = false;
+    const { socket, certificate: presented } = await newSocket((value) => {
       isDialing = value;
     });
-    certificate = shown;
+    certificate = presented;
     seenMono = performance.now();
     connectedMono = seenMono;
-    serverHere = localAddressOf(socket);
+    localServer = findLocalServer(socket);
     if (url.protocol === 'https:' && (socket as TLSSocket).alpnProtocol !== 'h2') {
       socket.destroy();
       throw new EtcdError('rpc', `${url.host} speaks TLS but not HTTP/2, so it is not an etcd client port`);
     }
     const opened = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
     opened.once('connect', () => opened.setLocalWindowSize(windowBytes));
-    // The streams report the errors; without a listener here they would also end the process.
+    // The streams report errors. Without a listener here, they would also crash the process.
     opened.on('error', () => undefined);
     opened.once('remoteSettings', () => {
-      spoke = true;
+      hasReceivedData = true;
     });
     opened.once('close', () => {
       if (!dropped.aborted) onLost?.();
     });
     opened.unref();
     const request: Http2Connection['request'] = (method, path, headers) => {
-      readCertificateAgain();
+      refreshCertificate();
       opened.ref();
       const stream = opened.request({ ...headers, ':method': method, ':path': path });
       stream.once('close', () => opened.unref());
@@ -103,7 +103,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
     return { http2: opened, connection: { request } };
   };
 
-  const connected = async (): Promise<Opened> => {
+  const getSession = async (): Promise<OpenSession> => {
     const current = session ?? open();
     session = current;
     const forget = () => {
@@ -118,7 +118,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
     }
     // The server closed the connection between two requests.
     forget();
-    return connected();
+    return getSession();
   };
 
   const drop = (reason?: EtcdError) => {
@@ -133,33 +133,33 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   };
 
   return {
-    /** The present connection, the same object each time, or a new one. Rejects with an EtcdError. */
-    connect: async () => (await connected()).connection,
-    /** Whether the server answers a ping on the present connection in time. It does so also while it is busy with a call. */
-    answersPing: async (withinMs: number) => {
-      const { http2 } = await connected();
+    /** Returns the same object for as long as the connection lasts. Rejects with an EtcdError. */
+    connect: async () => (await getSession()).connection,
+    /** Returns whether the server acknowledges a ping in time, which it does even during a long call. */
+    answersPing: async (timeoutMs: number) => {
+      const { http2 } = await getSession();
       const pinged = new Promise<boolean>((resolve) => {
         if (!http2.ping((error) => resolve(error === null))) resolve(false);
       });
-      return answerWithin(pinged, withinMs).catch(() => false);
+      return answerWithin(pinged, timeoutMs).catch(() => false);
     },
     /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
     drop,
     /** Whether the latest connection attempt has not completed its TCP handshake. */
     isDialing: () => isDialing,
-    /** Whether the server has answered in HTTP/2 on the present connection. */
-    spoke: () => spoke,
-    /** When the present connection was opened (monotonic ms); undefined before the first one. */
+    /** Whether the server has sent HTTP/2 settings on the current connection. */
+    spoke: () => hasReceivedData,
+    /** When the current connection was opened, in monotonic ms. */
     connectedMono: () => connectedMono,
-    /** The server's address, when the present connection ends on this machine. */
-    localAddress: () => serverHere,
-    /** The server's certificate. One that expires soon is read again from time to time, by a connection of its own. */
+    /** The server's address, if the server is on this machine. */
+    localAddress: () => localServer,
+    /** The server's certificate. If it expires soon, it is reread periodically over a separate connection. */
     certificate: () => certificate,
   };
 }
 
-/** When a connection goes to this machine itself, both of its ends have the same address. */
-function localAddressOf({ localAddress, remoteAddress, remotePort }: Socket): LocalAddress | undefined {
+/** Both ends of a connection within one machine have the same address. */
+function findLocalServer({ localAddress, remoteAddress, remotePort }: Socket): LocalAddress | undefined {
   if (remoteAddress === undefined || remotePort === undefined || remoteAddress !== localAddress) return undefined;
   return { address: remoteAddress, port: remotePort };
 }

@@ -5,84 +5,82 @@ import { type Ask, type ClientContext, createCaller, OtherServer } from './calle
 import type { Http2Link } from './http2-link.ts';
 import type { Answerer } from './sender.ts';
 
-/** A member that is meant, and not whoever answers at an address: behind a load balancer each connection may lead to another one. */
+/** The member that a call must reach. Behind a load balancer, each connection can lead to a different one. */
 export type MeantMember = {
   readonly id: string;
   readonly clusterId: string | undefined;
-  /** Where it may answer, best first. */
+  /** Best first. */
   readonly addresses: readonly string[];
-  /** What people call a member. */
   readonly nameOf: (memberId: string) => string;
-  /** How long a server may take to say which member it is. */
+  /** How long a server has to identify itself. */
   readonly withinMs: number;
 };
 
 export type MemberContext = ClientContext & {
-  /** The member as it is known now. Without it whoever answers at the endpoint will do. */
+  /** Returns the target's current details. If omitted, any server at the endpoint is accepted. */
   readonly member?: (() => MeantMember) | undefined;
 };
 
 export type MemberCaller = {
-  /** For what any member of the cluster can answer. */
+  /** For calls that any member of the cluster can serve. */
   readonly ask: Ask;
-  /** For what changes the member or is about it: the call goes to this member or fails. */
+  /** For member-specific calls, which reach the target or fail. */
   readonly askMember: Ask;
-  /** The link to the endpoint. */
   readonly link: Http2Link;
   readonly close: () => void;
 };
 
-/** Each address costs time when it does not answer. */
-const mostAddresses = 8;
+/** Each unresponsive address costs time. */
+const maxAddresses = 8;
 
-/** Makes the calls to a member, at the first of its addresses that leads to it. */
+/** Sends calls to the first of a member's addresses that leads to it. */
 export function createMemberCaller(endpoint: string, context: MemberContext): MemberCaller {
-  const atEndpoint = createCaller(endpoint, context);
-  const callers = new Map([[endpoint, atEndpoint]]);
+  const primary = createCaller(endpoint, context);
+  const callers = new Map([[endpoint, primary]]);
   const close = () => {
     for (const { link } of callers.values()) link.drop();
   };
-  const { link } = atEndpoint;
-  const { member: meant } = context;
-  if (meant === undefined) return { ask: atEndpoint.ask, askMember: atEndpoint.ask, link, close };
+  const { link } = primary;
+  const { member: getTarget } = context;
+  if (getTarget === undefined) return { ask: primary.ask, askMember: primary.ask, link, close };
 
-  let last: string | undefined;
-  const callerAt = (address: string) => getOrCreate(callers, address, () => createCaller(address, context));
-  /** The address where the member was found last comes first, as long as it is one of its addresses. */
-  const addressesOf = ({ addresses }: MeantMember): string[] =>
-    addresses.toSorted((a, b) => Number(b === last) - Number(a === last)).slice(0, mostAddresses);
+  let lastAddress: string | undefined;
+  const getCaller = (address: string) => getOrCreate(callers, address, () => createCaller(address, context));
+  /** The address that worked last comes first, if the member still has it. */
+  const orderAddresses = ({ addresses }: MeantMember): string[] =>
+    addresses.toSorted((a, b) => Number(b === lastAddress) - Number(a === lastAddress)).slice(0, maxAddresses);
 
-  /** Makes a call at the first address whose server is not refused. */
-  const where =
-    (whyNotIn: (member: MeantMember, from: Answerer) => string | undefined): Ask =>
+  /** Sends each call to the first address whose server passes the check. */
+  const createSender =
+    (findMismatch: (member: MeantMember, from: Answerer) => string | undefined): Ask =>
     async (call, deadlineMs, signal) => {
-      const member = meant();
-      const wanted = { withinMs: member.withinMs, whyNot: (from: Answerer) => whyNotIn(member, from) };
+      const member = getTarget();
+      const check = { withinMs: member.withinMs, whyNot: (from: Answerer) => findMismatch(member, from) };
       const problems: string[] = [];
-      for (const address of addressesOf(member)) {
+      for (const address of orderAddresses(member)) {
         let isReached = false;
-        const reached: typeof call = (connection, options) => {
+        const trackedCall: typeof call = (connection, options) => {
           isReached = true;
-          last = address;
+          lastAddress = address;
           return call(connection, options);
         };
         try {
-          return await callerAt(address).ask(reached, deadlineMs, signal, wanted);
+          return await getCaller(address).ask(trackedCall, deadlineMs, signal, check);
         } catch (error) {
-          // A member that does not answer at its own address is down, and no other address is wanted.
-          const isElsewhere = error instanceof OtherServer || problems.length > 0;
-          if (isReached || signal?.aborted === true || !isElsewhere) throw error;
+          // A member that fails at its own address is down, so no other address is tried.
+          const isMisrouted = error instanceof OtherServer || problems.length > 0;
+          if (isReached || signal?.aborted === true || !isMisrouted) throw error;
           problems.push(errorMessage(error));
         }
       }
-      const what = `no known address reaches ${member.nameOf(member.id)}`;
-      throw new EtcdError('other', `${what} (${problems.join('; ')}): pass its own address with --endpoints`);
+      const summary = `no known address reaches ${member.nameOf(member.id)}`;
+      throw new EtcdError('other', `${summary} (${problems.join('; ')}): pass its own address with --endpoints`);
     };
-  return { ask: where(otherCluster), askMember: where(otherMember), link, close };
+  return { ask: createSender(findClusterMismatch), askMember: createSender(findMemberMismatch), link, close };
 }
 
-const otherCluster = ({ clusterId }: MeantMember, from: Answerer): string | undefined =>
+const findClusterMismatch = ({ clusterId }: MeantMember, from: Answerer): string | undefined =>
   clusterId === undefined || clusterId === from.clusterId ? undefined : `another cluster (${from.clusterId})`;
 
-const otherMember = (member: MeantMember, from: Answerer): string | undefined =>
-  otherCluster(member, from) ?? (from.memberId === member.id ? undefined : member.nameOf(from.memberId));
+const findMemberMismatch = (member: MeantMember, from: Answerer): string | undefined =>
+  findClusterMismatch(member, from) ?? (from.memberId === member.id ? undefined : member.nameOf(from.memberId));

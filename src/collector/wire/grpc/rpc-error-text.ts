@@ -3,7 +3,7 @@ import { createClosedError, explainFailure, type FailureContext } from '../error
 import { EtcdError } from '../etcd-error.ts';
 import { codes, type RpcFailure } from './grpc-call.ts';
 
-/** A failed call as an error for people: what the server said, or what happened to the connection. */
+/** Converts a failed call to a user-facing error, from the server's status or the connection's failure. */
 export function explainRpc(status: RpcFailure, context: FailureContext): EtcdError {
   const { code, message, cause } = status;
   if (cause instanceof EtcdError) return cause;
@@ -21,7 +21,7 @@ export function explainRpc(status: RpcFailure, context: FailureContext): EtcdErr
     return explainFailure(cause, context);
   }
   if (/^HTTP \d+/.test(message)) return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
-  return new EtcdError(isAuth(status) ? 'auth' : 'rpc', message, {
+  return new EtcdError(isAuthFailure(status) ? 'auth' : 'rpc', message, {
     cause,
     grpcCode: code,
     code: parseAuthCode(message),
@@ -35,35 +35,45 @@ function parseAuthCode(message: string): ErrorCode | undefined {
   return message.includes('permission denied') ? 'permission-denied' : undefined;
 }
 
-/** What etcd says of a token that it does not know, and of one from before the last change of users or roles. */
-const uselessToken = /invalid auth token|revision of auth store is old|revision in header is old/;
+/** etcd's messages for an unknown token, and for one issued before the last change of users or roles. */
+const staleToken = /invalid auth token|revision of auth store is old|revision in header is old/;
 
-/** Whether the call was refused for its token, before anything was done: with another one it may be made again. */
+/** Whether the call was rejected for its token before it had any effect, so that it is safe to retry. */
 export function wantsToken(error: unknown): error is EtcdError & { readonly grpcCode: number } {
   if (!(error instanceof EtcdError) || error.grpcCode === undefined) return false;
   const { grpcCode, message, errorCode } = error;
   const lacksUser = errorCode === 'user-required' || errorCode === 'password-withheld';
-  return lacksUser || grpcCode === codes.unauthenticated || uselessToken.test(message);
+  return lacksUser || grpcCode === codes.unauthenticated || staleToken.test(message);
 }
 
-/** Whether the member may answer this call to others, but not to our user. */
 export const isDenied = (error: unknown): error is EtcdError => error instanceof EtcdError && error.kind === 'auth';
 
 /** Whether etcd refused a write because of a NOSPACE or CORRUPT alarm. */
 export const isAlarmRefusal = (error: unknown): boolean =>
   error instanceof EtcdError && /database space exceeded|corrupt cluster/.test(error.message);
 
-/** Whether the member refused the call because it is a learner. */
 export function isLearnerRefusal(error: unknown): boolean {
   return error instanceof EtcdError && /not supported for learner/.test(error.message);
 }
 
-function isAuth({ code, message }: RpcFailure): boolean {
+function isAuthFailure({ code, message }: RpcFailure): boolean {
   return (
     code === codes.permissionDenied ||
     code === codes.unauthenticated ||
-    uselessToken.test(message) ||
+    staleToken.test(message) ||
     message.includes('auth token') ||
     parseAuthCode(message) !== undefined
   );
+}
+
+/** Awaits a privileged call. If it is denied, the error says that the root role is required. */
+export async function asRoot<T>(call: Promise<T>): Promise<T> {
+  try {
+    return await call;
+  } catch (error) {
+    if (!isDenied(error)) throw error;
+    const { message, grpcCode } = error;
+    const text = `this requires a user with the root role (--user): ${message}`;
+    throw new EtcdError('auth', text, { cause: error, ...(grpcCode !== undefined && { grpcCode }) });
+  }
 }

@@ -1,6 +1,6 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { type KnownAlarm, knownAlarms } from '../../../model/sample/alarms.ts';
-import * as answers from './answers.ts';
+import * as responses from './answers.ts';
 import { type Fields, type Message, readMessage } from './answers.ts';
 import {
   type Call,
@@ -13,157 +13,158 @@ import {
 } from './grpc-call.ts';
 import type { Http2Connection } from './http2-link.ts';
 
-/** How the requests are written that have fields; a test compares them with etcd.proto. */
+/** A test compares these encoders with etcd.proto. */
 export const requests = {
-  hashKV: ({ revision }: { readonly revision: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).int64(revision),
-  range: ({ key, end, limit, revision, serializable, want, minModRevision }: Range, to: BinaryWriter) => {
-    to.tag(1, WireType.LengthDelimited).bytes(key);
-    if (end !== undefined) to.tag(2, WireType.LengthDelimited).bytes(end);
-    if (limit > 0n) to.tag(3, WireType.Varint).int64(limit);
-    if (revision !== undefined) to.tag(4, WireType.Varint).int64(revision);
-    if (serializable) to.tag(7, WireType.Varint).bool(true);
-    if (want === 'keys') to.tag(8, WireType.Varint).bool(true);
-    if (want === 'count') to.tag(9, WireType.Varint).bool(true);
-    if (minModRevision !== undefined) to.tag(10, WireType.Varint).int64(minModRevision);
+  hashKV: ({ revision }: { readonly revision: bigint }, out: BinaryWriter) =>
+    out.tag(1, WireType.Varint).int64(revision),
+  range: ({ key, end, limit, revision, serializable, want, minModRevision }: Range, out: BinaryWriter) => {
+    out.tag(1, WireType.LengthDelimited).bytes(key);
+    if (end !== undefined) out.tag(2, WireType.LengthDelimited).bytes(end);
+    if (limit > 0n) out.tag(3, WireType.Varint).int64(limit);
+    if (revision !== undefined) out.tag(4, WireType.Varint).int64(revision);
+    if (serializable) out.tag(7, WireType.Varint).bool(true);
+    if (want === 'keys') out.tag(8, WireType.Varint).bool(true);
+    if (want === 'count') out.tag(9, WireType.Varint).bool(true);
+    if (minModRevision !== undefined) out.tag(10, WireType.Varint).int64(minModRevision);
   },
-  watch: ({ key, end }: KeyRange, to: BinaryWriter) => {
-    to.tag(1, WireType.LengthDelimited).fork();
-    to.tag(1, WireType.LengthDelimited).bytes(key);
-    to.tag(2, WireType.LengthDelimited).bytes(end);
-    to.tag(8, WireType.Varint).bool(true);
-    to.join();
+  watch: ({ key, end }: KeyRange, out: BinaryWriter) => {
+    out.tag(1, WireType.LengthDelimited).fork();
+    out.tag(1, WireType.LengthDelimited).bytes(key);
+    out.tag(2, WireType.LengthDelimited).bytes(end);
+    out.tag(8, WireType.Varint).bool(true);
+    out.join();
   },
-  put: ({ key, value, lease }: Put, to: BinaryWriter) => {
-    to.tag(1, WireType.LengthDelimited).bytes(key);
-    to.tag(2, WireType.LengthDelimited).bytes(value);
-    to.tag(3, WireType.Varint).int64(lease);
+  put: ({ key, value, lease }: Put, out: BinaryWriter) => {
+    out.tag(1, WireType.LengthDelimited).bytes(key);
+    out.tag(2, WireType.LengthDelimited).bytes(value);
+    out.tag(3, WireType.Varint).int64(lease);
   },
-  leaseGrant: ({ seconds }: { readonly seconds: number }, to: BinaryWriter) =>
-    to.tag(1, WireType.Varint).int64(seconds),
-  lease: ({ lease }: { readonly lease: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).int64(lease),
-  delete: ({ key }: Pick<Put, 'key'>, to: BinaryWriter) => to.tag(1, WireType.LengthDelimited).bytes(key),
+  leaseGrant: ({ seconds }: { readonly seconds: number }, out: BinaryWriter) =>
+    out.tag(1, WireType.Varint).int64(seconds),
+  lease: ({ lease }: { readonly lease: bigint }, out: BinaryWriter) => out.tag(1, WireType.Varint).int64(lease),
+  delete: ({ key }: Pick<Put, 'key'>, out: BinaryWriter) => out.tag(1, WireType.LengthDelimited).bytes(key),
   /** Puts a key if its mod revision is still the given one. A key that does not exist has mod revision 0. */
-  putIf: ({ modRevision, ...put }: Put & { readonly modRevision: bigint }, to: BinaryWriter) => {
-    to.tag(1, WireType.LengthDelimited).fork();
+  putIf: ({ modRevision, ...put }: Put & { readonly modRevision: bigint }, out: BinaryWriter) => {
+    out.tag(1, WireType.LengthDelimited).fork();
     // Compare.CompareTarget MOD
-    to.tag(2, WireType.Varint).int32(2);
-    to.tag(3, WireType.LengthDelimited).bytes(put.key);
-    to.tag(6, WireType.Varint).int64(modRevision);
-    to.join();
-    to.tag(2, WireType.LengthDelimited).fork();
-    to.tag(2, WireType.LengthDelimited).fork();
-    requests.put(put, to);
-    to.join().join();
+    out.tag(2, WireType.Varint).int32(2);
+    out.tag(3, WireType.LengthDelimited).bytes(put.key);
+    out.tag(6, WireType.Varint).int64(modRevision);
+    out.join();
+    out.tag(2, WireType.LengthDelimited).fork();
+    out.tag(2, WireType.LengthDelimited).fork();
+    requests.put(put, out);
+    out.join().join();
   },
-  /** The called member answers when it has removed the old revisions, too. */
-  compact: ({ revision }: { readonly revision: bigint }, to: BinaryWriter) => {
-    to.tag(1, WireType.Varint).int64(revision);
-    to.tag(2, WireType.Varint).bool(true);
+  /** Sets `physical`, so the member responds only after it has removed the old revisions. */
+  compact: ({ revision }: { readonly revision: bigint }, out: BinaryWriter) => {
+    out.tag(1, WireType.Varint).int64(revision);
+    out.tag(2, WireType.Varint).bool(true);
   },
-  moveLeader: ({ to: target }: { readonly to: bigint }, to: BinaryWriter) => to.tag(1, WireType.Varint).uint64(target),
-  /** Ends one alarm of one member. */
-  disarm: ({ type, memberId }: { readonly type: KnownAlarm; readonly memberId: bigint }, to: BinaryWriter) => {
-    // An enum of etcd: 2 is to deactivate.
-    to.tag(1, WireType.Varint).int32(2);
-    to.tag(2, WireType.Varint).uint64(memberId);
-    to.tag(3, WireType.Varint).int32(knownAlarms.indexOf(type) + 1);
+  moveLeader: ({ to: target }: { readonly to: bigint }, out: BinaryWriter) =>
+    out.tag(1, WireType.Varint).uint64(target),
+  disarm: ({ type, memberId }: { readonly type: KnownAlarm; readonly memberId: bigint }, out: BinaryWriter) => {
+    // AlarmRequest.AlarmAction DEACTIVATE
+    out.tag(1, WireType.Varint).int32(2);
+    out.tag(2, WireType.Varint).uint64(memberId);
+    out.tag(3, WireType.Varint).int32(knownAlarms.indexOf(type) + 1);
   },
-  authenticate: ({ name, password }: { readonly name: string; readonly password: string }, to: BinaryWriter) => {
-    to.tag(1, WireType.LengthDelimited).string(name);
-    to.tag(2, WireType.LengthDelimited).string(password);
+  authenticate: ({ name, password }: { readonly name: string; readonly password: string }, out: BinaryWriter) => {
+    out.tag(1, WireType.LengthDelimited).string(name);
+    out.tag(2, WireType.LengthDelimited).string(password);
   },
 };
 
 const writeNothing = (_: Record<string, never>) => undefined;
 
-/** Makes a unary call of its request. */
+/** Defines a unary method. */
 const rpc =
-  <Request, Answer extends Fields>(
+  <Request, Schema extends Fields>(
     method: string,
-    write: (request: Request, to: BinaryWriter) => void,
-    answer: Answer,
+    write: (request: Request, out: BinaryWriter) => void,
+    schema: Schema,
   ) =>
   (request: Request) =>
-  async (connection: Http2Connection, options: GrpcCallOptions): Promise<Message<Answer>> => {
-    const to = new BinaryWriter();
-    write(request, to);
-    return decode(answer, await callGrpc(connection, `/etcdserverpb.${method}`, to.finish(), options));
+  async (connection: Http2Connection, options: GrpcCallOptions): Promise<Message<Schema>> => {
+    const out = new BinaryWriter();
+    write(request, out);
+    return decode(schema, await callGrpc(connection, `/etcdserverpb.${method}`, out.finish(), options));
   };
 
-/** The calls of etcd's API that etcdoc uses. None of them writes. */
+/** The read-only calls. */
 export const rpcs = {
-  status: rpc('Maintenance/Status', writeNothing, answers.statusResponse)({}),
-  hashKV: rpc('Maintenance/HashKV', requests.hashKV, answers.hashKVResponse),
-  // Without a field the alarms are listed.
-  alarmList: rpc('Maintenance/Alarm', writeNothing, answers.alarmResponse)({}),
-  // Without a field the member answers by itself.
-  memberList: rpc('Cluster/MemberList', writeNothing, answers.memberListResponse)({}),
-  range: rpc('KV/Range', requests.range, answers.rangeResponse),
-  /** The same with the values. */
-  get: rpc('KV/Range', requests.range, answers.keyResponse),
-  authenticate: rpc('Auth/Authenticate', requests.authenticate, answers.authenticateResponse),
-  /** Gives each part as it comes, and the next one when the promise that it got has settled. */
+  status: rpc('Maintenance/Status', writeNothing, responses.statusResponse)({}),
+  hashKV: rpc('Maintenance/HashKV', requests.hashKV, responses.hashKVResponse),
+  // An empty request lists the alarms.
+  alarmList: rpc('Maintenance/Alarm', writeNothing, responses.alarmResponse)({}),
+  // An empty request is serializable.
+  memberList: rpc('Cluster/MemberList', writeNothing, responses.memberListResponse)({}),
+  range: rpc('KV/Range', requests.range, responses.rangeResponse),
+  /** Like `range`, but decodes the values. */
+  get: rpc('KV/Range', requests.range, responses.keyResponse),
+  authenticate: rpc('Auth/Authenticate', requests.authenticate, responses.authenticateResponse),
+  /** Waits for `onPart` before it reads the next part. */
   snapshot:
-    (onPart: (part: answers.SnapshotResponse, options: CallOptions) => Promise<void>): Call<void> =>
+    (onPart: (part: responses.SnapshotResponse, options: CallOptions) => Promise<void>): Call<void> =>
     async (connection, options) => {
-      const onMessage = (bytes: Uint8Array) => onPart(decode(answers.snapshotResponse, bytes), options);
+      const onMessage = (bytes: Uint8Array) => onPart(decode(responses.snapshotResponse, bytes), options);
       const request = { bytes: new Uint8Array(), isLast: true };
       await streamGrpc(connection, '/etcdserverpb.Maintenance/Snapshot', request, onMessage, options);
     },
-  /** Gives each answer as it comes; ends after so many ms, or when the signal of the options fires. */
+  /** Ends after `forMs`, or when the signal aborts. */
   watch:
-    (range: KeyRange, forMs: number, onAnswer: (answer: answers.WatchResponse) => void): Call<void> =>
+    (range: KeyRange, forMs: number, onResponse: (response: responses.WatchResponse) => void): Call<void> =>
     async (connection, { headers, signal }) => {
-      const to = new BinaryWriter();
-      requests.watch(range, to);
-      const onMessage = (bytes: Uint8Array) => onAnswer(decode(answers.watchResponse, bytes));
-      // A watch ends when nothing more can be asked.
-      const request = { bytes: to.finish(), isLast: false };
+      const out = new BinaryWriter();
+      requests.watch(range, out);
+      const onMessage = (bytes: Uint8Array) => onResponse(decode(responses.watchResponse, bytes));
+      // Closing the client's side would end the watch.
+      const request = { bytes: out.finish(), isLast: false };
       const options = { headers, signal: AbortSignal.any([AbortSignal.timeout(forMs), signal]) };
       const end = await streamGrpc(connection, '/etcdserverpb.Watch/Watch', request, onMessage, options);
-      if (end === 'whole') throw new RpcFailure(codes.unavailable, 'the member closed the watch');
+      if (end === 'complete') throw new RpcFailure(codes.unavailable, 'the member closed the watch');
     },
 };
 
-/** The calls that write, or change what a member does. */
+/** The calls that write data or change a member's state. */
 export const writingRpcs = {
-  put: rpc('KV/Put', requests.put, answers.doneResponse),
-  delete: rpc('KV/DeleteRange', requests.delete, answers.doneResponse),
-  putIf: rpc('KV/Txn', requests.putIf, answers.txnResponse),
-  compact: rpc('KV/Compact', requests.compact, answers.doneResponse),
-  defragment: rpc('Maintenance/Defragment', writeNothing, answers.doneResponse)({}),
-  moveLeader: rpc('Maintenance/MoveLeader', requests.moveLeader, answers.doneResponse),
-  disarm: rpc('Maintenance/Alarm', requests.disarm, answers.doneResponse),
-  grantLease: rpc('Lease/LeaseGrant', requests.leaseGrant, answers.leaseGrantResponse),
-  revokeLease: rpc('Lease/LeaseRevoke', requests.lease, answers.doneResponse),
-  /** A stream of etcd, used for one request and its answer. */
-  keepAlive: rpc('Lease/LeaseKeepAlive', requests.lease, answers.leaseKeepAliveResponse),
+  put: rpc('KV/Put', requests.put, responses.doneResponse),
+  delete: rpc('KV/DeleteRange', requests.delete, responses.doneResponse),
+  putIf: rpc('KV/Txn', requests.putIf, responses.txnResponse),
+  compact: rpc('KV/Compact', requests.compact, responses.doneResponse),
+  defragment: rpc('Maintenance/Defragment', writeNothing, responses.doneResponse)({}),
+  moveLeader: rpc('Maintenance/MoveLeader', requests.moveLeader, responses.doneResponse),
+  disarm: rpc('Maintenance/Alarm', requests.disarm, responses.doneResponse),
+  grantLease: rpc('Lease/LeaseGrant', requests.leaseGrant, responses.leaseGrantResponse),
+  revokeLease: rpc('Lease/LeaseRevoke', requests.lease, responses.doneResponse),
+  /** A streaming method, used here for a single request and response. */
+  keepAlive: rpc('Lease/LeaseKeepAlive', requests.lease, responses.leaseKeepAliveResponse),
 };
 
-/** The keys from `key` up to `end`, without `end`. */
+/** `end` is exclusive. */
 export type KeyRange = { readonly key: Uint8Array; readonly end: Uint8Array };
 
-/** The key goes with its lease. */
+/** The key is deleted when its lease ends. */
 export type Put = { readonly key: Uint8Array; readonly value: Uint8Array; readonly lease: bigint };
 
 export type Range = {
   readonly key: Uint8Array;
-  /** Missing for one key alone. */
+  /** Omit to read a single key. */
   readonly end?: Uint8Array | undefined;
-  /** 0 for all of them. */
+  /** 0 means no limit. */
   readonly limit: bigint;
-  /** The keys as they were at this revision; missing for the newest. */
+  /** Defaults to the latest revision. */
   readonly revision?: bigint | undefined;
   readonly serializable: boolean;
-  /** With `sizes` the member sends the values too, of which only the length is read. */
+  /** Only `sizes` makes the member send values. */
   readonly want: 'count' | 'keys' | 'sizes';
-  /** Keys that were last changed before this revision are counted, and not sent. */
+  /** Keys last modified before this revision are counted but not sent. */
   readonly minModRevision?: bigint | undefined;
 };
 
-function decode<Answer extends Fields>(answer: Answer, bytes: Uint8Array): Message<Answer> {
+function decode<Schema extends Fields>(schema: Schema, bytes: Uint8Array): Message<Schema> {
   try {
-    return readMessage(answer, bytes);
+    return readMessage(schema, bytes);
   } catch (error) {
     throw new RpcFailure(codes.internal, `the response cannot be decoded: ${(error as Error).message}`);
   }

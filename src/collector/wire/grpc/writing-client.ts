@@ -1,58 +1,58 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { EtcdError } from '../etcd-error.ts';
-import { asRoot } from './as-root.ts';
-import { type KeepAlive, whilePinged } from './keep-alive.ts';
+import type { Call } from './grpc-call.ts';
+import type { Http2Link } from './http2-link.ts';
 import { createMemberCaller, type MemberContext } from './member-caller.ts';
+import { asRoot } from './rpc-error-text.ts';
 import { type Put, writingRpcs as rpcs } from './rpcs.ts';
 
 /**
- * The calls to one endpoint that write to etcd, or change what a member does. Only for what a person has agreed to. Each has its own deadline and
- * rejects with an EtcdError.
- *
- * Keys are put with a lease. They go with it, also those whose put arrives after it has ended, and also when etcdoc is killed: then etcd ends
- * the lease by itself.
+ * Calls that write data or change a member's state, for use only after the user has confirmed. Each has its own
+ * deadline and rejects with an EtcdError.
+ * Every key is put with a lease, so none is left behind, even if a put arrives late or etcdoc is killed.
  */
 export type WritingClient = ReturnType<typeof createWritingClient>;
 
 export function createWritingClient(endpoint: string, context: MemberContext) {
   const { ask, askMember, close } = createMemberCaller(endpoint, context);
   return {
-    /** Gives the id of a lease that ends by itself after so many seconds. */
+    /** Returns the lease ID. */
     grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
       (await ask(rpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
-    /** Gives how many seconds it took. */
+    /** Returns the latency in seconds. */
     put: async (put: Put, deadlineMs: number, signal?: AbortSignal) =>
       (await ask(rpcs.put(put), deadlineMs, signal)).seconds,
     /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
     putIf: async (put: Put, modRevision: bigint, deadlineMs: number) =>
       (await ask(rpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
     delete: async (key: Uint8Array, deadlineMs: number) => void (await ask(rpcs.delete({ key }), deadlineMs)),
-    /** Lets a lease begin anew. Gives whether it was still there. */
+    /** Returns whether the lease still existed. */
     renewLease: async (lease: bigint, deadlineMs: number) =>
       (await ask(rpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
     /**
-     * Passes an entry through the log of all members that changes nothing: it removes a key that does not exist. etcd takes it also when the
-     * database is full, and looks at the permission and the alarm CORRUPT only when it is committed. Resolves when the entry is committed.
+     * Commits a raft entry that changes nothing, by deleting a nonexistent key. etcd accepts this with a full database,
+     * and checks permissions and the CORRUPT alarm only after the commit.
      */
     passEntry: (deadlineMs: number) =>
-      unless(/permission denied|corrupt cluster/, ask(rpcs.delete({ key: noKey }), deadlineMs)),
-    /** Ends a lease and removes its keys. One that has ended already is no error. */
+      ignoreError(/permission denied|corrupt cluster/, ask(rpcs.delete({ key: missingKey }), deadlineMs)),
+    /** Also succeeds if the lease has already expired. */
     revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
-      unless(/lease not found/, ask(rpcs.revokeLease({ lease }), deadlineMs, signal)),
-    /** Removes the revisions before this one. Answers when this member has removed them, also when the cluster was told to do it before. */
+      ignoreError(/lease not found/, ask(rpcs.revokeLease({ lease }), deadlineMs, signal)),
+    /** Resolves when this member has removed the older revisions, or if they were already compacted. */
     compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => {
       const compacted = asRoot(askMember(whilePinged(rpcs.compact({ revision }), keepAlive), deadlineMs));
-      return unless(/required revision has been compacted/, compacted);
+      return ignoreError(/required revision has been compacted/, compacted);
     },
-    /** Gives unused space of the database file back to the disk. The member answers no other request meanwhile, and goes on when the call is given up. */
+    /** Blocks all other requests to the member, and continues even if the call is canceled. */
     defragment: async (deadlineMs: number, keepAlive: KeepAlive) => {
       await asRoot(askMember(whilePinged(rpcs.defragment, keepAlive), deadlineMs));
     },
-    /** Hands the leadership to a voter. Only the leader takes this call. */
+    /** Must be sent to the leader. */
     moveLeader: async (to: string, deadlineMs: number) => {
       await asRoot(askMember(rpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
     },
-    /** Ends an alarm that a member has raised, or that of no member, whose id is 0. All others stay on. */
+    /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
     disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
       await asRoot(ask(rpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
     },
@@ -60,14 +60,48 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
   };
 }
 
-/** Nobody has this key. It is longer than the largest packet: where only small ones get through, this entry does not. */
-const noKey = new TextEncoder().encode(`etcdoc/no-such-key/${'-'.repeat(10_000)}`);
+/** Longer than a jumbo frame, so the entry fails on a network that drops large packets. */
+const missingKey = new TextEncoder().encode(`etcdoc/no-such-key/${'-'.repeat(10_000)}`);
 
-/** Waits for a call. An error that says that it was done before is none. */
-async function unless(doneBefore: RegExp, call: Promise<unknown>): Promise<void> {
+async function ignoreError(pattern: RegExp, call: Promise<unknown>): Promise<void> {
   try {
     await call;
   } catch (error) {
-    if (!(error instanceof EtcdError) || !doneBefore.test(error.message)) throw error;
+    if (!(error instanceof EtcdError) || !pattern.test(error.message)) throw error;
+  }
+}
+
+/** Ping settings that detect a dead or hung member during a long call. */
+export type KeepAlive = { readonly everyMs: number; readonly timeoutMs: number };
+
+/** etcd closes connections that ping more often than every five seconds. Go clients use at least ten. */
+const minKeepAliveMs = 10_000;
+
+/** Wraps a call so that it fails when the member misses a ping. */
+export const whilePinged =
+  <T>(call: Call<T>, keepAlive: KeepAlive): Call<T> =>
+  async (connection, options) => {
+    const ended = new AbortController();
+    const response = call(connection, options);
+    try {
+      return await Promise.race([response, rejectOnMissedPing(options.link, keepAlive, ended.signal)]);
+    } finally {
+      ended.abort();
+      // After a missed ping, the call also rejects, because its connection is dropped.
+      response.catch(() => undefined);
+    }
+  };
+
+async function rejectOnMissedPing(
+  link: Http2Link,
+  { everyMs, timeoutMs }: KeepAlive,
+  ended: AbortSignal,
+): Promise<never> {
+  while (true) {
+    await pause(Math.max(everyMs, minKeepAliveMs), undefined, { signal: ended });
+    if (await link.answersPing(timeoutMs)) continue;
+    const timeout = new EtcdError('timeout', `the member has not responded to a ping for ${timeoutMs} ms`);
+    link.drop(timeout);
+    throw timeout;
   }
 }
