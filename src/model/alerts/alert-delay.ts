@@ -23,19 +23,16 @@ export function holdSeconds(
 }
 
 /**
- * The configured alert delay in seconds, or `defaultSeconds`. A warning that results from a delayed check inherits its
+ * The configured alert delay in seconds, or `fallback`. A warning that results from a delayed check inherits its
  * delay, because it would otherwise report the same problem under another name.
  */
 export function waitOf(
   finding: Finding,
   { waits, causes }: Pick<ClusterView, 'waits' | 'causes'>,
-  defaultSeconds = 0,
+  fallback = 0,
 ): number {
-  const configured = waits?.[finding.check];
-  if (waits === undefined || configured !== undefined || finding.severity === 'critical')
-    return configured ?? defaultSeconds;
-  const causeChecks = causes.find(({ explains }) => explains.includes(finding))?.because ?? [];
-  return causeChecks.length === 0
-    ? defaultSeconds
-    : Math.max(defaultSeconds, Math.min(...causeChecks.map((check) => waits[check] ?? 0)));
+  const delay = waits?.[finding.check];
+  if (waits === undefined || delay !== undefined || finding.severity === 'critical') return delay ?? fallback;
+  const checks = causes.find(({ explains }) => explains.includes(finding))?.because ?? [];
+  return checks.length === 0 ? fallback : Math.max(fallback, Math.min(...checks.map((check) => waits[check] ?? 0)));
 }

@@ -168,18 +168,8 @@ function createAlert(
   forSeconds: number,
 ): Alert {
   const { check, subject, subjectName, severity } = finding;
-  return {
-    key,
-    check,
-    subject,
-    subjectName,
-    severity,
-    raisedAt: since.at,
-    wasFound: preexisting,
-    forSeconds,
-    flaps: 0,
-    finding,
-  };
+  const timing = { raisedAt: since.at, wasFound: preexisting, forSeconds };
+  return { key, check, subject, subjectName, severity, ...timing, flaps: 0, finding };
 }
 
 function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding): Alert {
@@ -187,12 +177,7 @@ function updateAlert(alert: Alert, { finding, foundAt, range }: TrackedFinding):
   return { ...alert, ...range, goneAt: undefined, finding, foundAt, subjectName: finding.subjectName, severity };
 }
 
-function toChange(
-  before: Alert | undefined,
-  alert: Alert,
-  { check, since }: TrackedFinding,
-  at: Time,
-): AlertChange | undefined {
+function toChange(before: Alert | undefined, alert: Alert, { check, since }: TrackedFinding, at: Time) {
   const kind = changeOf(before, alert);
   return kind && { kind, alert, check, seconds: (at.ms - since.ms) / 1000 };
 }

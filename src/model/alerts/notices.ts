@@ -11,7 +11,7 @@ import type { AlertNotice, Heartbeat, QuietNotice } from './notice.ts';
 /** Produces a notification for each alert change, and one every `repeatSeconds` while an alert fires. */
 type Notifier = {
   /** `mono` is monotonic ms. `isOurs` selects the alerts that this daemon reports. */
-  update(view: ClusterView, mono: number, isOurs: (alert: Alert) => boolean): NewNotices;
+  update(view: ClusterView, mono: number, isOurs: AlertFilter): NewNotices;
   /** Raises an alert about the daemon itself, which fires until the next `update`. */
   updateOwn(alert: Alert, at: number, mono: number): NewNotices;
   /** All firing alerts, worst first, including those reported by other daemons. */
@@ -29,6 +29,8 @@ export type NewNotices = {
 /** After more flaps than this, an alert resolves only once it has been gone for a (capped) repeat interval. */
 const maxFlaps = 3;
 const maxResolveDelaySeconds = 300;
+
+type AlertFilter = (alert: Alert) => boolean;
 
 type FiringAlert = {
   readonly notice: AlertNotice;
@@ -71,13 +73,7 @@ export function createNotices(repeatSeconds: number): Notifier {
   }
 
   /** Resolves an alert that has left the view or dropped to info. */
-  function updateMissing(
-    key: string,
-    before: FiringAlert,
-    view: ClusterView,
-    mono: number,
-    isOurs: (alert: Alert) => boolean,
-  ) {
+  function updateMissing(key: string, before: FiringAlert, view: ClusterView, mono: number, isOurs: AlertFilter) {
     const { notice: notification, reportedMono, goneMono = mono } = before;
     const delayMs = Math.min(repeat, maxResolveDelaySeconds) * 1000;
     if (notification.alert.flaps > maxFlaps && mono - goneMono < delayMs) {
@@ -104,9 +100,9 @@ export function createNotices(repeatSeconds: number): Notifier {
           (firing.has(alert.key) || !causeOf(alert, view.causes)?.isInGracePeriod),
       );
       const keys = new Set(present.map(({ key }) => key));
-      const gone = [...firing].filter(([key]) => !keys.has(key));
+      const missing = [...firing].filter(([key]) => !keys.has(key));
       const batches = [
-        ...gone.map(([key, before]) => updateMissing(key, before, view, mono, isOurs)),
+        ...missing.map(([key, before]) => updateMissing(key, before, view, mono, isOurs)),
         ...present.map((alert) => updatePresent(alert, view, mono, isOurs(alert))),
       ];
       const listed = new Set(view.alerts.map(({ key }) => key));
@@ -189,7 +185,7 @@ export function createHeartbeatClock(everySeconds: number) {
 }
 
 /** Returns a function that reports each alert of a quiet check once, if this daemon is responsible for it. */
-export function createQuietNotices(): (view: ClusterView, isOurs: (alert: Alert) => boolean) => readonly QuietNotice[] {
+export function createQuietNotices(): (view: ClusterView, isOurs: AlertFilter) => readonly QuietNotice[] {
   let sent: readonly Alert[] = [];
   return ({ at, alerts }, isOurs) => {
     const isSent = ({ key, raisedAt }: Alert) => sent.some((old) => old.key === key && old.raisedAt === raisedAt);

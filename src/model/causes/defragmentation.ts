@@ -24,7 +24,9 @@ export const defragmentation: CauseRow = {
     if (first === undefined) return [];
     const seconds = measureDefragSeconds(context, first.id) ?? 0;
     const brief = `${namesOf(members)} ${plural(members, 'is', 'are')} being defragmented`;
-    const isOnlyProblem = context.view.members.every((one) => members.includes(one) || one.state.kind === 'up');
+    const isOnlyProblem = context.view.members.every(
+      (member) => members.includes(member) || member.state.kind === 'up',
+    );
     return {
       about: onlyOne(members),
       confidence: 'high',
@@ -34,7 +36,7 @@ export const defragmentation: CauseRow = {
       dont: 'restart it, or take another member down',
       support,
       consequences: [
-        ...context.findings.filter((one) => isBlocked(one) && members.some(({ id }) => id === one.subject)),
+        ...context.findings.filter((finding) => isBlocked(finding) && members.some(({ id }) => id === finding.subject)),
         ...(isOnlyProblem ? (['quorum-margin', 'nothing-committed'] as const) : []),
       ],
       evidence: [

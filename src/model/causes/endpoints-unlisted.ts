@@ -1,10 +1,10 @@
-import { type Optional, onHost, type Step } from '../basics/step.ts';
+import { onHost } from '../basics/step.ts';
 import { areAllAwaited, namedEndpoints, unlistedEndpoints, unlistedText } from '../checks/unlisted-endpoints.ts';
 import { shellWord } from '../commands/command-line.ts';
 import { endpointOf, hostIn } from '../commands/endpoint.ts';
 import type { EndpointSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
-import { type CauseContext, type CauseRow, type Detailed, detail, type PossibleCause } from './cause-row.ts';
+import { type CauseContext, type CauseRow, detail, type PossibleCause } from './cause-row.ts';
 import { findingsOf, leaderOrVoter } from './evidence.ts';
 import { addSteps } from './join-steps.ts';
 import { explainExit, withExitReason } from './logged-exit.ts';
@@ -89,11 +89,7 @@ function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: re
 }
 
 /** Assumes that a member on another host uses the same peer port as the voter. */
-function listReAddSteps(
-  context: CauseContext,
-  voter: MemberView,
-  endpoint: string,
-): readonly Optional<Detailed<Step>>[] {
+function listReAddSteps(context: CauseContext, voter: MemberView, endpoint: string): PossibleCause['steps'] {
   const [peerUrl = ''] = voter.sample.peerUrls;
   const [voterHost = '', host = ''] = [peerUrl, endpoint].map(hostIn);
   const isPlain =
@@ -101,7 +97,7 @@ function listReAddSteps(
   return addSteps(context, '', isPlain ? [peerUrl.replace(`//${voterHost}`, `//${host}`)] : []).map(detail);
 }
 
-const listErrors = (unlisted: readonly EndpointSample[]): readonly Optional<Detailed<string>>[] =>
+const listErrors = (unlisted: readonly EndpointSample[]): PossibleCause['evidence'] =>
   unlisted.map(({ endpoint, error }, index) => {
     const text = `${endpoint}: ${error.text}`;
     return index < namedEndpoints ? text : detail(text);

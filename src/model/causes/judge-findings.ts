@@ -48,15 +48,15 @@ export function judgeFindings(
 /** Returns whether the rule applies, or a reason to append to the finding. */
 type InhibitRule = (finding: Finding, tags: readonly CheckTag[], context: CauseContext) => boolean | string | undefined;
 
+const explainByPastOutage: InhibitRule = ({ severity, subject }, tags, { moment }) =>
+  severity !== 'info' && describeEndedOutage(moment, tags, subject);
+
 /** The first matching rule lowers a finding to info. */
 const inhibitRules: readonly (readonly [Finding['inhibitedBy'], InhibitRule])[] = [
   ['planned-reboot', (_, tags, { moment }) => waitedForElection(moment, tags)],
   ['planned-reboot', isCausedByReboot],
   ['defragmentation', followsFromDefrag],
-  [
-    'outage-over',
-    (finding, tags, { moment }) => finding.severity !== 'info' && describeEndedOutage(moment, tags, finding.subject),
-  ],
+  ['outage-over', explainByPastOutage],
 ];
 
 function inhibit(finding: Finding, context: CauseContext): Finding {

@@ -18,10 +18,7 @@ export type Lack = {
   readonly steps: readonly Step[];
 };
 
-/**
- * Look-back window before the last response. Out of file descriptors, etcd runs on for about 30 s without counting
- * them.
- */
+/** Counted from the last response. Without file descriptors, etcd runs for about 30 s but cannot report them. */
 const lookbackSeconds = 45;
 /** Slightly more than one WAL file, because etcd frees its preallocated file on exit. */
 const minFreeBytes = 70_000_000;

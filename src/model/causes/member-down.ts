@@ -93,17 +93,11 @@ function listStartSteps({ commands: { state, logs } }: CauseContext, member: Mem
   return [start, state(member), logs(member), 'If it crashes again or its data is gone, its log shows why'];
 }
 
-function describeState(
-  { sample }: MemberView,
-  exhaustion: Lack | undefined,
-  recent: boolean,
-  suspectLoop: boolean,
-): string {
-  if (exhaustion !== undefined)
-    return exhaustion.isNow ? `is down: ${exhaustion.what}` : `went down with ${exhaustion.what}`;
+function describeState({ sample }: MemberView, resource: Lack | undefined, recent: boolean, isLoop: boolean): string {
+  if (resource !== undefined) return resource.isNow ? `is down: ${resource.what}` : `went down with ${resource.what}`;
   if (isHostUnreachable(sample.statusError)) return 'is unreachable: its host is off or disconnected';
   if (recent) return 'is unreachable: restarting or failed';
-  return suspectLoop ? 'is down and possibly crash-looping' : 'is down';
+  return isLoop ? 'is down and possibly crash-looping' : 'is down';
 }
 
 /** Twice the kubelet's maximum restart backoff. */

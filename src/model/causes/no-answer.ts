@@ -31,7 +31,7 @@ export const noAnswer: CauseRow = {
     // A member that rejects our certificate, password or scheme has responded. Other causes report that.
     if (support.length === 0 || !failed.some(({ error }) => countedErrors.has(error.kind))) return [];
     const failure = classifyFailure(failed);
-    const exhaustions = lacksOf(context, started);
+    const exhausted = lacksOf(context, started);
     return withLocalExit(context, failed, {
       confidence: failure === 'refused' ? 'medium' : 'low',
       severity: 'critical',
@@ -40,17 +40,12 @@ export const noAnswer: CauseRow = {
       dont: 'restore a snapshot or delete data before you have tried to start the members',
       support,
       consequences: [...missingMember, 'stale', 'quorum-lost', 'metrics-unavailable', 'linearizable-read'],
-      evidence: [
-        ...exhaustions.reasons,
-        explainFailure(failed, failure),
-        summarizeErrors(failed),
-        describeLastResponse(started),
-      ],
+      evidence: [...exhausted.reasons, explainFailure(failed, failure), summarizeErrors(failed), describeAge(started)],
       // Starting etcd is the fix only if known members refuse connections.
       steps:
         failure === 'refused' && context.view.clusterId !== undefined
-          ? [...exhaustions.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
-          : [...exhaustions.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
+          ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
+          : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     });
   },
 };
@@ -131,7 +126,7 @@ const errorLabels: Readonly<Partial<Record<ErrorKind, string>>> = {
   tls: 'with a TLS error',
 };
 
-function describeLastResponse(members: readonly MemberView[]): string | undefined {
+function describeAge(members: readonly MemberView[]): string | undefined {
   const ages = members.flatMap(({ ageSeconds }) => ageSeconds ?? []);
   if (members.length === 0) return undefined;
   return ages.length === 0

@@ -35,8 +35,7 @@ export const writeBurst: CauseRow = {
   diagnostic: 'writers',
   isNote: true,
   reads: 'revisions per second now and before, walFsyncP99',
-  find: (context) =>
-    runawayRate(context.moment, context.alerts) ? [] : explainBurst(context, formatPerSecond, 'writes'),
+  find: (context) => (runawayRate(context.moment, context.alerts) ? [] : explainBurst(context, 'writes')),
 };
 
 /** More data read than usual, for example by a client that repeatedly lists everything. */
@@ -46,7 +45,7 @@ export const readBurst: CauseRow = {
   diagnostic: 'clients',
   isNote: true,
   reads: 'bytes sent to clients by all members, now and before, walFsyncP99',
-  find: (context) => explainBurst(context, (bytes) => `${formatBytes(bytes)}B/s`, 'reads'),
+  find: (context) => explainBurst(context, 'reads'),
 };
 
 /** Whether all watchers left together with the writers. Only then is `clients-gone` certain. */
@@ -80,14 +79,11 @@ export const clientsGone: CauseRow = {
   },
 };
 
-function explainBurst(
-  context: CauseContext,
-  format: (value: number) => string,
-  kind: 'writes' | 'reads',
-): PossibleCause | [] {
+function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): PossibleCause | [] {
   const burst = burstOf(context.moment, kind);
   if (burst === undefined) return [];
   const { rate, since } = burst;
+  const format = kind === 'writes' ? formatPerSecond : (bytes: number) => `${formatBytes(bytes)}B/s`;
   const times = burst.times === undefined ? '' : ` (${burst.times}x the usual rate)`;
   const disk = highestReading(context.view.members, 'walFsyncP99');
   const activity = kind === 'writes' ? activityAt(context.moment)?.text : undefined;

@@ -18,7 +18,7 @@ export const upgradeInProgress: CauseRow = {
     if (direction === 'downgrade') return [];
     const [lowest = 'the old version'] = context.view.versions;
     const advisory = advisoryAgainstUpgrade(context.view.versions);
-    return explainVersionChange(context, {
+    return explainSkew(context, {
       against: advisory,
       text: `upgrade in progress${direction === undefined ? ', or a downgrade' : ''}: ${describeRemaining(context, lowest)}`,
       next:
@@ -40,7 +40,7 @@ export const downgradeInProgress: CauseRow = {
     const direction = versionDirectionOf(context.moment, context.view);
     const highest = context.view.versions.at(-1) ?? 'the newer version';
     if (direction !== 'downgrade') return explainUnusedDowngrade(context);
-    const running = explainVersionChange(context, {
+    const running = explainSkew(context, {
       text: `downgrade in progress: ${describeRemaining(context, highest)}`,
       next: 'Continue one member at a time, and wait until each is healthy. Do not upgrade the finished ones',
     });
@@ -72,10 +72,7 @@ function explainUnusedDowngrade(context: CauseContext): PossibleCause | [] {
 type VersionChange = { readonly text: string; readonly next: string; readonly against?: Advisory | undefined };
 
 /** When an advisory warns against this upgrade, its remedy is the next step and its findings set the severity. */
-function explainVersionChange(
-  context: CauseContext,
-  { text, next, against: advisory }: VersionChange,
-): PossibleCause | [] {
+function explainSkew(context: CauseContext, { text, next, against: advisory }: VersionChange): PossibleCause | [] {
   const support = findingsOf(context, ['version-skew']);
   if (support.length === 0) return [];
   const supported = support.every(({ severity }) => severity === 'info');

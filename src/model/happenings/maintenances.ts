@@ -74,26 +74,24 @@ function abandon({ thread, name, steps }: Maintenance, { view, moment }: Now): v
   else if (isDown(steps)) thread.words = wordsOf(`${name} did not come back`, []);
 }
 
-function advance(maintenance: Maintenance, steps: NodeSteps, { view, moment }: Now): void {
-  const { thread } = maintenance;
-  maintenance.steps = steps;
-  maintenance.lostQuorum ||= isDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
+function advance(state: Maintenance, steps: NodeSteps, { view, moment }: Now): void {
+  const { thread } = state;
+  state.steps = steps;
+  state.lostQuorum ||= isDown(steps) && view.quorum.healthy + (view.quorum.unknown ?? 0) < view.quorum.needed;
   if (steps.backAt === view.at && steps.downAt !== undefined) {
-    maintenance.pauseSeconds = steps.foundDown ? undefined : pauseSince(steps.downAt, moment);
-    maintenance.leader = view.leader.name;
+    state.pauseSeconds = steps.foundDown ? undefined : pauseSince(steps.downAt, moment);
+    state.leader = view.leader.name;
   }
-  const isCritical = view.findings.some(
-    ({ subject, severity }) => subject === steps.memberId && severity === 'critical',
-  );
-  if (isCritical && isDown(steps) && !steps.unplanned) worsen(thread, 'critical');
+  const hasAlert = view.findings.some(({ subject, severity }) => subject === steps.memberId && severity === 'critical');
+  if (hasAlert && isDown(steps) && !steps.unplanned) worsen(thread, 'critical');
   // Like the headline, the entry returns to info once the reboot is back on track.
   else if (
-    !maintenance.lostQuorum &&
+    !state.lostQuorum &&
     view.members.some((member) => member.id === steps.memberId && isRebooting(view, member))
   )
     thread.severity = 'info';
   thread.endedAt = goesOn(steps) ? undefined : view.at;
-  thread.words = describeMaintenance(maintenance);
+  thread.words = describeMaintenance(state);
 }
 
 function describeMaintenance(maintenance: Maintenance): Words {

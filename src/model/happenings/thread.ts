@@ -46,16 +46,8 @@ export function createThreads(): Threads {
       if (oldest) all.delete(oldest);
       count += 1;
       const label = { text: '', short: '' };
-      const entry: Thread = {
-        id: String(count),
-        topic,
-        kind,
-        at,
-        endedAt: at,
-        severity: 'info',
-        words: label,
-        events: [],
-      };
+      const id = String(count);
+      const entry: Thread = { id, topic, kind, at, endedAt: at, severity: 'info', words: label, events: [] };
       all.add(entry);
       return entry;
     },

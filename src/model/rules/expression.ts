@@ -71,12 +71,12 @@ export const increaseOver = overRange('increase');
 export const lastOf = overRange('last');
 
 const aggregate =
-  (op: 'sum' | 'max' | 'count', grouping: 'by' | 'without') =>
-  (operand: Expression, ...labels: readonly string[]): Expression => ({
+  (op: 'sum' | 'max' | 'count', clause: 'by' | 'without') =>
+  (operand: Expression, ...labels: string[]): Expression => ({
     kind: 'aggregate',
     how: op,
     of: operand,
-    [grouping]: labels,
+    [clause]: labels,
   });
 
 export const sumBy = aggregate('sum', 'by');
@@ -90,19 +90,16 @@ export const histogramQuantile = (q: number, operand: Expression): Expression =>
 export const p99 = (family: string, seconds: number, offset?: number): Expression =>
   histogramQuantile(0.99, rateOf(select(`${family}_bucket`, undefined, offset), seconds));
 
-type CompareExpression = Extract<Expression, { kind: 'compare' }>;
+type CompareNode = Extract<Expression, { kind: 'compare' }>;
 
-export const compare = (left: Expression, op: Comparison, right: Expression | number): CompareExpression => ({
+export const compare = (left: Expression, op: Comparison, right: Expression | number): CompareNode => ({
   kind: 'compare',
   how: op,
   left,
   right,
 });
 
-export const isTrue = (...sides: Parameters<typeof compare>): CompareExpression => ({
-  ...compare(...sides),
-  bool: true,
-});
+export const isTrue = (...sides: Parameters<typeof compare>): CompareNode => ({ ...compare(...sides), bool: true });
 
 export const calculate = (left: Expression, op: Operator, right: Expression | number): Expression => ({
   kind: 'calculate',
@@ -119,11 +116,7 @@ function listOperands(expression: Expression): readonly Expression[] {
 }
 
 /** For each series name, how many seconds of history the expression needs. */
-export function lookbackOf(
-  expression: Expression,
-  outerSeconds = 0,
-  byName = new Map<string, number>(),
-): Map<string, number> {
+export function lookbackOf(expression: Expression, outerSeconds = 0, byName = new Map<string, number>()) {
   if (expression.kind === 'select') {
     const seconds = outerSeconds + (expression.offset ?? 0) + lookbackSeconds;
     byName.set(expression.name, Math.max(byName.get(expression.name) ?? 0, seconds));

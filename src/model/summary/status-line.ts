@@ -45,12 +45,7 @@ function formatWorstCause({ causes }: ClusterView): string | undefined {
 }
 
 /** Names the member if the value exceeds a threshold. Prints `?` if the metric has not been measured yet. */
-function formatMax(
-  view: ClusterView,
-  id: MetricId,
-  name: string,
-  format: (value: number) => string,
-): string | undefined {
+function formatMax(view: ClusterView, id: MetricId, name: string, format: (value: number) => string) {
   const highest = highestReading(view.members, id);
   if (!highest) {
     const isPending = view.members.some(({ readings }) => pendingReasons.has(readings[id].unknown?.reason));

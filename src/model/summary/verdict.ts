@@ -24,10 +24,7 @@ export function judge(view: ClusterView | undefined, failOn: FailOn = 'critical'
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/**
- * Whether more samples are needed to tell a partition from an election, divergence from a race, or slow reads from
- * noise.
- */
+/** More samples distinguish a partition from an election, divergence from a race, and slow reads from noise. */
 export const isTooSoon = ({ members, leader }: ClusterView): boolean =>
   members.some(
     (member) =>
