@@ -26,46 +26,44 @@ export type MonitorOptions = {
   readonly thresholds?: Thresholds | undefined;
   /** A rule set that replaces the built-in checks. */
   readonly rules?: RulesOption | undefined;
-  /** Seconds between two evaluations of a rule set; 30 unless given, and never longer than a one-off check waits. */
+  /** Evaluation interval of a rule set. Defaults to 30, and is never longer than a one-off check waits. */
   readonly rulesStepSeconds?: number | undefined;
-  /** When a finding becomes an alert: at once, or after the time that its check gives, unless given. */
+  /** When a finding becomes an alert. Defaults to the delay that its check defines. */
   readonly alertDelay?: AlertDelay | undefined;
   readonly windowSeconds: number;
-  /** The most samples held, times members; the oldest are dropped first. */
+  /** History capacity, as samples times members. The oldest samples are dropped first. */
   readonly memberSamples?: number | undefined;
-  /** The distribution that runs here, for the commands in next steps; a plain host when it is not known. */
+  /** The local distribution, used for suggested commands. Defaults to a plain host. */
   readonly distribution?: DistributionId | undefined;
-  /** How the cluster is reached, for the same commands. */
+  /** Connection settings for suggested commands. */
   readonly reach?: ConnectionSettings | undefined;
   readonly getLocalId?: (() => ChecksContext['localId']) | undefined;
 };
 
-/** Samples in, views out. It holds the samples, the alerts and the events; samples are numbered from 0 as they come. */
+/** Turns samples into views, and retains the samples, alerts and events. Samples are numbered from 0. */
 export type Monitor = {
   push(sample: ClusterSample): ClusterView;
   readonly latest: ClusterView | undefined;
-  /** Numbers of the oldest and newest sample held; -1 while there is none. */
+  /** Numbers of the oldest and newest retained sample, or -1 if there is none. */
   readonly oldest: number;
   readonly newest: number;
-  /** The view at sample `number` (clamped to what is held), with the window that is set now. */
+  /** The view at sample `number` (clamped to the history), using the current window. */
   viewAt(number: number): ClusterView | undefined;
   /** The number of the last sample at or before wall time `at`. */
   numberAt(at: number): number;
   trend(request: TrendRequest, number?: number): Trend;
   setWindow(seconds: number): void;
-  /** The raw sample, for writing to a file. */
   sampleAt(number: number): ClusterSample | undefined;
 };
 
 type Appendable = {
-  /** Adds a sample to the history without deriving its view, so alerts, events and happenings do not see it. */
+  /** Adds a sample to the history without deriving its view, so alerts, events and the timeline skip it. */
   append(sample: ClusterSample): void;
 };
 
-/** How many lines of the event log are kept. */
-const keptEvents = 1000;
+const maxEvents = 1000;
 
-/** A monitor without samples. It reads no clock: the time comes with the samples. */
+/** The monitor never reads a clock: all times come from the samples. */
 export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const { thresholds } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
@@ -73,34 +71,34 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const evaluateRules = rules && createRuleEvaluator(ruleSetOf(rules), options.rulesStepSeconds);
   const ruleResults = createValueChanges<RuleJudgement>((a, b) => a === b, Number.POSITIVE_INFINITY);
   const history = createHistory(options.memberSamples);
-  const trendOf = createTrends(thresholds?.ownMetrics);
-  // The alerts of a rule set have waited already.
+  const computeTrend = createTrends(thresholds?.ownMetrics);
+  // A rule set applies its own `for` delay.
   const alerts = createAlerts(rules === undefined ? options.alertDelay : 'none');
-  /** The alerts at each sample; a list never changes, so it is kept by reference. */
+  /** The alerts at each sample. The lists are immutable, so they are compared by reference. */
   const alertLists = createValueChanges<readonly Alert[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
-  const happeningsAfter = createHappenings();
-  const happeningLists = createValueChanges<readonly Happening[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
+  const updateTimeline = createHappenings();
+  const timelines = createValueChanges<readonly Happening[]>((a, b) => a === b, Number.POSITIVE_INFINITY);
   let events: readonly { readonly number: number; readonly entry: EventEntry }[] = [];
   let newestFirst: readonly EventEntry[] = [];
-  const levelsOf = levelsWith(thresholds);
+  const getLevels = levelsWith(thresholds);
   const bounds = changedBounds(thresholds);
   let windowSeconds = options.windowSeconds;
-  /** The last view that was asked for of an earlier moment. */
-  let shown: { readonly number: number; readonly view: ClusterView } | undefined;
+  /** The most recently requested view of an earlier moment. */
+  let cachedPast: { readonly number: number; readonly view: ClusterView } | undefined;
   let latest: ClusterView | undefined;
 
-  function viewOf(moment: Moment): ClusterView {
+  function deriveView(moment: Moment): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, levelsOf, windowSeconds, thresholds?.ownMetrics);
+    const facts = deriveFacts(moment, getLevels, windowSeconds, thresholds?.ownMetrics);
     const commands = commandsFor(options.distribution, options.reach, facts);
-    const alertsThen = alertLists.at(number)?.value ?? [];
-    // Those of the sample before: the alerts of this one follow from its findings.
-    const alertsBefore = alertLists.at(number - 1)?.value ?? [];
+    const currentAlerts = alertLists.at(number)?.value ?? [];
+    // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
+    const previousAlerts = alertLists.at(number - 1)?.value ?? [];
     const localId = options.getLocalId?.();
-    const checksContext = { moment, levelsOf, alerts: alertsBefore, etcdctl: commands.etcdctl, localId };
+    const checksContext = { moment, levelsOf: getLevels, alerts: previousAlerts, etcdctl: commands.etcdctl, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
-    const context = { moment, view: facts, findings, alerts: alertsBefore, commands };
-    const past = { events: eventsUpTo(number), happenings: happeningLists.at(number)?.value };
+    const context = { moment, view: facts, findings, alerts: previousAlerts, commands };
+    const past = { events: listEventsUpTo(number), happenings: timelines.at(number)?.value };
     return {
       ...facts,
       rules,
@@ -109,14 +107,14 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       flags: options.reach?.envFlags,
       ...judgeFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
-      alerts: alertsThen,
+      alerts: currentAlerts,
       ...past,
     };
   }
 
-  function eventsUpTo(number: number): readonly EventEntry[] {
-    const later = events.length - 1 - events.findLastIndex((event) => event.number <= number);
-    return later === 0 ? newestFirst : newestFirst.slice(later);
+  function listEventsUpTo(number: number): readonly EventEntry[] {
+    const laterCount = events.length - 1 - events.findLastIndex((event) => event.number <= number);
+    return laterCount === 0 ? newestFirst : newestFirst.slice(laterCount);
   }
 
   const clamp = (number: number) => Math.min(history.newest, Math.max(history.oldest, number));
@@ -131,30 +129,30 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   return {
     append,
     push(sample) {
-      const before = history.at(history.newest)?.sample;
+      const previous = history.at(history.newest)?.sample;
       const moment = append(sample);
       const number = moment.sampleNumber;
-      const derived = viewOf(moment);
-      const changes = alerts.update(derived, derived.findings, moment.mono, (one, usual) =>
-        waitOf(one, derived, usual),
+      const derived = deriveView(moment);
+      const changes = alerts.update(derived, derived.findings, moment.mono, (finding, defaultWait) =>
+        waitOf(finding, derived, defaultWait),
       );
       alertLists.record(moment, alerts.list);
       alertLists.forgetBefore(history.oldest);
-      const entries = eventsOf(moment, before, changes, derived.causes);
+      const entries = eventsOf(moment, previous, changes, derived.causes);
       if (entries.length > 0) {
-        events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-keptEvents);
+        events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
         newestFirst = events.map(({ entry }) => entry).reverse();
       }
       const view = {
         ...derived,
         alerts: alerts.list,
-        events: eventsUpTo(number),
+        events: listEventsUpTo(number),
       };
-      const happenings = happeningsAfter({ moment, view, events: entries });
-      happeningLists.record(moment, happenings);
-      happeningLists.forgetBefore(history.oldest);
+      const happenings = updateTimeline({ moment, view, events: entries });
+      timelines.record(moment, happenings);
+      timelines.forgetBefore(history.oldest);
       latest = { ...view, happenings };
-      shown = undefined;
+      cachedPast = undefined;
       return latest;
     },
     get latest() {
@@ -166,22 +164,22 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     get newest() {
       return history.newest;
     },
-    viewAt(wanted) {
-      const number = clamp(wanted);
+    viewAt(requested) {
+      const number = clamp(requested);
       if (number === history.newest) return latest;
-      if (shown?.number !== number) {
+      if (cachedPast?.number !== number) {
         const moment = history.at(number);
-        shown = moment && { number, view: viewOf(moment) };
+        cachedPast = moment && { number, view: deriveView(moment) };
       }
-      return shown?.view;
+      return cachedPast?.view;
     },
     numberAt: history.numberAt,
-    trend: (request, number) => trendOf(request, history.at(clamp(number ?? history.newest)), windowSeconds),
+    trend: (request, number) => computeTrend(request, history.at(clamp(number ?? history.newest)), windowSeconds),
     setWindow(seconds) {
       windowSeconds = seconds;
-      shown = undefined;
+      cachedPast = undefined;
       const newest = history.at(history.newest);
-      latest = newest && viewOf(newest);
+      latest = newest && deriveView(newest);
     },
     sampleAt: (number) => history.at(number)?.sample,
   };

@@ -9,21 +9,20 @@ export const accessDeniedCheck: Check = {
   title: 'access denied',
   states: ['denied'],
   reads: 'authentication errors from etcd',
-  // Each change of users and roles makes etcd forget who we are, until we log in again.
+  // Any change to users or roles invalidates our token until we authenticate again.
   forSeconds: 10,
   evaluate: (facts) => {
     const [error] = refusedErrors(facts);
     if (error === undefined) return [];
     const { why, remedy } = refusalOf(error);
-    const { severity, text } = missingOf(facts);
+    const { severity, text } = describeUnmeasured(facts);
     return { severity, text: `${refusedText(why)}: ${text}`, shorter: [refusedText(why)], remedy, source: error.text };
   },
   unmeasured: () => [],
   cleared: () => 'etcd allows Status again',
 };
 
-/** What is not known for that reason. */
-function missingOf({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {
+function describeUnmeasured({ members }: Facts): Pick<CheckFinding, 'severity' | 'text'> {
   const refusing = members.filter(({ sample }) => refusesStatus(sample));
   const hidden = members.filter(({ sample }) => refusesAll(sample));
   if (hidden.length === members.length) return { severity: 'warning', text: 'not measured' };

@@ -10,15 +10,15 @@ export const addressUnknownCheck: Check = {
   diagnostic: 'health',
   reads: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   evaluate: ({ members }) => {
-    const trouble = addressTroubleOf(members);
-    if (trouble === undefined) return [];
-    const { kind, text, unknown } = trouble;
-    const rest = kind === 'unreachable' ? 'health unknown' : `${namesOf(unknown)} cannot be queried from here`;
+    const problem = addressTroubleOf(members);
+    if (problem === undefined) return [];
+    const { kind, text, unknown } = problem;
+    const impact = kind === 'unreachable' ? 'health unknown' : `${namesOf(unknown)} cannot be queried from here`;
     return {
       severity: unknown.length > 0 ? 'warning' : 'info',
       value: unknown.length,
       unit: 'count',
-      text: unknown.length > 0 ? `${text}; ${rest}` : text,
+      text: unknown.length > 0 ? `${text}; ${impact}` : text,
       remedy:
         kind === 'advertised'
           ? 'Set --advertise-client-urls of each member to an address of its own host, and restart them one at a time.'
@@ -28,7 +28,7 @@ export const addressUnknownCheck: Check = {
   },
 };
 
-/** What is wrong with the addresses of a cluster, in one sentence. `unknown` are the members that cannot be asked because of it. */
+/** `unknown` lists the members that cannot be queried because of the problem. */
 export type AddressTrouble = { readonly text: string; readonly unknown: readonly MemberView[] } & (
   | { readonly kind: 'advertised'; readonly members: readonly MemberView[] }
   | ({ readonly kind: 'shared' } & SharedAddress)
@@ -37,9 +37,14 @@ export type AddressTrouble = { readonly text: string; readonly unknown: readonly
 
 export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble | undefined {
   const unknown = members.filter(({ sample }) => lacksAddress(sample));
-  const wrong = wronglyAdvertised(members);
-  if (wrong.length > 0 && unknown.every((member) => wrong.includes(member)))
-    return { kind: 'advertised', text: advertisedText(wrong, members.length), members: wrong, unknown };
+  const misconfigured = wronglyAdvertised(members);
+  if (misconfigured.length > 0 && unknown.every((member) => misconfigured.includes(member)))
+    return {
+      kind: 'advertised',
+      text: describeAdvertisedUrls(misconfigured, members.length),
+      members: misconfigured,
+      unknown,
+    };
   const shared = sharedAddressOf(members);
   if (shared !== undefined)
     return {
@@ -49,17 +54,22 @@ export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble
       unknown,
     };
   if (unknown.length === 0) return undefined;
-  const where = plural(unknown, 'its address', 'their addresses');
+  const addresses = plural(unknown, 'its address', 'their addresses');
   return {
     kind: 'unreachable',
-    text: `${namesOf(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${where}`,
+    text: `${namesOf(unknown)} ${plural(unknown, 'is', 'are')} unreachable from here at ${addresses}`,
     unknown,
   };
 }
 
 /** "m1, m2 and m3 all advertise http://localhost:2379". */
-function advertisedText(wrong: readonly MemberView[], size: number): string {
-  const urls = [...new Set(wrong.flatMap(({ sample }) => sample.clientUrls))];
-  const verb = wrong.length === 1 ? 'advertises' : wrong.length === size && size > 2 ? 'all advertise' : 'advertise';
-  return `${namesOf(wrong)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
+function describeAdvertisedUrls(misconfigured: readonly MemberView[], memberCount: number): string {
+  const urls = [...new Set(misconfigured.flatMap(({ sample }) => sample.clientUrls))];
+  const verb =
+    misconfigured.length === 1
+      ? 'advertises'
+      : misconfigured.length === memberCount && memberCount > 2
+        ? 'all advertise'
+        : 'advertise';
+  return `${namesOf(misconfigured)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
 }

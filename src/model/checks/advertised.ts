@@ -3,31 +3,32 @@ import { hostIn } from '../commands/endpoint.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 
-type Urls = Pick<MemberSample, 'clientUrls' | 'peerUrls'>;
+type MemberUrls = Pick<MemberSample, 'clientUrls' | 'peerUrls'>;
 
 const isLoopbackUrl = (url: string): boolean => isLoopback(hostIn(url) ?? '');
 
-/** Whether a member tells clients only addresses such as localhost or 0.0.0.0, while its peers find it at that of a host. */
-export const advertisesLoopback = ({ clientUrls, peerUrls }: Urls): boolean =>
+/** Whether all client URLs are like localhost or 0.0.0.0, although a peer URL has a routable address. */
+export const advertisesLoopback = ({ clientUrls, peerUrls }: MemberUrls): boolean =>
   clientUrls.length > 0 && clientUrls.every(isLoopbackUrl) && !peerUrls.every(isLoopbackUrl);
 
-/** The members of a cluster of several that advertise only loopback addresses, which lead to another host or to another member. */
+/** Finds members whose client URLs are all loopback, and so lead clients to the wrong host or member. */
 export function wronglyAdvertised(members: readonly MemberView[]): readonly MemberView[] {
   if (members.length < 2) return [];
   return members.filter(({ id, sample }) => {
-    const isOfAnother = (url: string) => members.some((one) => one.id !== id && one.sample.clientUrls.includes(url));
+    const isUsedByOther = (url: string) =>
+      members.some((other) => other.id !== id && other.sample.clientUrls.includes(url));
     const { clientUrls } = sample;
-    const isShared = clientUrls.length > 0 && clientUrls.every((url) => isLoopbackUrl(url) && isOfAnother(url));
+    const isShared = clientUrls.length > 0 && clientUrls.every((url) => isLoopbackUrl(url) && isUsedByOther(url));
     return isShared || advertisesLoopback(sample);
   });
 }
 
-/** An address through which several members answer, and these members. */
+/** An address at which several members respond, such as a load balancer. */
 export type SharedAddress = { readonly address: string; readonly members: readonly MemberView[] };
 
 export function sharedAddressOf(members: readonly MemberView[]): SharedAddress | undefined {
-  const answering = members.filter(({ sample }) => sample.status !== undefined);
-  const [address, behind] =
-    [...Map.groupBy(answering, ({ sample }) => sample.endpoint)].find(([, all]) => all.length > 1) ?? [];
-  return address === undefined || behind === undefined ? undefined : { address, members: behind };
+  const responding = members.filter(({ sample }) => sample.status !== undefined);
+  const [address, backends] =
+    [...Map.groupBy(responding, ({ sample }) => sample.endpoint)].find(([, group]) => group.length > 1) ?? [];
+  return address === undefined || backends === undefined ? undefined : { address, members: backends };
 }

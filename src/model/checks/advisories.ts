@@ -4,7 +4,7 @@ import { type Conditions, mayHold } from './conditions.ts';
 import { affects, type Fault } from './fault.ts';
 import { harms, oldestSupported } from './known-faults.ts';
 
-/** A known fault of some releases, or of upgrades from them, that raises an alarm: data or the cluster is at risk. */
+/** A known bug in a release or an upgrade path that endangers data or the cluster, and so raises an alert. */
 export type Advisory = Fault & {
   /** Affects the release only while another member runs this version or a later one. */
   readonly beside?: string | undefined;
@@ -12,25 +12,21 @@ export type Advisory = Fault & {
   readonly remedy: string;
 };
 
-/**
- * The date of the last review of the advisories and the known faults, and the newest patch releases then. Nothing is
- * known here about later releases.
- */
+/** When the advisories and known bugs were last reviewed, and the latest patch releases on that date. */
 export const advisoriesReviewed = { date: '2026-12-23', releases: ['3.4.45', '3.5.37', '3.6.17', '3.7.4'] } as const;
 
-/** The newest patch release of a minor release at the last review; what came later has none. */
+/** Returns undefined for a minor release that the last review did not cover. */
 export const newestPatch = (minor: string): string | undefined =>
   advisoriesReviewed.releases.find((release) => minorOf(release) === minor);
 
-/** Whether a release is later than the last review of the advisories. */
 export function isNewerThanAdvisories(version: string): boolean {
-  const same = newestPatch(minorOf(version));
-  return compareVersions(version, same ?? advisoriesReviewed.releases.at(-1) ?? '') > 0;
+  const latestPatch = newestPatch(minorOf(version));
+  return compareVersions(version, latestPatch ?? advisoriesReviewed.releases.at(-1) ?? '') > 0;
 }
 
-const fromBefore34 = `Take a snapshot, then upgrade one minor release at a time, each to its latest patch, to at least ${minorOf(oldestSupported)}.`;
+const pre34Remedy = `Take a snapshot, then upgrade one minor release at a time, each to its latest patch, to at least ${minorOf(oldestSupported)}.`;
 
-/** ★ The advisories, newest first. A release is not listed only because it is old. */
+/** Newest first. Age alone is no reason to list a release. */
 export const advisories: readonly Advisory[] = [
   {
     date: '2026-07-08',
@@ -82,7 +78,7 @@ export const advisories: readonly Advisory[] = [
     releases: [['3.0.0', '3.4.0']],
     severity: 'warning',
     text: 'releases before 3.4 are not recommended for production',
-    remedy: fromBefore34,
+    remedy: pre34Remedy,
     source: 'etcd CHANGELOG: production recommendation',
   },
   {
@@ -114,7 +110,7 @@ export const advisories: readonly Advisory[] = [
     defragmenting: 'always',
     severity: 'warning',
     text: 'defragmentation can corrupt data in this release',
-    remedy: fromBefore34,
+    remedy: pre34Remedy,
     source: 'etcd CHANGELOG-3.2 (3.2.29), CHANGELOG-3.3 (3.3.19), pull request 11613',
   },
   {
@@ -125,37 +121,38 @@ export const advisories: readonly Advisory[] = [
     ],
     severity: 'critical',
     text: 'this release can corrupt its database file and lose data',
-    remedy: fromBefore34,
+    remedy: pre34Remedy,
     source: 'etcd pull requests 8813, 8902',
   },
 ];
 
-/** The conditions are looked up only for the few that have some: a screen asks for every member, at every refresh. */
-function holds({ when }: Advisory, conditions: () => Conditions): boolean {
+/** Conditions are evaluated lazily: few advisories have any, and this runs for every member on every poll. */
+function meetsConditions({ when }: Advisory, getConditions: () => Conditions): boolean {
   if (when === undefined) return true;
-  const known = conditions();
-  return when.every((one) => known[one] === true);
+  const conditions = getConditions();
+  return when.every((condition) => conditions[condition] === true);
 }
 
-/** The advisories for a version in a cluster that runs `versions`, worst first. One with conditions needs them to be known. */
+/** The advisories for `version` in a cluster that runs `versions`, worst first. Unknown conditions do not match. */
 export function advisoriesFor(
   version: string,
   versions: readonly string[],
-  conditions: () => Conditions = () => ({}),
+  getConditions: () => Conditions = () => ({}),
 ): readonly Advisory[] {
-  const isBeside = ({ beside }: Advisory) => !beside || versions.some((other) => compareVersions(other, beside) >= 0);
-  return worstFirst(advisories.filter((one) => affects(one, version) && isBeside(one) && holds(one, conditions)));
+  const matchesPeers = ({ beside }: Advisory) =>
+    !beside || versions.some((other) => compareVersions(other, beside) >= 0);
+  return worstFirst(
+    advisories.filter(
+      (advisory) => affects(advisory, version) && matchesPeers(advisory) && meetsConditions(advisory, getConditions),
+    ),
+  );
 }
 
-/**
- * What can go wrong when a member with this version is defragmented, the newest first. Rare faults are told as well:
- * the member is about to be put to it.
- */
+/** The bugs that defragmentation can trigger, newest first. Includes rare ones, as the risk is about to be taken. */
 export const faultsOfDefrag = (version: string, conditions?: Conditions): readonly Fault[] =>
   [...harms.flatMap(({ faults }) => faults), ...advisories]
-    .filter((one) => one.defragmenting !== undefined && affects(one, version) && mayHold(one.when, conditions))
+    .filter((bug) => bug.defragmenting !== undefined && affects(bug, version) && mayHold(bug.when, conditions))
     .toSorted((a, b) => (a.date < b.date ? 1 : -1));
 
-/** The advisory that warns against the upgrade between these versions. */
 export const advisoryAgainstUpgrade = (versions: readonly string[]): Advisory | undefined =>
   versions.flatMap((version) => advisoriesFor(version, versions)).find(({ beside }) => beside !== undefined);

@@ -8,7 +8,7 @@ import { type Check, remedies } from './check.ts';
 import { affects, type Fault } from './fault.ts';
 
 /** One finding for the whole cluster: all members refuse writes, whichever of them raised the alarm. */
-const alarmCheck = (
+const createAlarmCheck = (
   id: CheckId,
   type: Alarm['type'],
   {
@@ -25,17 +25,17 @@ const alarmCheck = (
   evaluate: (facts) => {
     const raised = facts.alarms.filter((alarm) => alarm.type === type);
     if (raised.length === 0) return [];
-    const by = raised.flatMap(({ memberName }) => (memberName === '' ? [] : [memberName]));
+    const raisedBy = raised.flatMap(({ memberName }) => (memberName === '' ? [] : [memberName]));
     const names = [...new Set(raised.map(alarmName))].join(', ');
-    const text = `alarm ${names} ${by.length === 0 ? 'is active' : `raised by ${by.join(', ')}`}: ${effect(facts)}`;
+    const text = `alarm ${names} ${raisedBy.length === 0 ? 'is active' : `raised by ${raisedBy.join(', ')}`}: ${effect(facts)}`;
     return { severity: 'critical', text, remedy, source };
   },
-  // Metrics tell only of some alarms: one that they do not show may still be on.
+  // Metrics expose only some alarms, so without Status an alarm can still be active.
   unknown: ({ members }) => members.every(({ sample }) => sample.status === undefined),
   cleared: () => `${traits.title} is disarmed`,
 });
 
-export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
+export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',
   diagnostic: 'keyspace',
   states: ['nospace'],
@@ -44,7 +44,7 @@ export const alarmNospaceCheck = alarmCheck('alarm-nospace', 'NOSPACE', {
   source: 'etcd maintenance guide: space quota',
 });
 
-export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
+export const alarmCorruptCheck = createAlarmCheck('alarm-corrupt', 'CORRUPT', {
   title: 'alarm CORRUPT',
   diagnostic: 'hashkv',
   states: ['corrupt'],
@@ -53,7 +53,7 @@ export const alarmCorruptCheck = alarmCheck('alarm-corrupt', 'CORRUPT', {
   source: 'etcd data corruption guide',
 });
 
-export const alarmUnknownCheck = alarmCheck('alarm-unknown', 'UNKNOWN', {
+export const alarmUnknownCheck = createAlarmCheck('alarm-unknown', 'UNKNOWN', {
   title: 'unknown alarm',
   diagnostic: 'health',
   states: ['unknown-alarm'],
@@ -62,20 +62,20 @@ export const alarmUnknownCheck = alarmCheck('alarm-unknown', 'UNKNOWN', {
   source: 'etcd rejects writes while an alarm is active',
 });
 
-/** These refuse every transaction while the database is over its quota, also one that only deletes (pull requests 14254 and 14884). */
-const refusingTransactions: Pick<Fault, 'releases'> = {
+/** Over quota, these releases reject even transactions that only delete (pull requests 14254 and 14884). */
+const rejectedDeletesBug: Pick<Fault, 'releases'> = {
   releases: [
     ['0.0.0', '3.4.20'],
     ['3.5.0', '3.5.7'],
   ],
 };
 
-/** What still works while the alarm NOSPACE is on. Kubernetes deletes in transactions. */
+/** Describes which requests still work during NOSPACE. Kubernetes deletes keys in transactions. */
 export function worksWhileFull({ versions, alarms }: Pick<Facts, 'versions' | 'alarms'>): string {
-  // Every other alarm refuses deletes too.
+  // Any other alarm also blocks deletes.
   if (versions.length === 0 || alarms.some(({ type }) => type !== 'NOSPACE')) return 'reads still work';
-  const refusing = versions.filter((version) => affects(refusingTransactions, version));
-  const [oldest] = refusing.toSorted(compareVersions);
+  const affected = versions.filter((version) => affects(rejectedDeletesBug, version));
+  const [oldest] = affected.toSorted(compareVersions);
   if (oldest === undefined) return 'reads and deletes still work';
   return `reads still work; etcd ${oldest} rejects Kubernetes deletes while the database is over its quota`;
 }

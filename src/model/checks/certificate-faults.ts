@@ -7,13 +7,12 @@ import type { MemberSample } from '../sample/sample.ts';
 /** One reason why peers reject a certificate. */
 export type CertificateFault = {
   readonly kind: 'address' | 'usage' | 'time' | 'issuer' | 'trust' | 'load';
-  /** Follows "its peer certificate". */
+  /** Completes the sentence "its peer certificate ...". */
   readonly what: string;
   readonly why: string;
-  /** Follows "a new one". */
+  /** Completes the sentence "Issue a new certificate ...". */
   readonly wanted: string;
   readonly isExpired?: boolean | undefined;
-  /** The key usages that the certificate lacks. */
   readonly lacking?: PeerCertificate['usages'] | undefined;
 };
 
@@ -34,28 +33,31 @@ export function findLatentFaults(
   at: number,
 ): CertificateFault[] {
   if (member.peerTls?.state === 'internal-error') return [loadFault];
-  const own = findPeerCertificate(member);
-  if (own === undefined) return [];
+  const certificate = findPeerCertificate(member);
+  if (certificate === undefined) return [];
   const peers = members.filter(({ id }) => id !== member.id);
-  // SRV discovery needs no address in the certificate, and --peer-client-cert-file needs no clientAuth. The peers show what is usual.
+  // Require only what the peers' certificates have, because SRV discovery needs no address in the certificate and
+  // --peer-client-cert-file needs no clientAuth.
   const siblings = peers
     .flatMap((peer) => findPeerCertificate(peer) ?? [])
-    .filter(({ issuer }) => issuer === own.issuer);
-  const usages = certificateUsages.filter((usage) => siblings.some((one) => one.usages.includes(usage)));
+    .filter(({ issuer }) => issuer === certificate.issuer);
+  const usages = certificateUsages.filter((usage) => siblings.some((sibling) => sibling.usages.includes(usage)));
   const url = siblings.some(({ fitsHost }) => fitsHost) ? member.peerUrls[0] : undefined;
-  const needed = usages.filter((usage) => usage === 'serverAuth' || peers.some(({ peerTls }) => peerTls?.trustedNames));
-  return [...findFaults(own, url, needed, at), ...findTrustFaults(member, peers)];
+  const requiredUsages = usages.filter(
+    (usage) => usage === 'serverAuth' || peers.some(({ peerTls }) => peerTls?.trustedNames),
+  );
+  return [...findFaults(certificate, url, requiredUsages, at), ...findTrustFaults(member, peers)];
 }
 
 /** `peerUrl` is undefined if the certificate does not have to match it. */
 export function findFaults(
   certificate: PeerCertificate,
   peerUrl: string | undefined,
-  needed: PeerCertificate['usages'],
+  requiredUsages: PeerCertificate['usages'],
   at: number,
 ): CertificateFault[] {
   const { fitsHost, names, usages, notBefore, notAfter } = certificate;
-  const lacking = needed.filter((usage) => !usages.includes(usage));
+  const missingUsages = requiredUsages.filter((usage) => !usages.includes(usage));
   const faults: CertificateFault[] = [];
   if (at > notAfter || at < notBefore)
     faults.push({
@@ -72,11 +74,11 @@ export function findFaults(
       why: `valid for ${joinNames(names) || 'no address'}, but its peer URL is ${peerUrl}`,
       wanted: `with ${hostIn(peerUrl)} in its SANs`,
     });
-  if (lacking.length > 0)
+  if (missingUsages.length > 0)
     faults.push({
       kind: 'usage',
-      lacking,
-      what: `lacks ${joinNames(lacking)}`,
+      lacking: missingUsages,
+      what: `lacks ${joinNames(missingUsages)}`,
       why: `valid for ${usages[0] ?? 'other uses'} only, but a member is both server and client to its peers`,
       wanted: 'with serverAuth and clientAuth',
     });

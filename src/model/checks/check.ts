@@ -12,69 +12,61 @@ import type { Facts } from '../view/derive-view.ts';
 import type { Alert, Finding, UnmeasuredCheck } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
 
-/**
- * One check: a row of the table in checks.ts. It compares several members or numbers, or reports the level of one
- * metric.
- */
+/** An entry in checks.ts. A check compares several members or values, or reports the level of one metric. */
 export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
-  /** What it reads, for the documentation. */
+  /** The check's inputs, for the documentation. */
   readonly reads: string;
   /** The unit of the check's thresholds, for the documentation. */
   readonly thresholdUnit?: string | undefined;
-  /** The metric that it reads, when it is only one; the list of passed checks shows its values. */
+  /** Set if the check reads a single metric. The list of passed checks shows its values. */
   readonly metric?: AnyMetricId | undefined;
-  /** What the list of passed checks shows for a member, when the check reads no single metric. */
+  /** Formats a member's value for the list of passed checks, if `metric` is not set. */
   readonly shows?: ((member: MemberView, at: number) => string | undefined) | undefined;
-  /**
-   * Bounds of a number that is no metric of the registry, in the unit that `reads` names. The configuration can
-   * replace them.
-   */
+  /** Default thresholds for a value that is not a registry metric. The config file can override them. */
   readonly levels?: Levels | undefined;
-  /** What is wrong with a member; undefined when all is well with it. */
+  /** Returns undefined if the member passes. */
   readonly ofMember?:
     | ((member: MemberView, context: CheckContext, facts: Facts) => CheckFinding | undefined)
     | undefined;
-  /** What else is wrong, of the cluster unless the finding names a subject; `[]` when all is well. */
+  /** Returns `[]` if the check passes. A finding without a subject applies to the cluster. */
   readonly evaluate?: ((facts: Facts, context: CheckContext) => CheckFinding | readonly CheckFinding[]) | undefined;
   /**
-   * The subjects that it cannot measure now, and why: without a finding these have not passed. Unless given, members without a number for
-   * `metric`; without a metric the cluster, while no member answers the API.
+   * Lists the subjects that cannot be measured now, and so have not passed. Defaults to the members without a value for
+   * `metric` or, if `metric` is not set, to the cluster while no member's API responds.
    */
   readonly unmeasured?: ((facts: Facts, context: CheckContext) => Unmeasured | readonly Unmeasured[]) | undefined;
-  /** Why the check can never apply to these members; it then counts as switched off, not as passed. */
+  /** Returns the reason if the check can never apply to these members. It then counts as disabled, not passed. */
   readonly notApplicable?: ((members: readonly MemberView[]) => string | undefined) | undefined;
-  /** Whether the subject, a member or the cluster, cannot be measured now, so that its alert neither continues nor ends. */
+  /** Whether the member or cluster cannot be measured now, in which case its alert keeps its state. */
   readonly unknown?: ((facts: Facts, member: MemberView | undefined) => boolean) | undefined;
-  /** The text of the event when the alert ends; a general text unless given. */
+  /** Overrides the default event text for a resolved alert. */
   readonly cleared?: ((alert: Alert, after: string) => string) | undefined;
   /** Writes no events, because another event reports the same. */
   readonly silent?: boolean | undefined;
-  /** Wakes nobody: the daemon writes one line of information, and no alert fires. */
+  /** Never fires an alert. The daemon only logs one info line. */
   readonly quiet?: boolean | undefined;
 };
 
-/** What a check returns: its id is added to it, and the subject where it names none. */
+/** A finding before `evaluateChecks` adds the check id and the default subject. */
 export type CheckFinding = Omit<Finding, 'check' | keyof Subject> & Partial<Subject>;
 type Subject = Pick<Finding, 'subjectType' | 'subject' | 'subjectName'>;
 export type Unmeasured = Omit<UnmeasuredCheck, 'check'>;
 
-/** What a check may read beside the facts. */
 export type CheckContext = {
   readonly moment: Moment;
   readonly levelsOf: LevelsOf;
-  /** Those of the sample before. */
+  /** The previous sample's alerts. */
   readonly alerts?: readonly Alert[] | undefined;
-  /** See `Commands`. */
   readonly etcdctl: Commands['etcdctl'];
   /** The member that this daemon is responsible for. Without its metrics, nobody monitors its disk. */
   readonly localId?: string | undefined;
-  /** The bounds of this check, with the changes of the configuration. */
+  /** This check's thresholds, including overrides from the config file. */
   readonly bounds: Levels & CheckBounds;
 };
 
-/** The context without the bounds, which differ for each check. */
+/** The part of the context that all checks share. */
 export type ChecksContext = Omit<CheckContext, 'bounds'>;
 
 export const ofMember = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
@@ -82,30 +74,30 @@ export const ofMember = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
 
 export const ofCluster = { subjectType: 'cluster', subject: 'cluster', subjectName: 'cluster' } as const;
 
-/** The severity, value and bound of a reading that is out of bounds; undefined for any other reading. */
+/** Returns undefined unless the reading exceeds a threshold. */
 export function breachOf({ value, level }: Reading, levels: Levels | undefined) {
   if (value === undefined || !isBeyondBound(level)) return undefined;
   return { severity: level, value, threshold: levels?.[level] };
 }
 
 /** A reason, or how many seconds of history are missing. */
-type Reason = string | number | Pick<Unmeasured, 'text' | 'reason' | 'secondsLeft'>;
+type UnmeasuredReason = string | number | Pick<Unmeasured, 'text' | 'reason' | 'secondsLeft'>;
 
-/** The members that a check cannot measure; `why` returns the reason, or undefined for members that it can. */
+/** `getReason` returns undefined for a member that the check can measure. */
 export function unmeasuredMembers(
   facts: Facts,
-  why: (member: MemberView) => Reason | undefined,
+  getReason: (member: MemberView) => UnmeasuredReason | undefined,
 ): readonly Unmeasured[] {
   const unmeasured: Unmeasured[] = [];
   for (const member of facts.members) {
     if (member.role === 'unstarted') continue;
-    const reason = member.access === 'down' ? memberDown : why(member);
-    if (reason !== undefined) unmeasured.push({ subject: member.id, subjectName: member.label, ...reasonOf(reason) });
+    const reason = member.access === 'down' ? memberDown : getReason(member);
+    if (reason !== undefined)
+      unmeasured.push({ subject: member.id, subjectName: member.label, ...normalizeReason(reason) });
   }
   return unmeasured;
 }
 
-/** The same for a check that reads one metric. */
 export function unmeasuredReadings(facts: Facts, metric: AnyMetricId): readonly Unmeasured[] {
   return unmeasuredMembers(facts, (member) => {
     const { level, unknown } = readingOf(member, metric);
@@ -114,23 +106,20 @@ export function unmeasuredReadings(facts: Facts, metric: AnyMetricId): readonly 
   });
 }
 
-/** The same for a check that reads the metrics page itself. */
 export const withoutMetrics = (facts: Facts): readonly Unmeasured[] =>
   unmeasuredMembers(facts, ({ sample }) => (sample.metrics ? undefined : noMetrics));
 
-/** A check that cannot measure the cluster. */
-export const unmeasuredCluster = (why: Reason): Unmeasured => ({
+export const unmeasuredCluster = (reason: UnmeasuredReason): Unmeasured => ({
   subject: 'cluster',
   subjectName: 'cluster',
-  ...reasonOf(why),
+  ...normalizeReason(reason),
 });
 
-/** For a check that needs the API: it cannot measure the cluster when no member answers the API. */
 export const unmeasuredWithoutApi = (facts: Facts): Unmeasured | [] =>
   facts.members.some(({ sample }) => sample.status !== undefined) ? [] : unmeasuredCluster(whyRefused(facts) ?? noApi);
 
 /** "needs 4m12s more of history". */
-export function needsHistory(seconds: number): Exclude<Reason, string | number> {
+export function needsHistory(seconds: number): Exclude<UnmeasuredReason, string | number> {
   const secondsLeft = Math.max(1, Math.ceil(seconds));
   return { text: unknownReasons.collecting.text(formatDuration(secondsLeft)), reason: 'collecting', secondsLeft };
 }
@@ -140,13 +129,12 @@ const memberDown = { reason: 'down', text: unknownReasons.down.text } as const;
 
 export const noMetrics = unknownReasons['no-metrics'].text;
 
-const reasonOf = (why: Reason): Exclude<Reason, string | number> => {
-  if (typeof why === 'number') return needsHistory(why);
-  return typeof why === 'string' ? { text: why } : why;
+const normalizeReason = (reason: UnmeasuredReason): Exclude<UnmeasuredReason, string | number> => {
+  if (typeof reason === 'number') return needsHistory(reason);
+  return typeof reason === 'string' ? { text: reason } : reason;
 };
 
-/** Why nobody knows the number of a metric. */
-export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<Reason, string | number> {
+export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<UnmeasuredReason, string | number> {
   if (unknown.reason === 'collecting') return needsHistory(unknown.secondsLeft);
   const { reason } = unknown;
   const { text } = unknownReasons[reason];
@@ -156,11 +144,10 @@ export function whyUnknown(metric: AnyMetricId, unknown: Unknown): Exclude<Reaso
   return { reason, text: sinceVersion ? `${text} (since ${sinceVersion})` : text };
 }
 
-/** What a check cannot measure that does not say so itself. */
 export const usualUnmeasured = ({ metric }: Check): NonNullable<Check['unmeasured']> =>
   metric === undefined ? unmeasuredWithoutApi : (facts) => unmeasuredReadings(facts, metric);
 
-/** What to do about a finding, for the check and for each rule set that has a rule for the same fault. */
+/** Remedies that a built-in check shares with the equivalent rules of the rule sets. */
 export const remedies = {
   'member-down': "Check the member's process, log and network. Do not stop another voter.",
   'file-system-hung':

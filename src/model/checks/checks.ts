@@ -41,7 +41,7 @@ import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from '.
 import { evenMembersCheck, learnerCheck, learnerStuckCheck, tooManyMembersCheck } from './voters.ts';
 import { wentBackCheck } from './went-back.ts';
 
-/** ★ The checks, in the order in which findings of equal severity are listed. */
+/** Findings of equal severity are listed in this order. */
 export const checks: readonly Check[] = [
   endpointDownCheck,
   accessDeniedCheck,
@@ -108,20 +108,19 @@ export const checks: readonly Check[] = [
   pastTroubleCheck,
 ];
 
-const judgedByMetrics = metricIds.flatMap((id) => registry[id].check?.id ?? registry[id].judgedBy ?? []);
+const metricCheckIds = metricIds.flatMap((id) => registry[id].check?.id ?? registry[id].judgedBy ?? []);
 
-/** The checks that compare a number with bounds; the others can only be switched off. */
+/** The checks with configurable thresholds. The others can only be disabled. */
 export const boundedChecks: readonly CheckId[] = checks
-  .filter(({ id, levels }) => levels !== undefined || judgedByMetrics.includes(id))
+  .filter(({ id, levels }) => levels !== undefined || metricCheckIds.includes(id))
   .map(({ id }) => id);
 
-/** The checks that report a number that is too small. */
+/** The checks that fire when a value falls below the threshold. */
 export const checksOfSmallNumbers: readonly CheckId[] = checks
   .filter(({ levels }) => levels?.below)
   .map(({ id }) => id);
 
-/** The checks that wake nobody. */
 export const quietChecks: readonly CheckId[] = checks.filter(({ quiet }) => quiet).map(({ id }) => id);
 
-export const listChecksTagged = (...wanted: readonly CheckTag[]): readonly CheckId[] =>
-  checks.filter(({ tags }) => tags?.some((tag) => wanted.includes(tag))).map(({ id }) => id);
+export const listChecksTagged = (...requested: readonly CheckTag[]): readonly CheckId[] =>
+  checks.filter(({ tags }) => tags?.some((tag) => requested.includes(tag))).map(({ id }) => id);

@@ -5,10 +5,10 @@ import { exceededBound } from '../metrics/thresholds.ts';
 import type { MemberView } from '../view/view.ts';
 import { type Check, noMetrics, ofMember, unmeasuredMembers } from './check.ts';
 
-/** How many samples are combined: the Date header has whole seconds, and several of them together give fractions. */
+/** The Date header has a resolution of one second. Combining samples narrows the offset further. */
 const combinedSamples = 30;
 
-/** The least and greatest offset that a clock can have from ours, in seconds. */
+/** The possible offsets of a member's clock from the local clock, in seconds. */
 type OffsetRange = { readonly low: number; readonly high: number };
 
 export const clockSkewCheck: Check = {
@@ -24,22 +24,22 @@ export const clockSkewCheck: Check = {
   clearSeconds: 30,
   evaluate: (facts, context) => {
     const clocks = facts.members.flatMap((member) => {
-      const range = offsetRangeOf(context.moment, member);
+      const range = estimateOffsetRange(context.moment, member);
       return range ? [{ member, range }] : [];
     });
     return clocks.flatMap(({ member, range }) => {
       const others = clocks.filter((other) => other.member !== member).map((other) => other.range);
-      const apart = leastDifference(range, others);
-      const passed = exceededBound(apart, context.bounds);
-      if (!passed) return [];
-      const middle = median(others.map(({ low, high }) => (low + high) / 2));
-      const offset = (range.low + range.high) / 2 - middle;
+      const minSkew = computeMinSkew(range, others);
+      const breach = exceededBound(minSkew, context.bounds);
+      if (!breach) return [];
+      const medianOffset = median(others.map(({ low, high }) => (low + high) / 2));
+      const offset = (range.low + range.high) / 2 - medianOffset;
       return {
         ...ofMember(member),
-        ...passed,
+        ...breach,
         value: Math.abs(offset),
         unit: 'seconds',
-        text: `clock is ${formatSeconds(Math.abs(offset))} ${offset > 0 ? 'ahead of' : 'behind'} the other members (at least ${formatSeconds(apart)})`,
+        text: `clock is ${formatSeconds(Math.abs(offset))} ${offset > 0 ? 'ahead of' : 'behind'} the other members (at least ${formatSeconds(minSkew)})`,
         remedy: 'Check chrony or ntpd on its host. Leases and certificates depend on the clock; raft does not.',
         source: 'etcd warns about peers whose clock is off by more than 1 s',
       };
@@ -50,7 +50,7 @@ export const clockSkewCheck: Check = {
       ? []
       : unmeasuredMembers(facts, (member) => {
           if (!member.sample.metrics) return noMetrics;
-          const range = offsetRangeOf(context.moment, member);
+          const range = estimateOffsetRange(context.moment, member);
           if (!range) return 'its responses have no Date header';
           const error = (range.high - range.low) / 2;
           return error > (context.bounds.warning ?? 1) ? `only accurate to ${formatSeconds(error)}` : undefined;
@@ -58,8 +58,8 @@ export const clockSkewCheck: Check = {
   unknown: (_, member) => member !== undefined && !member.sample.metrics?.clock,
 };
 
-/** The offsets that agree with all recent answers of a member. After its clock was set, only later answers count. */
-function offsetRangeOf(moment: Moment, { id }: MemberView): OffsetRange | undefined {
+/** Intersects the ranges of a member's recent responses. Ignores responses from before a clock step. */
+function estimateOffsetRange(moment: Moment, { id }: MemberView): OffsetRange | undefined {
   const lows = moment.column(lowColumn, id);
   const highs = moment.column(highColumn, id);
   let low = lows.at(moment.sampleNumber);
@@ -67,30 +67,27 @@ function offsetRangeOf(moment: Moment, { id }: MemberView): OffsetRange | undefi
   if (low === undefined || high === undefined) return undefined;
   const first = Math.max(moment.sampleNumber - combinedSamples, moment.comparableFrom, moment.oldest.sampleNumber);
   for (let number = moment.sampleNumber - 1; number >= first; number -= 1) {
-    const bothLow: number = Math.max(low, lows.at(number) ?? low);
-    const bothHigh: number = Math.min(high, highs.at(number) ?? high);
-    if (bothLow > bothHigh) break;
-    low = bothLow;
-    high = bothHigh;
+    const overlapLow: number = Math.max(low, lows.at(number) ?? low);
+    const overlapHigh: number = Math.min(high, highs.at(number) ?? high);
+    if (overlapLow > overlapHigh) break;
+    low = overlapLow;
+    high = overlapHigh;
   }
   return { low, high };
 }
 
-const offsetBound =
+const createOffsetColumn =
   (sign: 1 | -1): ColumnDefinition =>
   (moment, id) => {
     const clock = moment.member(id)?.metrics?.clock;
     return clock && clock.offsetSeconds + sign * clock.errorSeconds;
   };
 
-const lowColumn = offsetBound(-1);
-const highColumn = offsetBound(1);
+const lowColumn = createOffsetColumn(-1);
+const highColumn = createOffsetColumn(1);
 
-/**
- * The least offset of a clock from most of the others. When only two clocks differ, both are reported, because either
- * may be wrong.
- */
-function leastDifference(range: OffsetRange, others: readonly OffsetRange[]): number {
+/** A lower bound for a clock's skew from most of the others. If there are only two clocks, both get reported. */
+function computeMinSkew(range: OffsetRange, others: readonly OffsetRange[]): number {
   const gaps = others.map((other) => Math.max(0, range.low - other.high, other.low - range.high));
   return median(gaps);
 }

@@ -1,21 +1,21 @@
 import { total } from '../sample/series-index.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
-/** What is looked at: the cluster, and whether a distribution of Kubernetes runs this etcd, for itself alone. */
-type Looked = Pick<ClusterView, 'members' | 'quorum'> & { readonly ofDistribution: boolean };
+/** `isManaged` means that a Kubernetes distribution runs this etcd for its own use only. */
+type ClusterInfo = Pick<ClusterView, 'members' | 'quorum'> & { readonly ofDistribution: boolean };
 
-type Row = {
-  /** How it is said where nobody can know it. */
+type ConditionDefinition = {
+  /** Shown to the user when the condition cannot be evaluated. */
   readonly words: string;
-  /** Undefined where nobody can know. */
-  readonly holds: (cluster: Looked) => boolean | undefined;
+  /** Returns undefined if unknown. */
+  readonly holds: (cluster: ClusterInfo) => boolean | undefined;
 };
 
-/** What only the flags of etcd and its clients tell: a distribution sets none of it. */
-const notOfDistribution = ({ ofDistribution }: Looked): boolean | undefined => (ofDistribution ? false : undefined);
+/** For conditions that depend on etcd's flags or clients. They cannot be observed, but no distribution meets them. */
+const ruleOutIfManaged = ({ ofDistribution }: ClusterInfo): boolean | undefined => (ofDistribution ? false : undefined);
 
-/** ★ What a fault or an advice needs of a cluster. */
-const rows = {
+/** The preconditions that a known bug or an upgrade step can have. */
+const definitions = {
   users: { words: 'authentication is enabled', holds: hasUsers },
   leases: { words: 'clients use leases', holds: hasLeases },
   several: {
@@ -33,59 +33,60 @@ const rows = {
   tls: { words: 'clients use TLS', holds: usesTls },
   revokedCertificates: {
     words: '--client-crl-file and --listen-client-http-urls are set',
-    holds: (cluster) => (usesTls(cluster) === false ? false : notOfDistribution(cluster)),
+    holds: (cluster) => (usesTls(cluster) === false ? false : ruleOutIfManaged(cluster)),
   },
-  otherClients: { words: 'clients other than Kubernetes write to the cluster', holds: notOfDistribution },
-  v2: { words: 'etcd was ever started with --enable-v2 or --proxy*', holds: notOfDistribution },
-} as const satisfies Readonly<Record<string, Row>>;
+  otherClients: { words: 'clients other than Kubernetes write to the cluster', holds: ruleOutIfManaged },
+  v2: { words: 'etcd was ever started with --enable-v2 or --proxy*', holds: ruleOutIfManaged },
+} as const satisfies Readonly<Record<string, ConditionDefinition>>;
 
-export type Condition = keyof typeof rows;
+export type Condition = keyof typeof definitions;
 
-/** In the order in which they are told. */
-export const conditionNames = Object.keys(rows) as readonly Condition[];
+/** In display order. */
+export const conditionNames = Object.keys(definitions) as readonly Condition[];
 
-export const conditionWords = (condition: Condition): string => rows[condition].words;
+export const conditionWords = (condition: Condition): string => definitions[condition].words;
 
-/** Which conditions a cluster meets; undefined where nobody can know. */
+/** Which conditions a cluster meets. Undefined means unknown. */
 export type Conditions = Readonly<Partial<Record<Condition, boolean | undefined>>>;
 
-/** What a view tells of a cluster. */
 export const conditionsOf = (
   { members, quorum }: Pick<ClusterView, 'members' | 'quorum'>,
-  ofDistribution = false,
+  isManaged = false,
 ): Conditions =>
-  Object.fromEntries(conditionNames.map((one) => [one, rows[one].holds({ members, quorum, ofDistribution })]));
+  Object.fromEntries(
+    conditionNames.map((name) => [name, definitions[name].holds({ members, quorum, ofDistribution: isManaged })]),
+  );
 
-/** Whether none of these conditions is known to be missing. */
+/** Whether every condition is true or unknown. */
 export const mayHold = (when: readonly Condition[] = [], conditions: Conditions = {}): boolean =>
-  when.every((one) => conditions[one] !== false);
+  when.every((name) => conditions[name] !== false);
 
-/** The revision of users and roles is 1 until the first one is made. All members have the same. */
-function hasUsers({ members }: Looked): boolean | undefined {
+/** The auth revision is 1 until the first user or role is created. It is the same on all members. */
+function hasUsers({ members }: ClusterInfo): boolean | undefined {
   if (members.some(({ sample }) => sample.statusError?.kind === 'auth')) return true;
-  const revisions = members.flatMap((member) => counted(member, 'etcd_debugging_auth_revision') ?? []);
+  const revisions = members.flatMap((member) => readTotal(member, 'etcd_debugging_auth_revision') ?? []);
   return revisions.length === 0 ? undefined : Math.max(...revisions) > 1;
 }
 
-/** Each member counts the leases that are granted, the leader those that are renewed, since its start. */
-function hasLeases({ members }: Looked): boolean | undefined {
+/** Every member counts grants, but only the leader counts renewals. Both counters reset on restart. */
+function hasLeases({ members }: ClusterInfo): boolean | undefined {
   const counts = members.map((member) => {
-    const granted = counted(member, 'etcd_debugging_lease_granted_total');
-    const renewed = counted(member, 'etcd_debugging_lease_renewed_total');
+    const granted = readTotal(member, 'etcd_debugging_lease_granted_total');
+    const renewed = readTotal(member, 'etcd_debugging_lease_renewed_total');
     return granted === undefined || renewed === undefined ? undefined : granted + renewed;
   });
   if (counts.some((count) => count !== undefined && count > 0)) return true;
-  const isLongEnough = members.every(({ readings }) => (readings.uptimeSeconds.value ?? 0) >= leaseSeconds);
-  return members.length > 0 && isLongEnough && !counts.includes(undefined) ? false : undefined;
+  const hasEnoughUptime = members.every(({ readings }) => (readings.uptimeSeconds.value ?? 0) >= maxLeaseIdleSeconds);
+  return members.length > 0 && hasEnoughUptime && !counts.includes(undefined) ? false : undefined;
 }
 
-/** Within this time a lease that is in use is renewed or granted anew. */
-const leaseSeconds = 3600;
+/** A lease that is in use is assumed to be renewed or granted again within this time. */
+const maxLeaseIdleSeconds = 3600;
 
-function usesTls({ members }: Looked): boolean | undefined {
+function usesTls({ members }: ClusterInfo): boolean | undefined {
   const urls = members.flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls]).filter((url) => url !== '');
   return urls.length === 0 ? undefined : urls.some((url) => url.startsWith('https:'));
 }
 
-const counted = ({ sample: { metrics } }: MemberView, family: string): number | undefined =>
+const readTotal = ({ sample: { metrics } }: MemberView, family: string): number | undefined =>
   metrics && total(metrics.set, family);

@@ -1,12 +1,12 @@
-import { formatBytes } from '../basics/format.ts';
+import { formatBytes, formatDuration } from '../basics/format.ts';
 import { unknownReasons } from '../basics/reading.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import { freeBytesOf } from '../sample/host-sample.ts';
 import type { MemberView } from '../view/view.ts';
-import type { Check } from './check.ts';
+import { type Check, remedies } from './check.ts';
 
 const mebibyte = 1024 * 1024;
-/** Bytes, not a share: a large disk that is used to 91% has room for years. */
+/** In bytes rather than percent, because a large disk that is 91% full can last for years. */
 export const littleRoom = { warning: 512 * mebibyte, critical: 128 * mebibyte, below: true } as const;
 
 export const diskSpaceCheck: Check = {
@@ -16,7 +16,8 @@ export const diskSpaceCheck: Check = {
   reads: "free space under the data directory and the WAL, read on each member's host",
   levels: littleRoom,
   clearSeconds: 10,
-  shows: (member) => (isKnown(member) ? `${formatBytes(freeBytesOf(member.sample.host) ?? 0)} free` : undefined),
+  shows: (member) =>
+    isFreeSpaceKnown(member) ? `${formatBytes(freeBytesOf(member.sample.host) ?? 0)} free` : undefined,
   ofMember: ({ sample }, { bounds }) => {
     const free = freeBytesOf(sample.host);
     const breach = free === undefined ? undefined : exceededBound(free, bounds);
@@ -30,13 +31,40 @@ export const diskSpaceCheck: Check = {
       source: 'etcd needs 64 MB for each new WAL file, and exits without it',
     };
   },
-  notApplicable: (members) => (members.some(isKnown) ? undefined : "needs etcdoc on a member's host"),
+  notApplicable: (members) => (members.some(isFreeSpaceKnown) ? undefined : "needs etcdoc on a member's host"),
   unmeasured: ({ members }) =>
     members
-      .filter((member) => members.some(isKnown) && !isKnown(member) && member.role !== 'unstarted')
+      .filter((member) => members.some(isFreeSpaceKnown) && !isFreeSpaceKnown(member) && member.role !== 'unstarted')
       .map(({ id, label }) => ({ subject: id, subjectName: label, text: unknownReasons['no-host'].text })),
-  unknown: (_, member) => member !== undefined && !isKnown(member),
+  unknown: (_, member) => member !== undefined && !isFreeSpaceKnown(member),
   cleared: () => 'disk has free space again',
 };
 
-const isKnown = ({ sample }: MemberView): boolean => freeBytesOf(sample.host) !== undefined;
+const isFreeSpaceKnown = ({ sample }: MemberView): boolean => freeBytesOf(sample.host) !== undefined;
+
+export const fileSystemHungCheck: Check = {
+  id: 'file-system-hung',
+  title: 'hung file system',
+  reads:
+    "the duration of etcdoc's own reads of the data directory, the WAL and the server log on this host (limit: 2 s)",
+  clearSeconds: 10,
+  evaluate: (_, { moment }) =>
+    (moment.sample.hungFileSystems ?? []).map(({ mountPoint, type, path, seconds }) => ({
+      // Each daemon reports the files of its own host.
+      subjectType: 'file',
+      subject: mountPoint,
+      subjectName: mountPoint,
+      severity: 'warning',
+      value: seconds,
+      unit: 'seconds',
+      text: `file system (${type}) is not responding: a read of ${path} has been blocked for ${formatDuration(seconds)}`,
+      remedy: remedies['file-system-hung'],
+      source: 'etcd stops at its next write to a hung file system',
+    })),
+  unmeasured: () => [],
+  notApplicable: (members) =>
+    members.some(({ sample: { host } }) => host?.diskBytes !== undefined && host.from === undefined)
+      ? undefined
+      : 'no member runs on this host, or its files cannot be read',
+  cleared: (_, after) => `file system is responding again ${after}`,
+};

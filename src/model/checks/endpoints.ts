@@ -1,9 +1,14 @@
-import { firstFew } from '../basics/first-few.ts';
+import { firstFew } from '../basics/did-you-mean.ts';
 import { formatDuration, plural } from '../basics/format.ts';
-import { groupTlsErrors } from '../sample/group-errors.ts';
+import { hostIn } from '../commands/endpoint.ts';
+import type { Moment } from '../history/moment.ts';
+import { answered, unstarted } from '../sample/access.ts';
+import { groupTlsErrors } from '../sample/refusal.ts';
+import type { EndpointSample, ErrorKind, MemberSample } from '../sample/sample.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
 import type { Check, CheckFinding } from './check.ts';
+import { isJustAdded } from './member-unstarted.ts';
 import {
   clusterTexts,
   type ForeignCluster,
@@ -11,7 +16,6 @@ import {
   isThisClearlyMeant,
   sizeText,
 } from './other-clusters.ts';
-import { namedEndpoints } from './unlisted-endpoints.ts';
 
 export const endpointDownCheck: Check = {
   id: 'endpoint-down',
@@ -20,8 +24,8 @@ export const endpointDownCheck: Check = {
   states: ['unreachable'],
   reads: 'the given or discovered endpoints, and all members',
   evaluate: ({ members, endpoints }) => {
-    if (members.length > 0) return noMemberAnswers(members);
-    // Who refuses our user has answered, which access-denied tells.
+    if (members.length > 0) return reportAllUnreachable(members);
+    // An endpoint that rejects our credentials is reachable. access-denied reports it.
     if (endpoints.length === 0 || endpoints.some(({ error }) => error.kind === 'auth')) return [];
     const errors = groupTlsErrors(endpoints).map(
       (group) =>
@@ -64,8 +68,8 @@ export const staleCheck: Check = {
   cleared: (_, after) => `a member is responding again ${after}`,
 };
 
-/** Each member that does not answer has a finding of its own; this one says that none is left. */
-function noMemberAnswers(members: readonly MemberView[]): CheckFinding | [] {
+/** Each unreachable member has its own finding. This one adds that no member is left. */
+function reportAllUnreachable(members: readonly MemberView[]): CheckFinding | [] {
   const started = members.filter(({ role }) => role !== 'unstarted');
   if (started.length < 2 || started.some(({ access }) => access !== 'down')) return [];
   return {
@@ -82,17 +86,17 @@ export const clusterMismatchCheck: Check = {
   title: 'endpoint of another cluster',
   reads: 'cluster id of each endpoint, and voters and revision of each cluster',
   evaluate: (facts) => {
-    // Of a member whose place another cluster has taken member-down says it.
+    // member-down reports a member whose address another cluster has taken over.
     const others = foreignClustersOf(facts).filter(({ seat }) => seat === undefined || seat.role === 'unstarted');
-    const isKnown = others.some(({ says }) => says !== undefined);
-    return isKnown && !isThisClearlyMeant(facts, others)
-      ? severalClusters(facts, others)
-      : others.map((other) => foreignCluster(other, facts));
+    const hasDetails = others.some(({ says }) => says !== undefined);
+    return hasDetails && !isThisClearlyMeant(facts, others)
+      ? reportAmbiguousClusters(facts, others)
+      : others.map((other) => reportForeignCluster(other, facts));
   },
 };
 
-function foreignCluster({ endpoints, says, seat }: ForeignCluster, { clusterId }: Facts): CheckFinding {
-  const [{ endpoint }, ...more] = endpoints;
+function reportForeignCluster({ endpoints, says, seat }: ForeignCluster, { clusterId }: Facts): CheckFinding {
+  const [{ endpoint }, ...rest] = endpoints;
   return {
     subjectType: 'endpoint',
     subject: endpoint,
@@ -101,7 +105,7 @@ function foreignCluster({ endpoints, says, seat }: ForeignCluster, { clusterId }
     text: [
       `belongs to another cluster (${says ? `${says.id}, ` : ''}this one is ${clusterId})`,
       says && `: ${sizeText(says)}`,
-      more.length > 0 && `; so ${plural(more, 'does', 'do')} ${more.map((one) => one.endpoint).join(', ')}`,
+      rest.length > 0 && `; so ${plural(rest, 'does', 'do')} ${rest.map((other) => other.endpoint).join(', ')}`,
       seat && `; ${seat.label} was added for it and never started`,
     ]
       .filter((part) => typeof part === 'string')
@@ -113,8 +117,8 @@ function foreignCluster({ endpoints, says, seat }: ForeignCluster, { clusterId }
   };
 }
 
-/** Where it is not clear which cluster is meant, none of them is called the wrong one. */
-function severalClusters(facts: Facts, others: readonly ForeignCluster[]): CheckFinding {
+/** If the intended cluster is ambiguous, the finding does not call any of them the wrong one. */
+function reportAmbiguousClusters(facts: Facts, others: readonly ForeignCluster[]): CheckFinding {
   return {
     severity: 'critical',
     value: others.length + 1,
@@ -123,4 +127,63 @@ function severalClusters(facts: Facts, others: readonly ForeignCluster[]): Check
       'Find out which cluster your clients use, and pass only its endpoints. Do not change either cluster until you know.',
     source: 'cluster id in every response header',
   };
+}
+
+export const namedEndpoints = 3;
+
+/** Applies only to explicit endpoints, because discovered ones can be outdated. */
+export const unlistedEndpointCheck: Check = {
+  id: 'unlisted-endpoint',
+  title: 'endpoint not in the member list',
+  reads: 'the given endpoints and the member list',
+  forSeconds: 10,
+  evaluate: (facts, { moment }) => {
+    const names = unlistedEndpoints(facts, moment).map(({ endpoint }) => endpoint);
+    if (names.length === 0) return [];
+    return {
+      // The user expects a member there, so a script must not see a healthy result.
+      severity: 'critical',
+      value: names.length,
+      text: `${unlistedText(facts, names.length)}: ${firstFew(names, namedEndpoints)}`,
+      remedy:
+        'Remove the endpoint from the list. If a member ran there, keep its data directory until you are sure that this cluster has all data: it was removed, or the cluster was restored or started with --force-new-cluster.',
+      source: 'member list',
+    };
+  },
+  cleared: () => 'all given endpoints respond again or were removed from the list',
+};
+
+export const unlistedText = ({ given = [] }: Facts, count: number): string =>
+  `${count} of ${given.length} endpoints ${plural(count, 'is', 'are')} not in the member list`;
+
+/** Errors that are not the endpoint's fault, or that another check reports. */
+const ignoredErrorKinds: ReadonlySet<ErrorKind> = new Set(['auth', 'local', 'cluster-mismatch']);
+
+/** Finds the explicit endpoints where no member responds, unless a member that is down explains that. */
+export function unlistedEndpoints({ given, endpoints, clusterId }: Facts, moment: Moment): readonly EndpointSample[] {
+  if (given === undefined || clusterId === undefined) return [];
+  const { members } = moment.sample;
+  const joining = members.filter((member) => unstarted(member) && isJustAdded(moment, member.id));
+  const failed = excludeMemberEndpoints(
+    joining,
+    endpoints.filter(({ error }) => !ignoredErrorKinds.has(error.kind)),
+  );
+  if (failed.length > members.filter(isDown).length) return failed;
+  // Each could be another address of a member that is down, unless it also failed while all were up.
+  const lastAllUp = moment.last(({ sample }) => sample.members.length > 0 && !sample.members.some(isDown));
+  return failed.filter(({ endpoint }) => lastAllUp?.sample.endpoints.some((other) => other.endpoint === endpoint));
+}
+
+/** Whether all unlisted endpoints are on the hosts of members that have never started. */
+export const areAllAwaited = (facts: Facts, moment: Moment): boolean =>
+  excludeMemberEndpoints(moment.sample.members.filter(unstarted), unlistedEndpoints(facts, moment)).length === 0;
+
+const isDown = (member: MemberSample): boolean => !answered(member) && !unstarted(member);
+
+/** A member publishes its client URL when it first starts. Until then, assume it owns one endpoint on its host. */
+function excludeMemberEndpoints(members: readonly MemberSample[], endpoints: readonly EndpointSample[]) {
+  return members.reduce((remaining, { peerUrls }) => {
+    const match = remaining.find(({ endpoint }) => peerUrls.some((url) => hostIn(url) === hostIn(endpoint)));
+    return remaining.filter((other) => other !== match);
+  }, endpoints);
 }

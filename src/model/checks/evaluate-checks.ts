@@ -7,31 +7,32 @@ import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
 import { type CheckContext, type ChecksContext, ofCluster, ofMember, usualUnmeasured } from './check.ts';
 import { checksWith, isToldBetter } from './own-limits.ts';
 
-/** The checks that are switched on, with their bounds. The rows have one shape, which makes the loop over them faster. */
-const planFor = rememberRecent((thresholds: Thresholds | undefined) =>
+/** The enabled checks with their thresholds. All entries have the same shape, which keeps the loop monomorphic. */
+const listEnabledChecks = rememberRecent((thresholds: Thresholds | undefined) =>
   checksWith(thresholds?.metrics).flatMap((check) => {
-    const { id, levels, ofMember, evaluate, unmeasured = usualUnmeasured(check) } = check;
-    const changed = thresholds?.checks?.[id];
-    return changed === false ? [] : { id, ofMember, evaluate, unmeasured, bounds: { ...levels, ...changed } };
+    const { id, levels, ofMember: evaluateMember, evaluate, unmeasured = usualUnmeasured(check) } = check;
+    const override = thresholds?.checks?.[id];
+    return override === false ? [] : { id, evaluateMember, evaluate, unmeasured, bounds: { ...levels, ...override } };
   }),
 );
 
-/** Runs all checks that are switched on. Returns the findings, worst first, and what cannot be measured now. */
-export function evaluateChecks(facts: Facts, context: ChecksContext, thresholds: Thresholds | undefined) {
+/** Runs all enabled checks. The findings are sorted worst first. */
+export function evaluateChecks(facts: Facts, shared: ChecksContext, thresholds: Thresholds | undefined) {
   const findings: Finding[] = [];
   const unmeasured: UnmeasuredCheck[] = [];
-  const { moment, levelsOf, alerts, etcdctl, localId } = context;
-  for (const check of planFor(thresholds)) {
+  const { moment, levelsOf, alerts, etcdctl, localId } = shared;
+  for (const check of listEnabledChecks(thresholds)) {
     const { id, bounds } = check;
-    const own: CheckContext = { moment, levelsOf, alerts, etcdctl, localId, bounds };
-    if (check.ofMember)
+    const context: CheckContext = { moment, levelsOf, alerts, etcdctl, localId, bounds };
+    if (check.evaluateMember)
       for (const member of facts.members) {
-        const one = check.ofMember(member, own, facts);
-        if (one) findings.push({ check: id, ...ofMember(member), ...one });
+        const finding = check.evaluateMember(member, context, facts);
+        if (finding) findings.push({ check: id, ...ofMember(member), ...finding });
       }
     if (check.evaluate)
-      for (const one of toList(check.evaluate(facts, own))) findings.push({ check: id, ...ofCluster, ...one });
-    for (const one of toList(check.unmeasured(facts, own))) unmeasured.push({ check: id, ...one });
+      for (const finding of toList(check.evaluate(facts, context)))
+        findings.push({ check: id, ...ofCluster, ...finding });
+    for (const subject of toList(check.unmeasured(facts, context))) unmeasured.push({ check: id, ...subject });
   }
-  return { findings: worstFirst(findings.filter((one) => !isToldBetter(one, findings))), unmeasured };
+  return { findings: worstFirst(findings.filter((finding) => !isToldBetter(finding, findings))), unmeasured };
 }

@@ -50,19 +50,19 @@ const sustained = { seconds: 20, samples: 4 };
 function measureRise(counter: FailureCounter, { id }: MemberView, moment: Moment, { members }: Facts) {
   const { family, where, label, noun, minCount } = counter;
   if (grownIn(pageSpanOf(moment, id, lookBack.seconds), family, where) < minCount) return undefined;
-  const spell = lastSpell(moment, lookBack, (from, to) => grownIn(pageSpanBetween(from, to, id), family, where) > 0);
-  const span = spell && pageSpanBetween(spell.from, spell.to, id);
-  if (spell === undefined || span === undefined) return undefined;
+  const streak = lastSpell(moment, lookBack, (from, to) => grownIn(pageSpanBetween(from, to, id), family, where) > 0);
+  const span = streak && pageSpanBetween(streak.from, streak.to, id);
+  if (streak === undefined || span === undefined) return undefined;
   const count = grownIn(span, family, where);
-  // A short check sees only the end of it, so most failures must be older than its first sample.
-  const set = spell.from.member(id)?.metrics?.set;
+  // A one-off check sees only the end of a streak. Accept it if most failures predate the first sample.
+  const set = streak.from.member(id)?.metrics?.set;
   const wasRising =
-    spell.isOpen && spell.to === moment && set !== undefined && (total(set, family, where) ?? 0) > count;
-  if (count < minCount || !(wasRising || (spell.steps >= sustained.samples && span.seconds >= sustained.seconds)))
+    streak.isOpen && streak.to === moment && set !== undefined && (total(set, family, where) ?? 0) > count;
+  if (count < minCount || !(wasRising || (streak.steps >= sustained.samples && span.seconds >= sustained.seconds)))
     return undefined;
   const name = label && rankIncreases(span, family, label, where)[0]?.name;
   const peer = members.find((member) => member.id === name);
-  if (peer && secondsSinceRestart(moment, peer.id) < moment.secondsSince(spell.from)) return undefined;
+  if (peer && secondsSinceRestart(moment, peer.id) < moment.secondsSince(streak.from)) return undefined;
   const text = `${formatInteger(count)} ${noun} in ${formatDuration(Math.round(span.seconds))}`;
   return { ...counter, count, text: name ? `${text} (${peer?.label ?? name})` : text };
 }

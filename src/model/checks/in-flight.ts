@@ -27,7 +27,7 @@ export const snapshotInFlightCheck: Check = {
   reads:
     'snapshotsInFlight, etcd_network_snapshot_receive_inflights_total, etcd_server_snapshot_apply_in_progress_total',
   ofMember: (member) => {
-    const text = snapshotText(member);
+    const text = describeSnapshotTransfer(member);
     if (text === undefined) return undefined;
     return {
       severity: 'info',
@@ -39,12 +39,12 @@ export const snapshotInFlightCheck: Check = {
   unmeasured: (facts) => withoutMetrics(facts),
 };
 
-function snapshotText(member: MemberView): string | undefined {
-  const sends = (member.readings.snapshotsInFlight.value ?? 0) > 0;
-  return sends ? 'is sending a snapshot to a lagging member' : takesSnapshot(member);
+function describeSnapshotTransfer(member: MemberView): string | undefined {
+  const isSending = (member.readings.snapshotsInFlight.value ?? 0) > 0;
+  return isSending ? 'is sending a snapshot to a lagging member' : takesSnapshot(member);
 }
 
-/** Describes how far a member is with the snapshot that it gets from the leader. */
+/** Returns undefined unless the member is receiving or installing a snapshot from the leader. */
 export function takesSnapshot({ sample }: MemberView): string | undefined {
   const phase = findSnapshotPhase(sample);
   return phase && (phase === 'installing' ? 'is installing a snapshot' : 'is receiving a snapshot');

@@ -1,10 +1,10 @@
 import { formatBytes, formatInteger } from '../basics/format.ts';
 import type { Check } from './check.ts';
 
-// etcd works beyond these limits, and some clusters pass them on purpose: so they are information.
+// These findings are only info, because etcd works beyond the limits and some clusters exceed them on purpose.
 
-/** etcd writes a warning at its start when the quota is larger. */
-const largestQuotaBytes = 8 * 2 ** 30;
+/** etcd logs a warning at startup if the quota is larger. */
+const maxQuotaBytes = 8 * 2 ** 30;
 
 export const largeQuotaCheck: Check = {
   id: 'large-quota',
@@ -13,13 +13,13 @@ export const largeQuotaCheck: Check = {
   metric: 'quotaBytes',
   ofMember: ({ readings: { quotaBytes } }) => {
     const { value = 0 } = quotaBytes;
-    if (value <= largestQuotaBytes) return undefined;
+    if (value <= maxQuotaBytes) return undefined;
     return {
       severity: 'info',
       value,
-      threshold: largestQuotaBytes,
+      threshold: maxQuotaBytes,
       unit: 'bytes',
-      text: `quota is ${formatBytes(value)}; etcd recommends at most ${formatBytes(largestQuotaBytes)}`,
+      text: `quota is ${formatBytes(value)}; etcd recommends at most ${formatBytes(maxQuotaBytes)}`,
       remedy:
         'Keep the database below 8 GiB if you can. A larger one needs more memory, and takes longer to start, defragment and send to a new member.',
       source: 'etcd documentation, system limits',
@@ -27,8 +27,8 @@ export const largeQuotaCheck: Check = {
   },
 };
 
-const mostWatchers = 50_000;
-/** As for the quota. */
+const maxWatchers = 50_000;
+/** The same ratio as for quota usage. */
 const nearRatio = 0.8;
 
 export const manyWatchersCheck: Check = {
@@ -40,13 +40,13 @@ export const manyWatchersCheck: Check = {
   clearSeconds: 60,
   ofMember: ({ readings: { watchers } }) => {
     const { value = 0 } = watchers;
-    if (value < nearRatio * mostWatchers) return undefined;
+    if (value < nearRatio * maxWatchers) return undefined;
     return {
       severity: 'info',
       value,
-      threshold: nearRatio * mostWatchers,
+      threshold: nearRatio * maxWatchers,
       unit: 'count',
-      text: `${formatInteger(value)} watchers; about ${formatInteger(mostWatchers)} are known to work well`,
+      text: `${formatInteger(value)} watchers; about ${formatInteger(maxWatchers)} are known to work well`,
       remedy:
         'Look for a client that opens watches and never closes them. One prefix watch replaces many key watches, and etcd grpc-proxy merges identical ones.',
       source: 'a rule of thumb for two CPUs, from the talk "Debugging etcd" (KubeCon 2018)',

@@ -69,7 +69,7 @@ export const revisionLagCheck: Check = {
   unknown: (_, member) => member !== undefined && member.readings.revisionLag.value === undefined,
 };
 
-/** How many revisions a member is ahead of the others, or behind them if negative. Diverged members are no reference. */
+/** How many revisions a member is ahead of the others (negative if behind). Prefers peers that have not diverged. */
 function measureRevisionGap({ id, sample: { status } }: MemberView, { members }: Pick<Facts, 'members'>): number {
   const others = members.filter((other) => other.id !== id && other.sample.status !== undefined);
   const intact = others.filter((other) => !hasIssue(other, 'diverged'));
@@ -89,14 +89,14 @@ export const noNewEntryCheck: Check = {
   clearSeconds: 10,
   ofMember: (member, { levelsOf, moment }) => {
     const breach = breachOf(member.readings.standstillSeconds, levelsOf('standstillSeconds'));
-    // Without a leader it gets no entry either: that has a check of its own.
+    // A member without a leader also gets no entries, but no-leader reports that.
     if (isLearner(member.sample) || seesLeader(member.sample) === false || breach === undefined) return undefined;
-    const behind = member.readings.raftIndexLag.value;
+    const lag = member.readings.raftIndexLag.value;
     return {
       ...breach,
       severity: takesSnapshot(member) ? 'warning' : breach.severity,
       unit: 'seconds',
-      text: `has stored no new entry for ${lastedAt(moment, breach.value)}${behind ? ` (lag ${formatCount(behind)})` : ''} while the others advance`,
+      text: `has stored no new entry for ${lastedAt(moment, breach.value)}${lag ? ` (lag ${formatCount(lag)})` : ''} while the others advance`,
       remedy:
         'Check its disk, and whether large packets from the leader reach it. Do not take another voter down: this one does not count toward quorum.',
       source: "a healthy voter's raft log advances with the leader's",

@@ -13,20 +13,17 @@ export const linearizableReadCheck: Check = {
   reads: 'linearizableReadSeconds',
   metric: 'linearizableReadSeconds',
   clearSeconds: 10,
-  ofMember: (member, context) => failedRead(member) ?? slowRead(member, context),
+  ofMember: (member, context) => reportFailedRead(member) ?? reportSlowRead(member, context),
   unmeasured: (facts) =>
     unmeasuredReadings(facts, 'linearizableReadSeconds').filter(
-      ({ subject }) => !facts.members.some((member) => member.id === subject && failedRead(member)),
+      ({ subject }) => !facts.members.some((member) => member.id === subject && reportFailedRead(member)),
     ),
-  // While a member is down, nobody knows whether its reads are fast again.
+  // A member that is down has not shown that its reads are fast again.
   unknown: (_, member) => member !== undefined && (member.access === 'down' || !member.sample.linearizable),
 };
 
-/**
- * Not for learners, which refuse such reads, nor for members that want a user, because they have answered, nor for
- * members that are down, which member-down reports.
- */
-function failedRead(member: MemberView): CheckFinding | undefined {
+/** Ignores learners (they reject such reads), auth errors (the member did respond) and members that are down. */
+function reportFailedRead(member: MemberView): CheckFinding | undefined {
   const error = member.sample.linearizable?.error;
   if (!error || error.kind === 'auth' || member.access === 'down' || isLearner(member.sample)) return undefined;
   return {
@@ -38,7 +35,7 @@ function failedRead(member: MemberView): CheckFinding | undefined {
   };
 }
 
-function slowRead(member: MemberView, { levelsOf }: CheckContext): CheckFinding | undefined {
+function reportSlowRead(member: MemberView, { levelsOf }: CheckContext): CheckFinding | undefined {
   const breach = breachOf(member.readings.linearizableReadSeconds, levelsOf('linearizableReadSeconds'));
   return (
     breach && {

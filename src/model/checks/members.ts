@@ -33,9 +33,9 @@ export const memberDownCheck: Check = {
     if (state.kind === 'unknown' || state.kind === 'never-started') return undefined;
     if (isUnavailable(member)) {
       const learnerSeverity = isJoining(moment, member.id) ? 'info' : 'warning';
-      return { severity: isLearner(sample) ? learnerSeverity : 'critical', ...describeAbsence(member, facts) };
+      return { severity: isLearner(sample) ? learnerSeverity : 'critical', ...describeUnavailable(member, facts) };
     }
-    // Without a member list no API answers at all, which endpoint-down reports once.
+    // Without a member list, no API is reachable. endpoint-down reports that once for the cluster.
     if (facts.clusterId === undefined || !hasIssue(member, 'api-unreachable')) return undefined;
     return {
       severity: 'warning',
@@ -47,7 +47,7 @@ export const memberDownCheck: Check = {
   cleared: (_, after) => `reachable again ${after}`,
 };
 
-function describeAbsence(
+function describeUnavailable(
   member: MemberView,
   { clusterId }: Facts,
 ): Pick<Finding, 'text' | 'shorter' | 'remedy' | 'source'> {
@@ -72,9 +72,9 @@ function describeAbsence(
       remedy: 'Check the process state, its disk and the network. Do not stop another voter.',
       source,
     };
-  // Without a member list only the metrics page was ever asked.
-  const shown = (clusterId === undefined && sample.metricsError) || sample.statusError;
-  const reason = shown?.text ?? 'no response';
+  // Without a member list, only the metrics page was requested.
+  const error = (clusterId === undefined && sample.metricsError) || sample.statusError;
+  const reason = error?.text ?? 'no response';
   return { text: `unreachable: ${reason}`, shorter: [reason], remedy: remedies['member-down'], source };
 }
 
@@ -108,11 +108,11 @@ export const metricsUnavailableCheck: Check = {
   forSeconds: 10,
   ofMember: (member, { moment, localId }) => {
     if (member.access !== 'api-only' || metricsNotAsked(member.sample)) return undefined;
-    // Metrics that the member had before are a fault; a member that restarted without them is configured so.
-    const had = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
+    // Losing the metrics is a problem, unless the member restarted without them, which is a config change.
+    const hadMetrics = moment.memberChanges(member.id, 'access').at(-2)?.value === 'full';
     return {
-      severity: had || member.id === localId ? 'warning' : 'info',
-      text: `${had ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
+      severity: hadMetrics || member.id === localId ? 'warning' : 'info',
+      text: `${hadMetrics ? 'metrics became unreachable' : 'no metrics'}: ${member.sample.metricsError?.text ?? 'not queried yet'}`,
       remedy:
         'Expose the metrics with --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), pass --metrics-urls, or run etcdoc serve on its host.',
       source: 'disk latency, RTT and rates are only available as metrics',

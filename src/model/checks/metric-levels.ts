@@ -1,19 +1,21 @@
-import { formatValue, type Unit } from '../basics/format.ts';
+import { formatRatio, formatValue, type Unit } from '../basics/format.ts';
 import type { Unknown } from '../basics/reading.ts';
 import { type AnyMetricId, isInRegistry, metricOf, readingOf } from '../metrics/own-metrics.ts';
+import { lastReading } from '../metrics/read-metric.ts';
 import { type LevelCheck, metricIds, registry } from '../metrics/registry.ts';
-import { hasBounds } from '../metrics/thresholds.ts';
+import { exceededBound, hasBounds } from '../metrics/thresholds.ts';
 import { breachOf, type Check, unmeasuredReadings } from './check.ts';
-import { withFilesUsedUp } from './files-used-up.ts';
 
-/** One check for each registry metric that has levels and names a check: it reports the level of each member. */
+/** etcd opens a file twice a minute and exits if that fails, so exhaustion cannot last longer than this. */
+const maxExhaustionSeconds = 90;
+
+/** One check for each registry metric that defines one. It compares each member's value with the thresholds. */
 export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
   const { check } = registry[metric];
   if (check === undefined) return [];
   return metric === 'openFdsRatio' ? withFilesUsedUp(levelCheck(metric, check)) : levelCheck(metric, check);
 });
 
-/** The check that reports the level of one metric. */
 export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
   const title = isInRegistry(metric) ? registry[metric].title : metric;
   return {
@@ -27,29 +29,48 @@ export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       if (breach === undefined) return undefined;
       const entry = metricOf(facts, metric);
       const { value, threshold } = breach;
-      const { title: long, brief = long, unit } = entry;
+      const { title: fullTitle, brief = fullTitle, unit } = entry;
       const comparison = formatComparison(value, threshold, unit, levelsOf(metric)?.below === true);
       const shorter = [`${brief} ${comparison}`, `${brief} ${formatValue(value, unit)}`];
-      return { ...breach, unit, text: `${long} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
+      return { ...breach, unit, text: `${fullTitle} ${comparison}`, shorter, remedy: rule.remedy, source: rule.source };
     },
     unmeasured: (facts, { levelsOf }) => (hasBounds(levelsOf(metric)) ? unmeasuredReadings(facts, metric) : []),
-    unknown: (_, member) => unreadReasons.has(member && readingOf(member, metric).unknown?.reason),
+    unknown: (_, member) => inconclusiveReasons.has(member && readingOf(member, metric).unknown?.reason),
     cleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {
-      const worst = value < threshold ? worstText('min', min, unit) : worstText('max', max, unit);
+      const worst = value < threshold ? formatExtreme('min', min, unit) : formatExtreme('max', max, unit);
       return `${title} is back to normal ${after}${worst}`;
     },
   };
 }
 
 function formatComparison(value: number, threshold: number | undefined, unit: Unit, below: boolean): string {
-  const [now, bound] = [formatValue(value, unit), threshold === undefined ? undefined : formatValue(threshold, unit)];
-  if (bound === undefined) return now;
-  if (now === bound) return `just ${below ? 'under' : 'over'} ${bound}`;
-  return `${now} ${below ? '<' : '>'} ${bound}`;
+  const [valueText, thresholdText] = [
+    formatValue(value, unit),
+    threshold === undefined ? undefined : formatValue(threshold, unit),
+  ];
+  if (thresholdText === undefined) return valueText;
+  if (valueText === thresholdText) return `just ${below ? 'under' : 'over'} ${thresholdText}`;
+  return `${valueText} ${below ? '<' : '>'} ${thresholdText}`;
 }
 
-/** Reasons that say nothing of the number: an alert about it goes on. */
-const unreadReasons = new Set<Unknown['reason'] | undefined>(['down', 'not-allowed', 'no-metrics', 'collecting']);
+/** These reasons do not show that the value has recovered, so its alert stays active. */
+const inconclusiveReasons = new Set<Unknown['reason'] | undefined>(['down', 'not-allowed', 'no-metrics', 'collecting']);
 
-const worstText = (word: string, value: number | undefined, unit: Unit): string =>
-  value === undefined ? '' : ` (${word} ${formatValue(value, unit)})`;
+const formatExtreme = (label: string, value: number | undefined, unit: Unit): string =>
+  value === undefined ? '' : ` (${label} ${formatValue(value, unit)})`;
+
+/** etcd needs a file descriptor to count them, so a metric that was high and then disappears means none are left. */
+export function withFilesUsedUp(check: Check): Check {
+  return {
+    ...check,
+    ofMember: (member, context, facts) => {
+      if (member.readings.openFdsRatio.unknown?.reason !== 'not-exposed')
+        return check.ofMember?.(member, context, facts);
+      const value = lastReading(context.moment, member.id, 'openFdsRatio', maxExhaustionSeconds);
+      if (value === undefined || !exceededBound(value, context.levelsOf('openFdsRatio') ?? {})) return undefined;
+      const { remedy = '', source = '' } = registry.openFdsRatio.check ?? {};
+      const text = `out of file descriptors (${formatRatio(value)} were in use at the last reading)`;
+      return { severity: 'critical', value, unit: 'ratio', text, remedy, source };
+    },
+  };
+}

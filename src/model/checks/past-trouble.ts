@@ -29,7 +29,7 @@ export const pastTroubleCheck: Check = {
   unmeasured: withoutMetrics,
 };
 
-/** `seconds` is a lower bound for the longest one. */
+/** `seconds` is a lower bound for the longest stall. */
 export type Stalls = { readonly count: number; readonly seconds: number };
 
 /** A bucket bound of etcd's disk histograms, and twice the default election timeout. */
@@ -60,11 +60,11 @@ export const describeUptime = ({
 
 /** The failures up to the oldest sample. Other checks have reported the later ones. */
 export function listEarlierFailures(moment: Moment, { id, sample }: MemberView): readonly string[] {
-  const then = moment.oldest.member(id);
+  const oldest = moment.oldest.member(id);
   const hasRestarted = (lastRestart(moment, id)?.sampleNumber ?? -1) > moment.oldest.sampleNumber;
-  if (then?.metrics === undefined || sample.metrics === undefined || hasRestarted) return [];
-  const { set } = then.metrics;
-  const commits = countStalls(then, 'etcd_disk_backend_commit_duration_seconds');
+  if (oldest?.metrics === undefined || sample.metrics === undefined || hasRestarted) return [];
+  const { set } = oldest.metrics;
+  const commits = countStalls(oldest, 'etcd_disk_backend_commit_duration_seconds');
   const defragSeconds = total(set, 'etcd_disk_backend_defrag_duration_seconds_sum') ?? 0;
   return [
     defragSeconds > minStallSeconds && `${formatSeconds(defragSeconds)} blocked by defragmentation`,

@@ -30,7 +30,7 @@ export const peerCertificateCheck: Check = {
   },
   unmeasured: ({ members }) =>
     members.flatMap(({ id, label, sample }) => {
-      const text = sample.peerTls && whyUnread[sample.peerTls.state];
+      const text = sample.peerTls && unmeasuredReasons[sample.peerTls.state];
       return text ? { subject: id, subjectName: label, text } : [];
     }),
   notApplicable: (members) =>
@@ -40,12 +40,12 @@ export const peerCertificateCheck: Check = {
   cleared: () => 'its peer certificate no longer blocks a member',
 };
 
-const whyUnread: Partial<Record<PeerTlsSample['state'], string>> = {
+const unmeasuredReasons: Partial<Record<PeerTlsSample['state'], string>> = {
   pending: 'its peer port has not responded yet',
   unreachable: 'its peer port is unreachable from here',
 };
 
-/** Whether it serves no client, or sees no leader. */
+/** Whether the target serves no clients or sees no leader. */
 export const isKeptOut = ({ peerPort, member }: AskedPlace): boolean =>
   servesPeersOnly(peerPort) || (member !== undefined && seesLeader(member.sample) === false);
 
@@ -55,63 +55,79 @@ export type FaultyCertificate = { readonly place: AskedPlace; readonly faults: r
 export function faultyCertificates(facts: Facts, moment: Moment): FaultyCertificate[] {
   const rejected = findRejected(facts, moment);
   if (facts.members.every((member) => listLatentFaults(member, facts).length === 0)) return rejected;
-  return askedPlaces(facts).flatMap((place) => {
-    const faults = place.member ? listLatentFaults(place.member, facts) : [];
-    return rejected.find((one) => one.place.id === place.id) ?? (faults.length > 0 ? { place, faults } : []);
+  return askedPlaces(facts).flatMap((target) => {
+    const faults = target.member ? listLatentFaults(target.member, facts) : [];
+    return (
+      rejected.find((entry) => entry.place.id === target.id) ?? (faults.length > 0 ? { place: target, faults } : [])
+    );
   });
 }
 
 /** While members cannot connect, weaker evidence is enough. */
 function findRejected(facts: Facts, moment: Moment): FaultyCertificate[] {
   if (![...moment.sample.members, ...facts.endpoints].some(({ peerPort }) => peerPort?.certificate)) return [];
-  const places = askedPlaces(facts);
-  // With --peer-auto-tls each member signs its own, and none looks at those of the others.
-  if (places.every(({ peerPort }) => !peerPort?.certificate || isSelfSigned(peerPort.certificate))) return [];
-  const usages = certificateUsages.filter((usage) => usage === 'serverAuth' || needsClientAuth(places, moment));
-  const sure = places.map((place) => {
-    const { certificate, url } = place.peerPort ?? {};
+  const targets = askedPlaces(facts);
+  // With --peer-auto-tls, each member signs its own certificate and none verifies the others.
+  if (targets.every(({ peerPort }) => !peerPort?.certificate || isSelfSigned(peerPort.certificate))) return [];
+  const usages = certificateUsages.filter((usage) => usage === 'serverAuth' || needsClientAuth(targets, moment));
+  const results = targets.map((target) => {
+    const { certificate, url } = target.peerPort ?? {};
     // Without a member list, the address that its peers use is unknown.
-    return { place, faults: certificate ? findFaults(certificate, place.member && url, usages, facts.at) : [] };
+    return {
+      place: target,
+      faults: certificate ? findFaults(certificate, target.member && url, usages, facts.at) : [],
+    };
   });
-  const faulty = sure.filter(({ faults }) => faults.length > 0);
-  return faulty.length > 0 ? faulty : places.flatMap((place) => otherIssuer(place, places, moment) ?? []);
+  const faulty = results.filter(({ faults }) => faults.length > 0);
+  return faulty.length > 0 ? faulty : targets.flatMap((target) => findIssuerMismatch(target, targets, moment) ?? []);
 }
 
 /**
- * A member may have a second certificate to be a client with, which is not seen from here. So the lack counts only where nothing else accounts
- * for the trouble: no ordinary start, and no peers that are all down.
+ * A member can have a separate client certificate that we cannot see. A missing clientAuth therefore counts only if
+ * neither a normal startup nor an outage of all peers explains the problem.
  */
-function needsClientAuth(places: readonly AskedPlace[], moment: Moment): boolean {
-  const seen = places.filter(({ peerPort }) => peerPort?.certificate);
-  if (!seen.some(({ peerPort }) => peerPort?.wantsCertificate) || (seen.length === 1 && places.length > 1))
+function needsClientAuth(targets: readonly AskedPlace[], moment: Moment): boolean {
+  const probed = targets.filter(({ peerPort }) => peerPort?.certificate);
+  if (!probed.some(({ peerPort }) => peerPort?.wantsCertificate) || (probed.length === 1 && targets.length > 1))
     return false;
-  const hasLeader = places.some(({ member }) => member && seesLeader(member.sample) === true);
-  return !hasLeader || seen.some((place) => !isNew(moment, place));
+  const hasLeader = targets.some(({ member }) => member && seesLeader(member.sample) === true);
+  return !hasLeader || probed.some((target) => !isNewlyProbed(moment, target));
 }
 
-/** Members may trust several authorities, so another one counts only for a member that stays out while the others agree. */
-function otherIssuer(place: AskedPlace, places: readonly AskedPlace[], moment: Moment): FaultyCertificate | undefined {
-  const own = place.peerPort?.certificate;
-  const others = places.flatMap((other) => (other === place ? [] : (other.peerPort?.certificate ?? [])));
-  const [usual] = others;
-  if (own === undefined || usual === undefined || !isKeptOut(place) || isNew(moment, place)) return undefined;
-  const isUsual = ({ issuer, isOfOurCa }: PeerCertificate) => issuer === usual.issuer && isOfOurCa === usual.isOfOurCa;
-  if (isUsual(own) || !others.every(isUsual)) return undefined;
-  const why =
-    own.issuer === usual.issuer
-      ? `issued by ${own.issuer} like the others, but signed with a different key`
-      : `issued by ${own.issuer}, the others by ${usual.issuer}`;
+/** Members can trust several CAs, so a different issuer counts only if the member is isolated and the rest match. */
+function findIssuerMismatch(
+  target: AskedPlace,
+  targets: readonly AskedPlace[],
+  moment: Moment,
+): FaultyCertificate | undefined {
+  const certificate = target.peerPort?.certificate;
+  const others = targets.flatMap((other) => (other === target ? [] : (other.peerPort?.certificate ?? [])));
+  const [baseline] = others;
+  if (certificate === undefined || baseline === undefined || !isKeptOut(target) || isNewlyProbed(moment, target))
+    return undefined;
+  const matchesBaseline = ({ issuer, isOfOurCa }: PeerCertificate) =>
+    issuer === baseline.issuer && isOfOurCa === baseline.isOfOurCa;
+  if (matchesBaseline(certificate) || !others.every(matchesBaseline)) return undefined;
+  const detail =
+    certificate.issuer === baseline.issuer
+      ? `issued by ${certificate.issuer} like the others, but signed with a different key`
+      : `issued by ${certificate.issuer}, the others by ${baseline.issuer}`;
   return {
-    place,
+    place: target,
     faults: [
-      { kind: 'issuer', what: 'is signed by a different CA', why, wanted: 'signed by the same CA as the others' },
+      {
+        kind: 'issuer',
+        what: 'is signed by a different CA',
+        why: detail,
+        wanted: 'signed by the same CA as the others',
+      },
     ],
   };
 }
 
-/** Whether its peer port was of no interest a moment ago: an ordinary start may still be going on. */
-const isNew = (moment: Moment, { id }: AskedPlace): boolean =>
-  moment.last((then) => then.before !== undefined && isUnasked(then, id), timings.startSeconds) !== undefined;
+/** Whether probing of the peer port began only recently, so that a normal startup could still be in progress. */
+const isNewlyProbed = (moment: Moment, { id }: AskedPlace): boolean =>
+  moment.last((past) => past.before !== undefined && isUnprobed(past, id), timings.startSeconds) !== undefined;
 
-const isUnasked = (then: Moment, id: string): boolean =>
-  (then.member(id) ?? then.sample.endpoints.find(({ endpoint }) => endpoint === id))?.peerPort === undefined;
+const isUnprobed = (moment: Moment, id: string): boolean =>
+  (moment.member(id) ?? moment.sample.endpoints.find(({ endpoint }) => endpoint === id))?.peerPort === undefined;

@@ -17,10 +17,10 @@ import type { MemberView } from '../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, unmeasuredCluster, withoutMetrics } from './check.ts';
 
 const windowSeconds = 60;
-/** A single lost message is no broken connection. */
-const leastFailures = 3;
-/** For this long after an absence, failed sends of that time are still in the window. */
-const afterAbsenceSeconds = 90;
+/** A single lost message does not mean that the connection is broken. */
+const minFailures = 3;
+/** Sends that failed while a member was down stay in the rate window for this long. */
+const downtimeGraceSeconds = 90;
 
 export const peerDisconnectedCheck: Check = {
   id: 'peer-disconnected',
@@ -35,9 +35,9 @@ export const peerDisconnectedCheck: Check = {
   forSeconds: 5,
   clearSeconds: 10,
   ofMember: (member, context, facts) =>
-    closedConnections(context.moment, member, facts) ??
-    missingHeartbeats(context.moment, member, facts) ??
-    failedSends(member, facts, context),
+    reportClosedConnections(context.moment, member, facts) ??
+    reportMissingHeartbeats(context.moment, member, facts) ??
+    reportFailedSends(member, facts, context),
   unmeasured: (facts) => (facts.members.length < 2 ? [] : withoutMetrics(facts)),
   unknown: (_, member) => member !== undefined && !member.sample.metrics,
 };
@@ -45,89 +45,91 @@ export const peerDisconnectedCheck: Check = {
 const peerRemedy =
   'Check the peer port between the two members in both directions, then their peer certificates and logs.';
 
-/**
- * Listed peers to which the member reports no connection. Removed peers keep their series until the member restarts,
- * so they are left out.
- */
-function closedConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
-  if (!member.sample.metrics || wasAway(moment, member.id, timings.reconnectSeconds)) return undefined;
-  const down = seriesOf(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(({ labels, value }) => {
+/** Considers only listed peers, because a removed peer keeps its series until the member restarts. */
+function reportClosedConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
+  if (!member.sample.metrics || wasDown(moment, member.id, timings.reconnectSeconds)) return undefined;
+  const disconnected = seriesOf(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(({ labels, value }) => {
     const peer = members.find(({ id, role }) => id === labels.Remote && role !== 'unstarted');
-    const connects = peer && peer.access !== 'down' && wasAway(moment, peer.id, timings.reconnectSeconds);
-    return value === 0 && peer && !connects ? [peer] : [];
+    const isReconnecting = peer && peer.access !== 'down' && wasDown(moment, peer.id, timings.reconnectSeconds);
+    return value === 0 && peer && !isReconnecting ? [peer] : [];
   });
-  if (down.length === 0) return undefined;
-  const alive = down.filter(({ access }) => access !== 'down');
+  if (disconnected.length === 0) return undefined;
+  const alive = disconnected.filter(({ access }) => access !== 'down');
   return {
     severity: alive.length > 0 ? 'warning' : 'info',
-    value: down.length,
+    value: disconnected.length,
     unit: 'count',
-    text: `no connection to ${namesOf(down)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
+    text: `no connection to ${joinLabels(disconnected)}${alive.length > 0 ? '' : ', which etcdoc cannot reach either'}`,
     remedy: peerRemedy,
     source: 'etcd_network_active_peers',
   };
 }
 
-/** Peers that answer us and see a leader, but whose heartbeats do not reach this member. */
-function missingHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
+/** Reports peers that respond and see a leader, but whose heartbeats do not reach this member. */
+function reportMissingHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
   const peers = unheardLinks(moment, facts).flatMap(({ from, to }) => (to.id === member.id ? [from] : []));
   if (peers.length === 0) return undefined;
   return {
     severity: 'warning',
     value: peers.length,
     unit: 'count',
-    text: `receives nothing from ${namesOf(peers)}, although both follow the leader`,
+    text: `receives nothing from ${joinLabels(peers)}, although both follow the leader`,
     remedy: peerRemedy,
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };
 }
 
-/** A process that gets CPU time answers Status far sooner, also from far away. */
-const lateAnswerSeconds = 0.5;
-/** For each turn on a processor, as the kernel measures it. */
-const longWaitSeconds = 0.015;
-/** Longer than heartbeats are counted. */
-const lateWithinSeconds = 30;
+/** A process with enough CPU time responds to Status much faster, even over a long distance. */
+const slowResponseSeconds = 0.5;
+/** Run queue wait per time slice, as the kernel measures it. */
+const maxCpuWaitSeconds = 0.015;
+/** Must be longer than the window in which heartbeats are counted. */
+const slowWindowSeconds = 30;
 
-/** The silent links between members that have time to run: one that is short of CPU time sends and counts its heartbeats late. */
+/** The silent links, except those of CPU-starved members, which send and count heartbeats late. */
 export function unheardLinks(moment: Moment, facts: Facts) {
-  const wasLate = ({ id, readings }: MemberView) =>
-    (readings.cpuWaitSeconds.value ?? 0) > longWaitSeconds ||
-    moment.past(lateWithinSeconds).filter((then) => isLate(then.member(id))).length > 1;
-  return silentLinks(moment, facts).filter(({ from, to }) => !wasLate(from) && !wasLate(to));
+  const isStarved = ({ id, readings }: MemberView) =>
+    (readings.cpuWaitSeconds.value ?? 0) > maxCpuWaitSeconds ||
+    moment.past(slowWindowSeconds).filter((past) => isSlow(past.member(id))).length > 1;
+  return silentLinks(moment, facts).filter(({ from, to }) => !isStarved(from) && !isStarved(to));
 }
 
-const isLate = (member: MemberSample | undefined): boolean =>
-  member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > lateAnswerSeconds;
+const isSlow = (member: MemberSample | undefined): boolean =>
+  member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > slowResponseSeconds;
 
-/** Peers that are up, but to which sends fail. */
-function failedSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {
+/** Reports peers that are up, but to which sends fail. */
+function reportFailedSends(
+  member: MemberView,
+  facts: Facts,
+  { moment, bounds }: CheckContext,
+): CheckFinding | undefined {
   if (!member.sample.metrics) return undefined;
   const scope = metricContextAt(moment, member.sample, windowSeconds);
   let worst = 0;
   const peers = facts.members.filter((peer) => {
-    if (peer.id === member.id || peer.access === 'down' || wasAway(moment, peer.id, afterAbsenceSeconds)) return false;
-    const { value = 0, events = 0 } = evaluate(sendsTo(peer.id), scope);
-    if (!exceededBound(value, bounds) || events < leastFailures) return false;
-    // No more failures lately: what is left is from before the restart of the peer.
-    if (evaluate(sendsTo(peer.id), { ...scope, pageSpan: () => scope.pageSpan(shortWindow) }).value === 0) return false;
+    if (peer.id === member.id || peer.access === 'down' || wasDown(moment, peer.id, downtimeGraceSeconds)) return false;
+    const { value = 0, events = 0 } = evaluate(getFailureQuery(peer.id), scope);
+    if (!exceededBound(value, bounds) || events < minFailures) return false;
+    // Without recent failures, the rate is left over from before the peer's restart.
+    if (evaluate(getFailureQuery(peer.id), { ...scope, pageSpan: () => scope.pageSpan(shortWindow) }).value === 0)
+      return false;
     worst = Math.max(worst, value);
     return true;
   });
-  const passed = exceededBound(worst, bounds);
-  if (!passed || wasAway(moment, member.id, afterAbsenceSeconds)) return undefined;
+  const breach = exceededBound(worst, bounds);
+  if (!breach || wasDown(moment, member.id, downtimeGraceSeconds)) return undefined;
   return {
-    ...passed,
+    ...breach,
     value: worst,
     unit: 'perSecond',
-    text: `sends to ${namesOf(peers)} fail at ${formatPerSecond(worst)}`,
+    text: `sends to ${joinLabels(peers)} fail at ${formatPerSecond(worst)}`,
     remedy: peerRemedy,
     source: 'etcd mixin etcdMembersDown (0.01/s)',
   };
 }
 
 /** Whether the member was down or restarted in the last `seconds`. */
-function wasAway(moment: Moment, id: string, seconds: number): boolean {
+function wasDown(moment: Moment, id: string, seconds: number): boolean {
   const from = moment.mono - seconds * 1000;
   return (
     secondsSinceRestart(moment, id) <= seconds ||
@@ -135,22 +137,20 @@ function wasAway(moment: Moment, id: string, seconds: number): boolean {
   );
 }
 
-const recipes = new Map<string, Recipe>();
+const queryCache = new Map<string, Recipe>();
 
-function sendsTo(id: string): Recipe {
-  if (recipes.size > 256) recipes.clear();
-  const make = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
-  return getOrCreate(recipes, id, make);
+function getFailureQuery(id: string): Recipe {
+  if (queryCache.size > 256) queryCache.clear();
+  const create = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
+  return getOrCreate(queryCache, id, create);
 }
 
-const namesOf = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
+const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
 
-/**
- * Members are read at slightly different moments, so only an answer that has been the same for this long is compared.
- */
+/** Members are polled at slightly different times, so a claim is compared only once it is stable for this long. */
 const steadySeconds = 3;
 
-/** Members that disagree on the leader or on the number of members. */
+/** Reports members that disagree on the leader or on the number of members. */
 export const splitViewCheck: Check = {
   id: 'split-view',
   title: 'members disagree',
@@ -160,58 +160,58 @@ export const splitViewCheck: Check = {
   forSeconds: 5,
   clearSeconds: 10,
   evaluate: (facts, { moment }) =>
-    compareAnswers(moment, facts.members, (member) => seenLeader(member, facts.members), namesLeader) ??
-    compareAnswers(moment, facts.members, knownMembers) ??
+    reportDisagreement(moment, facts.members, (member) => readLeaderClaim(member, facts.members), hasLeaderId) ??
+    reportDisagreement(moment, facts.members, readSizeClaim) ??
     [],
   unmeasured: ({ members }, { moment }) => {
     if (members.length < 2) return [];
     if (members.filter(({ access }) => access !== 'down').length < 2)
       return unmeasuredCluster('needs responses from two members');
-    const seen = moment.historySeconds();
-    if (seen === 0) return unmeasuredCluster('needs a second sample');
-    return seen >= steadySeconds ? [] : unmeasuredCluster(steadySeconds - seen);
+    const historySeconds = moment.historySeconds();
+    if (historySeconds === 0) return unmeasuredCluster('needs a second sample');
+    return historySeconds >= steadySeconds ? [] : unmeasuredCluster(steadySeconds - historySeconds);
   },
 };
 
-/** What a member says, such as "know 3 members"; equal texts are equal answers. */
-type Answer = (member: MemberSample) => string | undefined;
+/** Describes a member's view of the cluster, such as "know 3 members". Members agree if their texts are equal. */
+type ClaimReader = (member: MemberSample) => string | undefined;
 
-function compareAnswers(
+function reportDisagreement(
   moment: Moment,
   members: readonly MemberView[],
-  answerOf: Answer,
-  isClaim: (member: MemberSample) => boolean = () => false,
+  readClaim: ClaimReader,
+  claimsLeader: (member: MemberSample) => boolean = () => false,
 ): CheckFinding | undefined {
-  const answers = members.flatMap(({ id, label, sample }) => {
-    const answer = answerOf(sample);
-    const isSame = (member: MemberSample) => answerOf(member) === answer;
-    const isSteady = answer !== undefined && (trueForSeconds(moment, id, isSame, steadySeconds) ?? 0) >= steadySeconds;
-    return isSteady ? [{ label, answer, sample }] : [];
+  const claims = members.flatMap(({ id, label, sample }) => {
+    const claim = readClaim(sample);
+    const isSame = (member: MemberSample) => readClaim(member) === claim;
+    const isSteady = claim !== undefined && (trueForSeconds(moment, id, isSame, steadySeconds) ?? 0) >= steadySeconds;
+    return isSteady ? [{ label, answer: claim, sample }] : [];
   });
-  const groups = Map.groupBy(answers, ({ answer }) => answer);
+  const groups = Map.groupBy(claims, ({ answer: claim }) => claim);
   if (groups.size < 2) return undefined;
   const parts = [...groups].sort(([, a], [, b]) => b.length - a.length);
-  const leaders = parts.filter(([, group]) => group.some(({ sample }) => isClaim(sample))).length;
+  const leaders = parts.filter(([, group]) => group.some(({ sample }) => claimsLeader(sample))).length;
   return {
     severity: leaders > 1 ? 'critical' : 'warning',
     value: groups.size,
     unit: 'count',
-    text: parts.map(([answer, of]) => `${of.map(({ label }) => label).join(', ')} ${answer}`).join('; '),
+    text: parts.map(([claim, group]) => `${group.map(({ label }) => label).join(', ')} ${claim}`).join('; '),
     remedy: 'Check the peer network between these members in both directions, and their peer URLs and certificates.',
     source: 'Status of each member, read in one poll',
   };
 }
 
-const namesLeader = ({ status }: MemberSample): boolean => status?.leaderId !== undefined;
+const hasLeaderId = ({ status }: MemberSample): boolean => status?.leaderId !== undefined;
 
-function seenLeader({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
+function readLeaderClaim({ status }: MemberSample, members: readonly MemberView[]): string | undefined {
   if (!status) return undefined;
   const { leaderId, term } = status;
   return leaderId === undefined ? 'see no leader' : `see leader ${labelById(members, leaderId)} at term ${term}`;
 }
 
 /** The number of members that a member knows, including itself; only 3.6 and later report it. */
-function knownMembers({ metrics }: MemberSample): string | undefined {
-  const known = metrics && total(metrics.set, 'etcd_network_known_peers');
-  return known === undefined ? undefined : `know ${known} members`;
+function readSizeClaim({ metrics }: MemberSample): string | undefined {
+  const count = metrics && total(metrics.set, 'etcd_network_known_peers');
+  return count === undefined ? undefined : `know ${count} members`;
 }

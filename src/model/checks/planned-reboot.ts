@@ -1,13 +1,14 @@
+import { joinNames, namesOf, plural } from '../basics/format.ts';
 import { median } from '../basics/median.ts';
 import { isSetUpWrongly } from '../history/node-steps.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { hasIssue, isUnavailable } from '../view/member-state.ts';
-import { cordonedVoters, downForText, downSeconds, pastReboots, rebootOf } from '../view/reboots.ts';
+import { awayVoters } from '../view/quorum.ts';
+import { cordonedVoters, downForText, downSeconds, pastReboots, rebootOf, stepsOf } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
-import type { Check } from './check.ts';
+import { type Check, unmeasuredCluster } from './check.ts';
 
-/** What the checks have in common that read the nodes of the members. */
 export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
   unmeasured: ({ members }) =>
     members.flatMap(({ id, label, sample: { nodeProblem: text } }) =>
@@ -16,7 +17,7 @@ export const ofNodes: Pick<Check, 'unmeasured' | 'notApplicable'> = {
   notApplicable: (members) => (members.some(({ sample }) => sample.node) ? undefined : 'no Kubernetes node was found'),
 };
 
-/** While it finds something, the absence of the member is no alarm; when it stops before the member is back, `member-down` is one. */
+/** This finding inhibits `member-down`. If it ends before the member is back, `member-down` fires. */
 export const plannedRebootCheck: Check = {
   id: 'planned-reboot',
   title: 'planned reboot',
@@ -28,33 +29,36 @@ export const plannedRebootCheck: Check = {
   silent: true,
   ...ofNodes,
   ofMember: (member, { bounds }, facts) => {
-    const steps = rebootOf(facts, member);
-    if (steps === undefined || isSetUpWrongly(member.sample) || hasIssue(member, 'cut-off')) return undefined;
-    const [value, threshold] = [downSeconds(facts, steps), bounds.critical ?? bounds.warning ?? learnedSeconds(facts)];
+    const reboot = rebootOf(facts, member);
+    if (reboot === undefined || isSetUpWrongly(member.sample) || hasIssue(member, 'cut-off')) return undefined;
+    const [value, threshold] = [
+      downSeconds(facts, reboot),
+      bounds.critical ?? bounds.warning ?? estimateMaxDowntime(facts),
+    ];
     if (value > threshold || whyNotAlone(facts, member) !== undefined) return undefined;
     return {
       severity: 'warning',
       value,
       threshold,
       unit: 'seconds',
-      text: `is rebooting as planned, down ${downForText(facts, steps)}`,
+      text: `is rebooting as planned, down ${downForText(facts, reboot)}`,
       remedy: 'Wait until it is back, then uncordon its node. Do not take another voter down.',
       source: 'its node was cordoned before it went down',
     };
   },
 };
 
-/** A server that tests its memory needs several minutes. */
-const limitSeconds = { unlearned: 600, least: 180, most: 1800 };
-const muchLonger = 3;
+/** A server that tests its memory at boot needs several minutes. */
+const downtimeSeconds = { default: 600, min: 180, max: 1800 };
+const overdueFactor = 3;
 
-function learnedSeconds(facts: Facts): number {
-  const seen = pastReboots(facts).map(({ seconds }) => seconds);
-  if (seen.length === 0) return limitSeconds.unlearned;
-  return Math.min(limitSeconds.most, Math.max(limitSeconds.least, muchLonger * median(seen)));
+function estimateMaxDowntime(facts: Facts): number {
+  const durations = pastReboots(facts).map(({ seconds }) => seconds);
+  if (durations.length === 0) return downtimeSeconds.default;
+  return Math.min(downtimeSeconds.max, Math.max(downtimeSeconds.min, overdueFactor * median(durations)));
 }
 
-/** Why the others cannot safely do without a member that reboots; undefined when they can. */
+/** Returns the reason why the cluster cannot spare a rebooting member, or undefined if it can. */
 export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefined {
   const others = facts.members.filter((other) => other.id !== id && !isLearner(other.sample));
   if (facts.quorum.state === 'lost' || others.length < facts.quorum.needed) return 'there is no quorum without it';
@@ -65,4 +69,96 @@ export function whyNotAlone(facts: Facts, { id }: MemberView): string | undefine
     if (other.sample.node?.ready === false) return `the node of ${other.label} is not ready`;
   }
   return undefined;
+}
+
+/** The earliest warning of a quorum loss, because it fires before any member is down. */
+export const nodesCordonedCheck: Check = {
+  id: 'nodes-cordoned',
+  title: 'second node cordoned',
+  states: ['no-tolerance', 'cordons'],
+  reads: 'the nodes of the voters',
+  ...ofNodes,
+  evaluate: (facts) => {
+    const conflict = secondCordon(facts);
+    if (conflict === undefined) return [];
+    return {
+      severity: conflict.stopsWrites ? 'critical' : 'warning',
+      text: conflict.text,
+      remedy: conflict.remedy,
+      source: 'etcd fault tolerance: (n-1)/2 failures',
+    };
+  },
+  cleared: () => 'at most one node is cordoned now',
+};
+
+type CordonConflict = {
+  readonly text: string;
+  readonly remedy: string;
+  readonly surplus: readonly MemberView[];
+  /** Whether quorum is lost if all cordoned voters that still have to reboot go down. */
+  readonly stopsWrites: boolean;
+};
+
+/** Detects two cordoned voters, or one cordoned while another is down if quorum cannot survive losing both. */
+export function secondCordon(facts: Facts): CordonConflict | undefined {
+  const [cordoned, down] = [cordonedVoters(facts), awayVoters(facts)];
+  const up = cordoned.filter((member) => !down.includes(member));
+  const pending = up.filter((member) => stepsOf(facts, member)?.backAt === undefined);
+  const lossCount = pending.length + down.length;
+  const stopsWrites = pending.length > 0 && lossCount > 1 && facts.quorum.voters - lossCount < facts.quorum.needed;
+  if (up.length === 0 || (cordoned.length < 2 && !stopsWrites)) return undefined;
+  const toUncordon = down.length > 0 ? up : up.filter((member) => member !== pending[0]);
+  const reason = stopsWrites
+    ? `writes stop if ${lossCount === 2 ? 'both' : 'all of them'} go down`
+    : 'maintain one node at a time';
+  const text = `${formatSubject(up)} cordoned ${down.length > 0 ? `while ${formatSubject(down)} down` : 'at the same time'}`;
+  return { text, remedy: `Uncordon ${namesOf(toUncordon)}: ${reason}.`, surplus: toUncordon, stopsWrites };
+}
+
+const formatSubject = (members: readonly MemberView[]): string => `${namesOf(members)} ${plural(members, 'is', 'are')}`;
+
+const hasNoNodes = (members: readonly MemberView[]): boolean =>
+  members.every(({ sample }) => sample.node === undefined);
+
+/** Expects one member on each node with the role. Only info, because some clusters differ by design. */
+export const nodeRolesCheck: Check = {
+  id: 'node-roles',
+  title: 'members and control-plane nodes',
+  reads: 'member list; nodes with the etcd role, or else the control-plane role',
+  evaluate: ({ controlPlane, members }) => {
+    if (
+      controlPlane?.roleNodes === undefined ||
+      members.some(({ sample }) => sample.nodePending || sample.isNodeEncrypted)
+    )
+      return [];
+    const { role, names } = controlPlane.roleNodes;
+    if (names.length === 0) return [];
+    const used = members.flatMap(({ sample }) => sample.node?.name ?? []);
+    const unused = names.filter((name) => !used.includes(name));
+    const mismatches = [
+      ...(unused.length === 0 ? [] : [`no member was found on ${formatNodes(unused)} with the ${role} role`]),
+      ...members.flatMap(({ label, role: memberRole, sample: { node } }) => {
+        if (node === undefined) return memberRole === 'unstarted' ? [] : [`no node was found for member ${label}`];
+        return names.includes(node.name) ? [] : [`the node of member ${label} does not have the ${role} role`];
+      }),
+    ];
+    if (mismatches.length === 0) return [];
+    return {
+      severity: 'info',
+      text: mismatches.join('; '),
+      remedy:
+        'No action is needed while a node joins or leaves, or if this is by design. Otherwise remove a permanently lost node from both Kubernetes and etcd.',
+      source: 'the node-role.kubernetes.io labels of the nodes in etcd',
+    };
+  },
+  unmeasured: ({ controlPlane, members }) =>
+    controlPlane?.roleNodes !== undefined || hasNoNodes(members) ? [] : unmeasuredCluster('node roles were not read'),
+  notApplicable: (members) => (hasNoNodes(members) ? 'no member is known to run on a Kubernetes node' : undefined),
+};
+
+const maxNodeNames = 5;
+
+function formatNodes(names: readonly string[]): string {
+  if (names.length === 1) return `node ${names[0]}`;
+  return names.length > maxNodeNames ? `${names.length} nodes` : `nodes ${joinNames(names)}`;
 }

@@ -1,6 +1,10 @@
-import { formatDuration, plural } from '../basics/format.ts';
-import { lastedAt } from '../history/lasted.ts';
+import { formatDuration, howOften, plural } from '../basics/format.ts';
+import { isBeyondBound } from '../basics/severity.ts';
+import { timings } from '../basics/timings.ts';
+import { type Losses, lossesSeen, lossesSinceStart, runsAsLong } from '../history/leader-losses.ts';
 import { secondsWithoutLeader } from '../history/member-history.ts';
+import type { Moment } from '../history/moment.ts';
+import { lastedAt } from '../history/spell.ts';
 import { answered, isLearner, votersOf } from '../sample/access.ts';
 import { seriesOf } from '../sample/metric-set.ts';
 import { total } from '../sample/series-index.ts';
@@ -12,7 +16,14 @@ import {
   measureStableSeconds,
 } from '../view/leader-stability.ts';
 import type { MemberView } from '../view/view.ts';
-import { type Check, type CheckContext, remedies, unmeasuredCluster, unmeasuredWithoutApi } from './check.ts';
+import {
+  type Check,
+  type CheckContext,
+  remedies,
+  unmeasuredCluster,
+  unmeasuredWithoutApi,
+  withoutMetrics,
+} from './check.ts';
 
 export const quorumLostCheck: Check = {
   id: 'quorum-lost',
@@ -23,20 +34,20 @@ export const quorumLostCheck: Check = {
   evaluate: (facts) => {
     const { state, voters, needed } = facts.quorum;
     if (state !== 'lost') return [];
-    const silent = unanswered(facts);
-    const hidden = silent.filter(({ sample }) => sample.statusError?.kind === 'timeout').length;
-    const sight =
-      hidden >= needed ? '; the members that time out could still form a quorum that etcdoc cannot reach' : '';
-    const why =
-      countAnswering(facts) === voters
+    const unreachable = listUnreachableVoters(facts);
+    const timedOut = unreachable.filter(({ sample }) => sample.statusError?.kind === 'timeout').length;
+    const caveat =
+      timedOut >= needed ? '; the members that time out could still form a quorum that etcdoc cannot reach' : '';
+    const reason =
+      countResponding(facts) === voters
         ? 'all voters respond but elect no leader'
-        : `${countAnswering(facts)} of ${voters} voters respond, ${needed} needed`;
+        : `${countResponding(facts)} of ${voters} voters respond, ${needed} needed`;
     return {
       severity: 'critical',
-      value: countAnswering(facts),
+      value: countResponding(facts),
       threshold: needed,
       unit: 'count',
-      text: `quorum lost: ${why}${sight}`,
+      text: `quorum lost: ${reason}${caveat}`,
       remedy: remedies['quorum-lost'],
       source: 'etcd mixin etcdInsufficientMembers',
     };
@@ -52,20 +63,21 @@ export const quorumMarginCheck: Check = {
   reads: 'Status of the voters',
   evaluate: ({ quorum, clusterId }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
-    // Voters that could not be asked may be healthy.
+    // Voters that could not be queried might be healthy.
     const unknown = votersOf(moment.sample).hidden;
-    const most = healthy + unknown;
-    if (clusterId === undefined || state === 'lost' || healthy === 0 || most >= voters || most > needed) return [];
-    const short = most < needed;
-    const besides = unknown === 0 ? '' : `, ${unknown} unknown`;
+    const maxHealthy = healthy + unknown;
+    if (clusterId === undefined || state === 'lost' || healthy === 0 || maxHealthy >= voters || maxHealthy > needed)
+      return [];
+    const isBelowQuorum = maxHealthy < needed;
+    const unknownSuffix = unknown === 0 ? '' : `, ${unknown} unknown`;
     return {
-      severity: short ? 'critical' : 'warning',
+      severity: isBelowQuorum ? 'critical' : 'warning',
       value: healthy,
       threshold: needed,
       unit: 'count',
-      text: short
-        ? `only ${healthy} of ${voters} voters are healthy${besides}, ${needed} needed`
-        : `one more failure stops all writes: ${healthy} of ${voters} voters healthy${besides}`,
+      text: isBelowQuorum
+        ? `only ${healthy} of ${voters} voters are healthy${unknownSuffix}, ${needed} needed`
+        : `one more failure stops all writes: ${healthy} of ${voters} voters healthy${unknownSuffix}`,
       remedy: 'Bring the missing voter back before any other maintenance. Do not stop another member.',
       source: 'etcd fault tolerance: (n-1)/2 failures',
     };
@@ -82,20 +94,20 @@ export const noLeaderCheck: Check = {
   diagnostic: 'health',
   reads: 'Status of the members',
   evaluate: (facts, { moment }) => {
-    const seen = moment.changes('leader').at(-1);
-    if (seen?.value.state !== 'none') return [];
-    const seconds = moment.secondsSince(seen);
+    const change = moment.changes('leader').at(-1);
+    if (change?.value.state !== 'none') return [];
+    const seconds = moment.secondsSince(change);
     return {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `no leader${seconds > 0 ? ` for ${lastedAt(moment, seconds)}` : ''}: ${noLeaderText(facts)}`,
+      text: `no leader${seconds > 0 ? ` for ${lastedAt(moment, seconds)}` : ''}: ${describeNoLeader(facts)}`,
       remedy:
         'An election takes a few seconds. If it takes longer, check the peer network and the voters that are down.',
       source: 'etcd mixin etcdNoLeader',
     };
   },
-  // Voters that see no leader while others do: they are cut off, and their clients get no answer.
+  // A voter that sees no leader while others do is partitioned, and its clients get no response.
   ofMember: (member, { moment }, { leader }) => {
     const seconds = isLearner(member.sample) ? undefined : secondsWithoutLeader(moment, member.id);
     if (seconds === undefined) return undefined;
@@ -113,31 +125,32 @@ export const noLeaderCheck: Check = {
     `${subject === 'cluster' ? 'a leader was elected' : 'sees the leader again'} ${after}`,
 };
 
-function noLeaderText(facts: Facts): string {
+function describeNoLeader(facts: Facts): string {
   const { clusterId, quorum, members } = facts;
   if (clusterId !== undefined)
-    return `${countAnswering(facts)} of ${quorum.voters} voters respond and none sees a leader`;
-  const asked = members.filter(({ sample }) => answered(sample));
-  const texts = asked.map((member) => `${member.label} sees none${connectionText(member)}`);
+    return `${countResponding(facts)} of ${quorum.voters} voters respond and none sees a leader`;
+  const responding = members.filter(({ sample }) => answered(sample));
+  const texts = responding.map((member) => `${member.label} sees none${describeConnections(member)}`);
   return `${texts.join('; ')}; the view of the other members is unknown`;
 }
 
-/** For a member that is asked alone: to how many peers it is connected. */
-function connectionText({ sample }: MemberView): string {
+/** Adds the number of connected peers, for a member that is queried without a member list. */
+function describeConnections({ sample }: MemberView): string {
   const links = sample.metrics ? seriesOf(sample.metrics.set, 'etcd_network_active_peers') : [];
   if (links.length === 0) return '';
   const up = links.filter(({ value }) => value > 0).length;
   return up === 0 ? ' and is connected to no peer' : ` and is connected to ${up} of its peers`;
 }
 
-const unanswered = (facts: Facts) => facts.members.filter(({ sample }) => !isLearner(sample) && !answered(sample));
+const listUnreachableVoters = (facts: Facts) =>
+  facts.members.filter(({ sample }) => !isLearner(sample) && !answered(sample));
 
-const countAnswering = (facts: Facts): number =>
+const countResponding = (facts: Facts): number =>
   facts.members.filter(({ sample }) => !isLearner(sample) && answered(sample)).length;
 
-const countedSeconds = leaderChangeLimit.seconds;
+const changeWindowSeconds = leaderChangeLimit.seconds;
 
-/** Counts leader changes in the last 15 minutes, or in the time that the configuration gives for the critical bound. */
+/** Counts leader changes in the last 15 minutes, or in the configured window for the critical threshold. */
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
@@ -147,19 +160,23 @@ export const leaderChangesCheck: Check = {
   levels: { warning: leaderChangeLimit.count },
   clearSeconds: 10,
   evaluate: (_, context) => {
-    const { warning = Infinity, critical = Infinity, criticalWithinSeconds = countedSeconds } = boundsOf(context);
+    const {
+      warning = Infinity,
+      critical = Infinity,
+      criticalWithinSeconds = changeWindowSeconds,
+    } = getChangeThresholds(context);
     const isCritical = countLeaderChanges(context.moment, criticalWithinSeconds) >= Math.max(1, critical);
-    const seconds = isCritical ? criticalWithinSeconds : countedSeconds;
+    const seconds = isCritical ? criticalWithinSeconds : changeWindowSeconds;
     const threshold = isCritical ? critical : warning;
     const value = countLeaderChanges(context.moment, seconds);
     if (value < Math.max(1, threshold)) return [];
-    const stable = measureStableSeconds(context.moment);
+    const stableSeconds = measureStableSeconds(context.moment);
     return {
-      severity: stable !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
+      severity: stableSeconds !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
       value,
       threshold,
       unit: 'count',
-      text: `${plural(value, '# leader change')} in ${seconds / 60} min${stable === undefined ? '' : `, none for ${formatDuration(stable)}`}`,
+      text: `${plural(value, '# leader change')} in ${seconds / 60} min${stableSeconds === undefined ? '' : `, none for ${formatDuration(stableSeconds)}`}`,
       remedy: remedies['leader-changes'],
       source: 'etcd mixin etcdHighNumberOfLeaderChanges (4 in 15 min)',
     };
@@ -167,23 +184,77 @@ export const leaderChangesCheck: Check = {
   unmeasured: (facts, context) => {
     const withoutApi = unmeasuredWithoutApi(facts);
     if ('text' in withoutApi) return withoutApi;
-    const { warning = Infinity, critical = Infinity } = boundsOf(context);
-    const seen = context.moment.historySeconds();
+    const { warning = Infinity, critical = Infinity } = getChangeThresholds(context);
+    const historySeconds = context.moment.historySeconds();
     if (
-      seen >= countedSeconds ||
-      facts.members.some((member) => alwaysFewer(member, Math.max(1, Math.min(warning, critical))))
+      historySeconds >= changeWindowSeconds ||
+      facts.members.some((member) => hasFewerTotalChanges(member, Math.max(1, Math.min(warning, critical))))
     )
       return [];
-    return unmeasuredCluster(countedSeconds - seen);
+    return unmeasuredCluster(changeWindowSeconds - historySeconds);
   },
 };
 
-const boundsOf = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] => ({
+const getChangeThresholds = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] => ({
   ...bounds,
   ...levelsOf('leaderChanges'),
 });
 
 /** A member that has run for 15 minutes and counted fewer changes in all that time needs no history. */
-const alwaysFewer = ({ sample, readings }: MemberView, bound: number): boolean =>
-  (readings.uptimeSeconds.value ?? 0) >= countedSeconds &&
-  (sample.metrics === undefined ? Infinity : (total(sample.metrics.set, leaderChangeFamily) ?? Infinity)) < bound;
+const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: number): boolean =>
+  (readings.uptimeSeconds.value ?? 0) >= changeWindowSeconds &&
+  (sample.metrics === undefined ? Infinity : (total(sample.metrics.set, leaderChangeFamily) ?? Infinity)) < threshold;
+
+/** One loss is normal at startup. */
+const minLosses = 2;
+const lossWindowSeconds = 300;
+/** Losses at unknown times count as resolved once none has been observed for this long. */
+const lossExpirySeconds = 150;
+
+export const leaderLostCheck: Check = {
+  id: 'leader-lost',
+  title: 'member keeps losing the leader',
+  diagnostic: 'network',
+  reads: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
+  ofMember: (member, { moment }, { members }) => {
+    const leader = members.find(({ role }) => role === 'leader');
+    if (leader === undefined || member.role !== 'follower') return undefined;
+    const losses = findFrequentLosses(moment, member, leader);
+    if (losses === undefined || hasOtherReason(moment, member, leader)) return undefined;
+    return {
+      severity: 'warning',
+      value: losses.count,
+      threshold: minLosses,
+      unit: 'count',
+      text: `lost the leader ${howOften(losses.count)} in ${formatDuration(Math.round(losses.seconds))} while the other members did not`,
+      remedy:
+        "Set the same --heartbeat-interval and --election-timeout on all members. If they already match, check this member's network.",
+      source: 'etcd tuning guide: use the same values on all members',
+    };
+  },
+  // Status shows only the losses that coincide with a poll.
+  unmeasured: withoutMetrics,
+  unknown: (_, member) => member?.access === 'down',
+  cleared: () => 'no longer loses the leader',
+};
+
+/** Returns the losses observed or inferred from counters, or undefined if they are few or possibly long past. */
+function findFrequentLosses(moment: Moment, member: MemberView, leader: MemberView): Losses | undefined {
+  const observed = lossesSeen(moment, member.id, lossWindowSeconds);
+  const sinceStart = {
+    count: lossesSinceStart(moment, member.sample),
+    seconds: member.readings.uptimeSeconds.value ?? 0,
+  };
+  const isFrequent = sinceStart.count >= minLosses * Math.max(1, sinceStart.seconds / lossWindowSeconds);
+  // A leader that has restarted since then could have different flags now.
+  const canBeOngoing =
+    runsAsLong(leader.sample, member.sample) &&
+    (sinceStart.seconds <= lossWindowSeconds || observed.seconds < lossExpirySeconds);
+  if (isFrequent && sinceStart.count > observed.count && (observed.count > 0 || canBeOngoing)) return sinceStart;
+  return observed.count >= minLosses ? observed : undefined;
+}
+
+/** Whether the leader sends heartbeats late, or the gap is too long for any heartbeat interval to explain. */
+const hasOtherReason = (moment: Moment, { id }: MemberView, leader: MemberView): boolean =>
+  isBeyondBound(leader.readings.heartbeatFailuresPerSecond.level) ||
+  (secondsWithoutLeader(moment, id) ?? 0) > timings.failoverSeconds;

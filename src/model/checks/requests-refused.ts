@@ -1,9 +1,23 @@
 import { formatCount, joinNames, namesOf } from '../basics/format.ts';
-import { type ClientErrorId, clientErrors } from '../sample/client-errors.ts';
+import type { Moment } from '../history/moment.ts';
+import { type PageSpan, pageSpanBetween, pageSpanOf } from '../history/page-span.ts';
+import { grownIn, lastSpell } from '../history/spell.ts';
+import {
+  type ClientErrorId,
+  clientErrors,
+  errorsOf,
+  handledCalls,
+  type RefusalKind,
+  refusalKinds,
+} from '../sample/client-errors.ts';
+import type { Where } from '../sample/metric-set.ts';
+import { total } from '../sample/series-index.ts';
+import type { Facts } from '../view/derive-view.ts';
+import type { MemberView } from '../view/view.ts';
 import { type Check, noMetrics, unmeasuredMembers } from './check.ts';
-import { leastWatchedSeconds, type Refused, refusedNow } from './refusals.ts';
+import { conditionsOf } from './conditions.ts';
 
-/** Requests that etcd refuses again and again for a fault of the client. */
+/** Reports requests that etcd repeatedly rejects because of a client error. */
 export const requestsRefusedCheck: Check = {
   id: 'requests-refused',
   title: 'requests rejected',
@@ -12,13 +26,13 @@ export const requestsRefusedCheck: Check = {
     'grpc_server_handled_total by method and code; keepalives that renewed no lease; watches that ended without an event',
   quiet: true,
   evaluate: (facts, { moment }) => {
-    const refused = refusedNow(facts, moment);
-    if (refused.length === 0) return [];
+    const rejected = refusedNow(facts, moment);
+    if (rejected.length === 0) return [];
     return {
       severity: 'info',
-      value: refused.reduce((sum, { count, seconds }) => sum + count / seconds, 0),
+      value: rejected.reduce((sum, { count, seconds }) => sum + count / seconds, 0),
       unit: 'perSecond',
-      text: refused.map((one) => refusedText(one)).join('; '),
+      text: rejected.map((calls) => refusedText(calls)).join('; '),
       remedy: 'Find the client (etcdoc diagnose clients). Its log shows the error and the request.',
       source: 'response codes counted by the members',
     };
@@ -33,15 +47,177 @@ export const requestsRefusedCheck: Check = {
   cleared: () => 'requests are no longer rejected',
 };
 
-/** "cp-1 refuses 7 writes/s: too large or too many operations" */
+/** "cp-1 rejects 7 writes/s: too large or too many operations" */
 export function refusedText(
   { calls, isUnsure, count, seconds, members, errors }: Refused,
-  wordsOf: (error: ClientErrorId) => string = (error) => clientErrors[error].short,
+  describeError: (error: ClientErrorId) => string = (error) => clientErrors[error].short,
 ): string {
   const rate = count / seconds;
-  const [many, time] = rate < 0.75 ? [60 * rate, 'min'] : [rate, 's'];
-  const howMany = `${formatCount(Math.round(many))} ${calls}/${time}`;
-  const why = joinNames(errors.map(wordsOf), 'or');
-  if (isUnsure) return `${howMany} end without an event, possibly due to: ${why}`;
-  return `${members.length === 1 ? namesOf(members) : 'etcd'} rejects ${howMany}: ${why}`;
+  const [amount, unit] = rate < 0.75 ? [60 * rate, 'min'] : [rate, 's'];
+  const rateText = `${formatCount(Math.round(amount))} ${calls}/${unit}`;
+  const reasons = joinNames(errors.map(describeError), 'or');
+  if (isUnsure) return `${rateText} end without an event, possibly due to: ${reasons}`;
+  return `${members.length === 1 ? namesOf(members) : 'etcd'} rejects ${rateText}: ${reasons}`;
+}
+
+/** An ongoing series of rejected calls of one kind. */
+export type Refused = ReturnType<typeof errorsOf> & {
+  readonly calls: string;
+  /** Whether the clients could have canceled the calls themselves. */
+  readonly isUnsure: boolean;
+  readonly count: number;
+  readonly seconds: number;
+  readonly methods: readonly string[];
+  /** The rejecting members. Members with a large share come first. */
+  readonly members: readonly MemberView[];
+};
+
+/** One span of metrics pages per member, all for the same period. */
+type Spans = readonly (PageSpan | undefined)[];
+
+type RejectionCounter = Omit<RefusalKind, 'where'> & {
+  readonly family: string;
+  readonly where: Where & { readonly grpc_method: readonly string[] };
+  /** Returns how many of the counted calls were harmless or not rejected at all. */
+  readonly harmless?: (spans: Spans, count: number) => number;
+  readonly isUnsure?: true;
+};
+
+const sumIncreases = (spans: Spans, family: string, where?: Where): number =>
+  spans.reduce((sum, span) => sum + grownIn(span, family, where), 0);
+
+const logins = { grpc_code: 'OK', grpc_method: 'Authenticate' };
+
+/** Tokens expire, so a rejection followed by a successful login is normal. */
+const countLogins = (spans: Spans): number => sumIncreases(spans, handledCalls, logins);
+
+/** Members are polled at different instants, so their counters can differ by this ratio by chance. */
+const skewTolerance = 0.2;
+
+/** A keepalive for a missing lease gets a normal response, but the leader counts only the real renewals. */
+function countRenewals(spans: Spans, responses: number): number {
+  if (spans.some((span) => span === undefined || span.pairs.some(({ restarted }) => restarted))) return responses;
+  return roundUpToTotal(sumIncreases(spans, 'etcd_debugging_lease_renewed_total'), responses);
+}
+
+const roundUpToTotal = (harmless: number, callCount: number): number =>
+  harmless > (1 - skewTolerance) * callCount ? callCount : harmless;
+
+/** Clients that poll with a watch keep it open for longer than this. */
+const shortWatchSeconds = 5;
+
+/**
+ * etcd counts a watch that it cancels like one that the client closes. Only many short watches without events are
+ * suspicious.
+ */
+function countNormalWatches(spans: Spans, ended: number): number {
+  const countOpen = (side: 'from' | 'to') =>
+    spans.reduce((sum, span) => {
+      const page = span?.pairs.at(side === 'from' ? 0 : -1)?.[side];
+      return sum + ((page && total(page, 'etcd_debugging_mvcc_watcher_total')) ?? 0);
+    }, 0);
+  const seconds = Math.max(...spans.map((span) => span?.seconds ?? 0));
+  const hasEventMetric = spans.some((span) => span?.pairs[0]?.to.shape.families.has(sentEvents));
+  if (!hasEventMetric || ended * shortWatchSeconds < countOpen('to') * seconds) return ended;
+  return roundUpToTotal(sumIncreases(spans, sentEvents) + Math.max(0, countOpen('from') - countOpen('to')), ended);
+}
+
+const sentEvents = 'etcd_debugging_mvcc_events_total';
+
+const rejectionCounters: readonly RejectionCounter[] = [
+  ...Object.values(refusalKinds).map((kind) => ({
+    ...kind,
+    family: handledCalls,
+    ...(kind === refusalKinds.tokens && { harmless: countLogins }),
+  })),
+  {
+    calls: 'keepalives',
+    family: 'grpc_server_msg_sent_total',
+    where: { grpc_method: ['LeaseKeepAlive'] },
+    harmless: countRenewals,
+    errors: ['leaseNotFound'],
+    usual: 'in bursts',
+  },
+  {
+    calls: 'watches',
+    family: handledCalls,
+    where: { grpc_method: ['Watch'] },
+    harmless: countNormalWatches,
+    isUnsure: true,
+    errors: ['compacted'],
+    seldom: ['noUser', 'invalidToken', 'denied'],
+    usual: 'in bursts',
+  },
+];
+
+/** The minimum count, rate and duration to report, by how often a healthy cluster has such rejections. */
+const thresholds = {
+  never: { count: 3, perSecond: 0, seconds: 0 },
+  sometimes: { count: 5, perSecond: 0.5, seconds: 0 },
+  'in bursts': { count: 8, perSecond: 0.5, seconds: 12 },
+} as const satisfies Record<RefusalKind['usual'], object>;
+
+const lookBack = { seconds: 60, pauseSeconds: 30 };
+/** A series ends after twice its longest pause, but no sooner than this. */
+const quietSeconds = 5;
+/** Rejections that span the whole history are reported after this time. */
+export const leastWatchedSeconds = 3;
+
+/** Returns the ongoing rejections, the most frequent first. */
+export function refusedNow(facts: Facts, moment: Moment): readonly Refused[] {
+  const members = facts.members.filter(({ role }) => role !== 'unstarted');
+  const recentSpans = members.map(({ id }) => pageSpanOf(moment, id, lookBack.seconds));
+  // Watches also end when a member loses its leader, or goes down and its clients move to other members.
+  const areVotersHealthy = facts.quorum.healthy === facts.quorum.voters;
+  return rejectionCounters
+    .filter(({ isUnsure }) => areVotersHealthy || !isUnsure)
+    .filter((kind) => sumIncreases(recentSpans, kind.family, kind.where) >= thresholds[kind.usual].count)
+    .flatMap((kind) => measureRejections(kind, members, facts, moment) ?? [])
+    .toSorted((a, b) => Number(a.isUnsure) - Number(b.isUnsure) || b.count / b.seconds - a.count / a.seconds);
+}
+
+function measureRejections(
+  kind: RejectionCounter,
+  members: readonly MemberView[],
+  facts: Facts,
+  moment: Moment,
+): Refused | undefined {
+  const getSpans = (from: Moment, to: Moment): Spans => members.map(({ id }) => pageSpanBetween(from, to, id));
+  const min = thresholds[kind.usual];
+  // Fast path: most clusters have keepalives and watches, but reject none.
+  if (kind.harmless && countRejections(kind, getSpans(moment.before?.since(2 * quietSeconds) ?? moment, moment)) === 0)
+    return undefined;
+  const window = kind.usual === 'never' ? lookBack : { ...lookBack, pauseSeconds: quietSeconds };
+  const streak = lastSpell(moment, window, (from, to) => countRejections(kind, getSpans(from, to)) > 0);
+  if (streak === undefined || moment.secondsSince(streak.to) > Math.max(quietSeconds, 2 * streak.longestPauseSeconds))
+    return undefined;
+  const spans = getSpans(streak.from, streak.to);
+  const [count, seconds] = [countRejections(kind, spans), streak.to.secondsSince(streak.from)];
+  if (facts.lockProblem === 'denied' && isOwnProbing(kind, spans, count)) return undefined;
+  const hasLasted = streak.steps > 1 && seconds >= min.seconds;
+  const spansHistory = streak.isOpen && seconds >= leastWatchedSeconds && streak.to === moment;
+  if (count < Math.max(min.count, min.perSecond * seconds) || !(hasLasted || spansHistory)) return undefined;
+  const { family, where, calls, isUnsure = false } = kind;
+  const methods = where.grpc_method.filter(
+    (method) => sumIncreases(spans, family, { ...where, grpc_method: method }) > 0,
+  );
+  const counts = new Map(members.map((member, index) => [member, grownIn(spans[index], family, where)]));
+  const hasLargeShare = (member: MemberView) => 2 * (counts.get(member) ?? 0) >= Math.max(...counts.values());
+  const rejecting = members
+    .filter((member) => counts.get(member))
+    .toSorted((a, b) => Number(hasLargeShare(b)) - Number(hasLargeShare(a)));
+  const errors = errorsOf(kind, methods, conditionsOf(facts).users);
+  return { calls, isUnsure, count, seconds, methods, members: rejecting, ...errors };
+}
+
+/** At startup, etcdoc reads the lock and tries each prefix of the Kubernetes nodes. */
+const maxOwnReads = 10;
+
+/** Whether these few rejected reads can all be etcdoc's own, made as a user without permissions. */
+const isOwnProbing = ({ family, where }: RejectionCounter, spans: Spans, count: number): boolean =>
+  count <= maxOwnReads && sumIncreases(spans, family, { ...where, grpc_method: 'Range' }) >= count;
+
+function countRejections({ family, where, harmless }: RejectionCounter, spans: Spans): number {
+  const callCount = sumIncreases(spans, family, where);
+  return callCount === 0 ? 0 : Math.max(0, callCount - (harmless?.(spans, callCount) ?? 0));
 }

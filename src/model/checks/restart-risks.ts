@@ -3,7 +3,7 @@ import { formatDuration, joinNames, namesOf, plural } from '../basics/format.ts'
 import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
 import { timings } from '../basics/timings.ts';
 import { seesLeader } from '../sample/access.ts';
-import type { CaFile, VolatileData } from '../sample/start-files.ts';
+import type { CaFile, VolatileData } from '../sample/host-sample.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
@@ -14,13 +14,14 @@ import {
   formatDay,
   rejectsIssuer,
 } from './certificate-faults.ts';
+import { type Check, type CheckFinding, unmeasuredMembers } from './check.ts';
 
-/** Something that does no harm while a member runs, and shows at its next restart. */
+/** A problem that is harmless while a member runs, but takes effect at its next restart. */
 export type RestartRisk = {
   readonly id: string;
   /** The check that warns about it. Without one, only the drain gate mentions it. */
   readonly check?: CheckId | undefined;
-  /** Whether the member would rejoin after a restart. The drain gate gives this answer. */
+  /** Whether the member would rejoin after a restart. This becomes the drain gate's verdict. */
   readonly canRejoin: 'yes' | 'no' | 'unknown';
   readonly losesData?: boolean | undefined;
   /** A clause about the member: "its data is on ...". */
@@ -39,7 +40,7 @@ export const describeFaults = (faults: readonly CertificateFault[]) => ({
   remedy: `Issue a new certificate ${joinNames(faults.map(({ wanted }) => wanted))}. etcd loads the new files without a restart`,
 });
 
-/** The checks and the drain gate ask about each pair of members, so the results for the latest views are cached. */
+/** The checks and the drain gate evaluate every pair of members, so the results for recent views are cached. */
 const faultCache = rememberRecent<readonly MemberView[], Map<string, readonly CertificateFault[]>>(() => new Map());
 
 export function listLatentFaults(
@@ -52,16 +53,16 @@ export function listLatentFaults(
   const find = () =>
     findLatentFaults(
       sample,
-      members.map((one) => one.sample),
+      members.map((member) => member.sample),
       time,
     );
   return getOrCreate(faultCache(members), `${sample.id} ${time}`, find);
 }
 
-type Rule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
+type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
 
-/** ★ The restart risks, worst first. */
-const rules: readonly Rule[] = [
+/** Worst first. */
+const rules: readonly RiskRule[] = [
   checkStorage,
   checkForceNewCluster,
   checkOwnCertificate,
@@ -131,14 +132,14 @@ function checkForceNewCluster({ sample }: MemberView): RestartRisk | undefined {
 /** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */
 const renewingIssuers = /^CN=etcd-peer(-ca@\d+|s-ca-\w+)$/;
 
-/** A member that is already cut off loses nothing by a restart, which can be the cure. */
-const unlessCutOff = ({ sample }: MemberView, answer: RestartRisk['canRejoin']) =>
-  seesLeader(sample) === false ? 'yes' : answer;
+/** A member that is already partitioned loses nothing by a restart, which can even fix it. */
+const allowIfPartitioned = ({ sample }: MemberView, verdict: RestartRisk['canRejoin']) =>
+  seesLeader(sample) === false ? 'yes' : verdict;
 
-/** A yes of the gate is valid for as long as the lock lasts, and the certificates have to outlast it. */
+/** A drain approval is valid for as long as the lock lasts, so the certificates must outlast the lock. */
 function listFaultsDuringDrain(member: MemberView, facts: Facts): readonly CertificateFault[] {
-  const now = listLatentFaults(member, facts);
-  if (now.length > 0) return now;
+  const current = listLatentFaults(member, facts);
+  if (current.length > 0) return current;
   const { drainLockSeconds } = timings;
   return listLatentFaults(member, facts, drainLockSeconds).map((fault) => ({
     ...fault,
@@ -152,7 +153,7 @@ function checkOwnCertificate(member: MemberView, facts: Facts): RestartRisk | un
   if (faults.length === 0) return undefined;
   const issuer = findPeerCertificate(member.sample)?.issuer ?? '';
   const isRenewedAtStart = faults.every(({ isExpired }) => isExpired) && renewingIssuers.test(issuer);
-  const canRejoin = isRenewedAtStart ? 'yes' : unlessCutOff(member, 'no');
+  const canRejoin = isRenewedAtStart ? 'yes' : allowIfPartitioned(member, 'no');
   return { id: 'peer-certificate', check: 'peer-certificate', canRejoin, ...describeFaults(faults) };
 }
 
@@ -165,16 +166,16 @@ function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk |
   if (invalid.length > 0)
     return {
       id: 'certificates-of-peers',
-      canRejoin: unlessCutOff(member, 'no'),
+      canRejoin: allowIfPartitioned(member, 'no'),
       text: `it would reject the peer ${plural(invalid, 'certificate')} of ${namesOf(invalid)}`,
       remedy: `Renew the peer ${plural(invalid, 'certificate')} of ${namesOf(invalid)} (see etcdoc check)`,
     };
   const untrusted = peers.filter((peer) => rejectsIssuer(member.sample, peer.sample));
-  // With a new CA file, the restart is the cure.
+  // With a new CA file, the restart fixes the problem.
   if (untrusted.length === 0 || listCaFiles(member).some((file) => isPeerCa(file) && file.change)) return undefined;
   return {
     id: 'untrusted-peers',
-    canRejoin: unlessCutOff(member, 'unknown'),
+    canRejoin: allowIfPartitioned(member, 'unknown'),
     text: `it does not trust the peer CA of ${namesOf(untrusted)}`,
     remedy: 'Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd',
   };
@@ -196,7 +197,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly Resta
       {
         id: 'peer-ca-expired',
         check,
-        canRejoin: unlessCutOff(member, 'no'),
+        canRejoin: allowIfPartitioned(member, 'no'),
         text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
         effect: 'Open peer connections keep working, but new ones fail.',
         why: `every certificate in ${peerCa.path} has expired`,
@@ -209,7 +210,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly Resta
       {
         id: 'peer-ca-replaced',
         check,
-        canRejoin: unlessCutOff(member, 'unknown'),
+        canRejoin: allowIfPartitioned(member, 'unknown'),
         text: 'its peer CA was replaced after etcd started',
         effect,
         why,
@@ -222,4 +223,31 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly Resta
   return [
     { id: 'ca-changed', check, canRejoin: 'yes', text: 'its CA file changed after etcd started', effect, why, remedy },
   ];
+}
+
+const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
+
+export const restartRiskCheck: Check = {
+  id: 'restart-risk',
+  title: 'restart risk',
+  reads: "the open data files, mounts and CA files of each member's process",
+  ofMember: (member, _, facts) =>
+    member.sample.host?.startFiles && warnOfRisks('restart-risk', member, facts, 'the files of the etcd process'),
+  unmeasured: (facts) => unmeasuredMembers(facts, ({ sample }) => (sample.host?.startFiles ? undefined : needsHost)),
+  notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
+  unknown: (_, member) => member?.access !== 'full',
+};
+
+/** One warning for all the restart risks of a member that belong to this check. */
+export function warnOfRisks(
+  check: CheckId,
+  member: MemberView,
+  facts: Facts,
+  source: string,
+): CheckFinding | undefined {
+  const risks = listRestartRisks(member, facts).filter((risk) => risk.check === check);
+  const [worst] = risks;
+  return (
+    worst && { severity: 'warning', text: risks.map(({ text }) => text).join('; '), remedy: `${worst.remedy}.`, source }
+  );
 }

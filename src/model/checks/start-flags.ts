@@ -1,34 +1,36 @@
-import { namesOf } from '../basics/format.ts';
+import { capitalised, firstFew } from '../basics/did-you-mean.ts';
+import { formatBytes, namesOf } from '../basics/format.ts';
 import type { Facts } from '../view/derive-view.ts';
+import { findDifferences } from '../view/member-differences.ts';
+import { findQuotaMismatch } from '../view/quota-room.ts';
 import type { MemberView } from '../view/view.ts';
-import { type Check, unmeasuredMembers } from './check.ts';
+import { type Check, unmeasuredMembers, withoutMetrics } from './check.ts';
 import { warnOfRisks } from './restart-risk-check.ts';
 
-const ofCommandLine: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
-  unmeasured: (facts) => unmeasuredMembers(facts, ({ sample }) => (sample.flags ? undefined : notKnown)),
-  notApplicable: (members) => (members.some(({ sample }) => sample.flags) ? undefined : notKnown),
+const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'unknown'> = {
+  unmeasured: (facts) => unmeasuredMembers(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),
+  notApplicable: (members) => (members.some(({ sample }) => sample.flags) ? undefined : noFlagsReason),
   unknown: (_, member) => member?.access === 'down',
 };
 
-const notKnown = 'the command line is unknown';
+const noFlagsReason = 'the command line is unknown';
 
-/** What etcd takes where nothing is set. */
-const usual = { heartbeatMs: 100, electionMs: 1000 };
-/** With fewer heartbeats within an election timeout, one that comes late costs the leader. */
-const leastHeartbeats = 2;
+const etcdDefaults = { heartbeatMs: 100, electionMs: 1000 };
+/** With fewer heartbeats per election timeout, a single late heartbeat triggers an election. */
+const minHeartbeats = 2;
 
-const heartbeatOf = ({ sample }: MemberView): number => sample.flags?.heartbeatMs ?? usual.heartbeatMs;
-const electionOf = ({ sample }: MemberView): number => sample.flags?.electionMs ?? usual.electionMs;
+const getHeartbeatMs = ({ sample }: MemberView): number => sample.flags?.heartbeatMs ?? etcdDefaults.heartbeatMs;
+const getElectionMs = ({ sample }: MemberView): number => sample.flags?.electionMs ?? etcdDefaults.electionMs;
 
-/** The voters whose heartbeats come too seldom for this member, when they lead. */
-function tooSlowFor(member: MemberView, { members }: Facts): readonly MemberView[] {
+/** Finds the voters that, as leader, would send heartbeats too rarely for this member. */
+function findSlowHeartbeatPeers(member: MemberView, { members }: Facts): readonly MemberView[] {
   if (member.sample.flags === undefined) return [];
   return members.filter(
     (other) =>
       other !== member &&
       other.role !== 'learner' &&
       other.sample.flags?.heartbeatMs !== undefined &&
-      heartbeatOf(other) * leastHeartbeats > electionOf(member),
+      getHeartbeatMs(other) * minHeartbeats > getElectionMs(member),
   );
 }
 
@@ -36,15 +38,15 @@ export const electionTimeoutCheck: Check = {
   id: 'election-timeout',
   title: 'election timeout too short',
   reads: '--heartbeat-interval and --election-timeout of each member, from /debug/vars',
-  ...ofCommandLine,
+  ...flagCheckDefaults,
   ofMember: (member, _, facts) => {
-    const slow = tooSlowFor(member, facts);
+    const slow = findSlowHeartbeatPeers(member, facts);
     if (slow.length === 0) return undefined;
-    const own = `${electionOf(member)} ms${member.sample.flags?.electionMs === undefined ? ' (default)' : ''}`;
-    const theirs = `${Math.max(...slow.map(heartbeatOf))} ms`;
+    const timeout = `${getElectionMs(member)} ms${member.sample.flags?.electionMs === undefined ? ' (default)' : ''}`;
+    const interval = `${Math.max(...slow.map(getHeartbeatMs))} ms`;
     return {
       severity: 'warning',
-      text: `has an election timeout of ${own}, but the heartbeat interval of ${namesOf(slow)} is ${theirs}`,
+      text: `has an election timeout of ${timeout}, but the heartbeat interval of ${namesOf(slow)} is ${interval}`,
       remedy:
         'Set the same --heartbeat-interval and --election-timeout on all members, and restart them one at a time.',
       source: 'etcd tuning guide: use the same values on all members',
@@ -56,9 +58,39 @@ export const forceNewClusterCheck: Check = {
   id: 'force-new-cluster',
   title: 'started with --force-new-cluster',
   reads: 'the command line of each member, from /debug/vars',
-  ...ofCommandLine,
+  ...flagCheckDefaults,
   ofMember: (member, _, facts) =>
     member.sample.flags?.forcesNewCluster
       ? warnOfRisks('force-new-cluster', member, facts, 'etcd configuration: an unsafe flag, meant for a single start')
       : undefined,
+};
+
+/** Reports settings and sizes in which a member differs from the others. Only a smaller quota is known to do harm. */
+export const memberDiffersCheck: Check = {
+  id: 'member-differs',
+  title: 'member differs',
+  reads: 'the quota, the tuning flags and all sizes and counts of each member',
+  // A rolling change of the configuration passes through this state.
+  forSeconds: 900,
+  clearSeconds: 60,
+  ofMember: (member, _, facts) => {
+    const source = 'comparison with the other members';
+    const quota = findQuotaMismatch(facts);
+    if (quota?.members.includes(member)) {
+      const { value = 0 } = member.readings.quotaBytes;
+      const text = `its quota of ${formatBytes(value)} is smaller than that of another member`;
+      return { severity: 'warning', value, unit: 'bytes', text, remedy: `${capitalised(quota.remedy)}.`, source };
+    }
+    const differences = findDifferences(member, facts.members, false).filter(({ kind }) => kind !== 'version');
+    if (differences.length === 0) return undefined;
+    const text = firstFew(
+      differences.map((difference) => difference.text),
+      3,
+      '; ',
+    );
+    return { severity: 'info', text, remedy: 'Check whether the difference is intended.', source };
+  },
+  unmeasured: withoutMetrics,
+  notApplicable: (members) => (members.length === 1 ? 'the cluster has one member' : undefined),
+  unknown: ({ members }) => members.some(({ access }) => access === 'down'),
 };

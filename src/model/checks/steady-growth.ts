@@ -30,7 +30,7 @@ export const steadyGrowthCheck: Check = {
     };
   },
   unmeasured: (facts, { moment }) => {
-    const secondsLeft = shortestWindow - moment.historySeconds();
+    const secondsLeft = minWindowSeconds - moment.historySeconds();
     return secondsLeft > 0 ? unmeasuredCluster(secondsLeft) : withoutMetrics(facts);
   },
   unknown: (_, member) => member !== undefined && member.sample.metrics === undefined,
@@ -40,7 +40,7 @@ export type Leak = LeakRule & { readonly metric: MetricId; readonly seconds: num
 
 /** In seconds, longest first. */
 const windows = [1800, 600, 300, 120, 60, 30];
-const shortestWindow = Math.min(...windows);
+const minWindowSeconds = Math.min(...windows);
 /** A rollout of clients can look like a leak for some minutes. */
 const warningSeconds = 600;
 /** The gauge must rise in each part of a window, which rules out steps and cycles. */
@@ -64,16 +64,16 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
     const hasGrown = (seconds: number) =>
       now - readAgo(seconds) >= Math.max(minGrowth, minRelativeGrowth * readAgo(seconds)) &&
       isSteadyRise(Array.from({ length: parts + 1 }, (_, part) => readAgo(seconds - (seconds * part) / parts)));
-    // A short check sees too little of the past, so the other members take its place.
+    // A one-off check has too little history, so compare with the other members instead.
     const isGrowingOutlier =
-      maxSeconds < shortestWindow &&
+      maxSeconds < minWindowSeconds &&
       maxSeconds === moment.historySeconds() &&
       minSeconds === 0 &&
-      now - readAgo(shortestWindow) > (minGrowth * Math.max(maxSeconds, 5)) / shortestWindow &&
+      now - readAgo(minWindowSeconds) > (minGrowth * Math.max(maxSeconds, 5)) / minWindowSeconds &&
       findOutlierBaseline(member, members, metric) !== undefined;
     const seconds = isGrowingOutlier
       ? Math.ceil(maxSeconds)
-      : windows.find((one) => one >= minSeconds && one <= maxSeconds && hasGrown(one));
+      : windows.find((window) => window >= minSeconds && window <= maxSeconds && hasGrown(window));
     if (seconds === undefined) return [];
     const { title, unit } = registry[metric];
     const growth = `by ${formatValue(now - readAgo(seconds), unit)} to ${formatValue(now, unit)}`;

@@ -7,7 +7,7 @@ import type { Facts } from '../view/derive-view.ts';
 import { findPeerCertificate } from './certificate-faults.ts';
 import { type Check, type CheckFinding, remedies, unmeasuredMembers } from './check.ts';
 
-const day = 86_400;
+const daySeconds = 86_400;
 
 export const certExpiryCheck: Check = {
   id: 'cert-expiry',
@@ -16,14 +16,14 @@ export const certExpiryCheck: Check = {
   thresholdUnit: 'seconds left',
   shows: ({ sample: { servingCertNotAfter } }, at) =>
     servingCertNotAfter === undefined ? undefined : `${formatDuration((servingCertNotAfter - at) / 1000)} left`,
-  levels: { warning: 30 * day, critical: 7 * day, below: true },
+  levels: { warning: 30 * daySeconds, critical: 7 * daySeconds, below: true },
   ofMember: ({ sample }, { bounds }, facts) => {
-    const serving = expiryOf('serving certificate', sample.servingCertNotAfter, facts, bounds);
+    const serving = reportExpiry('serving certificate', sample.servingCertNotAfter, facts, bounds);
     const notAfter = findPeerCertificate(sample)?.notAfter;
     // Once it has expired, peer-certificate reports it. Both only warn, because open peer connections outlive it.
     const peer =
       notAfter !== undefined && notAfter >= facts.at
-        ? expiryOf('peer certificate', notAfter, facts, bounds)
+        ? reportExpiry('peer certificate', notAfter, facts, bounds)
         : undefined;
     if (peer === undefined) return serving;
     return serving
@@ -32,7 +32,7 @@ export const certExpiryCheck: Check = {
   },
   evaluate: (facts, { moment, bounds }) =>
     (moment.sample.certificates ?? []).flatMap(({ what, notAfter }) => {
-      const details = expiryOf('certificate', notAfter, facts, bounds);
+      const details = reportExpiry('certificate', notAfter, facts, bounds);
       if (!details) return [];
       const remedy = `${details.remedy} ${mountRemedy}`;
       return { subjectType: 'file', subject: what, subjectName: what, ...details, remedy };
@@ -56,33 +56,37 @@ export const certExpiryCheck: Check = {
 const mountRemedy =
   'If it is already renewed, restart the pod: a container that mounts the single file still sees the old one.';
 
-function expiryOf(what: string, notAfter: number | undefined, { at }: Facts, bounds: Levels): CheckFinding | undefined {
+function reportExpiry(
+  label: string,
+  notAfter: number | undefined,
+  { at }: Facts,
+  bounds: Levels,
+): CheckFinding | undefined {
   if (notAfter === undefined) return undefined;
-  const left = (notAfter - at) / 1000;
-  const passed = exceededBound(left, bounds);
-  if (passed === undefined) return undefined;
+  const secondsLeft = (notAfter - at) / 1000;
+  const breach = exceededBound(secondsLeft, bounds);
+  if (breach === undefined) return undefined;
   const date = new Date(notAfter).toISOString().slice(0, 10);
   return {
-    ...passed,
-    value: left,
+    ...breach,
+    value: secondsLeft,
     unit: 'seconds',
     text:
-      left <= 0
-        ? `${what} expired ${formatDuration(-left)} ago (${date})`
-        : `${what} expires in ${formatDuration(left)} (${date})`,
+      secondsLeft <= 0
+        ? `${label} expired ${formatDuration(-secondsLeft)} ago (${date})`
+        : `${label} expires in ${formatDuration(secondsLeft)} (${date})`,
     remedy:
       'Renew it before it expires (kubeadm certs renew, a restart of RKE2 or K3s, or your own CA). etcd loads the new file without a restart.',
     source: 'the certificate itself',
   };
 }
 
-/** Members that advertise client URLs without TLS in a cluster that uses TLS. */
 export const clientUrlCheck: Check = {
   id: 'client-url-without-tls',
   title: 'client URL without TLS',
   reads: 'the client URLs in the member list, and the endpoints in use',
   ofMember: (member, _, { members }) => {
-    const urls = withoutTls(member.sample.clientUrls);
+    const urls = findPlaintextUrls(member.sample.clientUrls);
     const usesTls = members.some(({ sample }) => [sample.endpoint, ...sample.clientUrls].some(isSecure));
     if (urls.length === 0 || !usesTls) return undefined;
     return {
@@ -98,8 +102,8 @@ export const clientUrlCheck: Check = {
 
 const isSecure = (url: string) => url.startsWith('https:');
 
-/** The URLs without TLS. A loopback URL is fine when the member has a URL with TLS too. */
-function withoutTls(urls: readonly string[]): readonly string[] {
+/** A plaintext loopback URL is acceptable if the member also has a TLS URL. */
+function findPlaintextUrls(urls: readonly string[]): readonly string[] {
   const plain = urls.filter((url) => url.startsWith('http:'));
   return urls.some(isSecure) ? plain.filter((url) => !isLoopback(hostIn(url) ?? '')) : plain;
 }

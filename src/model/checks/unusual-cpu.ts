@@ -30,8 +30,8 @@ export const unusualCpuCheck: Check = {
   },
 };
 
-/** `usual` is the rate on this member earlier, or on a member that uses far less CPU. */
-export type MethodRate = { readonly name: string; readonly perSecond: number; readonly usual?: number | undefined };
+/** `baseline` is the rate on this member earlier, or on a member that uses far less CPU. */
+export type MethodRate = { readonly name: string; readonly perSecond: number; readonly baseline?: number | undefined };
 
 export type CpuUse = {
   readonly cores: number;
@@ -61,10 +61,10 @@ export function explainCpuUse(moment: Moment, member: MemberView, { members }: F
   const rates = rankIncreases(span, handledCalls, 'grpc_method').map(({ name, count }) => ({
     name,
     perSecond: count / span.seconds,
-    usual: baseline && grownIn(baseline, handledCalls, { grpc_method: name }) / baseline.seconds,
+    baseline: baseline && grownIn(baseline, handledCalls, { grpc_method: name }) / baseline.seconds,
   }));
   const changed = rates.filter(
-    ({ perSecond, usual }) => usual !== undefined && perSecond >= Math.max(1, outlierFactor * usual),
+    (rate) => rate.baseline !== undefined && rate.perSecond >= Math.max(1, outlierFactor * rate.baseline),
   );
   const logins = rates.find(({ name }) => name === 'Authenticate');
   if (logins && logins.perSecond * loginSeconds >= Math.max(minCores.logins, cores / outlierFactor))
@@ -77,5 +77,5 @@ export function explainCpuUse(moment: Moment, member: MemberView, { members }: F
 const measureCores = (span: PageSpan): number => grownIn(span, 'process_cpu_seconds_total') / span.seconds;
 
 /** "Authenticate calls at 15/s (usually 0/s)" */
-export const describeCalls = ({ name, perSecond, usual }: MethodRate): string =>
-  `${name} calls at ${formatPerSecond(perSecond)}${usual === undefined ? '' : ` (usually ${formatPerSecond(usual)})`}`;
+export const describeCalls = ({ name, perSecond, baseline }: MethodRate): string =>
+  `${name} calls at ${formatPerSecond(perSecond)}${baseline === undefined ? '' : ` (usually ${formatPerSecond(baseline)})`}`;

@@ -8,19 +8,15 @@ import { mainWriter, writerText } from '../view/main-writer.ts';
 import { revisionOf } from '../view/revision.ts';
 import { type Check, unmeasuredCluster, unmeasuredWithoutApi } from './check.ts';
 
-/** Writes below this rate do no harm, unless the same keys are written again and again. */
+/** A lower rate is harmless, unless the same keys are rewritten repeatedly. */
 const fastWritesPerSecond = 300;
 const repeatingPerSecond = 20;
 const repeatingSeconds = 30;
-/**
- * Drains and rollouts create and delete keys with at least one write in twenty; a client that repeats itself does
- * not.
- */
-const mostKeysChanged = 0.01;
-/** This many times the usual rate means another client, not the usual changes over a day. */
+/** In drains and rollouts, at least one write in twenty creates or deletes a key. In a write loop, almost none do. */
+const maxKeyChurnRatio = 0.01;
+/** This multiple of the baseline indicates a new client rather than daily variation. */
 const runawayFactor = 5;
 
-/** Writes that come far faster than they usually do here. */
 export const unusualWritesCheck: Check = {
   id: 'unusual-writes',
   title: 'unusual writes',
@@ -31,17 +27,17 @@ export const unusualWritesCheck: Check = {
   evaluate: (_, { moment, alerts = [] }) => {
     const rate = runawayRate(moment, alerts);
     if (rate === undefined) return [];
-    const [now, usual] = [formatPerSecond(rate.now), formatPerSecond(rate.usual)];
+    const [now, baseline] = [formatPerSecond(rate.now), formatPerSecond(rate.usual)];
     const writer = mainWriter(moment);
-    const toSame = isRepeating(moment, rate) ? ' to the same keys' : '';
+    const sameKeysSuffix = isRepeating(moment, rate) ? ' to the same keys' : '';
     return {
       severity: 'warning',
       value: rate.now,
       threshold: rate.usual * runawayFactor,
       unit: 'perSecond',
       text: writer
-        ? `${writerText(writer)} (${now} total, usually ${usual})`
-        : `write rate ${now}${toSame}, usually ${usual}`,
+        ? `${writerText(writer)} (${now} total, usually ${baseline})`
+        : `write rate ${now}${sameKeysSuffix}, usually ${baseline}`,
       remedy: 'Find the client (etcdoc diagnose writers), and throttle or stop it.',
       source: "this cluster's earlier write rate",
     };
@@ -49,91 +45,86 @@ export const unusualWritesCheck: Check = {
   unmeasured: (facts, { moment }) => {
     const withoutApi = unmeasuredWithoutApi(facts);
     if ('text' in withoutApi) return withoutApi;
-    const isKnown = rateOverTime(moment, revisionOf) !== undefined;
-    return isKnown ? [] : unmeasuredCluster(secondsToCompare(moment));
+    const hasBaseline = rateOverTime(moment, revisionOf) !== undefined;
+    return hasBaseline ? [] : unmeasuredCluster(secondsToCompare(moment));
   },
   unknown: ({ revision }) => revision === undefined,
-  // When they began is not known to the second: they are found after half a minute, where they are few.
+  // The text omits the duration, because a slow write loop is detected up to 30 seconds after it starts.
   cleared: ({ max = 0 }) => `write rate is back to normal (max ${formatPerSecond(max)})`,
 };
 
-/** After this long nothing is left of the time before: the rate has become the usual one. */
-const longestMs = 900_000;
+/** After this long, the elevated rate has become the new baseline. */
+const maxRunawayMs = 900_000;
 
 /**
- * The rate of writes, while a client runs away; `alerts` are those of the sample before. Once that is found it goes on until the writes are fewer,
- * whatever else a sample shows or lacks.
+ * Returns the write rate while there is a runaway writer. Once `alerts` (from the previous sample) has one, it persists
+ * until the rate drops, even if a sample lacks the other evidence.
  */
 export function runawayRate(moment: Moment, alerts: readonly Alert[]): RateOverTime | undefined {
   const rate = rateOverTime(moment, revisionOf);
   if (rate === undefined || isRunaway(moment, rate)) return rate;
-  const known = alerts.find(
+  const alert = alerts.find(
     ({ check, goneAt, clearedAt }) => check === 'unusual-writes' && goneAt === undefined && clearedAt === undefined,
   );
-  const bound = known?.finding.threshold;
-  if (known === undefined || bound === undefined || moment.at - known.raisedAt > longestMs) return undefined;
-  const stillFast = Math.max(bound, repeatingPerSecond, (known.finding.value ?? 0) * leastShare);
-  return rate.now >= stillFast ? { ...rate, usual: bound / runawayFactor } : undefined;
+  const threshold = alert?.finding.threshold;
+  if (alert === undefined || threshold === undefined || moment.at - alert.raisedAt > maxRunawayMs) return undefined;
+  const minRate = Math.max(threshold, repeatingPerSecond, (alert.finding.value ?? 0) * minSustainedRatio);
+  return rate.now >= minRate ? { ...rate, usual: threshold / runawayFactor } : undefined;
 }
 
-/** A rate that falls below this share of that of the sample before is about to end. */
-const leastShare = 0.9;
+/** A rate below this fraction of the previous sample's rate means that the burst is ending. */
+const minSustainedRatio = 0.9;
 
-/** Whether writes come so much faster than usual that one client must be the reason. */
 const isRunaway = (moment: Moment, rate: RateOverTime): boolean =>
   rate.now >= runawayFactor * rate.usual && (rate.now >= fastWritesPerSecond || isRepeating(moment, rate));
 
-/** Whether the same keys are written again and again: the number of keys stays the same, and none is deleted. */
+/** Whether the same keys are rewritten repeatedly: the key count is stable and nothing is deleted. */
 export function isRepeating(moment: Moment, rate: RateOverTime): boolean {
-  const seconds = secondsWhile(rate, (one) => one >= repeatingPerSecond && one >= runawayFactor * rate.usual);
+  const seconds = secondsWhile(rate, (value) => value >= repeatingPerSecond && value >= runawayFactor * rate.usual);
   if (seconds < repeatingSeconds) return false;
   const before = moment.since(repeatingSeconds);
   return moment.sample.members.some(({ id, metrics }) => {
     const old = before.member(id)?.metrics;
     if (!metrics || !old) return false;
-    const grown = (family: string) =>
+    const getIncrease = (family: string) =>
       (total(metrics.set, family) ?? Number.NaN) - (total(old.set, family) ?? Number.NaN);
-    const changed = Math.abs(grown('etcd_debugging_mvcc_keys_total')) + grown('etcd_mvcc_delete_total');
-    return changed <= mostKeysChanged * grown('etcd_debugging_mvcc_current_revision');
+    const changed = Math.abs(getIncrease('etcd_debugging_mvcc_keys_total')) + getIncrease('etcd_mvcc_delete_total');
+    return changed <= maxKeyChurnRatio * getIncrease('etcd_debugging_mvcc_current_revision');
   });
 }
 
-/**
- * Writes per second: from `info` on there is a finding. `etcdctl check perf` calls 1,000 a medium and 8,000 a large
- * load.
- */
-const bounds = { info: 1000, warning: 8000 };
+/** Writes per second. `etcdctl check perf` calls 1,000 a medium load and 8,000 a large one. */
+const loadThresholds = { info: 1000, warning: 8000 };
 
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
   diagnostic: 'writers',
   reads: 'proposalsCommittedPerSecond of the whole cluster',
-  levels: { warning: bounds.warning },
+  levels: { warning: loadThresholds.warning },
   forSeconds: 10,
   clearSeconds: 10,
   evaluate: (facts, context) => {
-    const rate = writesOf(facts);
+    const rate = getWriteRate(facts);
     if (rate === undefined) return [];
-    const { warning = bounds.warning, critical = Infinity } = context.bounds;
-    if (rate === 0 || rate < Math.min(bounds.info, warning, critical)) return [];
+    const { warning = loadThresholds.warning, critical = Infinity } = context.bounds;
+    if (rate === 0 || rate < Math.min(loadThresholds.info, warning, critical)) return [];
     const severity = rate >= critical ? 'critical' : rate >= warning ? 'warning' : 'info';
-    const from = { critical, warning, info: bounds.info }[severity];
+    const threshold = { critical, warning, info: loadThresholds.info }[severity];
     return {
       severity,
       value: rate,
-      threshold: from,
+      threshold,
       unit: 'perSecond',
-      text: `write rate ${formatPerSecond(rate)} >= ${formatPerSecond(from)}`,
+      text: `write rate ${formatPerSecond(rate)} >= ${formatPerSecond(threshold)}`,
       remedy: 'Find the writers (etcdoc diagnose writers). Few clusters need this rate for long.',
       source: 'etcdctl check perf: 1,000/s is a medium load, 8,000/s a large one',
     };
   },
-  unmeasured: (facts) => (writesOf(facts) === undefined ? unmeasuredCluster('needs a second sample') : []),
-  unknown: (facts) => writesOf(facts) === undefined,
+  unmeasured: (facts) => (getWriteRate(facts) === undefined ? unmeasuredCluster('needs a second sample') : []),
+  unknown: (facts) => getWriteRate(facts) === undefined,
 };
 
-/** Committed raft entries from the metrics, else the revisions from Status. */
-function writesOf({ totals, revisionPerSecond }: Facts): number | undefined {
+function getWriteRate({ totals, revisionPerSecond }: Facts): number | undefined {
   return totals.proposalsCommittedPerSecond ?? revisionPerSecond;
 }

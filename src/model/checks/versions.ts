@@ -4,11 +4,8 @@ import { advisoriesFor, advisoriesReviewed, advisoryAgainstUpgrade, isNewerThanA
 import { type Check, unmeasuredMembers } from './check.ts';
 import { conditionsOf } from './conditions.ts';
 
-/**
- * What to say and do while members run different versions: `finish` for one minor release of difference, `apart` for
- * more.
- */
-const versionChanges: Readonly<
+/** `finish` is the remedy for a skew of one minor release, and `apart` for a larger one. */
+const skewMessages: Readonly<
   Record<VersionDirection | 'unknown', Readonly<Record<'name' | 'finish' | 'apart', string>>>
 > = {
   upgrade: {
@@ -37,14 +34,14 @@ export const versionSkewCheck: Check = {
     const [lowest, highest] = [versions[0], versions.at(-1)];
     if (lowest === undefined || highest === undefined || lowest === highest) return [];
     const apart = minorsApart(lowest, highest);
-    const supported = apart !== undefined && apart <= 1;
+    const isSupported = apart !== undefined && apart <= 1;
     const direction = versionDirectionOf(moment, facts) ?? 'unknown';
-    const words = versionChanges[direction];
-    const against = direction === 'downgrade' ? undefined : advisoryAgainstUpgrade(versions);
+    const messages = skewMessages[direction];
+    const advisory = direction === 'downgrade' ? undefined : advisoryAgainstUpgrade(versions);
     return {
-      severity: supported ? 'info' : 'warning',
-      text: `members run ${versions.join(', ')}: ${supported ? words.name : 'more than one minor release apart'}`,
-      remedy: against?.remedy ?? (supported ? words.finish : words.apart),
+      severity: isSupported ? 'info' : 'warning',
+      text: `members run ${versions.join(', ')}: ${isSupported ? messages.name : 'more than one minor release apart'}`,
+      remedy: advisory?.remedy ?? (isSupported ? messages.finish : messages.apart),
       source: 'etcd upgrade guides: one minor release at a time',
     };
   },
@@ -79,12 +76,13 @@ export const versionAdvisoryCheck: Check = {
   reads: 'version of each member and a dated table of advisories',
   ofMember: ({ version }, { moment }, facts) => {
     // Advisories on an upgrade between two versions do not apply to a downgrade.
-    const beside = versionDirectionOf(moment, facts) === 'downgrade' ? [] : facts.versions;
-    const [worst, ...more] = version === undefined ? [] : advisoriesFor(version, beside, () => conditionsOf(facts));
+    const peerVersions = versionDirectionOf(moment, facts) === 'downgrade' ? [] : facts.versions;
+    const [worst, ...rest] =
+      version === undefined ? [] : advisoriesFor(version, peerVersions, () => conditionsOf(facts));
     if (!worst) return undefined;
     return {
       severity: worst.severity,
-      text: `runs ${version}: ${[worst, ...more].map(({ text }) => text).join('; ')}`,
+      text: `runs ${version}: ${[worst, ...rest].map(({ text }) => text).join('; ')}`,
       remedy: worst.remedy,
       source: `${worst.source} (${worst.date})`,
     };

@@ -1,15 +1,19 @@
 import { formatCount, formatDuration } from '../basics/format.ts';
-import { saidBefore } from '../basics/step.ts';
-import { caughtUpEntries, learnerWait } from '../history/learner-wait.ts';
+import { type Step, saidBefore } from '../basics/step.ts';
+import { timings } from '../basics/timings.ts';
+import { caughtUpEntries, learnerWait } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
+import { pageSpanOf } from '../history/page-span.ts';
+import { grownIn } from '../history/spell.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import { isLearner } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import type { MemberView } from '../view/view.ts';
-import { type Check, remedies, unmeasuredMembers } from './check.ts';
+import { type Check, type CheckContext, remedies, unmeasuredMembers } from './check.ts';
+import { runsElsewhere } from './other-clusters.ts';
 
 /** etcd FAQ: more voters only make writes slower. */
-const mostVoters = 7;
+const maxVoters = 7;
 
 export const evenMembersCheck: Check = {
   id: 'even-members',
@@ -17,50 +21,50 @@ export const evenMembersCheck: Check = {
   reads: 'member list',
   evaluate: ({ quorum: { voters }, clusterId }) => {
     if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
-    const two = voters === 2;
+    const hasTwo = voters === 2;
     return {
-      // An even number is normal for a moment while members are replaced, so it is only information.
-      severity: two ? 'warning' : 'info',
+      // An even number is briefly normal while a member is replaced, so it is only info.
+      severity: hasTwo ? 'warning' : 'info',
       value: voters,
       unit: 'count',
-      text: two
+      text: hasTwo
         ? '2 voters are less reliable than 1: losing either stops all writes'
         : `${voters} voters tolerate no more failures than ${voters - 1}`,
       remedy: remedies[voters > 7 ? 'too-many-members' : 'even-members'],
       source: 'etcd FAQ: why an odd number of members',
     };
   },
-  unknown: withoutMembers,
+  unknown: hasNoMembers,
 };
 
 export const tooManyMembersCheck: Check = {
   id: 'too-many-members',
   title: 'too many voters',
   reads: 'member list',
-  levels: { warning: mostVoters },
+  levels: { warning: maxVoters },
   evaluate: ({ quorum: { voters }, clusterId }, { bounds }) => {
     if (clusterId === undefined) return [];
-    const passed = exceededBound(voters, bounds);
-    if (!passed) return [];
+    const breach = exceededBound(voters, bounds);
+    if (!breach) return [];
     return {
-      ...passed,
+      ...breach,
       value: voters,
       unit: 'count',
-      text: `${voters} voters > ${passed.threshold}, which slows down every write`,
+      text: `${voters} voters > ${breach.threshold}, which slows down every write`,
       remedy: remedies['too-many-members'],
       source: 'etcd FAQ: at most seven members',
     };
   },
-  unknown: withoutMembers,
+  unknown: hasNoMembers,
 };
 
-function withoutMembers({ members }: Facts): boolean {
+function hasNoMembers({ members }: Facts): boolean {
   return members.length === 0;
 }
 
 /** K3s and RKE2 remove a learner that makes no progress for this long. */
 const stuckSeconds = 300;
-/** K3s and RKE2 promote a learner within seconds. After this long somebody has forgotten it, and counts on one voter more than there is. */
+/** K3s and RKE2 promote a learner within seconds. After this long, the operator probably assumes that it votes. */
 export const forgottenSeconds = 300;
 
 export const learnerCheck: Check = {
@@ -68,7 +72,7 @@ export const learnerCheck: Check = {
   title: 'learner',
   reads: 'Status of the member, raftIndexLag, its start time',
   ofMember: (member, context, { members }) => {
-    if (!isLearning(member)) return undefined;
+    if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
     const leader = members.find(({ role }) => role === 'leader');
     const isForgotten = learnerWait(context.moment, member.id, forgottenSeconds).seconds >= forgottenSeconds;
@@ -102,15 +106,15 @@ export const learnerStuckCheck: Check = {
   thresholdUnit: 'seconds',
   levels: { warning: stuckSeconds },
   ofMember: (member, context) => {
-    if (!isLearning(member)) return undefined;
+    if (!isRespondingLearner(member)) return undefined;
     const lag = member.readings.raftIndexLag.value ?? 0;
     const { warning = stuckSeconds, critical = warning } = context.bounds;
-    const most = Math.max(warning, critical);
-    const stuck = lag > caughtUpEntries ? secondsWithoutProgress(context.moment, member.id, most) : 0;
-    const passed = exceededBound(stuck, context.bounds);
-    if (!passed) return undefined;
+    const maxSeconds = Math.max(warning, critical);
+    const stuck = lag > caughtUpEntries ? measureStallSeconds(context.moment, member.id, maxSeconds) : 0;
+    const breach = exceededBound(stuck, context.bounds);
+    if (!breach) return undefined;
     return {
-      ...passed,
+      ...breach,
       value: stuck,
       unit: 'seconds',
       text: `learner has made no progress for ${formatDuration(stuck)} and lags by ${formatCount(lag)} entries`,
@@ -119,21 +123,94 @@ export const learnerStuckCheck: Check = {
     };
   },
   unmeasured: (facts, context) => {
-    const left = (context.bounds.warning ?? stuckSeconds) - context.moment.historySeconds();
+    const secondsLeft = (context.bounds.warning ?? stuckSeconds) - context.moment.historySeconds();
     return unmeasuredMembers(facts, ({ role, readings }) =>
-      left > 0 && role === 'learner' && (readings.raftIndexLag.value ?? 0) > caughtUpEntries ? left : undefined,
+      secondsLeft > 0 && role === 'learner' && (readings.raftIndexLag.value ?? 0) > caughtUpEntries
+        ? secondsLeft
+        : undefined,
     ).filter(({ subject }) => facts.members.some(({ id, sample }) => id === subject && isLearner(sample)));
   },
   unknown: (_, member) => member?.access === 'down',
 };
 
-/** For how many seconds the raft index of a member has not changed, up to about twice the bound. */
-function secondsWithoutProgress(moment: Moment, id: string, bound: number): number {
+/** How long a member's raft index has been unchanged, capped at about twice the threshold. */
+function measureStallSeconds(moment: Moment, id: string, threshold: number): number {
   const index = moment.member(id)?.status?.raftIndex;
-  return moment.secondsWhile((then) => {
-    const status = then.member(id)?.status;
+  return moment.secondsWhile((past) => {
+    const status = past.member(id)?.status;
     return status && status.raftIndex === index;
-  }, 2 * bound);
+  }, 2 * threshold);
 }
 
-const isLearning = ({ role, sample }: MemberView): boolean => role === 'learner' && sample.status !== undefined;
+const isRespondingLearner = ({ role, sample }: MemberView): boolean =>
+  role === 'learner' && sample.status !== undefined;
+
+export const memberUnstartedCheck: Check = {
+  id: 'member-unstarted',
+  title: 'member never started',
+  reads: 'member list',
+  forSeconds: 60,
+  ofMember: (member, { etcdctl, moment }, facts) => {
+    // cluster-mismatch reports a member that started as a separate cluster.
+    if (member.role !== 'unstarted' || runsElsewhere(facts, member)) return undefined;
+    const isRunning = isHeardByPeers(moment, member.id);
+    const isHarmless = isLearner(member.sample) || facts.quorum.canLose > 0;
+    return {
+      severity: isHarmless && isJustAdded(moment, member.id) ? 'info' : 'warning',
+      text: `was added with peer URL ${member.sample.peerUrls.join(', ')} ${isRunning ? 'and is running, but has not joined' : 'but never started'}; ${isLearner(member.sample) ? 'it blocks other learners' : 'it already counts as a voter'}`,
+      remedy: isRunning
+        ? 'Check its log, and whether large packets from the leader reach it.'
+        : buildUnstartedRemedy(facts, member, etcdctl),
+      source: 'etcd runtime reconfiguration guide',
+    };
+  },
+  unknown: (facts, member) => member !== undefined && runsElsewhere(facts, member),
+  cleared: () => 'has started or was removed',
+};
+
+/** The normal time from `member add` until etcd runs on the new host. */
+const joinSeconds = 30;
+
+/** Returns false for a member that was already in the first sample, because its age is unknown. */
+export const isJustAdded = (moment: Moment, id: string): boolean =>
+  moment.last((past) => past.sample.clusterId !== undefined && past.member(id) === undefined, joinSeconds) !==
+  undefined;
+
+/** Removal comes second, because a member that is receiving its first snapshot also looks unstarted. */
+function buildUnstartedRemedy({ members }: Facts, { id }: MemberView, etcdctl: CheckContext['etcdctl']): Step {
+  const start = 'Start etcd on that host with --initial-cluster-state existing.';
+  const leader = members.find(({ role }) => role === 'leader');
+  return leader === undefined
+    ? start
+    : saidBefore(`${start} Only if the member is not needed, remove it`, etcdctl(leader, 'member remove', id));
+}
+
+/** Whether raft messages from the member have arrived recently, which proves that its etcd is running. */
+export const isHeardByPeers = (moment: Moment, id: string): boolean =>
+  moment.sample.members.some(
+    (peer) =>
+      grownIn(pageSpanOf(moment, peer.id, timings.startSeconds), 'etcd_network_peer_received_bytes_total', {
+        From: id,
+      }) > 0,
+  );
+
+/** etcd identifies members by id, so duplicate names only confuse people and scripts. */
+export const sameNameCheck: Check = {
+  id: 'same-name',
+  title: 'duplicate member name',
+  reads: 'member list',
+  evaluate: (facts) => {
+    const groups = sharedNames(facts).map(([name, members]) => `${members.length} members are named ${name}`);
+    if (groups.length === 0) return [];
+    return {
+      severity: 'info',
+      text: groups.join(', '),
+      remedy: 'Give each member a unique --name, and restart them one at a time. Keep each --data-dir unchanged.',
+      source: 'etcd configuration: the name must be unique',
+    };
+  },
+  unknown: ({ members }) => members.length === 0,
+};
+
+export const sharedNames = ({ members }: Facts): readonly (readonly [string, readonly MemberView[]])[] =>
+  [...Map.groupBy(members, ({ sample }) => sample.name)].filter(([name, group]) => name !== '' && group.length > 1);

@@ -4,17 +4,17 @@ import type { Moment } from '../history/moment.ts';
 import type { Held, WentBack } from '../history/went-back.ts';
 import { type Check, unmeasuredWithoutApi } from './check.ts';
 
-/** The revision, the keys and the voters, held against those that were seen before. */
+/** Compares the revision, key count and voters with earlier samples. */
 export const wentBackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',
   states: ['no-tolerance', 'unhealthy'],
   reads: 'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples',
   evaluate: (_, { moment }) => {
-    const back = wentBackAt(moment);
-    if (back === undefined) return [];
-    const { severity, remedy } = kinds[back.what];
-    return { severity, text: wentBackText(back), remedy, source: "the leader's earlier responses" };
+    const rollback = wentBackAt(moment);
+    if (rollback === undefined) return [];
+    const { severity, remedy } = kinds[rollback.what];
+    return { severity, text: wentBackText(rollback), remedy, source: "the leader's earlier responses" };
   },
   unmeasured: unmeasuredWithoutApi,
   cleared: () => 'the rollback is no longer reported; whether clients were restarted is unknown',
@@ -22,22 +22,22 @@ export const wentBackCheck: Check = {
 
 export const wentBackAt = (moment: Moment): WentBack | undefined => moment.changes('wentBack').at(-1)?.value;
 
-/** "the data went back from revision 171 to 21". */
+/** "the revision dropped from 171 to 21" */
 export function wentBackText({ what, before, after }: WentBack): string {
   const { said, count } = kinds[what];
   return `${said} ${formatInteger(count(before))} to ${formatInteger(count(after))}`;
 }
 
-type Kind = {
+type RollbackKind = {
   readonly severity: Severity;
   readonly said: string;
-  readonly count: (held: Held) => number | bigint;
+  readonly count: (state: Held) => number | bigint;
   readonly remedy: string;
 };
 
-const keysOf = ({ keys = 0 }: Held): number => keys;
+const countKeys = ({ keys = 0 }: Held): number => keys;
 
-const kinds: Readonly<Record<WentBack['what'], Kind>> = {
+const kinds: Readonly<Record<WentBack['what'], RollbackKind>> = {
   revision: {
     severity: 'critical',
     said: 'the revision dropped from',
@@ -47,7 +47,7 @@ const kinds: Readonly<Record<WentBack['what'], Kind>> = {
   keys: {
     severity: 'warning',
     said: 'the key count dropped from',
-    count: keysOf,
+    count: countKeys,
     remedy: 'Restart every etcd client: their caches can hold lost data.',
   },
   voters: {
@@ -59,7 +59,7 @@ const kinds: Readonly<Record<WentBack['what'], Kind>> = {
   deleted: {
     severity: 'info',
     said: 'the key count dropped from',
-    count: keysOf,
+    count: countKeys,
     remedy: 'If this was not intended, save a snapshot now: it contains the keys until the next compaction.',
   },
 };

@@ -7,46 +7,49 @@ import type { MemberView } from '../view/view.ts';
 import { shellWord } from './command-line.ts';
 import { type CommandPlace, hostIn, portOf } from './endpoint.ts';
 
-/** A member, or an endpoint where no member list is known, with what a sentence and a command need. */
+/** A polled member, or a polled endpoint if there is no member list, with the details that advice needs. */
 export type AskedPlace = CommandPlace & {
   /** The id of the member, or the endpoint. */
   readonly id: string;
-  /** What a sentence calls it; `label` is where a command runs. */
+  /** The name in messages. `label`, in contrast, says where to run a command. */
   readonly name: string;
   readonly host: string;
   readonly port: string;
   readonly member?: MemberView | undefined;
-  /** Why its API does not answer. */
+  /** Set if the API is unreachable. */
   readonly error?: SampleError | undefined;
   readonly peerPort?: PeerPortSample | undefined;
 };
 
 export type FailedPlace = AskedPlace & { readonly error: SampleError };
 
-export const hasFailed = (place: AskedPlace): place is FailedPlace => place.error !== undefined;
+export const hasFailed = (target: AskedPlace): target is FailedPlace => target.error !== undefined;
 
-export const namesOfPlaces = (places: readonly AskedPlace[]): string => joinNames(places.map(({ name }) => name));
+export const namesOfPlaces = (targets: readonly AskedPlace[]): string => joinNames(targets.map(({ name }) => name));
 
 export const peerUrlOf = ({ sample, peerPort }: AskedPlace): string | undefined =>
   sample.peerUrls?.[0] ?? peerPort?.url;
 
 export const thisHost = 'this host';
 
-/** The members that have started. Without a member list the endpoints: a metrics page tells neither the name of its member nor its addresses. */
+/**
+ * Lists the started members. Without a member list it lists the endpoints, because a metrics page has neither the
+ * member's name nor its addresses.
+ */
 export function askedPlaces({ clusterId, members, endpoints }: Facts): AskedPlace[] {
   const started = members.filter(({ role }) => role !== 'unstarted');
-  if (started.length > 0 && (clusterId !== undefined || endpoints.length === 0)) return started.map(placeOfMember);
-  const known = endpoints.flatMap(({ peerPort }) => peerPort?.members ?? []);
-  return endpoints.map((endpoint) => placeOfEndpoint(endpoint, known));
+  if (started.length > 0 && (clusterId !== undefined || endpoints.length === 0)) return started.map(toMemberTarget);
+  const peers = endpoints.flatMap(({ peerPort }) => peerPort?.members ?? []);
+  return endpoints.map((endpoint) => toEndpointTarget(endpoint, peers));
 }
 
-function placeOfMember(member: MemberView): AskedPlace {
+function toMemberTarget(member: MemberView): AskedPlace {
   const { id, label, sample, access } = member;
   const host = hostIn(sample.peerUrls[0] ?? sample.endpoint) ?? 'HOST';
   return {
     id,
     name: label,
-    label: sample.name === '' ? labelOfHost(host) : label,
+    label: sample.name === '' ? toHostLabel(host) : label,
     host: shellWord(host),
     port: portOf(sample.endpoint || sample.clientUrls[0], 2379),
     sample,
@@ -56,13 +59,13 @@ function placeOfMember(member: MemberView): AskedPlace {
   };
 }
 
-function placeOfEndpoint({ endpoint, error, peerPort }: EndpointSample, known: readonly KnownPeer[]): AskedPlace {
+function toEndpointTarget({ endpoint, error, peerPort }: EndpointSample, peers: readonly KnownPeer[]): AskedPlace {
   const host = hostIn(endpoint) ?? endpoint;
-  const name = nameAt([endpoint, peerPort?.url], known);
+  const name = findNameByUrl([endpoint, peerPort?.url], peers);
   return {
     id: endpoint,
     name: name ?? addressIn(endpoint),
-    label: name ?? labelOfHost(host),
+    label: name ?? toHostLabel(host),
     host: shellWord(host),
     port: portOf(endpoint, 2379),
     sample: { endpoint },
@@ -71,14 +74,13 @@ function placeOfEndpoint({ endpoint, error, peerPort }: EndpointSample, known: r
   };
 }
 
-/** The name of the one member that has one of these URLs. */
-function nameAt(urls: readonly (string | undefined)[], known: readonly KnownPeer[]): string | undefined {
-  const owners = known.filter((peer) => [...peer.clientUrls, ...peer.peerUrls].some((url) => urls.includes(url)));
+/** Returns undefined unless exactly one member has one of these URLs. */
+function findNameByUrl(urls: readonly (string | undefined)[], peers: readonly KnownPeer[]): string | undefined {
+  const owners = peers.filter((peer) => [...peer.clientUrls, ...peer.peerUrls].some((url) => urls.includes(url)));
   const [name, ...others] = new Set(owners.map((peer) => peer.name));
   return others.length === 0 ? name || undefined : undefined;
 }
 
-const labelOfHost = (host: string): string => (isLoopback(host) ? thisHost : host);
+const toHostLabel = (host: string): string => (isLoopback(host) ? thisHost : host);
 
-/** Host and port of a URL. */
 export const addressIn = (url: string): string => url.replace(/^[a-z]+:\/\//i, '');

@@ -14,8 +14,8 @@ import {
   talosRecovery,
 } from './new-cluster.ts';
 
-/** Where people put them, as no distribution says. */
-const usualBackups = [
+/** Common backup directories, for distributions that define none. */
+const defaultBackupDirs = [
   ...['/var/lib/etcd-backup', '/var/lib/etcd-backups', '/var/backups'],
   ...['/backup', '/backups', '/opt/backup'],
 ];
@@ -26,20 +26,21 @@ export const showExpiry: Step = {
   command: 'openssl x509 -enddate -noout -in FILE',
 };
 
-/** The directory of the certificates inside the pod, which has them at the paths of the host. */
-const directoryOf = (ca: string | undefined, usual: string): string => ca?.slice(0, ca.lastIndexOf('/')) ?? usual;
+/** The pod mounts the certificates at the same paths as on the host. */
+const getCertDirectory = (ca: string | undefined, defaultDir: string): string =>
+  ca?.slice(0, ca.lastIndexOf('/')) ?? defaultDir;
 
-/** etcdctl in a static pod, whose image has no shell. */
-const inPod =
-  (kubectl: (found: ConnectionSettings) => string, usual: string, [ca, pair]: readonly [string, string]) =>
-  (asked: readonly Setting[], _: CommandPlace, found: ConnectionSettings): string => {
-    const directory = directoryOf(found.ca, usual);
+/** Runs etcdctl in a static pod, whose image has no shell. */
+const createPodEtcdctl =
+  (kubectl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
+  (flags: readonly Setting[], _: CommandPlace, connection: ConnectionSettings): string => {
+    const directory = getCertDirectory(connection.ca, defaultDir);
     const files = [
       ['cacert', shellWord(`${directory}/${ca}`)],
       ['cert', shellWord(`${directory}/${pair}.crt`)],
       ['key', shellWord(`${directory}/${pair}.key`)],
     ] as const;
-    return `${kubectl(found)} -n kube-system exec etcd-$(hostname) -- etcdctl ${asFlags([...files, ...asked])}`;
+    return `${kubectl(connection)} -n kube-system exec etcd-$(hostname) -- etcdctl ${asFlags([...files, ...flags])}`;
   };
 
 const kubeadm: Distribution = {
@@ -50,11 +51,10 @@ const kubeadm: Distribution = {
   certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
   bringsEtcd: true,
-  etcdctl: inPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
+  etcdctl: createPodEtcdctl(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
 };
 
-/** etcd as a service of its own. */
-const service = (name: string, unit = 'etcd'): Distribution => ({
+const createServiceProfile = (name: string, unit = 'etcd'): Distribution => ({
   name,
   logs: [{ unit }],
   state: `systemctl status ${unit}`,
@@ -62,7 +62,7 @@ const service = (name: string, unit = 'etcd'): Distribution => ({
   addsMembers: false,
 });
 
-/** Where nothing is known but that etcd runs: what shows it on any host. */
+/** The fallback for an unknown distribution. Its commands work on any host. */
 export const anyHost: Distribution = {
   name: 'etcd',
   logs: [podLogs, { unit: 'etcd' }],
@@ -73,7 +73,7 @@ export const anyHost: Distribution = {
   addsMembers: false,
 };
 
-const rancher = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution => ({
+const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution => ({
   name,
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   state: `systemctl status ${unit}`,
@@ -89,29 +89,35 @@ const rancher = (name: string, id: 'k3s' | 'rke2', unit: string): Distribution =
   bringsEtcd: true,
 });
 
-/** RKE2 keeps its programs in its own directory, which is on nobody's path. */
-const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
+/** RKE2 keeps its binaries in a directory that is not on the PATH. */
+const buildRke2Kubectl = ({ dataDir }: ConnectionSettings) =>
   `${shellWord(`${dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? '/var/lib/rancher/rke2'}/bin/kubectl`)} --kubeconfig /etc/rancher/rke2/rke2.yaml`;
 
-/** The member has the name of its node, and the name of the pod ends in it. Other names are not put into a command. */
-const nodeOf = ({ label }: CommandPlace) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
+/** The member is named after its node. A label that is not a valid node name never goes into a command. */
+const toNodeName = ({ label }: CommandPlace) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
 /** talosctl can move leadership away, but not to a chosen member, and it cannot compact. */
-function talosEtcd(member: CommandPlace, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
+function toTalosCommand(
+  member: CommandPlace,
+  command: EtcdctlCommand,
+  [id = '']: readonly string[],
+): string | undefined {
   if (command === 'member remove') return talosctl(member, `etcd remove-member ${shellWord(id)}`);
   if (command === 'move-leader') return talosctl(member, 'etcd forfeit-leadership');
   if (command === 'member promote' || command === 'member add' || command === 'member update') return undefined;
   return talosctl(member, command === 'member list' ? 'etcd members' : `etcd ${command}`);
 }
 
-/** ★ One row for each distribution. */
 export const distributions = {
   rke2: {
-    ...rancher('RKE2', 'rke2', 'rke2-server'),
-    kubectl: rke2Kubectl,
-    etcdctl: inPod(rke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
+    ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
+    kubectl: buildRke2Kubectl,
+    etcdctl: createPodEtcdctl(buildRke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', [
+      'server-ca.crt',
+      'server-client',
+    ]),
   },
-  k3s: { ...rancher('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
+  k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
   minikube: { ...kubeadm, name: 'minikube', certificates: 'Run minikube start, which renews expired certificates' },
   kind: { ...kubeadm, name: 'kind' },
@@ -133,8 +139,8 @@ export const distributions = {
       where: 'one controller at a time (a restart renews them)',
       command: 'systemctl restart k0scontroller',
     },
-    // It writes to the directory in which it is called.
-    backups: { directories: [...usualBackups, '/root'] },
+    // `k0s backup` writes to the working directory.
+    backups: { directories: [...defaultBackupDirs, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
     newCluster: k0sRecovery,
     rejoin: k0sJoin,
@@ -143,9 +149,9 @@ export const distributions = {
     kubectl: () => 'k0s kubectl',
     lacksEtcdctl: true,
   },
-  kubespray: { ...service('kubespray'), bringsEtcd: true },
-  'kubespray-events': { ...service('kubespray (events)', 'etcd-events'), bringsEtcd: true },
-  etcdadm: service('etcdadm'),
+  kubespray: { ...createServiceProfile('kubespray'), bringsEtcd: true },
+  'kubespray-events': { ...createServiceProfile('kubespray (events)', 'etcd-events'), bringsEtcd: true },
+  etcdadm: createServiceProfile('etcdadm'),
   openshift: {
     name: 'OpenShift',
     logs: [{ files: '/var/log/pods/openshift-etcd_etcd-*/etcd/*.log*' }],
@@ -155,23 +161,28 @@ export const distributions = {
       command: 'oc get clusteroperator etcd',
     },
     backups: {
-      directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...usualBackups],
+      directories: [
+        '/home/core/assets/backup',
+        '/home/core/backup',
+        '/etc/kubernetes/cluster-backup',
+        ...defaultBackupDirs,
+      ],
       elsewhere: 'OpenShift writes them to one control-plane host, possibly another one',
     },
-    snapshot: (place) => ({
-      command: `oc debug node/${nodeOf(place)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
+    snapshot: (target) => ({
+      command: `oc debug node/${toNodeName(target)} -- chroot /host /usr/local/bin/cluster-backup.sh /home/core/assets/backup`,
     }),
     newCluster: openShiftRecovery,
     addsMembers: true,
     bringsEtcd: true,
     kubectl: () => 'oc',
     uncordon: 'adm uncordon',
-    // The container has the files in its environment.
-    etcdctl: (asked, member) =>
-      `oc exec -n openshift-etcd etcd-${nodeOf(member)} -c etcdctl -- ${asked.length > 0 ? `env ${asVariables(asked)} ` : ''}etcdctl`,
+    // The container's environment already points to the TLS files.
+    etcdctl: (flags, member) =>
+      `oc exec -n openshift-etcd etcd-${toNodeName(member)} -c etcdctl -- ${flags.length > 0 ? `env ${asVariables(flags)} ` : ''}etcdctl`,
   },
   microshift: {
-    ...service('MicroShift', 'microshift-etcd.scope'),
+    ...createServiceProfile('MicroShift', 'microshift-etcd.scope'),
     bringsEtcd: true,
     certificates: 'Restart MicroShift, which renews them: systemctl restart microshift',
     kubectl: () => 'oc --kubeconfig /var/lib/microshift/resources/kubeadmin/kubeconfig',
@@ -200,22 +211,22 @@ export const distributions = {
     logs: [{ files: '/var/log/etcd.log' }],
     showsLog: 'logs etcd --tail 200',
     state: 'service etcd',
-    onNode: (place, what) => ({ command: talosctl(place, what) }),
+    onNode: (target, args) => ({ command: talosctl(target, args) }),
     shell: 'in a pod from kubectl debug -n kube-system node/NODE',
     certificates: {
       where: 'Talos renews them automatically; to force it, one node at a time',
       command: 'talosctl -n NODE reboot',
     },
     backups: { directories: [], elsewhere: 'talosctl writes them to the host where you run it' },
-    snapshot: (place) => ({ command: talosctl(place, 'etcd snapshot backup.db') }),
+    snapshot: (target) => ({ command: talosctl(target, 'etcd snapshot backup.db') }),
     newCluster: talosRecovery,
     addsMembers: true,
     bringsEtcd: true,
     lacksEtcdctl: true,
-    own: talosEtcd,
+    own: toTalosCommand,
   },
   'k8s-snap': {
-    ...service('Canonical Kubernetes', 'snap.k8s.etcd'),
+    ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
     newCluster: byItsGuide('k8sd has its own database, which lost quorum with the same nodes'),
     addsMembers: true,
     bringsEtcd: true,
@@ -223,24 +234,23 @@ export const distributions = {
     lacksEtcdctl: true,
   },
   microk8s: {
-    ...service('MicroK8s', 'snap.microk8s.daemon-etcd'),
+    ...createServiceProfile('MicroK8s', 'snap.microk8s.daemon-etcd'),
     bringsEtcd: true,
     kubectl: () => 'microk8s kubectl',
     lacksEtcdctl: true,
   },
   process: { ...anyHost, name: 'running process' },
-  systemd: service('systemd'),
-  debian: service('Debian'),
-  'red-hat': service('Red Hat'),
+  systemd: createServiceProfile('systemd'),
+  debian: createServiceProfile('Debian'),
+  'red-hat': createServiceProfile('Red Hat'),
   'config-file': { ...anyHost, name: 'etcd config file' },
   'kube-apiserver': { ...anyHost, name: 'kube-apiserver' },
 } as const satisfies Readonly<Record<string, Distribution>>;
 
 export type DistributionId = keyof typeof distributions;
 
-/** The row of a distribution; where none is known, that of any host. */
 export const distributionOf = (id: DistributionId | undefined): Distribution =>
   id === undefined ? anyHost : distributions[id];
 
 export const backupPlacesOf = (id: DistributionId | undefined): BackupPlaces =>
-  distributionOf(id).backups ?? { directories: usualBackups };
+  distributionOf(id).backups ?? { directories: defaultBackupDirs };

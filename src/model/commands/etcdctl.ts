@@ -1,33 +1,33 @@
+import type { Step } from '../basics/step.ts';
+import { leaderLast } from '../view/member-order.ts';
+import type { MemberView } from '../view/view.ts';
 import { shellWord } from './command-line.ts';
-import type { ShellProxy } from './proxy.ts';
+import { endpointOf } from './endpoint.ts';
+import { proxiedHosts, type ShellProxy } from './proxy.ts';
 
-/**
- * The settings with which etcdoc reached the cluster, for commands that a person pastes. Files have absolute paths;
- * there is never a password.
- */
+/** How etcdoc connected, for commands that the user pastes. Paths are absolute, and there is never a password. */
 export type ConnectionSettings = {
   readonly ca?: string | undefined;
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
-  /** Whether one of these three is in a form that etcdoc reads and etcdctl does not. */
+  /** Whether one of the TLS files has a format that etcdoc can read but etcdctl cannot. */
   readonly isNotForEtcdctl?: boolean | undefined;
   readonly insecureSkipVerify?: boolean | undefined;
   readonly user?: string | undefined;
-  /** The endpoints come from SRV records. etcdctl prefers these to given endpoints. */
+  /** The endpoints come from SRV records, which etcdctl prefers to explicit endpoints. */
   readonly srv?: boolean | undefined;
   /** The data directory that discovery found. */
   readonly dataDir?: string | undefined;
-  /** The endpoints that were given or found. */
+  /** The explicit or discovered endpoints. */
   readonly endpoints?: readonly string[] | undefined;
-  /** The flags with which `etcdoc env` finds the same cluster, as a person types them; none where it needs none. */
+  /** The flags, if any, that `etcdoc env` needs to find the same cluster, ready for the shell. */
   readonly envFlags?: string | undefined;
-  /** How many endpoints the shell that started etcdoc has exported; 0 unless it has all that etcdctl needs. */
+  /** The number of endpoints that the parent shell exports, or 0 if it lacks any variable that etcdctl needs. */
   readonly exportedEndpoints?: number | undefined;
-  /** The proxy of that shell. */
   readonly proxy?: ShellProxy | undefined;
 };
 
-/** ★ The commands of etcdctl that steps recommend. A test runs each of them on a real cluster. */
+/** The etcdctl commands that steps recommend. A test runs each of them on a real cluster. */
 export const etcdctlCommands = [
   'alarm disarm',
   'defrag',
@@ -42,32 +42,24 @@ export const etcdctlCommands = [
 
 export type EtcdctlCommand = (typeof etcdctlCommands)[number];
 
-/** A flag of etcdctl: its name, and its value quoted for the shell. */
+/** The value is already shell-quoted. */
 export type Setting = readonly [name: string, value: string];
 
-export const asFlags = (settings: readonly Setting[]): string =>
-  settings.map(([name, value]) => `--${name}=${value}`).join(' ');
+export const asFlags = (flags: readonly Setting[]): string =>
+  flags.map(([name, value]) => `--${name}=${value}`).join(' ');
 
-/**
- * As variables: etcdctl refuses a flag whose variable is exported, but a variable set for one command replaces the
- * exported one.
- */
-export const asVariables = (settings: readonly Setting[]): string =>
-  settings.map(([name, value]) => `${variableOf(name)}=${value}`).join(' ');
+/** etcdctl rejects a flag whose variable is exported, but a per-command variable overrides the exported one. */
+export const asVariables = (flags: readonly Setting[]): string =>
+  flags.map(([name, value]) => `${variableOf(name)}=${value}`).join(' ');
 
-/** The variable of a flag. */
 export const variableOf = (flag: string): string => `ETCDCTL_${flag.replaceAll('-', '_').toUpperCase()}`;
 
-/** Compacting or defragmenting some GiB takes longer than the default timeout of etcdctl, five seconds. */
+/** Compacting or defragmenting a few GiB takes longer than etcdctl's default timeout of five seconds. */
 export const longTimeout: Setting = ['command-timeout', '10m'];
 
-/** The latest revision, and the one up to which etcd has forgotten the older ones; undefined where not known. */
 export type Revisions = { readonly revision?: bigint | undefined; readonly compactRevision?: number | undefined };
 
-/**
- * What follows `etcdctl` to count the last thousand writes, or as many as etcd still has, and those of the next five
- * seconds, grouped by the directory of the key.
- */
+/** Builds etcdctl arguments that count writes by key prefix: up to 1,000 past revisions, plus the next five seconds. */
 export function watchWords({ revision, compactRevision = 0 }: Revisions): string {
   const from = revision === undefined ? '' : ` --rev=${Math.max(Number(revision) - 1000, compactRevision + 1, 1)}`;
   const count = `grep '^"Key"' | sed 's|/[^/]*$||' | sort | uniq -c | sort -rn | head`;
@@ -76,32 +68,74 @@ export function watchWords({ revision, compactRevision = 0 }: Revisions): string
 
 export const endpointSetting = (endpoint: string | undefined): Setting[] => (endpoint ? [['endpoints', endpoint]] : []);
 
-/** The connection settings as flags; without certificate files when no endpoint uses TLS. */
-export const connectionFlags = (reach: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
-  ...connectionValues(reach, endpoints).map(([name, value]) => [name, shellWord(value)] as const),
-  ...(reach.srv ? [['discovery-srv', ''] as const] : []),
+/** Omits the certificate files if no endpoint uses TLS. */
+export const connectionFlags = (connection: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
+  ...connectionValues(connection, endpoints).map(([name, value]) => [name, shellWord(value)] as const),
+  ...(connection.srv ? [['discovery-srv', ''] as const] : []),
 ];
 
-/** The same, not quoted for a shell, and without what only overrides variables. */
-export function connectionValues(reach: ConnectionSettings, endpoints: readonly string[]) {
-  const { ca, cert, key, insecureSkipVerify, user } = reach;
-  const secure = endpoints.length === 0 || endpoints.some((endpoint) => !endpoint.startsWith('http:'));
+/** Like `toEtcdctlFlags`, but unquoted and without the flags that only override exported variables. */
+export function connectionValues(connection: ConnectionSettings, endpoints: readonly string[]) {
+  const { ca, cert, key, insecureSkipVerify, user } = connection;
+  const usesTls = endpoints.length === 0 || endpoints.some((endpoint) => !endpoint.startsWith('http:'));
   const tls = { cacert: ca, cert, key, 'insecure-skip-tls-verify': insecureSkipVerify ? 'true' : undefined };
-  return Object.entries({ ...(secure ? tls : {}), user }).flatMap(([name, value]) =>
+  return Object.entries({ ...(usesTls ? tls : {}), user }).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
 }
 
 /**
- * The shell asks for the password, not etcdctl: etcdctl counts the time of typing as a timeout, and writes the
- * question to its output, which may go into a pipe.
+ * The shell prompts for the password, because etcdctl counts typing time toward its timeout and writes the prompt to
+ * stdout, which can be a pipe.
  */
 export const askPassword = ({ user }: ConnectionSettings): string =>
   user === undefined
     ? ''
     : `password=\${ETCDCTL_PASSWORD:-$(trap "stty echo; exit 130" INT; stty -echo; printf Password: >&2; read -r p; stty echo; printf %s "$p")}; `;
 
-export const flagsWithPassword = (reach: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
-  ...connectionFlags(reach, endpoints),
-  ...(reach.user === undefined ? [] : [['password', '"$password"'] as const]),
+export const flagsWithPassword = (connection: ConnectionSettings, endpoints: readonly string[]): Setting[] => [
+  ...connectionFlags(connection, endpoints),
+  ...(connection.user === undefined ? [] : [['password', '"$password"'] as const]),
 ];
+
+/**
+ * Builds the command that exports the ETCDCTL_* variables, or returns undefined if the shell's are already right. They
+ * must list exactly the reachable voters: etcdctl skips unlisted members, possibly the leader, and waits for every
+ * listed one. They must also bypass any proxy.
+ */
+export function exportsCommand(connection: ConnectionSettings, members: readonly MemberView[]): string | undefined {
+  const { endpoints = [], envFlags = '', exportedEndpoints = 0 } = connection;
+  const voters = leaderLast(members);
+  const hasVoters = exportedEndpoints > 0 && (voters.length === 0 || voters.length === exportedEndpoints);
+  if (hasVoters && hostsBehindProxy(connection, members).length === 0) return undefined;
+  const [reachable] = voters.flatMap((member) => endpointOf(member) ?? []);
+  const unreachable = members.flatMap((member) => (member.access === 'down' ? (endpointOf(member) ?? []) : []));
+  // If all initial endpoints are down, `etcdoc env` must start from a member that was discovered later.
+  const areAllDown = endpoints.length > 0 && endpoints.every((endpoint) => unreachable.includes(endpoint));
+  if (reachable === undefined || !areAllDown) return `eval "$(${`etcdoc env ${envFlags}`.trimEnd()})"`;
+  const settings = [...endpointSetting(shellWord(reachable)), ...connectionFlags(connection, [reachable])];
+  return `eval "$(${asVariables(settings)} etcdoc env)"`;
+}
+
+/** The hosts of reachable members that etcdctl would contact through the shell's proxy. */
+export const hostsBehindProxy = ({ proxy }: ConnectionSettings, members: readonly MemberView[]): readonly string[] =>
+  proxiedHosts(
+    proxy,
+    members.flatMap((member) => (member.sample.status === undefined ? [] : (endpointOf(member) ?? []))),
+  );
+
+/**
+ * Inserts the exports command before the first step that needs it. `at` is its index, or -1 if no step
+ * does. `isShown` filters out commands that do not fit where the steps are displayed.
+ */
+export function withExports(
+  steps: readonly Step[],
+  exports: string | undefined,
+  isShown: (command: string) => boolean = () => true,
+): { readonly steps: readonly Step[]; readonly at: number } {
+  const needsExports = (step: Step) =>
+    typeof step === 'object' && step.needsExports === true && isShown(step.short ?? '');
+  const at = exports === undefined ? -1 : steps.findIndex(needsExports);
+  if (exports === undefined || at < 0) return { steps, at };
+  return { steps: steps.toSpliced(at, 0, { command: exports, remark: 'once per shell' }), at };
+}

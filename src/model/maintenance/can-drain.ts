@@ -1,4 +1,6 @@
+import { formatDuration, namesOf } from '../basics/format.ts';
 import { rememberRecent } from '../basics/get-or-create.ts';
+import { listForms, type Message, withDetails } from '../basics/message.ts';
 import type { Step } from '../basics/step.ts';
 import { type Commands, commandsFor } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
@@ -7,7 +9,7 @@ import type { Access } from '../sample/access.ts';
 import type { Facts } from '../view/derive-view.ts';
 import { membersNamed } from '../view/member-order.ts';
 import { isVoter } from '../view/quorum.ts';
-import type { MemberView } from '../view/view.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
 import type { Blocker } from './blocker.ts';
 import { describeVotersLeft, drainBlockers } from './drain-blockers.ts';
 import { listRejoinCaveats } from './rejoin-blockers.ts';
@@ -31,18 +33,19 @@ export type Drain = {
   readonly brief: string;
   /** The remaining wait, if other voters only need more uptime. */
   readonly secondsLeft?: number | undefined;
+  /** The steps to take before stopping the member. */
   readonly first: readonly Step[];
-  /** The answer can become yes without anyone's help, so waiting is worthwhile. */
+  /** The answer can become yes without intervention, so waiting is worthwhile. */
   readonly isTransient: boolean;
 };
 
-/** Answers for every member, in the order of the view. */
-export function canDrain(facts: Facts, distribution?: DistributionId, reach?: ConnectionSettings): Drain[] {
-  const commands = commandsFor(distribution, reach, facts);
+/** Assesses every member, in the order of the view. */
+export function canDrain(facts: Facts, distribution?: DistributionId, connection?: ConnectionSettings): Drain[] {
+  const commands = commandsFor(distribution, connection, facts);
   return facts.members.map((member) => canDrainOne(facts, member, commands));
 }
 
-/** `canDrain` without a distribution. It is cached, because the headline and line 2 both need it on every frame. */
+/** `assessDrains` without a distribution. Cached, because the headline and the header need it on every frame. */
 export const listDrains: (facts: Facts) => readonly Drain[] = rememberRecent((facts: Facts) => canDrain(facts), 1);
 
 export function canDrainOne(facts: Facts, member: MemberView, commands?: Commands): Drain {
@@ -58,7 +61,7 @@ export function canDrainOne(facts: Facts, member: MemberView, commands?: Command
       ...subject,
       answer: main.answer,
       reasons: blockers
-        .filter((one) => one === main || (main.answer === 'no' && one.answer === 'no'))
+        .filter((blocker) => blocker === main || (main.answer === 'no' && blocker.answer === 'no'))
         .map(({ reason }) => reason),
       brief: main.brief ?? main.reason,
       secondsLeft:
@@ -78,11 +81,10 @@ export function canDrainOne(facts: Facts, member: MemberView, commands?: Command
 }
 
 /**
- * The exit code for the members in question: 0 yes, 1 no, 3 unknown. If the question was about all members, a leader
- * that only has to hand over counts as yes.
+ * Returns 0 for yes, 1 for no and 3 for unknown. With `isForAll`, a leader that only has to hand over counts as yes.
  */
-export function drainExitCode(drains: readonly Drain[], all: boolean): 0 | 1 | 3 {
-  if (drains.some(({ answer }) => answer === 'no' || answer === 'wait' || (answer === 'after' && !all))) return 1;
+export function drainExitCode(drains: readonly Drain[], isForAll: boolean): 0 | 1 | 3 {
+  if (drains.some(({ answer }) => answer === 'no' || answer === 'wait' || (answer === 'after' && !isForAll))) return 1;
   return drains.some(({ answer }) => answer === 'unknown') ? 3 : 0;
 }
 
@@ -96,19 +98,75 @@ export function drainsNamed(drains: readonly Drain[], name: string): Drain[] {
 function explainYes(facts: Facts, member: MemberView): string[] {
   if (member.state.kind === 'never-started') return ['it never started, so nothing depends on it'];
   if (!isVoter(member)) return ['a learner does not count toward quorum'];
-  const left = describeVotersLeft(facts, member);
-  if (isDownAlready(member)) return [`it is already down; ${left}`];
+  const remaining = describeVotersLeft(facts, member);
+  if (isDownAlready(member)) return [`it is already down; ${remaining}`];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
-  const listNames = (wanted: Access) =>
-    others.flatMap(({ access, label }) => (access === wanted ? label : [])).join(', ');
+  const listNames = (requested: Access) =>
+    others.flatMap(({ access, label }) => (access === requested ? label : [])).join(', ');
   const [withoutMetrics, withoutApi] = [listNames('api-only'), listNames('metrics-only')];
   const withoutNode = others.filter(({ sample }) => sample.nodeProblem !== undefined);
   const nodeProblem = withoutNode[0]?.sample.nodeProblem;
   return [
-    left,
+    remaining,
     nodeProblem && `a cordon of ${withoutNode.map(({ label }) => label).join(', ')} would not be seen (${nodeProblem})`,
     withoutMetrics && `the disks of ${withoutMetrics} are not verified (no metrics)`,
     withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
     ...listRejoinCaveats(facts, member),
   ].flatMap((text) => text || []);
+}
+
+/** "Safe to take down: cp-1 or cp-2. For cp-3, move the leader first." Cached, as each frame needs it repeatedly. */
+export const whoMayGo: (view: ClusterView) => Message = rememberRecent(buildSummary, 1);
+
+function buildSummary(view: ClusterView): Message {
+  const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
+  const drains = listDrains(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
+  const formatNames = (subset: readonly Drain[]) =>
+    subset.length === drains.length ? 'one member' : namesOf(subset, 'or');
+  const formatLeaderHint = (subset: readonly Drain[]) =>
+    subset.flatMap(({ leader, label }) => (leader ? ` For ${label}, move the leader first.` : [])).join('');
+  // A countdown takes priority: the only member that is safe to stop right now is the one that just restarted.
+  const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
+  const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
+  if (longest?.secondsLeft !== undefined) {
+    const time = formatDuration(longest.secondsLeft);
+    const message = buildMessage(
+      `Safe to take down ${formatNames(waiting)} in ${time}`,
+      longest.brief,
+      formatLeaderHint(waiting),
+    );
+    return addShortestForm(message, `Safe to take one down in ${time}.`);
+  }
+  const safe = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
+  const blocked = drains.find((drain) => !safe.includes(drain));
+  if (safe.length > 0 && view.members.some(({ sample }) => sample.isNodeEncrypted))
+    return buildMessage('Nodes are encrypted in etcd, so cordons are not seen');
+  if (blocked === undefined) {
+    const followers = safe.filter(({ leader }) => !leader);
+    if (followers.length === 0) return buildMessage('Not verified as safe to take a member down');
+    const summary = `Safe to take down: ${namesOf(followers, 'or')}.`;
+    return { text: summary + formatLeaderHint(safe), shorter: [summary, 'Safe to take down one follower.'] };
+  }
+  // The first samples cannot have seen a write yet, even on a busy cluster.
+  if (safe.length === 0 && blocked.answer === 'unknown' && view.historySeconds < Math.max(5, view.intervalSeconds))
+    return { text: 'Checking which member is safe to take down...', shorter: ['Checking...'] };
+  if (safe.length > 0)
+    return buildMessage(`Safe to take down only ${formatNames(safe)}`, blocked.brief, formatLeaderHint(safe));
+  // The reason is more useful than the long form of the answer.
+  if (blocked.answer === 'unknown') {
+    const { text } = buildMessage('Not verified as safe to take a member down', blocked.brief);
+    return { text, shorter: [`Do not drain yet: ${blocked.brief}.`, 'Not verified as safe to drain.'] };
+  }
+  const { text } = buildMessage('Not safe to take a member down', blocked.brief);
+  return { text, shorter: [`Not safe to drain: ${blocked.brief}.`, 'Not safe to take a member down.'] };
+}
+
+const addShortestForm = ({ text, shorter = [] }: Message, shortest: string): Message => ({
+  text,
+  shorter: [...shorter, shortest],
+});
+
+function buildMessage(answer: string, reason?: string, advice = ''): Message {
+  const forms = listForms(withDetails(answer, [reason])).map((form) => `${form}.`);
+  return { text: forms[0] + advice, shorter: forms };
 }

@@ -1,4 +1,6 @@
 import { namesOf, plural } from '../basics/format.ts';
+import type { Step } from '../basics/step.ts';
+import { listRestartRisks } from '../checks/restart-risks.ts';
 import { lacksAddress } from '../sample/access.ts';
 import { alarmName } from '../sample/alarms.ts';
 import { alarmsRefused } from '../sample/refusal.ts';
@@ -7,18 +9,17 @@ import { hasIssue } from '../view/member-state.ts';
 import { describeUnasked, isVoter, listUnaskedVoters } from '../view/quorum.ts';
 import { cordonedVoters, rebootOf, stepsOf } from '../view/reboots.ts';
 import type { MemberView } from '../view/view.ts';
-import { type Blocker, no, unknown, wait } from './blocker.ts';
 import { describeLock, grantLockPermission, isLockSpent, lockPermission } from './lock.ts';
 import { cutOffPairs, largestGroup } from './peer-links.ts';
 import {
+  findVoterProblem,
+  isDownAlready,
   isRecentlyStarted,
   recentStartsBrief,
   recentStartsText,
   secondsUntilSound,
   waitForUptime,
-} from './recent-starts.ts';
-import { findRejoinBlockers } from './rejoin-blockers.ts';
-import { findVoterProblem, isDownAlready } from './voter-problems.ts';
+} from './voter-problems.ts';
 
 /**
  * The drain gate: returns everything that forbids taking a member down, most important first. It reads facts and never
@@ -32,50 +33,54 @@ export function drainBlockers(facts: Facts, member: MemberView): readonly Blocke
     return [no('no-quorum', 'there is no quorum', 'bring voters back before any maintenance')];
   const rejoin = isDownAlready(member) ? [] : findRejoinBlockers(facts, member);
   if (!isVoter(member)) return rejoin;
-  const missingBasis = findMissingBasis(facts);
-  if (missingBasis !== undefined) return [missingBasis];
+  const prerequisiteBlocker = checkPrerequisites(facts);
+  if (prerequisiteBlocker !== undefined) return [prerequisiteBlocker];
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
-  const subject = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
+  const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
   const rules = isDownAlready(member) ? quorumRules : [...quorumRules, ...timingRules];
-  return [...rules.flatMap((rule) => rule(subject) ?? []), ...rejoin].toSorted((a, b) => rank(a) - rank(b));
+  return [...rules.flatMap((rule) => rule(context) ?? []), ...rejoin].toSorted(
+    (a, b) => rankBlocker(a) - rankBlocker(b),
+  );
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
 export function describeVotersLeft(facts: Facts, member: MemberView): string {
-  const left = facts.members.filter((other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other));
+  const remaining = facts.members.filter(
+    (other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other),
+  );
   const { voters, needed } = facts.quorum;
-  const atMost = left.some(isRecentlyStarted) ? 'at most ' : '';
-  return `${atMost}${plural(left, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
+  const atMost = remaining.some(isRecentlyStarted) ? 'at most ' : '';
+  return `${atMost}${plural(remaining, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
 }
 
-/** The member in question, the other voters, and the healthy ones among those. */
-type Subject = {
+/** The member to drain, the other voters, and the healthy subset of those voters. */
+type DrainContext = {
   readonly facts: Facts;
   readonly member: MemberView;
   readonly others: readonly MemberView[];
   readonly healthy: readonly MemberView[];
 };
 
-type Rule = (subject: Subject) => Blocker | readonly Blocker[] | undefined;
+type DrainRule = (context: DrainContext) => Blocker | readonly Blocker[] | undefined;
 
-/** ★ Rules that protect the quorum. They also apply to a member that is down, because it may only seem so from here. */
-const quorumRules: readonly Rule[] = [checkLock, checkVoterCount, checkPeerLinks, checkUnknownVoters, checkUptime];
+/** Rules that protect quorum. They also apply to a member that seems down, as it could be merely unreachable. */
+const quorumRules: readonly DrainRule[] = [checkLock, checkVoterCount, checkPeerLinks, checkUnknownVoters, checkUptime];
 
-/** ★ Rules that say that now is a bad time to lose a running member. */
-const timingRules: readonly Rule[] = [checkAlarms, checkClusterActivity, checkNodes, checkWriteEvidence];
+/** Rules that detect a bad time to stop a running member. */
+const timingRules: readonly DrainRule[] = [checkAlarms, checkClusterActivity, checkNodes, checkWriteEvidence];
 
 /** A planned reboot explains the transient problems that come with it, so it is reported before them. */
-function rank({ id, answer, isTransient }: Blocker): number {
+function rankBlocker({ id, answer, isTransient }: Blocker): number {
   if (answer === 'no') return isTransient && id !== 'lock' ? 2 : 0;
   if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
   return isTransient ? 6 : 3;
 }
 
-const waitAndAsk = 'wait until that finishes, then try again';
-const askAgain = 'try again in a few seconds';
+const waitAndRetry = 'wait until that finishes, then try again';
+const tryAgainSoon = 'try again in a few seconds';
 
 /** Without these facts none of the rules can be evaluated. */
-function findMissingBasis(facts: Facts): Blocker | undefined {
+function checkPrerequisites(facts: Facts): Blocker | undefined {
   if (facts.clusterId === undefined)
     return unknown(
       'member-list',
@@ -88,7 +93,7 @@ function findMissingBasis(facts: Facts): Blocker | undefined {
     return unknown(
       'no-leader',
       'no leader is known: an election is running, or too few voters respond',
-      askAgain,
+      tryAgainSoon,
       true,
     );
   if (facts.quorum.voters > 1) return undefined;
@@ -100,20 +105,20 @@ function findMissingBasis(facts: Facts): Blocker | undefined {
   return { ...onlyVoter, brief: 'etcd has only one voter' };
 }
 
-function checkLock({ facts, member }: Subject): Blocker | undefined {
+function checkLock({ facts, member }: DrainContext): Blocker | undefined {
   const { lock, lockProblem } = facts;
   if (lockProblem === 'denied') {
     const reason = `this user cannot read the maintenance lock, and needs ${lockPermission}`;
     return { ...unknown('lock-denied', reason, grantLockPermission), brief: 'this user cannot read the lock' };
   }
   if (lock === undefined || lock.memberId === member.id || isLockSpent(lock, facts))
-    return lockProblem && unknown('lock-unreadable', 'the maintenance lock could not be read', askAgain, true);
+    return lockProblem && unknown('lock-unreadable', 'the maintenance lock could not be read', tryAgainSoon, true);
   const { brief, reason, release } = describeLock(lock, facts);
   return { ...no('lock', reason, release, !lock.isPermanent), brief };
 }
 
-/** Voters of unknown health get the benefit of the doubt here, because `checkUnknownVoters` withholds the yes for them. */
-function checkVoterCount({ facts, member, others, healthy }: Subject): Blocker | undefined {
+/** Voters of unknown health count as healthy here, because `checkUnknownVoters` blocks on them. */
+function checkVoterCount({ facts, member, others, healthy }: DrainContext): Blocker | undefined {
   const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnaskedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
@@ -136,19 +141,19 @@ function checkVoterCount({ facts, member, others, healthy }: Subject): Blocker |
   };
 }
 
-function checkPeerLinks({ facts, member, healthy }: Subject): Blocker | undefined {
+function checkPeerLinks({ facts, member, healthy }: DrainContext): Blocker | undefined {
   // A member that has just started may still be connecting.
   const settled = healthy.filter((other) => !isRecentlyStarted(other));
   if (settled.length < facts.quorum.needed || largestGroup(settled, facts).length >= facts.quorum.needed)
     return undefined;
-  const pairs = cutOffPairs(settled, facts).map(([one, other]) => `${one.label} and ${other.label}`);
+  const pairs = cutOffPairs(settled, facts).map(([member, other]) => `${member.label} and ${other.label}`);
   const reason = `${pairs.join(', ')} cannot reach each other, so there would be no quorum without ${member.label}`;
   return no('peer-links', reason, 'fix the peer network between them');
 }
 
-function checkUnknownVoters({ facts }: Subject): readonly Blocker[] {
+function checkUnknownVoters({ facts }: DrainContext): readonly Blocker[] {
   const unreachable = facts.members.filter((voter) => isVoter(voter) && lacksAddress(voter.sample));
-  const doubtful = facts.members.filter((voter) => isVoter(voter) && voter.mayHaveDiverged);
+  const suspects = facts.members.filter((voter) => isVoter(voter) && voter.mayHaveDiverged);
   return [
     listUnaskedVoters(facts).length > 0 && unknown('unasked', describeUnasked(facts), 'remove --no-expand'),
     unreachable.length > 0 &&
@@ -157,15 +162,16 @@ function checkUnknownVoters({ facts }: Subject): readonly Blocker[] {
         `${namesOf(unreachable)} cannot be queried from here`,
         'pass one address per member with --endpoints, and try again',
       ),
-    doubtful.length > 0 && unknown('divergence', `the data of ${namesOf(doubtful)} possibly differs`, askAgain, true),
+    suspects.length > 0 &&
+      unknown('divergence', `the data of ${namesOf(suspects)} possibly differs`, tryAgainSoon, true),
   ].filter((blocker) => blocker !== false);
 }
 
-function checkUptime({ facts, healthy }: Subject): Blocker | undefined {
+function checkUptime({ facts, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
   if (healthy.length < needed || healthy.filter((other) => !isRecentlyStarted(other)).length >= needed)
     return undefined;
-  // This lists the member in question too, so that all members get the same text and reports can merge their answers.
+  // Includes the member to drain, so that all members get the same text and reports can merge them.
   const recent = facts.members.filter(
     (voter) => isVoter(voter) && isRecentlyStarted(voter) && !findVoterProblem(voter),
   );
@@ -173,30 +179,30 @@ function checkUptime({ facts, healthy }: Subject): Blocker | undefined {
   return { ...blocker, brief: recentStartsBrief(recent), secondsLeft: secondsUntilSound(healthy, needed) };
 }
 
-function checkAlarms({ facts }: Subject): readonly Blocker[] {
+function checkAlarms({ facts }: DrainContext): readonly Blocker[] {
   return [...new Set(facts.alarms.map(alarmName))].map((name) =>
     no('alarm', `alarm ${name} is active`, 'resolve the alarm (see etcdoc check), then try again'),
   );
 }
 
-function checkClusterActivity({ facts, others }: Subject): readonly Blocker[] {
+function checkClusterActivity({ facts, others }: DrainContext): readonly Blocker[] {
   const defragmenting = others.filter((other) => hasIssue(other, 'defragmenting'));
-  const hasSnapshotTransfer = facts.members.some((one) => hasIssue(one, 'snapshot-transfer'));
+  const hasSnapshotTransfer = facts.members.some((member) => hasIssue(member, 'snapshot-transfer'));
   return [
-    ...defragmenting.map(({ label }) => no('defrag', `${label} is being defragmented`, waitAndAsk, true)),
-    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', waitAndAsk, true),
-    hasSnapshotTransfer && no('snapshot', 'a snapshot is being sent to a member', waitAndAsk, true),
+    ...defragmenting.map(({ label }) => no('defrag', `${label} is being defragmented`, waitAndRetry, true)),
+    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', waitAndRetry, true),
+    hasSnapshotTransfer && no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
     facts.commitsNothingSince !== undefined &&
       no('no-commits', 'the leader is not committing writes', 'run etcdoc check', true),
   ].filter((blocker) => blocker !== false);
 }
 
-/** One node at a time: a voter whose node is cordoned or not ready may go down at any moment, however healthy it is. */
-function checkNodes({ facts, member, others }: Subject): Blocker | undefined {
+/** One node at a time: even a healthy voter can go down at any moment if its node is cordoned or not ready. */
+function checkNodes({ facts, member, others }: DrainContext): Blocker | undefined {
   const rebooting = others.find((other) => rebootOf(facts, other) !== undefined);
   if (rebooting)
     return {
-      ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndAsk),
+      ...wait('reboot', `${rebooting.label} is rebooting as planned`, waitAndRetry),
       brief: `${rebooting.label} is rebooting`,
     };
   const cordoned = cordonedVoters(facts).find(({ id }) => id !== member.id);
@@ -210,13 +216,13 @@ function checkNodes({ facts, member, others }: Subject): Blocker | undefined {
     );
   }
   const notReady = others.find(({ access, sample }) => access !== 'down' && sample.node?.ready === false);
-  if (notReady) return wait('node-not-ready', `the node of ${notReady.label} is not ready`, waitAndAsk);
+  if (notReady) return wait('node-not-ready', `the node of ${notReady.label} is not ready`, waitAndRetry);
   const isPending = others.some(({ sample }) => sample.nodePending);
-  return isPending ? unknown('nodes-pending', 'the nodes have not been read yet', askAgain, true) : undefined;
+  return isPending ? unknown('nodes-pending', 'the nodes have not been read yet', tryAgainSoon, true) : undefined;
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */
-function checkWriteEvidence({ facts, healthy }: Subject): Blocker | undefined {
+function checkWriteEvidence({ facts, healthy }: DrainContext): Blocker | undefined {
   const { needed } = facts.quorum;
   const proven = healthy.filter((other) => !other.untested && !isRecentlyStarted(other));
   const untested = healthy.filter((other) => other.untested);
@@ -229,3 +235,69 @@ function checkWriteEvidence({ facts, healthy }: Subject): Blocker | undefined {
   };
   return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
 }
+
+/** Checks whether the member would rejoin after a restart. */
+export function findRejoinBlockers(facts: Facts, member: MemberView): readonly Blocker[] {
+  const risks = listRestartRisks(member, facts);
+  const risk =
+    risks.find(({ canRejoin }) => canRejoin === 'no') ?? risks.find(({ canRejoin }) => canRejoin === 'unknown');
+  if (risk !== undefined && risk.canRejoin !== 'yes') {
+    const { id, canRejoin: answer, text, remedy } = risk;
+    const verdict = answer === 'no' ? 'could not rejoin' : 'is not verified as safe to restart';
+    return [
+      { id, answer, reason: `it ${verdict}: ${text}`, brief: `${member.label} ${verdict}`, remedy, isTransient: false },
+    ];
+  }
+  if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
+  return [unknown('peer-tls-pending', 'the peer certificates have not been read yet', tryAgainSoon, true)];
+}
+
+/** Caveats for a yes. An unread certificate does not block, because firewalls often restrict the peer port. */
+export function listRejoinCaveats(facts: Facts, member: MemberView): readonly string[] {
+  const unread = facts.members.filter(({ sample }) => sample.peerTls?.state === 'unreachable');
+  return [
+    ...listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : [])),
+    ...(unread.length > 0
+      ? [`the peer certificates of ${namesOf(unread)} are not verified (peer port unreachable)`]
+      : []),
+  ];
+}
+
+/** One reason why a member cannot be taken down now. */
+export type Blocker = {
+  /** Identifies the reason across polls, even if numbers in the text change. */
+  readonly id: string;
+  /** `wait`: other members have just started or are in maintenance. */
+  readonly answer: 'no' | 'wait' | 'unknown';
+  readonly reason: string;
+  /** The reason in a few words. */
+  readonly brief?: string | undefined;
+  readonly remedy: Step;
+  /** The blocker can clear without intervention, so waiting is worthwhile. */
+  readonly isTransient: boolean;
+  readonly secondsLeft?: number | undefined;
+};
+
+export const no = (id: string, reason: string, remedy: Step, isTransient = false): Blocker => ({
+  id,
+  answer: 'no',
+  reason,
+  remedy,
+  isTransient,
+});
+
+export const wait = (id: string, reason: string, remedy: Step): Blocker => ({
+  id,
+  answer: 'wait',
+  reason,
+  remedy,
+  isTransient: true,
+});
+
+export const unknown = (id: string, reason: string, remedy: Step, isTransient = false): Blocker => ({
+  id,
+  answer: 'unknown',
+  reason,
+  remedy,
+  isTransient,
+});

@@ -21,7 +21,7 @@ export const grantLockPermission: Step = {
   command: 'etcdctl role grant-permission ROLE readwrite etcdoc/ --prefix',
 };
 
-/** Turns a lock into one that outlives its run, because the member may now go down at any moment. */
+/** Turns a lock into one that outlives its run, because the member can now go down at any moment. */
 export function toPreparedLock(
   lock: MaintenanceLock,
   { sample: { metrics } }: MemberView,
@@ -34,8 +34,8 @@ export function toPreparedLock(
 }
 
 /**
- * Whether a lock has served its purpose although its key still exists: the member was removed, or it has restarted
- * since the yes and caught up. Without metrics a restart cannot be dated, and only the lease ends the lock.
+ * Whether a lock is obsolete although its key still exists: the member was removed, or has restarted since the approval
+ * and caught up. Without metrics the restart time is unknown, so only lease expiry releases the lock.
  */
 export function isLockSpent(lock: MaintenanceLock, facts: Facts): boolean {
   if (lock.memberId === undefined || lock.phase === 'running' || facts.clusterId === undefined) return false;
@@ -56,13 +56,13 @@ const actionNouns: Readonly<Partial<Record<ActionId, string>>> = {
   'move-leader': 'leader transfer',
 };
 
-/** Says who holds a lock, until when, and how to release it. */
+/** Describes who holds a lock, until when, and how to release it. */
 export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: string; reason: string; release: Step } {
   const { action, by, since, phase, expiresAt, isPermanent } = lock;
   const name = findLockedName(lock, facts);
-  const what =
+  const activity =
     name === undefined ? (actionNouns[action as ActionId] ?? action) : `${name} is prepared to be taken down`;
-  const brief = `${what} by ${by} since ${formatMinute(since)}`;
+  const brief = `${activity} by ${by} since ${formatMinute(since)}`;
   if (isPermanent)
     return {
       brief,
@@ -75,13 +75,13 @@ export function describeLock(lock: MaintenanceLock, facts: Facts): { brief: stri
       reason: `${brief}, until that run finishes`,
       release: `wait for it, or stop that run on ${by} to release the lock`,
     };
-  const limit =
+  const deadline =
     expiresAt === undefined
       ? `for ${formatDuration(timings.drainLockSeconds)} at most`
       : `${formatMinute(expiresAt)} at the latest`;
   return {
     brief,
-    reason: `${brief}, until it has restarted (${limit})`,
+    reason: `${brief}, until it has restarted (${deadline})`,
     release: {
       where: `if ${name} stays up, release the lock`,
       command: `etcdoc drain-ready ${shellWord(name)} --release ${facts.flags ?? ''}`.trimEnd(),

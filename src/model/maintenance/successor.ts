@@ -5,16 +5,16 @@ import { reachedBy } from './peer-links.ts';
 import { isRecentlyStarted } from './recent-starts.ts';
 import { findVoterProblem, isInStep, whyUnfit } from './voter-problems.ts';
 
-/** Picks the follower that is best suited to become the leader. Every action and every piece of advice uses this choice. */
+/** Picks the best follower to become the leader. All actions and advice use this choice. */
 export function pickSuccessor(facts: Facts): MemberView | undefined {
   const candidates = facts.members
     .filter((member) => member.role === 'follower' && whyUnfit(member) === undefined && isInStep(member))
     .map((member) => ({ member, followers: countFollowers(member, facts) }))
     .filter(({ followers }) => followers >= facts.quorum.needed);
   return candidates.toSorted(
-    ({ member: a, followers: ofA }, { member: b, followers: ofB }) =>
-      ofB - ofA ||
-      Number(mayGoDown(a)) - Number(mayGoDown(b)) ||
+    ({ member: a, followers: followersA }, { member: b, followers: followersB }) =>
+      followersB - followersA ||
+      Number(isNodeAtRisk(a)) - Number(isNodeAtRisk(b)) ||
       Number(findVoterProblem(a) !== undefined) - Number(findVoterProblem(b) !== undefined) ||
       Number(isRecentlyStarted(a)) - Number(isRecentlyStarted(b)) ||
       // The member with the least unused space is the last to need a defragmentation.
@@ -25,7 +25,7 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
 /** Returns the successor if moving the leader there would help a struggling leader. */
 export function pickHealthySuccessor(facts: Facts): MemberView | undefined {
   const successor = facts.alarms.length === 0 ? pickSuccessor(facts) : undefined;
-  return successor && !mayGoDown(successor) && findVoterProblem(successor) === undefined ? successor : undefined;
+  return successor && !isNodeAtRisk(successor) && findVoterProblem(successor) === undefined ? successor : undefined;
 }
 
 /** Counts the voters that would follow a member if it were the leader, including itself. */
@@ -34,7 +34,7 @@ export function countFollowers(member: MemberView, facts: Facts): number {
   return reachedBy(member, voters, facts).length;
 }
 
-const mayGoDown = ({ sample: { node } }: MemberView): boolean => node?.cordoned === true || node?.ready === false;
+const isNodeAtRisk = ({ sample: { node } }: MemberView): boolean => node?.cordoned === true || node?.ready === false;
 
 const measureUnusedBytes = ({ readings }: MemberView): number =>
   (readings.dbSizeBytes.value ?? 0) - (readings.dbInUseBytes.value ?? 0);

@@ -1,4 +1,4 @@
-import { formatDuration, formatValue } from '../basics/format.ts';
+import { formatDuration, formatValue, joinNames, plural } from '../basics/format.ts';
 import { timings } from '../basics/timings.ts';
 import { currentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
@@ -9,16 +9,16 @@ export type VoterProblem = {
   /** Follows the name of the voter in a sentence. */
   readonly text: string;
   readonly brief?: string | undefined;
-  /** It can end without anyone's help, so waiting is worthwhile. */
+  /** The problem can clear without intervention, so waiting is worthwhile. */
   readonly isTransient: boolean;
-  /** The voter still takes part in raft, so actions that take no member down can go on. */
+  /** The voter still takes part in raft, so actions that stop no member can proceed. */
   readonly isMinor?: boolean | undefined;
 };
 
 /** Returns what a member's state means for maintenance, or undefined if the member is healthy. */
 export function findVoterProblem(member: MemberView): VoterProblem | undefined {
   const { state, ageSeconds = Number.POSITIVE_INFINITY, sample } = member;
-  const mayComeBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
+  const isExpectedBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
   switch (state.kind) {
     case 'up':
       return undefined;
@@ -27,14 +27,14 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
     case 'starting':
       return {
         text: state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting',
-        isTransient: mayComeBack,
+        isTransient: isExpectedBack,
       };
     case 'stopping':
       return { text: 'is shutting down', isTransient: true };
     case 'hung':
-      return { text: 'is hung', isTransient: mayComeBack };
+      return { text: 'is hung', isTransient: isExpectedBack };
     case 'down':
-      return { text: 'is unreachable', isTransient: mayComeBack };
+      return { text: 'is unreachable', isTransient: isExpectedBack };
     case 'crash-looping':
       return { text: 'keeps restarting', isTransient: false };
     case 'never-started':
@@ -47,7 +47,7 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
   }
 }
 
-/** ★ What each issue means for maintenance. A full database is not an issue here, because actions are its cure. */
+/** A full database is not listed, because it must not block the actions that fix it. */
 const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterProblem | undefined>> = {
   defragmenting: () => ({ text: 'is being defragmented', isTransient: true }),
   corrupt: () => ({ text: 'has corrupt data (alarm CORRUPT)', isTransient: false }),
@@ -80,20 +80,20 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
   'api-unreachable': () => undefined,
 };
 
-/** Returns a sentence that says why a member does not take part in raft now, or undefined if it does. */
+/** Returns the reason why a member is not taking part in raft, or undefined if it is. */
 export function whyUnfit(member: MemberView): string | undefined {
   const problem = findVoterProblem(member);
   return problem === undefined || problem.isMinor ? undefined : `${member.label} ${problem.text}`;
 }
 
-/** Whether the member's process is gone or unresponsive, so that stopping its host takes nothing from the quorum. */
+/** Whether the process is gone or unresponsive, so that stopping its host does not affect quorum. */
 export const isDownAlready = (member: MemberView): boolean =>
   member.access === 'down' && ['down', 'hung', 'stopping'].includes(currentState(member).kind);
 
-/** How many entries a member whose log moves on may be behind the others and still count as in step: members are asked a moment apart. */
+/** The lag, in entries, that still counts as caught up. Members are polled at slightly different times. */
 export const inStepEntries = 1000;
 
-/** How many entries a member is behind, in what it has or in what it has applied; undefined while that is not known. */
+/** The greater of the replication lag and the apply backlog, or undefined if unknown. */
 export function entriesBehind({ readings }: MemberView): number | undefined {
   const { raftIndexLag, applyBacklog } = readings;
   if (raftIndexLag.value === undefined) return undefined;
@@ -103,7 +103,7 @@ export function entriesBehind({ readings }: MemberView): number | undefined {
 export const isInStep = (member: MemberView): boolean =>
   (entriesBehind(member) ?? Number.POSITIVE_INFINITY) <= inStepEntries;
 
-/** Whether a voter lacks entries and was not seen to take one: the next seconds tell whether its log stands still. */
+/** Whether a voter lags and has not been seen storing an entry. The next samples show whether it is stalled. */
 export const mayStandStill = ({ members }: ClusterView): boolean =>
   members.some(
     (member) =>
@@ -112,3 +112,45 @@ export const mayStandStill = ({ members }: ClusterView): boolean =>
       (member.readings.raftIndexLag.value ?? 0) > 0 &&
       !hasIssue(member, 'stalled'),
   );
+
+/** A lower bound for the uptime. Without metrics, it is how long the member has been responding. */
+const getMinUptime = ({ readings, seenSeconds = 0 }: MemberView): number => readings.uptimeSeconds.value ?? seenSeconds;
+export const isRecentlyStarted = (member: MemberView): boolean => getMinUptime(member) < timings.minVoterUptimeSeconds;
+export const tellsUptime = ({ readings }: MemberView): boolean => readings.uptimeSeconds.value !== undefined;
+
+export const waitForUptime = `wait until every other voter has been up for ${formatDuration(timings.minVoterUptimeSeconds)}`;
+
+/** "m2, m3 started 20s to 31s ago (needs 1m00s uptime)" */
+export function recentStartsText(recent: readonly MemberView[]): string {
+  const [withUptime, withoutUptime] = [recent.filter(tellsUptime), recent.filter((member) => !tellsUptime(member))];
+  return [
+    ...(withUptime.length === 0 ? [] : [`${joinLabels(withUptime)} started ${formatUptimes(withUptime)} ago`]),
+    ...(withoutUptime.length === 0
+      ? []
+      : [
+          `${joinLabels(withoutUptime)} ${plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were')} seen running for ${formatUptimes(withoutUptime)}`,
+        ]),
+  ]
+    .join(', ')
+    .concat(` (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`);
+}
+
+const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');
+
+function formatUptimes(members: readonly MemberView[]): string {
+  const seconds = members.map(getMinUptime);
+  const [min, max] = [formatDuration(Math.min(...seconds)), formatDuration(Math.max(...seconds))];
+  return min === max ? min : `${min} to ${max}`;
+}
+
+/** Seconds until `needed` of these voters have enough uptime, or undefined if they already do. */
+export function secondsUntilSound(running: readonly MemberView[], needed: number): number | undefined {
+  const uptime = running.map(getMinUptime).toSorted((a, b) => b - a)[needed - 1] ?? 0;
+  return uptime < timings.minVoterUptimeSeconds ? Math.ceil(timings.minVoterUptimeSeconds - uptime) : undefined;
+}
+
+export function recentStartsBrief(recent: readonly MemberView[]): string {
+  const names = recent.length > 2 ? `${recent.length} voters` : joinNames(recent.map(({ label }) => label));
+  if (!recent.every(tellsUptime)) return `the uptime of ${names} is unknown`;
+  return `${names} ${plural(recent, 'just restarted', 'just started')}`;
+}

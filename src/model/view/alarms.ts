@@ -7,19 +7,18 @@ import { compareVersions } from '../sample/versions.ts';
 import { compareNames } from './member-order.ts';
 import type { Alarm, ClusterView, MemberView } from './view.ts';
 
-/** An entry of Status.errors for people: "alarm NOSPACE of cp-2" instead of a decimal member id, which is shown nowhere else. */
+/** Rewrites an entry of Status.errors as "alarm NOSPACE of cp-2". etcd's decimal member id is shown nowhere else. */
 export function alarmWords(error: string, members: readonly { readonly id: string; readonly label: string }[]): string {
   const alarms = alarmsInText(error);
   if (alarms.length === 0) return error.trim();
-  const nameOf = (id: string) => (id === noMember ? '' : labelById(members, id));
-  return alarms.map((alarm) => alarmText({ ...alarm, memberName: nameOf(alarm.memberId) })).join(', ');
+  const getName = (id: string) => (id === noMember ? '' : labelById(members, id));
+  return alarms.map((alarm) => alarmText({ ...alarm, memberName: getName(alarm.memberId) })).join(', ');
 }
 
-/** "alarm NOSPACE of cp-2", or "alarm CORRUPT" where it has no member. */
+/** "alarm NOSPACE of cp-2", or "alarm CORRUPT" if the alarm has no member. */
 export const alarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
   `alarm ${alarmName(alarm)}${alarm.memberName === '' ? '' : ` of ${alarm.memberName}`}`;
 
-/** "alarm 3 is on, which is not known here". */
 export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
   `${alarmText(alarm)} is active and unknown to etcdoc`;
 
@@ -27,25 +26,25 @@ export const unknownAlarmText = (alarm: Omit<Alarm, 'memberId'>): string =>
 export const alarmsNamed = (types: readonly KnownAlarm[]): string =>
   `the ${plural(types, 'alarm')} ${types.join(' and ')}`;
 
-export const isOn = ({ alarms }: Pick<ClusterView, 'alarms'>, wanted: KnownAlarm): boolean =>
-  alarms.some(({ type }) => type === wanted);
+export const isOn = ({ alarms }: Pick<ClusterView, 'alarms'>, alarmType: KnownAlarm): boolean =>
+  alarms.some(({ type }) => type === alarmType);
 
 /**
- * Whether a member goes on refusing writes for one alarm when the other one has ended. Before 3.6 it takes them until its next start, and refuses
- * them from then on, while the others go on: then their data differs.
+ * Whether a member keeps enforcing one alarm after the other is disarmed. Before 3.6, it accepts writes until its next
+ * restart and then rejects them while its peers continue, so their data diverges.
  */
 export const keepsAlarmsApart = ({ version }: MemberView): boolean =>
   version !== undefined && compareVersions(version, '3.6.0') >= 0;
 
-/** What follows `etcdoc` to end the alarm CORRUPT of this cluster. */
+/** The etcdoc arguments that safely disarm CORRUPT on this cluster. */
 export const disarmCorruptWords = (view: Pick<ClusterView, 'alarms' | 'members'>): string =>
   isOn(view, 'NOSPACE') && !view.members.every(keepsAlarmsApart) ? 'disarm corrupt nospace' : 'disarm corrupt';
 
-/** All but NOSPACE, CORRUPT first. */
+/** CORRUPT sorts first. */
 export const otherAlarms = ({ alarms }: { readonly alarms: readonly Alarm[] }): readonly Alarm[] =>
   alarms.filter(({ type }) => type !== 'NOSPACE').toSorted((a, b) => compareNames(a.type, b.type));
 
-/** The alarms in force, by member name; those of removed members too, and those that have no member. */
+/** The active alarms, sorted by member name. Includes alarms of removed members and alarms without a member. */
 export const alarmsOf = (sample: ClusterSample): Alarm[] =>
   alarmsIn(sample)
     .map((alarm) => {

@@ -6,7 +6,7 @@ import type { ChartId } from '../basics/traits.ts';
 import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import type { Finding } from './finding.ts';
 
-/** ★ The ids of the causes. Other tools depend on them, so they never change. */
+/** External tools depend on these ids, so they never change. */
 export const causeIds = [
   'slow-disk',
   'slow-network',
@@ -62,22 +62,22 @@ export const causeIds = [
 
 export type CauseId = (typeof causeIds)[number];
 
-/** ★ Names that causes had in earlier releases. Rules, panels and scripts may still look for them. */
+/** Ids from earlier releases, which users' rules, dashboards and scripts can still refer to. */
 export const formerCauseNames: Readonly<Partial<Record<CauseId, string>>> = { restart: 'planned-restart' };
 
-/** Every name that a cause has in what others read. */
+/** Every cause id that appears in output, current or former. */
 export const causeNames: readonly string[] = [...causeIds, ...Object.values(formerCauseNames)];
 
 export type Confidence = 'high' | 'medium' | 'low';
 
-/** One of these charts, or the lines of any metric. */
+/** A predefined chart, or a line chart of any metric. */
 export type AnyChart = ChartId | AnyMetricId;
 
 /** A conclusion from several findings and readings. */
 export type Cause = {
   readonly cause: CauseId;
   readonly severity: Severity;
-  /** The severity by which it ranks. It exceeds `severity` while the main finding is worse, as during a possible restart. */
+  /** The severity for ranking. It exceeds `severity` while the main finding is worse, as in a suspected restart. */
   readonly effectiveSeverity?: Severity | undefined;
   /** The daemon waits before it sends the alerts that this cause explains. */
   readonly isInGracePeriod?: boolean | undefined;
@@ -85,41 +85,40 @@ export type Cause = {
   readonly subject: string;
   readonly subjectName: string;
   readonly confidence: Confidence;
-  /** What a person has to know first, in one sentence that names the member: "cp-3 has a slow disk." */
+  /** One sentence that names the member: "cp-3 has a slow disk." */
   readonly headline: string;
   /** The headline without its details, for narrow screens. */
   readonly brief?: string | undefined;
-  /** What still works and what is at risk; undefined where the state of the cluster says it all. */
+  /** Says what still works and what is at risk. Undefined if the cluster state makes that clear. */
   readonly effect?: string | undefined;
   /** The reasons in short sentences, the strongest first. */
   readonly why: readonly string[];
-  /** What to do now, in order. */
+  /** The immediate steps, in order. */
   readonly do: readonly Step[];
-  /** The command that gives a shell the exports for the short commands; undefined when no step has one, or the shell has them. */
+  /** The command that exports the variables that short commands need. Undefined if unnecessary. */
   readonly exports?: string | undefined;
-  /** The mistake that suggests itself: "drain or restart cp-1". */
+  /** A tempting mistake to warn against: "drain or restart cp-1". */
   readonly dont?: string | undefined;
-  /** The chart that shows it best. */
+  /** The most relevant chart. */
   readonly chart: ChartId;
-  /** The checks whose findings support it; empty when readings alone do. */
+  /** The checks whose findings support this cause. Empty if it rests on readings alone. */
   readonly because: readonly CheckId[];
-  /** The findings that it explains: those that support it, and their consequences. */
+  /** The supporting findings and their consequences. */
   readonly explains: readonly Finding[];
-  /** All reasons, with the numbers and times that support it; never empty. */
+  /** The full reasons, with values and times. Never empty. */
   readonly evidence: readonly string[];
   /** Which other cause was ruled out, and why. */
   readonly against?: string | undefined;
-  /** All that can be done, in order, the safe things first. */
+  /** All possible steps, the safe ones first. */
   readonly next: readonly Step[];
-  /** Since when it can be seen, wall ms. */
+  /** When the cause first became visible, in epoch ms. */
   readonly since?: number | undefined;
 };
 
-/** A cause in a few sentences, without the last full stop: what it is, and what still works. */
 export const causeText = ({ headline, effect }: Cause): string =>
   trimPeriod([headline, effect].filter(Boolean).join(' '));
 
-/** Whether a cause explains the finding and is at least as severe, so that the finding need not be listed on its own. */
+/** Whether a cause of at least equal severity explains the finding, which then need not be listed separately. */
 export function isExplained(finding: Finding, causes: readonly Cause[]): boolean {
   return causes.some(
     ({ explains, severity }) => explains.includes(finding) && compareSeverity(severity, finding.severity) <= 0,

@@ -7,15 +7,15 @@ import {
   componentKinds,
 } from '../sample/control-plane-sample.ts';
 
-/** An API server, or the leader of the schedulers or controller managers. Those that wait for the lead write nothing, and are not seen. */
+/** An API server, or the leading scheduler or controller manager. Standbys write nothing, so they are invisible. */
 type Component = Omit<ComponentLease, 'seconds'> & {
-  /** Whether it held its lease when that was read. */
+  /** Whether its lease was valid when it was read. */
   readonly lives: boolean;
 };
 
 export type ControlPlaneView = Omit<ControlPlaneSample, 'leases'> & { readonly components: readonly Component[] };
 
-/** Before a renewal was seen, only the clock of its host tells of it, which may be a little behind. */
+/** Until a renewal is observed, its time comes from the holder's clock, which can be slightly behind. */
 const toleranceSeconds = 5;
 
 export function controlPlaneOf({ leases, ...rest }: ControlPlaneSample): ControlPlaneView {
@@ -32,7 +32,7 @@ const titles: Readonly<Record<ComponentKind, string>> = {
   'controller-manager': 'controller manager',
 };
 
-/** A title and a sentence for each kind of program, at wall ms `at`; none where etcd has no such leases. The text is from outside. */
+/** One line per component kind as of `at` (epoch ms), or none if etcd has no such leases. The text is unsanitized. */
 export function controlPlaneLines(
   plane: ControlPlaneView | undefined,
   at: number,
@@ -40,14 +40,16 @@ export function controlPlaneLines(
   if (plane === undefined) return [];
   const { components, problem } = plane;
   const lines = componentKinds.flatMap((kind) => {
-    const texts = components.filter((one) => one.kind === kind).map((one) => componentText(one, at));
+    const texts = components
+      .filter((component) => component.kind === kind)
+      .map((component) => describeComponent(component, at));
     if (texts.length > 0) return [[titles[kind], texts.join('; ')] as const];
     return components.length === 0 || problem !== undefined ? [] : [[titles[kind], 'no lease in etcd'] as const];
   });
   return problem === undefined ? lines : [...lines, ['unknown', problem]];
 }
 
-function componentText({ kind, host, since, renewedAt, lives }: Component, at: number): string {
+function describeComponent({ kind, host, since, renewedAt, lives }: Component, at: number): string {
   const ago = `${formatDuration(Math.max(0, at - renewedAt) / 1000)} ago`;
   if (kind === 'apiserver') return lives ? `${host} is alive` : `${host} last renewed its lease ${ago}`;
   if (host === undefined) return `no leader: the lease was released ${ago}`;

@@ -28,11 +28,11 @@ import type { Alarm, ClusterView } from './view.ts';
 export type StateEvidence = {
   readonly member: MemberSample;
   readonly alarms: readonly Alarm[];
-  /** Reads a metric against the registry's limits, whatever the config file says. */
+  /** Reads a metric against the default thresholds, ignoring the config file. */
   readonly read: (metric: MetricId) => Reading;
 };
 
-/** The evidence about the cluster around it. */
+/** The evidence about the whole cluster. */
 export type StateContext = Pick<ClusterView, 'leader' | 'rtt'> & {
   readonly moment: Moment;
   readonly all: readonly StateEvidence[];
@@ -51,16 +51,16 @@ function deriveCurrentState(evidence: StateEvidence, context: StateContext): Cur
   const { member } = evidence;
   // A member that is being defragmented may not respond to Status.
   const isDefragmenting = issueRules.defragmenting(evidence, context);
-  const absence = member.status || isDefragmenting ? undefined : deriveAbsence(member, context.moment);
-  if (absence !== undefined) return absence;
+  const unavailable = member.status || isDefragmenting ? undefined : deriveUnavailableState(member, context.moment);
+  if (unavailable !== undefined) return unavailable;
   const issues = memberIssues.filter((issue) => issueRules[issue](evidence, context));
   return issues.length === 0 ? up : { kind: 'degraded', issues };
 }
 
 const up: CurrentState = { kind: 'up' };
 
-/** The state of a member that gave no Status. Undefined if its metrics show that it runs normally. */
-function deriveAbsence(member: MemberSample, moment: Moment): CurrentState | undefined {
+/** The state of a member that returned no Status. Undefined if its metrics show that it runs normally. */
+function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentState | undefined {
   if (unstarted(member)) return { kind: 'never-started' };
   if (refusesAll(member)) return { kind: 'unknown', reason: 'denied' };
   if (lacksAddress(member)) return { kind: 'unknown', reason: 'no-address' };
@@ -91,9 +91,9 @@ const isCatchingUp = (moment: Moment, { id, peerPort }: MemberSample): boolean =
   waitsForPeers(peerPort) && findLastUpOrGone(moment, id)?.member(id)?.status === undefined;
 
 const findLastUpOrGone = (moment: Moment, id: string, seconds?: number): Moment | undefined =>
-  moment.last((then) => {
-    const { status, statusError: error } = then.member(id) ?? {};
-    return status !== undefined || ((error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(then, id));
+  moment.last((past) => {
+    const { status, statusError: error } = past.member(id) ?? {};
+    return status !== undefined || ((error?.code === 'port-closed' || isHostUnreachable(error)) && !isAlive(past, id));
   }, seconds);
 
 const isAlive = (moment: Moment, id: string): boolean =>
@@ -120,7 +120,6 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
   'api-unreachable': ({ member }) => member.statusError !== undefined && !refusesStatus(member),
 };
 
-/** Whether the member is receiving or installing a snapshot from the leader. */
 export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {
   if (metrics === undefined) return undefined;
   if (total(metrics.set, 'etcd_server_snapshot_apply_in_progress_total')) return 'installing';
@@ -128,8 +127,8 @@ export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'ins
 }
 
 /**
- * A member is slow if it exceeds the critical limit, or exceeds the warning limit and takes this many times as long as
- * the fastest voter. If all voters have the same modest hardware, relying on one of them is no worse than on another.
+ * A member is slow above the critical threshold, or above the warning threshold if it also takes this many times as
+ * long as the fastest voter. If all voters have the same modest hardware, none is less reliable than another.
  */
 const slowFactor = 2;
 
@@ -146,7 +145,9 @@ function hasSlowNetwork({ member, read }: StateEvidence, { rtt }: StateContext):
   const { level } = read('peerRttP99');
   if (!isBeyondBound(level)) return false;
   const findFastest = (id: string) => Math.min(...Object.values(rtt[id] ?? {}).flatMap(({ value }) => value ?? []));
-  const own = findFastest(member.id);
+  const fastest = findFastest(member.id);
   const { warning = 0, critical = Number.POSITIVE_INFINITY } = registry.peerRttP99.levels ?? {};
-  return own > critical || (own > warning && own > slowFactor * Math.min(...Object.keys(rtt).map(findFastest)));
+  return (
+    fastest > critical || (fastest > warning && fastest > slowFactor * Math.min(...Object.keys(rtt).map(findFastest)))
+  );
 }

@@ -12,8 +12,7 @@ import { readMetric, withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricIds, registry } from '../metrics/registry.ts';
 import { silentPairs } from '../metrics/silent-links.ts';
 import type { LevelsOf } from '../metrics/thresholds.ts';
-import { accessOf, answered, isLearner, tellsNothing, unstarted } from '../sample/access.ts';
-import { labelAmong } from '../sample/labels.ts';
+import { accessOf, answered, isLearner, labelAmong, tellsNothing, unstarted } from '../sample/access.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { total } from '../sample/series-index.ts';
 import { clusterVersionOf, versionOf, versionsOf } from '../sample/versions.ts';
@@ -28,34 +27,42 @@ import type { MemberState } from './member-state.ts';
 import { describeEndedOutage, waitedForElection } from './outage.ts';
 import { quorumOf } from './quorum.ts';
 import { revisionOf, revisionPerSecond, termOf } from './revision.ts';
-import { sumTotals } from './totals.ts';
 import type { Alarm, ClusterView, Freshness, MemberView, Role } from './view.ts';
 import { writesOver, writesSeconds } from './writes.ts';
 
-/** The view without findings and what follows from them: what the checks read. */
+/** The input of the checks: the view without findings or anything derived from them. */
 export type Facts = Omit<ClusterView, 'findings' | 'causes' | 'unmeasured' | 'alerts' | 'events' | 'happenings'>;
 
-/** The facts of a moment; rates and percentiles are taken over the window before it. */
-export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: number, ownMetrics?: OwnMetrics): Facts {
+/** Rates and percentiles cover the `windowSeconds` before the moment. */
+export function deriveFacts(
+  moment: Moment,
+  getLevels: LevelsOf,
+  windowSeconds: number,
+  customMetrics?: OwnMetrics,
+): Facts {
   const { sample } = moment;
   const alarms = alarmsOf(sample);
   const leader = leadershipOf(moment);
   const contexts = sample.members.map((member) => metricContextAt(moment, member, windowSeconds));
   const rtt = Object.fromEntries(
-    contexts.filter(({ member }) => answered(member)).map((context) => [context.member.id, rttFrom(context, levelsOf)]),
+    contexts
+      .filter(({ member }) => answered(member))
+      .map((context) => [context.member.id, readPeerRtts(context, getLevels)]),
   );
-  const all = contexts.map((context) => collectEvidence(context, alarms, levelsOf, ownMetrics));
+  const allEvidence = contexts.map((context) => collectEvidence(context, alarms, getLevels, customMetrics));
   const members = sortMembers(
-    all.map((evidence) => memberViewOf(evidence, deriveMemberState(evidence, { moment, all, leader, rtt }), leader.id)),
+    allEvidence.map((evidence) =>
+      deriveMemberView(evidence, deriveMemberState(evidence, { moment, all: allEvidence, leader, rtt }), leader.id),
+    ),
   );
   return {
     at: sample.at,
     intervalSeconds: sample.intervalSeconds,
     windowSeconds,
-    ownMetrics,
+    ownMetrics: customMetrics,
     historySeconds: moment.historySeconds(windowSeconds),
     clusterId: sample.clusterId,
-    freshness: freshnessOf(moment),
+    freshness: deriveFreshness(moment),
     quorum: quorumOf(moment, members),
     leader,
     isLeaderUnstable: isLeaderUnstable(moment),
@@ -64,7 +71,7 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
     revision: revisionOf(sample),
     revisionPerSecond: revisionPerSecond(moment),
     usualWritesPerSecond: rateOverTime(moment, revisionOf)?.usual,
-    compactRevision: compactRevision(sample),
+    compactRevision: findCompactRevision(sample),
     versions: versionsOf(sample),
     clusterVersion: clusterVersionOf(sample),
     storageVersion: sample.members.find(({ status }) => status?.storageVersion)?.status?.storageVersion,
@@ -87,29 +94,29 @@ export function deriveFacts(moment: Moment, levelsOf: LevelsOf, windowSeconds: n
 }
 
 /** The metric is -1 when nothing was ever compacted. */
-function compactRevision(sample: ClusterSample): number | undefined {
-  const known = sample.members.flatMap(({ metrics }) =>
+function findCompactRevision(sample: ClusterSample): number | undefined {
+  const revisions = sample.members.flatMap(({ metrics }) =>
     metrics ? (total(metrics.set, 'etcd_debugging_mvcc_compact_revision') ?? []) : [],
   );
-  const best = Math.max(...known);
-  return best >= 0 ? best : undefined;
+  const highest = Math.max(...revisions);
+  return highest >= 0 ? highest : undefined;
 }
 
-/** Whether all members answered, some, or none for a while; those that never started do not count. */
-function freshnessOf(moment: Moment): Freshness {
+/** Members that never started do not affect freshness. */
+function deriveFreshness(moment: Moment): Freshness {
   const complete = moment.changes('allAnswered').at(-1);
   if (complete?.value) return { state: 'complete', completeAt: moment.at };
   const answered = moment.changes('anyAnswered').at(-1);
-  const stale = answered?.value === false && moment.mono - answered.mono > 2 * moment.sample.intervalSeconds * 1000;
-  return { state: stale ? 'stale' : 'partial', completeAt: complete?.previousAt };
+  const isStale = answered?.value === false && moment.mono - answered.mono > 2 * moment.sample.intervalSeconds * 1000;
+  return { state: isStale ? 'stale' : 'partial', completeAt: complete?.previousAt };
 }
 
-/** The round trips from a member to each of the others, as it measures them itself. */
-function rttFrom(context: MetricContext, levelsOf: LevelsOf): Readonly<Record<string, Reading>> {
+/** The RTT from a member to each peer, as the member itself measures it. */
+function readPeerRtts(context: MetricContext, getLevels: LevelsOf): Readonly<Record<string, Reading>> {
   const row: Record<string, Reading> = {};
   for (const { id } of context.moment.sample.members) {
     if (id === context.member.id) continue;
-    row[id] = withLevel(evaluate({ kind: 'roundTrip', to: id }, context), levelsOf('peerRttP99'));
+    row[id] = withLevel(evaluate({ kind: 'roundTrip', to: id }, context), getLevels('peerRttP99'));
   }
   return row;
 }
@@ -119,23 +126,22 @@ type MemberEvidence = StateEvidence & { readonly context: MetricContext; readonl
 function collectEvidence(
   context: MetricContext,
   alarms: readonly Alarm[],
-  levelsOf: LevelsOf,
-  ownMetrics?: OwnMetrics,
+  getLevels: LevelsOf,
+  customMetrics?: OwnMetrics,
 ): MemberEvidence {
   const { member } = context;
-  const readings = readingsOf(context, levelsOf, ownMetrics);
+  const readings = readAllMetrics(context, getLevels, customMetrics);
   const read = (metric: MetricId): Reading => {
     const { recipe, levels } = registry[metric];
-    return levelsOf(metric) === levels ? readings[metric] : readMetric(recipe, context, levels);
+    return getLevels(metric) === levels ? readings[metric] : readMetric(recipe, context, levels);
   };
   return { context, member, readings, read, alarms: alarms.filter(({ memberId }) => memberId === member.id) };
 }
 
-/** All that is shown of one member. */
-function memberViewOf(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
+function deriveMemberView(evidence: MemberEvidence, state: MemberState, leaderId: string | undefined): MemberView {
   const { context, alarms } = evidence;
   const { member, moment } = context;
-  const readings = withoutOldWrites(evidence.readings);
+  const readings = dropStaleDiskLatency(evidence.readings);
   const health = healthOf({
     member,
     readings,
@@ -148,43 +154,43 @@ function memberViewOf(evidence: MemberEvidence, state: MemberState, leaderId: st
   return {
     id: member.id,
     label: labelAmong(moment.sample.members, member),
-    role: roleOf(member, leaderId),
+    role: deriveRole(member, leaderId),
     state,
     ...health,
     access: accessOf(member),
     version: versionOf(member),
-    ageSeconds: ageSeconds(context),
-    seenSeconds: seenSeconds(context),
+    ageSeconds: measureResponseAge(context),
+    seenSeconds: measureObservedUptime(context),
     startedAt: localStartTime(member.metrics),
     restartedAt: moment.memberChanges(member.id, 'restartedAt').at(-1)?.value,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     untested: !hasStoredEntry(moment, member.id),
-    relayAgeSeconds: relayAgeSeconds(context),
+    relayAgeSeconds: measureRelayAge(context),
     readings,
     alarms,
     sample: member,
   };
 }
 
-function roleOf(member: MemberSample, leaderId: string | undefined): Role {
+function deriveRole(member: MemberSample, leaderId: string | undefined): Role {
   if (unstarted(member)) return 'unstarted';
   if (isLearner(member)) return 'learner';
   if (member.id === leaderId) return 'leader';
   return tellsNothing(member) ? 'unknown' : 'follower';
 }
 
-function relayAgeSeconds({ member: { metrics }, moment }: MetricContext): number | undefined {
+function measureRelayAge({ member: { metrics }, moment }: MetricContext): number | undefined {
   return metrics?.relay && Math.max(0, moment.secondsSince(metrics));
 }
 
-function ageSeconds({ member, moment }: MetricContext): number | undefined {
+function measureResponseAge({ member, moment }: MetricContext): number | undefined {
   if (answered(member)) return 0;
-  const lastAnswer = moment.memberChanges(member.id, 'access').at(-1)?.previousAt;
-  return lastAnswer === undefined ? undefined : Math.max(0, (moment.at - lastAnswer) / 1000);
+  const lastResponseAt = moment.memberChanges(member.id, 'access').at(-1)?.previousAt;
+  return lastResponseAt === undefined ? undefined : Math.max(0, (moment.at - lastResponseAt) / 1000);
 }
 
-/** For how long the process has surely run. A restart between two polls can only be seen by the connection, which ends with the process. */
-function seenSeconds({ member, moment }: MetricContext): number | undefined {
+/** A lower bound for the uptime. A restart between two polls shows only as a new connection. */
+function measureObservedUptime({ member, moment }: MetricContext): number | undefined {
   if (!answered(member)) return undefined;
   const changes = moment.memberChanges(member.id, 'access');
   const first = changes[changes.findLastIndex(({ value }) => value === 'down') + 1];
@@ -192,29 +198,76 @@ function seenSeconds({ member, moment }: MetricContext): number | undefined {
   return first && Math.max(0, moment.mono - Math.max(first.mono, connected)) / 1000;
 }
 
-/** How long a disk took for earlier writes says nothing of it while it is given new ones and finishes none. */
-function withoutOldWrites(readings: Readings): Readings {
+/** While a member's replication is stalled, the latency of its earlier disk writes is misleading. */
+function dropStaleDiskLatency(readings: Readings): Readings {
   if (!isBeyondBound(readings.standstillSeconds.level)) return readings;
   const none: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
   return { ...readings, walFsyncP99: none, backendCommitP99: none };
 }
 
-const planFor = rememberRecent((levelsOf: LevelsOf) =>
-  metricIds.map((metric) => ({ metric, recipe: registry[metric].recipe, levels: levelsOf(metric) })),
+const listMetricQueries = rememberRecent((getLevels: LevelsOf) =>
+  metricIds.map((metric) => ({ metric, query: registry[metric].recipe, levels: getLevels(metric) })),
 );
 
 /** Copying an object is faster than adding its properties one by one. */
 const blankReadings = Object.fromEntries(metricIds.map((metric) => [metric, { level: 'unknown' } as const]));
 
-/** All metrics of the registry and of the config file for one member. */
-function readingsOf(context: MetricContext, levelsOf: LevelsOf, ownMetrics: OwnMetrics | undefined): Readings {
+/** Reads all built-in and custom metrics of one member. */
+function readAllMetrics(context: MetricContext, getLevels: LevelsOf, customMetrics: OwnMetrics | undefined): Readings {
   const readings: Record<string, Reading> = { ...blankReadings };
-  for (const { metric, recipe, levels } of planFor(levelsOf)) readings[metric] = readMetric(recipe, context, levels);
-  for (const metric of ownMetricIds({ ownMetrics })) {
-    const reading = readMetric(metricOf({ ownMetrics }, metric).recipe, context, levelsOf(metric));
-    // A recording or the daemon of another host may have left the family out: the version of etcd need not be the reason.
+  for (const { metric, query, levels } of listMetricQueries(getLevels))
+    readings[metric] = readMetric(query, context, levels);
+  for (const metric of ownMetricIds({ ownMetrics: customMetrics })) {
+    const reading = readMetric(metricOf({ ownMetrics: customMetrics }, metric).recipe, context, getLevels(metric));
+    // A recording or a peer daemon could have dropped the family, so do not blame the etcd version.
     readings[metric] =
       reading.unknown?.reason === 'not-exposed' ? { ...reading, unknown: { reason: 'not-read' } } : reading;
   }
   return readings as Readings;
+}
+
+/** Each member counts its own share of these, so the cluster total is the sum. */
+const summedMetrics: readonly MetricId[] = [
+  'rangesPerSecond',
+  'txnsPerSecond',
+  'watchers',
+  'slowWatchers',
+  'slowApplyPerSecond',
+  'slowReadIndexPerSecond',
+  'proposalsPending',
+  'proposalsFailedPerSecond',
+  'heartbeatFailuresPerSecond',
+  'clientSentBytesPerSecond',
+  'clientReceivedBytesPerSecond',
+  'peerSentBytesPerSecond',
+  'peerReceivedBytesPerSecond',
+];
+
+/** Every member applies the same log and counts all of these, so the cluster total is the maximum. */
+const replicatedMetrics: readonly MetricId[] = [
+  'putsPerSecond',
+  'deletesPerSecond',
+  'proposalsCommittedPerSecond',
+  'proposalsAppliedPerSecond',
+  'keys',
+];
+
+/** A total is omitted if a member with metrics lacks the value, because it would be too low. */
+export function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<MetricId, number>>> {
+  const withMetrics = members.filter(({ access }) => access === 'full' || access === 'metrics-only');
+  const totals: Partial<Record<MetricId, number>> = {};
+  const add = (metrics: readonly MetricId[], aggregate: (values: readonly number[]) => number) => {
+    for (const metric of metrics) {
+      const values = withMetrics.flatMap(({ readings }) => readings[metric].value ?? []);
+      if (withMetrics.length > 0 && values.length === withMetrics.length) totals[metric] = aggregate(values);
+    }
+  };
+  // A member without metrics serves clients too, so the sum of the others would be too low.
+  if (!members.some(({ access }) => access === 'api-only'))
+    add(summedMetrics, (values) => values.reduce((sum, value) => sum + value, 0));
+  add(replicatedMetrics, (values) => Math.max(...values));
+  // The write rate also comes from Status, so it is known for members without metrics.
+  const writes = members.flatMap(({ readings }) => readings.writesPerSecond.value ?? []);
+  if (writes.length > 0) totals.writesPerSecond = Math.max(...writes);
+  return totals;
 }

@@ -4,7 +4,7 @@ import type { Unknown } from '../basics/reading.ts';
 import type { Severity } from '../basics/severity.ts';
 import type { Step } from '../basics/step.ts';
 
-/** A problem that a check has found, of one member or of the cluster. */
+/** A problem that a check has found. */
 export type Finding = {
   readonly check: CheckId;
   readonly severity: Severity;
@@ -15,9 +15,9 @@ export type Finding = {
   readonly subjectName: string;
   readonly value?: number | undefined;
   readonly threshold?: number | undefined;
-  /** Whether that bound is one of the configuration. */
+  /** Whether the threshold comes from the config file. */
   readonly isOwnLimit?: true | undefined;
-  /** Whether it is that of a sample before, as this one cannot measure it. */
+  /** Carried over from an earlier sample, because this sample cannot measure it. */
   readonly isHeld?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
   readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | undefined;
@@ -32,23 +32,23 @@ export type Finding = {
   readonly source: string;
 };
 
-/** Where a check could not be made, and why. It is never counted as passed. */
+/** A check that could not run for a subject. It never counts as passed. */
 export type UnmeasuredCheck = {
   readonly check: CheckId;
   /** Member id, or 'cluster'. */
   readonly subject: string;
   readonly subjectName: string;
-  /** Why, without the subject in front: "needs 4m12s more of history". */
+  /** The reason, without the subject's name: "needs 4m12s more of history". */
   readonly text: string;
   /** The reason as a code, if it is one of the common ones. */
   readonly reason?: Unknown['reason'] | 'no-api' | undefined;
-  /** Seconds until it can be made, where only history is missing. */
+  /** Seconds until the check can run, if it only lacks history. */
   readonly secondsLeft?: number | undefined;
 };
 
 /** A finding over time. When it returns soon after it cleared, it is still the same alert. */
 export type Alert = {
-  /** Check and subject, which identify it over time. */
+  /** The check id and subject, which identify the alert over time. */
   readonly key: string;
   readonly check: CheckId;
   readonly subject: string;
@@ -56,22 +56,22 @@ export type Alert = {
   /** The worst severity it has reached. */
   readonly severity: Severity;
   readonly raisedAt: number;
-  /** Whether it may have begun before etcdoc looked: then it has lasted at least since `raisedAt`. */
+  /** Whether the problem could predate monitoring, in which case its duration is a lower bound. */
   readonly wasFound?: boolean | undefined;
   /** When its finding was last measured. */
   readonly foundAt?: number | undefined;
   /** How long its finding had to last before it became an alert. */
   readonly forSeconds?: number | undefined;
   readonly clearedAt?: number | undefined;
-  /** When its finding disappeared, while the alert waits for its end. */
+  /** When the finding disappeared. Set while the alert waits to clear. */
   readonly goneAt?: number | undefined;
-  /** It ended because its member is no member any more. */
+  /** The alert cleared because its member was removed. */
   readonly hasLeft?: boolean | undefined;
-  /** How often it came back within the merge time. */
+  /** How often the finding returned within the merge window. */
   readonly flaps: number;
   readonly min?: number | undefined;
   readonly max?: number | undefined;
-  /** Its last finding. */
+  /** The most recent finding. */
   readonly finding: Finding;
 };
 
@@ -87,13 +87,13 @@ export type EventEntry = {
   readonly shorter?: readonly string[] | undefined;
   /** The cause of an alert when it was raised, in a few words. */
   readonly cause?: string | undefined;
-  /** The key of the alert that the line is about, if any: the screen shows its duration and values. */
+  /** The related alert, whose duration and values the screen shows. */
   readonly alertKey?: string | undefined;
-  /** What kind of change it tells, where it may be a part of something larger. */
+  /** The kind of change, if the event can be part of a larger timeline entry. */
   readonly about?: 'start' | 'membership' | 'restart' | 'leader' | 'node' | 'notice' | undefined;
-  /** The step in the maintenance of the member's node that the line is about, if any. */
+  /** The related step in the maintenance of the member's node. */
   readonly step?: NodeStep | undefined;
-  /** The change to nodes that have no member. */
+  /** A change to nodes that run no member. */
   readonly nodeChange?: 'cordoned' | 'uncordoned' | 'deleted' | undefined;
 };
 

@@ -2,29 +2,29 @@ import type { Severity } from '../basics/severity.ts';
 import type { CauseId } from './cause.ts';
 import type { EventEntry } from './finding.ts';
 
-/** One thing that happened, as a person would tell it: many events, one line. */
+/** A group of related events, such as one reboot, shown as one line. */
 export type Happening = {
-  /** The same in every view that has it. A later view lacks it when it has turned out to be a part of another one. */
+  /** Stable across views. The entry disappears from later views if it turns out to be part of another. */
   readonly id: string;
-  /** `maintenance`: of the node of a member. `load`: a drain, a rollout, a burst. `trouble`: a cause or an alert. `note`: all else. */
+  /** `load` is a drain, rollout or burst. `trouble` is a cause or an alert. `note` is anything else. */
   readonly kind: 'maintenance' | 'load' | 'trouble' | 'mark' | 'note';
-  /** Wall ms. What takes no time ends when it begins; what still goes on has no end. */
+  /** Epoch ms. `endedAt` equals this for an instantaneous entry, and is undefined for an ongoing one. */
   readonly at: number;
-  /** Whether it may have begun before etcdoc looked. */
+  /** Whether the entry could have begun before monitoring did. */
   readonly wasFound?: boolean | undefined;
   readonly endedAt?: number | undefined;
-  /** The worst that it has reached. */
+  /** The worst severity so far. */
   readonly severity: Severity;
-  /** What it was and what it meant: "cp-2 rebooted as planned: away 50s, writes went on". */
+  /** Describes the event and its impact. */
   readonly text: string;
   /** Forms between `text` and `short`, longest first. */
   readonly shorter?: readonly string[] | undefined;
-  /** The cause that it is named after. */
+  /** The cause that the entry is named after. */
   readonly cause?: CauseId | undefined;
-  /** For little room: "cp-2 rebooted as planned". */
+  /** For narrow screens: "cp-2 rebooted as planned". */
   readonly short: string;
-  /** The keys of the alerts in force that it stands for. */
+  /** The keys of the active alerts that this entry represents. */
   readonly alertKeys?: readonly string[] | undefined;
-  /** Oldest first; of more than a hundred the first and the last fifty. */
+  /** Oldest first. Beyond 100 events, only the first and last 50 are retained. */
   readonly events: readonly EventEntry[];
 };

@@ -12,7 +12,6 @@ import { currentState, hasIssue, type MemberState, type StartPhase } from './mem
 import { neverSawLeader, waitsForPeers } from './starting.ts';
 import type { Alarm, HealthWord, MemberView } from './view.ts';
 
-/** What a member's health is judged by. */
 type HealthFacts = {
   readonly member: MemberSample;
   readonly readings: Readings;
@@ -20,27 +19,27 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
-  /** Whether the findings of a check may come from an outage that has ended, which says nothing of the present. */
+  /** Whether checks with these tags could still be reporting an outage that has ended. */
   readonly isPast: (tags: readonly CheckTag[]) => boolean;
-  /** Whether any endpoint answers the API. When none does, that is a finding about the cluster, not about each member. */
+  /** Whether any endpoint's API responds. If none does, that is one cluster finding rather than one per member. */
   readonly apiAnswers: boolean;
 };
 
-/** One state of a member: the word of the HEALTH column, how bad it is, and a sentence on what is wrong and what would mend it. */
-type State = {
+/** One value of the HEALTH column. */
+type HealthRule = {
   readonly word: HealthWord;
   readonly level: Level;
   readonly holds: (facts: HealthFacts) => boolean;
-  /** Without it, the sentence says which part of the member did not answer. */
+  /** Describes the problem and its fix. Defaults to `describeMissingAccess`. */
   readonly text?: (member: MemberSample, facts: HealthFacts) => string | undefined;
 };
 
-/** ★ The states of a member in the order in which they are looked for: the first one that holds is shown. */
-const states: readonly State[] = [
+/** The first matching rule wins. */
+const healthRules: readonly HealthRule[] = [
   {
     word: 'UNSTARTED',
     level: 'warning',
-    holds: isIn('never-started'),
+    holds: isInState('never-started'),
     text: () => 'was added but never started; start etcd with this peer URL, or remove the member',
   },
   {
@@ -49,10 +48,10 @@ const states: readonly State[] = [
     holds: (facts) => hasIssue(facts, 'defragmenting'),
     text: () => 'is being defragmented; its clients are blocked until it finishes',
   },
-  { word: 'UNKNOWN', level: 'unknown', holds: isIn('unknown'), text: describeAbsence },
-  { word: 'STARTING', level: 'critical', holds: isIn('starting'), text: describeAbsence },
-  { word: 'HUNG', level: 'critical', holds: isIn('hung'), text: describeAbsence },
-  { word: 'DOWN', level: 'critical', holds: isIn('down', 'stopping'), text: describeAbsence },
+  { word: 'UNKNOWN', level: 'unknown', holds: isInState('unknown'), text: describeUnavailable },
+  { word: 'STARTING', level: 'critical', holds: isInState('starting'), text: describeUnavailable },
+  { word: 'HUNG', level: 'critical', holds: isInState('hung'), text: describeUnavailable },
+  { word: 'DOWN', level: 'critical', holds: isInState('down', 'stopping'), text: describeUnavailable },
   {
     word: 'CORRUPT',
     level: 'critical',
@@ -84,14 +83,14 @@ const states: readonly State[] = [
     holds: (facts) => hasIssue(facts, 'stalled'),
     text: () => 'its replication is stalled, so it does not count toward quorum',
   },
-  { word: 'SLOW', level: 'warning', holds: isAnyBeyondBound('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
-  { word: 'LAG', level: 'warning', holds: isAnyBeyondBound('raftIndexLag', 'applyBacklog') },
+  { word: 'SLOW', level: 'warning', holds: isAnyBreached('walFsyncP99', 'backendCommitP99', 'peerRttP99') },
+  { word: 'LAG', level: 'warning', holds: isAnyBreached('raftIndexLag', 'applyBacklog') },
   {
     word: 'WARN',
     level: 'warning',
     holds: (facts) => facts.apiAnswers && hasIssue(facts, 'api-unreachable'),
   },
-  { word: 'WARN', level: 'warning', holds: (facts) => levelsOf(facts).some(isBeyondBound) },
+  { word: 'WARN', level: 'warning', holds: (facts) => listLevels(facts).some(isBeyondBound) },
   { word: 'UNKNOWN', level: 'unknown', holds: ({ member }) => refusesStatus(member) },
   { word: 'NOMETRICS', level: 'unknown', holds: ({ member }) => accessOf(member) === 'api-only' },
   {
@@ -101,23 +100,23 @@ const states: readonly State[] = [
   },
 ];
 
-/** The state of a member. Its level is that of the state, or critical when any reading is. */
+/** The level is that of the matching rule, raised to critical if any reading is critical. */
 export function healthOf(facts: HealthFacts): Pick<MemberView, 'health' | 'level' | 'trouble'> {
   const { member } = facts;
-  const state = states.find(({ holds }) => holds(facts));
-  const trouble = state?.text?.(member, facts) ?? missingPart(member);
-  if (!state) return { health: 'ok', level: 'ok', trouble };
-  const critical = levelsOf(facts).includes('critical');
-  return { health: state.word, level: critical ? 'critical' : state.level, trouble };
+  const rule = healthRules.find(({ holds }) => holds(facts));
+  const problem = rule?.text?.(member, facts) ?? describeMissingAccess(member);
+  if (!rule) return { health: 'ok', level: 'ok', trouble: problem };
+  const isCritical = listLevels(facts).includes('critical');
+  return { health: rule.word, level: isCritical ? 'critical' : rule.level, trouble: problem };
 }
 
-function isIn(...kinds: readonly MemberState['kind'][]) {
+function isInState(...kinds: readonly MemberState['kind'][]) {
   return (facts: HealthFacts) => kinds.includes(currentState(facts).kind);
 }
 
-function describeAbsence(member: MemberSample, facts: HealthFacts): string | undefined {
+function describeUnavailable(member: MemberSample, facts: HealthFacts): string | undefined {
   const state = currentState(facts);
-  const error = textOf(member.statusError);
+  const error = formatError(member.statusError);
   if (state.kind === 'starting') return describeStart(member, state.phase);
   if (state.kind === 'stopping')
     return 'is shutting down: its client port is closed, but its process has not exited yet';
@@ -131,46 +130,46 @@ function describeStart(member: MemberSample, phase: StartPhase): string {
   if (phase === 'joining') return 'was just added and does not serve clients yet';
   if (phase === 'catching-up') return 'is connected to its peers, but does not serve clients yet';
   if (phase === 'loading') return 'is starting and does not serve clients yet';
-  const sign =
+  const evidence =
     !waitsForPeers(member.peerPort) && neverSawLeader(member)
       ? 'it serves metrics and has seen no leader yet'
       : 'its peer port responds, but its client port does not yet';
-  return `is waiting for its peers: ${sign}`;
+  return `is waiting for its peers: ${evidence}`;
 }
 
-function isAnyBeyondBound(...metrics: readonly MetricId[]) {
-  return (facts: HealthFacts) => metrics.some((metric) => isBeyondBound(levelOf(facts, metric)));
+function isAnyBreached(...metrics: readonly MetricId[]) {
+  return (facts: HealthFacts) => metrics.some((metric) => isBeyondBound(getLevel(facts, metric)));
 }
 
-const levelsOf = (facts: HealthFacts): readonly Level[] =>
-  (Object.keys(facts.readings) as AnyMetricId[]).map((metric) => levelOf(facts, metric));
+const listLevels = (facts: HealthFacts): readonly Level[] =>
+  (Object.keys(facts.readings) as AnyMetricId[]).map((metric) => getLevel(facts, metric));
 
-function levelOf(facts: HealthFacts, metric: AnyMetricId): Level {
+function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = readingOf(facts, metric);
   const tags = isBeyondBound(level) && isInRegistry(metric) ? registry[metric].check?.tags : undefined;
   return tags !== undefined && facts.isPast(tags) ? 'ok' : level;
 }
 
-/** What it may mean that a member does not answer in time. The error comes last, because a narrow screen cuts the end. */
+/** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */
 export function whyHung(member: MemberSample): string {
   const meaning = member.metrics
     ? 'it still serves metrics, so it is overloaded or waiting for its disk'
     : 'its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk';
-  return `${meaning} (${textOf(member.statusError)})`;
+  return `${meaning} (${formatError(member.statusError)})`;
 }
 
-/** Which part of a member did not answer, and what would fill the gap. */
-function missingPart(member: MemberSample): string | undefined {
+/** Describes whether the API or the metrics are unavailable, and how to fix that. */
+function describeMissingAccess(member: MemberSample): string | undefined {
   const access = accessOf(member);
   if (refusesStatus(member) && member.statusError) {
     const { why } = refusalOf(member.statusError);
     return tellsNothing(member) ? why : `only metrics are available: ${why}`;
   }
   if (access === 'metrics-only' && member.statusError === undefined) return 'only its metrics are queried';
-  if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${textOf(member.statusError)}`;
+  if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${formatError(member.statusError)}`;
   if (access !== 'api-only') return undefined;
   if (metricsNotAsked(member)) return 'its metrics were not queried';
-  return `no metrics (${textOf(member.metricsError)}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
+  return `no metrics (${formatError(member.metricsError)}), so disk latency, RTT and rates are unknown; set --listen-metrics-urls (etcd-expose-metrics: true on RKE2 and K3s), or run etcdoc serve on its host`;
 }
 
-const textOf = (error: SampleError | undefined): string => error?.text ?? unknownReasons['not-asked'].text;
+const formatError = (error: SampleError | undefined): string => error?.text ?? unknownReasons['not-asked'].text;

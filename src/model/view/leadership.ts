@@ -1,15 +1,20 @@
+import { getOrCreate, rememberRecent } from '../basics/get-or-create.ts';
+import { secondsSinceRestart } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import type { Change } from '../history/value-changes.ts';
+import { evaluate } from '../metrics/evaluate-recipe.ts';
+import { metricContextAt } from '../metrics/evaluation.ts';
+import type { Recipe } from '../metrics/recipe.ts';
 import { lacksAddress, votersOf } from '../sample/access.ts';
 import type { ReportedLeader } from '../sample/reported-leader.ts';
+import { termOf } from './revision.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 
-const hour = 3_600_000;
+const hourMs = 3_600_000;
 
-/** From when on a member led. */
+/** The point at which a member became the leader. */
 type KnownLeader = Change<Extract<ReportedLeader, { state: 'leader' }>>;
 
-/** Who leads and since when, who led before, and how often the leader changed, as far as the history shows it. */
 export function leadershipOf(moment: Moment): Leadership {
   const { at: now, oldest } = moment;
   const changes = moment.changes('leader');
@@ -20,29 +25,29 @@ export function leadershipOf(moment: Moment): Leadership {
   return {
     id: leader?.id,
     name: leader?.name,
-    since: leader && (last?.to ?? knownLeaders(changes)[0])?.at,
-    changes: elections.filter(({ to }) => to.at > now - hour).length,
-    changesSeconds: Math.max(0, Math.min(hour, now - oldest.at) / 1000),
+    since: leader && (last?.to ?? listKnownLeaders(changes)[0])?.at,
+    changes: elections.filter(({ to }) => to.at > now - hourMs).length,
+    changesSeconds: Math.max(0, Math.min(hourMs, now - oldest.at) / 1000),
     last: last && { from: last.from.value.name, to: last.to.value.name },
-    spans: spansOf(changes, oldest.at, now),
+    spans: toLeaderSpans(changes, oldest.at, now),
   };
 }
 
-/** The elections after the first leader that was seen, oldest first. The same leader with a new term counts too. */
+/** The elections after the first observed leader, oldest first. Includes re-elections of the same leader. */
 export function leaderChanges(changes: readonly Change<ReportedLeader>[]): LeaderChange[] {
-  const leaders = knownLeaders(changes);
-  return leaders.slice(1).flatMap((to, at) => {
-    const from = leaders[at];
+  const leaders = listKnownLeaders(changes);
+  return leaders.slice(1).flatMap((to, index) => {
+    const from = leaders[index];
     if (from === undefined) return [];
-    const isElectedAgain = termRose(from, to) && !hasTermOf(leaders[at - 1], from);
+    const isElectedAgain = hasTermIncreased(from, to) && !hasFormerTerm(leaders[index - 1], from);
     return from.value.id !== to.value.id || isElectedAgain ? [{ from, to }] : [];
   });
 }
 
-/** A leader that is stopped hands over shortly before, and one that fails is replaced shortly after: a change within this time is no sign of instability. */
+/** A leader change this close to the old leader's downtime is a handover or failover, not instability. */
 const downtimeMs = 60_000;
 
-/** Whether a change of leader came from downtime: of the former leader, or of so many voters that there was no quorum. */
+/** Whether a leader change was caused by downtime of the former leader or by a loss of quorum. */
 export function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
   const voters = before && votersOf(before.sample);
@@ -50,33 +55,79 @@ export function followsDowntime(moment: Moment, { from, to }: LeaderChange): boo
   const former = moment.earlier(to.sampleNumber)?.member(from.value.id);
   if (former && lacksAddress(former)) return false;
   const changes = moment.memberChanges(from.value.id, 'access');
-  return changes.some(({ value, mono }, at) => {
-    const until = changes[at + 1]?.mono ?? Number.POSITIVE_INFINITY;
+  return changes.some(({ value, mono }, index) => {
+    const until = changes[index + 1]?.mono ?? Number.POSITIVE_INFINITY;
     return value === 'down' && mono <= to.mono + downtimeMs && until >= to.mono - downtimeMs;
   });
 }
 
 type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
 
-function knownLeaders(changes: readonly Change<ReportedLeader>[]): KnownLeader[] {
+function listKnownLeaders(changes: readonly Change<ReportedLeader>[]): KnownLeader[] {
   return changes.filter((change): change is KnownLeader => change.value.state === 'leader');
 }
 
-function termRose(from: KnownLeader, to: KnownLeader): boolean {
+function hasTermIncreased(from: KnownLeader, to: KnownLeader): boolean {
   return from.value.term !== undefined && to.value.term !== undefined && to.value.term > from.value.term;
 }
 
-/** Status can name a new leader before its term. No term has two leaders: the next rise then belongs to the same election. */
-function hasTermOf(former: KnownLeader | undefined, { value }: KnownLeader): boolean {
+/** Status can report a new leader with the old term. The next term increase then belongs to the same election. */
+function hasFormerTerm(former: KnownLeader | undefined, { value }: KnownLeader): boolean {
   return former !== undefined && former.value.id !== value.id && former.value.term === value.term;
 }
 
-/** While no member could be asked, there is no span. */
-function spansOf(changes: readonly Change<ReportedLeader>[], oldestAt: number, now: number): LeaderSpan[] {
-  return changes.flatMap((change, at) => {
-    const toAt = changes[at + 1]?.at ?? now;
+/** Periods in which no member was reachable have no span. */
+function toLeaderSpans(changes: readonly Change<ReportedLeader>[], oldestAt: number, now: number): LeaderSpan[] {
+  return changes.flatMap((change, index) => {
+    const toAt = changes[index + 1]?.at ?? now;
     if (change.value.state === 'unknown' || toAt < oldestAt) return [];
     const { state, ...leader } = change.value;
     return [{ fromAt: Math.max(oldestAt, change.at), toAt, ...(state === 'leader' ? leader : {}) }];
   });
 }
+
+/** From etcdHighNumberOfLeaderChanges in the etcd mixin. */
+export const leaderChangeLimit = { count: 4, seconds: 900 } as const;
+
+export const leaderChangeFamily = 'etcd_server_leader_changes_seen_total';
+
+export const isLeaderUnstable = (moment: Moment): boolean =>
+  countLeaderChanges(moment, leaderChangeLimit.seconds) >= leaderChangeLimit.count &&
+  measureStableSeconds(moment) === undefined;
+
+/**
+ * Returns the greater of the observed changes and the members' counters. A change does not count if the old leader went
+ * down, as in planned maintenance. Restarted members are ignored, because they count their start as a change.
+ */
+export function countLeaderChanges(moment: Moment, seconds: number): number {
+  return getOrCreate(cachedCounts(moment), seconds, () => {
+    const observed = listObservedChanges(moment, seconds);
+    const forced = observed.filter((change) => followsDowntime(moment, change)).length;
+    const term = termOf(moment.sample);
+    // A member also counts a change when it alone loses the leader and finds it again, in the same term.
+    if (term !== undefined && term === termOf(moment.since(seconds).sample)) return observed.length - forced;
+    const query: Recipe = { kind: 'increase', family: leaderChangeFamily, window: { exactly: seconds } };
+    const counted = moment.sample.members
+      .filter(({ id }) => secondsSinceRestart(moment, id) >= seconds)
+      .map((member) => Math.round(evaluate(query, metricContextAt(moment, member, seconds)).value ?? 0));
+    return Math.max(observed.length, ...counted) - forced;
+  });
+}
+
+const cachedCounts = rememberRecent<Moment, Map<number, number>>(() => new Map());
+
+/** Leadership is stable again after a pause of `factor` times the mean interval between changes. */
+const stablePause = { factor: 3, minSeconds: 60 };
+
+/** Seconds since the last of several leader changes, or undefined until leadership is stable again. */
+export function measureStableSeconds(moment: Moment): number | undefined {
+  const times = listObservedChanges(moment, leaderChangeLimit.seconds).map(({ to }) => to.at);
+  const [first, last] = [times[0], times.at(-1)];
+  if (first === undefined || last === undefined || times.length < 2) return undefined;
+  const meanInterval = (last - first) / (times.length - 1) / 1000;
+  const pause = Math.max(stablePause.minSeconds, stablePause.factor * meanInterval);
+  return countLeaderChanges(moment, pause) === 0 ? (moment.at - last) / 1000 : undefined;
+}
+
+const listObservedChanges = (moment: Moment, seconds: number) =>
+  leaderChanges(moment.changes('leader')).filter(({ to }) => to.at > moment.at - seconds * 1000);

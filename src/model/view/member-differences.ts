@@ -25,10 +25,10 @@ export function findDifferences(
   if (member.version && version && moreVersions.length === 0 && version !== member.version)
     differences.push({ kind: 'version', text: `version ${member.version} (other members: ${version})` });
   for (const metric of withLoad ? comparedMetrics : sizeMetrics) {
-    const usual = findOutlierBaseline(member, others, metric);
-    if (usual === undefined) continue;
+    const baseline = findOutlierBaseline(member, others, metric);
+    if (baseline === undefined) continue;
     const { title, unit } = registry[metric];
-    const text = `${title} ${formatValue(member.readings[metric].value ?? 0, unit)} (other members: ${formatValue(usual, unit)} at most)`;
+    const text = `${title} ${formatValue(member.readings[metric].value ?? 0, unit)} (other members: ${formatValue(baseline, unit)} at most)`;
     differences.push({ kind: sizeMetrics.includes(metric) ? 'size' : 'load', metric, text });
   }
   return differences;
@@ -66,15 +66,18 @@ export function findOutlierBaseline(
 
 /** Flags change between minor releases, so only members of the same version are compared. */
 function compareFlags({ sample, version }: MemberView, others: readonly MemberView[]): Difference[] {
-  const own = sample.flags?.tuning;
-  const lists = others.map((other) => (other.version === version ? other.sample.flags?.tuning : undefined));
-  const [first] = lists;
-  if (own === undefined || first === undefined || lists.includes(undefined)) return [];
-  const odd = [...own.filter((flag) => !first.includes(flag)), ...first.filter((flag) => !own.includes(flag))];
-  return [...new Set(odd.map((flag) => flag.split('=')[0]))].flatMap((name) => {
+  const memberFlags = sample.flags?.tuning;
+  const peerFlags = others.map((other) => (other.version === version ? other.sample.flags?.tuning : undefined));
+  const [first] = peerFlags;
+  if (memberFlags === undefined || first === undefined || peerFlags.includes(undefined)) return [];
+  const differing = [
+    ...memberFlags.filter((flag) => !first.includes(flag)),
+    ...first.filter((flag) => !memberFlags.includes(flag)),
+  ];
+  return [...new Set(differing.map((flag) => flag.split('=')[0]))].flatMap((name) => {
     const read = (flags: readonly string[] = []) =>
       flags.find((flag) => flag.startsWith(`${name}=`))?.split('=')[1] ?? 'not on the command line';
-    if (lists.some((flags) => read(flags) !== read(first))) return [];
-    return { kind: 'setting', text: `--${name} is ${read(own)} (other members: ${read(first)})` };
+    if (peerFlags.some((flags) => read(flags) !== read(first))) return [];
+    return { kind: 'setting', text: `--${name} is ${read(memberFlags)} (other members: ${read(first)})` };
   });
 }

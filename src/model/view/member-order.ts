@@ -1,12 +1,12 @@
-import { nodeNamesOf } from '../sample/member-node.ts';
-import type { MemberView } from './view.ts';
+import { nodeNamesOf } from '../sample/control-plane-sample.ts';
+import type { ClusterView, MemberView } from './view.ts';
 
-const names = new Intl.Collator('en', { numeric: true });
+const collator = new Intl.Collator('en', { numeric: true });
 
-/** For sorting names: cp-2 comes before cp-10. */
-export const compareNames = (left: string, right: string): number => names.compare(left, right);
+/** Natural order: cp-2 comes before cp-10. */
+export const compareNames = (left: string, right: string): number => collator.compare(left, right);
 
-/** The members in the order of all tables and charts: by name, those without a name last, equal names by id. */
+/** The order of all tables and charts: by name, then by id, with unnamed members last. */
 export function sortMembers(members: readonly MemberView[]): MemberView[] {
   return members.toSorted(
     (left, right) =>
@@ -16,22 +16,32 @@ export function sortMembers(members: readonly MemberView[]): MemberView[] {
   );
 }
 
-/** The members that can be defragmented, the leader last. Learners refuse the call. */
+/** The reachable voters with the leader last, which is the order for defragmentation. Learners reject that call. */
 export function leaderLast(members: readonly MemberView[]): MemberView[] {
-  const able = members.filter(({ access, role }) => access !== 'down' && role !== 'learner' && role !== 'unstarted');
-  return able.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
+  const voters = members.filter(({ access, role }) => access !== 'down' && role !== 'learner' && role !== 'unstarted');
+  return voters.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
 }
 
-/** Those with this name or id, on the node of this name, or with an id that begins so, when at least four digits are given. */
+/** Matches by name or id, then by node name, then by an id prefix of at least four digits. */
 export function membersNamed<Member>(
   members: readonly Member[],
   name: string,
-  of: (member: Member) => { readonly label: string; readonly id: string; readonly node?: string | undefined },
+  identify: (member: Member) => { readonly label: string; readonly id: string; readonly node?: string | undefined },
 ): Member[] {
   const id = name.toLowerCase();
-  const exact = members.filter((member) => of(member).label === name || of(member).id === id);
+  const exact = members.filter((member) => identify(member).label === name || identify(member).id === id);
   if (exact.length > 0) return exact;
-  const onNode = members.filter((member) => (of(member).node ?? nodeNamesOf(of(member).label).at(-1)) === name);
+  const onNode = members.filter(
+    (member) => (identify(member).node ?? nodeNamesOf(identify(member).label).at(-1)) === name,
+  );
   if (onNode.length > 0 || name.length < 4) return onNode;
-  return members.filter((member) => of(member).id.startsWith(id));
+  return members.filter((member) => identify(member).id.startsWith(id));
+}
+
+/** Explains why no member can be queried. `view` is undefined if no sample arrived in time. */
+export function whyNoMember(view: ClusterView | undefined, endpoints: readonly string[]): string {
+  const errors = view?.endpoints ?? [];
+  const details = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
+  const isRefused = errors.some(({ error }) => error.kind === 'auth');
+  return `${isRefused ? 'all members reject this user' : 'all members are unreachable'}: ${details || endpoints.join(', ')}`;
 }

@@ -1,6 +1,6 @@
 /**
- * What a member is doing now. `deriveMemberState` decides it from samples alone: alert thresholds, muted checks and
- * rule sets have no influence. Checks, causes, actions, the drain gate and the screen all read it.
+ * `deriveMemberState` decides the state from samples alone, regardless of alert thresholds, muted checks and rule sets.
+ * Checks, causes, actions, the drain gate and the screen all read it.
  */
 export type MemberState = CurrentState | { readonly kind: 'crash-looping'; readonly current: CurrentState };
 
@@ -18,7 +18,7 @@ export type CurrentState =
  */
 export type StartPhase = 'joining' | 'waiting-for-peers' | 'loading' | 'catching-up';
 
-/** ★ The ways in which a running member can be degraded, worst first. */
+/** The ways in which a running member can be degraded, worst first. */
 export const memberIssues = [
   'defragmenting',
   'corrupt',
@@ -50,7 +50,7 @@ export function isStarting(member: WithState, phase: StartPhase): boolean {
   return state.kind === 'starting' && state.phase === phase;
 }
 
-/** Whether the member serves no requests from here. A member that is degraded or refuses our user is still available. */
+/** Whether the member serves none of our requests. One that is degraded or rejects our user is still available. */
 export function isUnavailable(member: WithState): boolean {
   const state = currentState(member);
   return state.kind === 'unknown' ? state.reason !== 'denied' : state.kind !== 'up' && state.kind !== 'degraded';
@@ -58,6 +58,6 @@ export function isUnavailable(member: WithState): boolean {
 
 export function withoutIssue(state: MemberState, issue: MemberIssue): MemberState {
   if (state.kind !== 'degraded') return state;
-  const issues = state.issues.filter((one) => one !== issue);
+  const issues = state.issues.filter((other) => other !== issue);
   return issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };
 }

@@ -9,16 +9,15 @@ import { alarmsIn, hasAlarm } from '../sample/alarms.ts';
 /** Rates and percentiles still contain the failures of an outage for this long. */
 const windowSeconds = 60;
 /** Requests time out after about this long. */
-const longStandstillSeconds = 5;
+const minStallSeconds = 5;
 
 type Outage = {
   readonly was: string;
-  /** The checks that keep reporting its failures. */
+  /** Selects the checks that keep reporting this outage's failures. */
   readonly tags: readonly CheckTag[];
-  readonly holds: (then: Moment, id: string) => boolean;
+  readonly holds: (moment: Moment, id: string) => boolean;
 };
 
-/** ★ The kinds of outages. */
 const outages: readonly Outage[] = [
   {
     was: 'there was no leader',
@@ -31,12 +30,12 @@ const outages: readonly Outage[] = [
   {
     was: 'nothing was committed',
     tags: ['request'],
-    holds: (then) => then.changes('commitsNothing').at(-1)?.value !== undefined,
+    holds: (moment) => moment.changes('commitsNothing').at(-1)?.value !== undefined,
   },
   {
     was: 'its replication was stalled',
     tags: ['request'],
-    holds: (then, id) => (standstillSeconds(then, id) ?? 0) >= longStandstillSeconds,
+    holds: (moment, id) => (standstillSeconds(moment, id) ?? 0) >= minStallSeconds,
   },
   {
     was: 'the database was full',
@@ -54,7 +53,7 @@ const outages: readonly Outage[] = [
 /** Describes the outage that has ended but is still in the window of a check with these tags. */
 export function describeEndedOutage(moment: Moment, checkTags: readonly CheckTag[], id: string): string | undefined {
   for (const { was, tags, holds } of outages) {
-    const last = tags.some((tag) => checkTags.includes(tag)) && moment.last((then) => holds(then, id), windowSeconds);
+    const last = tags.some((tag) => checkTags.includes(tag)) && moment.last((past) => holds(past, id), windowSeconds);
     if (last && last !== moment) return `${was} until ${formatDuration(moment.secondsSince(last))} ago`;
   }
   return undefined;

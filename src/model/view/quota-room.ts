@@ -11,18 +11,18 @@ export type QuotaMismatch = {
   readonly isCure: boolean;
 };
 
-export function findQuotaMismatch({ members: all }: Pick<ClusterView, 'members'>): QuotaMismatch | undefined {
-  const largest = Math.max(...all.map((member) => readQuota(member) ?? 0));
-  const members = all.filter((member) => (readQuota(member) ?? largest) < sameQuotaRatio * largest);
+export function findQuotaMismatch({ members: allMembers }: Pick<ClusterView, 'members'>): QuotaMismatch | undefined {
+  const largest = Math.max(...allMembers.map((member) => readQuota(member) ?? 0));
+  const members = allMembers.filter((member) => (readQuota(member) ?? largest) < sameQuotaRatio * largest);
   if (members.length === 0) return undefined;
   const smallest = Math.min(...members.map((member) => readQuota(member) ?? largest));
-  const reference = namesOf(all.filter((member) => readQuota(member) === largest));
+  const reference = namesOf(allMembers.filter((member) => readQuota(member) === largest));
   const [size, flag] = Number.isFinite(largest) ? [formatBytes(largest), largest] : ['no quota', -1];
   return {
     members,
     text: `${namesOf(members)} ${plural(members, 'has', 'have')} a smaller quota (${formatBytes(smallest)}) than ${reference} (${size})`,
     remedy: `restart ${namesOf(members)} with --quota-backend-bytes=${flag}${plural(members, '', ', one at a time')}`,
-    isCure: all.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < 0.8 * largest),
+    isCure: allMembers.every(({ readings }) => (readings.dbSizeBytes.value ?? 0) < 0.8 * largest),
   };
 }
 
@@ -43,10 +43,10 @@ export function isBeyondRescue(
   const [inUse, quota, keys] = [readings.dbInUseBytes.value, readings.quotaBytes.value, readings.keys.value];
   if (inUse === undefined || quota === undefined || keys === undefined || revision === undefined) return false;
   if (compactRevision) return compactRevision >= revision && inUse > fullRatio * quota;
-  // Each revision that left no key behind can be freed. With several keys per revision, nothing is known.
+  // Each revision that left no key behind can be freed. The estimate fails if revisions create several keys.
   const oldRevisions = Number(revision) - 1 - keys;
   return oldRevisions >= 0 && inUse - oldRevisions * maxRevisionBytes > fullRatio * quota;
 }
 
-/** Above this share of its quota, a database has no room for more writes. */
+/** Above this fraction of its quota, a database counts as full. */
 export const fullRatio = 0.98;

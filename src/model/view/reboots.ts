@@ -6,24 +6,24 @@ import type { ClusterView, MemberView } from './view.ts';
 
 type WithSteps = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
-/** The maintenance that the node of a member is in now. */
+/** Returns undefined unless the member's node is in maintenance now. */
 export const stepsOf = ({ nodeSteps }: WithSteps, { id }: MemberView): NodeSteps | undefined =>
-  nodeSteps?.findLast((one) => one.memberId === id && goesOn(one));
+  nodeSteps?.findLast((steps) => steps.memberId === id && goesOn(steps));
 
-/** The voters whose nodes are cordoned for a maintenance, in the order of their cordons. */
+/** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
 export const cordonedVoters = ({ members, nodeSteps = [] }: WithSteps): readonly MemberView[] =>
   nodeSteps
     .filter(({ uncordonedAt }) => uncordonedAt === undefined)
     .toSorted((a, b) => (a.cordonedAt ?? a.seenAt) - (b.cordonedAt ?? b.seenAt) || a.node.localeCompare(b.node))
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
-/** The steps of a member that went down while its node was cordoned, as long as both last. */
+/** Returns the steps of a member that went down after its node was cordoned, while it is still down and cordoned. */
 export function rebootOf(view: WithSteps, member: MemberView): NodeSteps | undefined {
   const steps = stepsOf(view, member);
   return steps && isDown(steps) && !steps.unplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 
-/** Whether that reboot goes as planned so far, which the check of that name decides. */
+/** Whether the planned-reboot check considers the member's reboot on track. */
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
 
@@ -35,27 +35,33 @@ export const downSinceText = (view: WithSteps, steps: NodeSteps): string =>
 
 /** "for 40s; cp-3 took 50s" */
 export function downForText(view: WithSteps, steps: NodeSteps): string {
-  const own = downSinceText(view, steps);
+  const downtime = downSinceText(view, steps);
   const last = pastReboots(view).at(-1);
-  if (last === undefined) return own;
-  const who = last.memberId === steps.memberId ? 'last time it' : labelById(view.members, last.memberId);
-  return `${own}; ${who} took ${formatDuration(Math.round(last.seconds))}`;
+  if (last === undefined) return downtime;
+  const subject = last.memberId === steps.memberId ? 'last time it' : labelById(view.members, last.memberId);
+  return `${downtime}; ${subject} took ${formatDuration(Math.round(last.seconds))}`;
 }
 
-/** The planned reboots that were seen from their begin to their end, oldest first. */
+/** The planned reboots that were observed from start to finish, oldest first. */
 export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId: string; seconds: number }[] =>
   nodeSteps.flatMap((steps) => {
     const seconds = awaySeconds(steps);
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
 
-type Elections = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
+type ElectionContext = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
 
-/** Whether the last linearizable read of a member began during the failover of a planned reboot. Its result stays until the member reads again. */
-export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Elections, { sample }: MemberView): boolean {
+/**
+ * Whether the member's latest linearizable read began during the failover of a planned reboot. That result is retained
+ * until the next read.
+ */
+export function readDuringElection(
+  { intervalSeconds, nodeSteps = [] }: ElectionContext,
+  { sample }: MemberView,
+): boolean {
   const readAt = sample.linearizable?.at;
   if (readAt === undefined) return false;
-  // A leader that falls silent is missed only by the next sample.
+  // The loss of a leader is noticed up to one interval late.
   return nodeSteps.some(
     ({ led, downAt = 0 }) =>
       led && readAt >= downAt - intervalSeconds * 1000 && readAt <= downAt + timings.failoverSeconds * 1000,

@@ -1,96 +1,197 @@
-/** How many terminal columns a name may take on a screen of 80. */
-const longest = 10;
+import { getOrCreate } from '../basics/get-or-create.ts';
+import type { Message } from '../basics/message.ts';
+import { changedStep } from '../basics/step.ts';
+import type { Cause } from './cause.ts';
+import type { Alert, EventEntry, Finding } from './finding.ts';
+import type { Happening } from './happening.ts';
+import type { ClusterView } from './view.ts';
+
+/** The columns available for a name on an 80-column screen. */
+const maxWidth = 10;
 
 /** A shorter name is not clear in a sentence: "1 is down". */
-const shortest = 4;
+const minWidth = 4;
 
-/** ★ Ways to shorten the names, applied in this order until all fit; one that makes two names equal is left out. */
-const steps: readonly ((names: readonly string[]) => readonly string[])[] = [
-  // K3s and RKE2 add eight random digits to the name of the node.
+/** Applied in order until all names fit. A step that would make two names equal is skipped. */
+const shorteningSteps: readonly ((names: readonly string[]) => readonly string[])[] = [
+  // K3s and RKE2 append eight random hex digits to the node name.
   (names) => names.map((name) => name.replace(/(?<=.)-[0-9a-f]{8}$/, '')),
-  // Without the domain.
+  // Strip the domain.
   (names) => names.map((name) => name.split('.')[0] || name),
-  withoutShared,
+  stripSharedWords,
 ];
 
 /**
- * Short names of members, for places with little room: the whole names if all of them fit, else without the parts that all names have in
- * common: `ip-10-0-11-23.eu-west-1.compute.internal` becomes `11-23`, `k8s-control-plane-1` becomes `plane-1`. Different names stay different.
+ * Maps member names to unique short names. Unless all names fit, the parts that they share are removed:
+ * `ip-10-0-11-23.eu-west-1.compute.internal` becomes `11-23`, and `k8s-control-plane-1` becomes `plane-1`.
  */
 export function shortNames(names: readonly string[]): ReadonlyMap<string, string> {
-  const whole = [...new Set(names)];
-  let short: readonly string[] = whole;
-  for (const step of steps) {
-    if (fit(short)) break;
+  const fullNames = [...new Set(names)];
+  let short: readonly string[] = fullNames;
+  for (const step of shorteningSteps) {
+    if (allFit(short)) break;
     const next = step(short);
-    if (areDifferent(next)) short = next;
+    if (areUnique(next)) short = next;
   }
-  const cut = fit(short) ? short : cutToFit(short);
-  return new Map(whole.map((name, index) => [name, cut[index] ?? name]));
+  const cut = allFit(short) ? short : cutToFit(short);
+  return new Map(fullNames.map((name, index) => [name, cut[index] ?? name]));
 }
 
-/** Terminal columns of a text: characters from U+1100 on are taken as two columns wide, which is right for nearly all that names contain. */
-const widthOf = (text: string): number => [...text].reduce((sum, one) => sum + (one < '\u1100' ? 1 : 2), 0);
-const fit = (names: readonly string[]): boolean => names.every((name) => widthOf(name) <= longest);
-const areDifferent = (names: readonly string[]): boolean => new Set(names).size === names.length;
+/** Counts characters from U+1100 as two columns, which is accurate enough for names. */
+const measureWidth = (text: string): number => [...text].reduce((sum, char) => sum + (char < '\u1100' ? 1 : 2), 0);
+const allFit = (names: readonly string[]): boolean => names.every((name) => measureWidth(name) <= maxWidth);
+const areUnique = (names: readonly string[]): boolean => new Set(names).size === names.length;
 
-/** Without the words with which all names begin or end; words of the beginning are put back while the shortest name is too short. */
-function withoutShared(names: readonly string[]): readonly string[] {
+/** Removes the common leading and trailing words, then restores leading words while any name is too short. */
+function stripSharedWords(names: readonly string[]): readonly string[] {
   // Words have even indexes, the separators between them odd ones.
   const split = names.map((name) => name.split(/([-._])/));
-  const words = split.map((parts) => parts.filter((_, place) => place % 2 === 0));
+  const words = split.map((parts) => parts.filter((_, index) => index % 2 === 0));
   const only = names.length === 1 ? words[0] : undefined;
-  const before = only ? only.length - 1 : sharedWords(words);
-  const after = only ? 0 : sharedWords(words.map((ofName) => ofName.toReversed()));
-  const from = (first: number) =>
+  const prefixCount = only ? only.length - 1 : countSharedWords(words);
+  const suffixCount = only ? 0 : countSharedWords(words.map((nameWords) => nameWords.toReversed()));
+  const sliceFrom = (first: number) =>
     split.map((parts, index) => {
       const count = words[index]?.length ?? 0;
       const start = Math.min(first, count - 1);
-      return parts.slice(2 * start, 2 * Math.max(start + 1, count - after) - 1).join('');
+      return parts.slice(2 * start, 2 * Math.max(start + 1, count - suffixCount) - 1).join('');
     });
-  let short = from(before);
-  for (let first = before - 1; first >= 0 && short.some((name) => widthOf(name) < shortest); first -= 1) {
-    const longer = from(first);
-    if (!fit(longer)) break;
+  let short = sliceFrom(prefixCount);
+  for (let first = prefixCount - 1; first >= 0 && short.some((name) => measureWidth(name) < minWidth); first -= 1) {
+    const longer = sliceFrom(first);
+    if (!allFit(longer)) break;
     short = longer;
   }
   return short;
 }
 
-/** With how many equal words the names begin; a name that has no more words is ignored. */
-function sharedWords(names: readonly (readonly string[])[]): number {
+/** Counts the leading words that all names share. A name that runs out of words is ignored. */
+function countSharedWords(names: readonly (readonly string[])[]): number {
   for (let count = 0; ; count += 1) {
     const next = names.flatMap((words) => words[count] ?? []);
     if (next.length < 2 || new Set(next).size > 1) return count;
   }
 }
 
-/** Cuts the end, the beginning or the middle of names that are still too long: the first of these after which the names differ. */
+/** Cuts the end, the start or the middle of long names, whichever first keeps them unique. */
 function cutToFit(names: readonly string[]): readonly string[] {
-  const room = longest - 1;
-  for (const tail of [0, room, ...Array.from({ length: room - 1 }, (_, index) => index + 1)]) {
-    const cut = names.map((name) => withoutMiddle(name, room - tail, tail));
-    if (areDifferent(cut)) return cut;
+  const width = maxWidth - 1;
+  for (const tail of [0, width, ...Array.from({ length: width - 1 }, (_, index) => index + 1)]) {
+    const cut = names.map((name) => elideMiddle(name, width - tail, tail));
+    if (areUnique(cut)) return cut;
   }
   return names.map((name, index) => {
-    const number = `~${index + 1}`;
-    return beginningOf([...name], longest - number.length) + number;
+    const suffix = `~${index + 1}`;
+    return takeColumns([...name], maxWidth - suffix.length) + suffix;
   });
 }
 
-function withoutMiddle(name: string, head: number, tail: number): string {
-  if (widthOf(name) <= longest) return name;
+function elideMiddle(name: string, head: number, tail: number): string {
+  if (measureWidth(name) <= maxWidth) return name;
   const characters = [...name];
-  const end = [...beginningOf(characters.toReversed(), tail)].toReversed().join('');
-  return `${beginningOf(characters, head)}~${end}`;
+  const end = [...takeColumns(characters.toReversed(), tail)].toReversed().join('');
+  return `${takeColumns(characters, head)}~${end}`;
 }
 
-/** As many characters as `columns` hold. */
-function beginningOf(characters: readonly string[], columns: number): string {
-  let kept = '';
+function takeColumns(characters: readonly string[], columns: number): string {
+  let result = '';
   for (const character of characters) {
-    if (widthOf(kept + character) > columns) break;
-    kept += character;
+    if (measureWidth(result + character) > columns) break;
+    result += character;
   }
-  return kept;
+  return result;
+}
+
+/** Shortens the member names in all tables, charts and messages. Commands and samples keep the full names. */
+export function withShortNames(view: ClusterView): ClusterView {
+  return getOrCreate(shortViews, view, () => {
+    const rename = createRenamer(view);
+    return rename ? renameMembers(view, rename) : view;
+  });
+}
+
+/** Cached, because the same view is rendered several times. */
+const shortViews = new WeakMap<ClusterView, ClusterView>();
+
+export function inShortNames(text: string, view: Pick<ClusterView, 'members'>): string {
+  return createRenamer(view)?.(text) ?? text;
+}
+
+type Renamer = (text: string) => string;
+
+/** Returns undefined if all names are already short. A name inside an address or a longer word is not replaced. */
+function createRenamer({ members }: Pick<ClusterView, 'members'>): Renamer | undefined {
+  const names = shortNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
+  const long = [...names.keys()].filter((name) => names.get(name) !== name).toSorted((a, b) => b.length - a.length);
+  if (long.length === 0) return undefined;
+  const alternatives = long.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
+  const pattern = new RegExp(`(?<![\\w./@-])(?:${alternatives})(?![\\w-]|[.:]\\w)`, 'g');
+  return (text) => text.replace(pattern, (name) => names.get(name) ?? name);
+}
+
+function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
+  const renameOptional = (text: string | undefined) => (text === undefined ? undefined : rename(text));
+  const mapMessage = <T extends Message & { readonly subjectName: string }>(item: T): T => ({
+    ...item,
+    subjectName: rename(item.subjectName),
+    text: rename(item.text),
+    shorter: item.shorter?.map(rename),
+  });
+  // A cause refers to the findings that it explains by identity.
+  const findings = new Map<Finding, Finding>(view.findings.map((finding) => [finding, mapMessage(finding)]));
+  const mapCause = (item: Cause): Cause => ({
+    ...item,
+    subjectName: rename(item.subjectName),
+    headline: rename(item.headline),
+    brief: renameOptional(item.brief),
+    effect: renameOptional(item.effect),
+    why: item.why.map(rename),
+    do: item.do.map((step) => changedStep(step, rename)),
+    dont: renameOptional(item.dont),
+    evidence: item.evidence.map(rename),
+    against: renameOptional(item.against),
+    next: item.next.map((step) => changedStep(step, rename)),
+    explains: item.explains.map((finding) => findings.get(finding) ?? finding),
+  });
+  const mapAlert = (item: Alert): Alert => ({
+    ...item,
+    subjectName: rename(item.subjectName),
+    finding: mapMessage(item.finding),
+  });
+  const mapEvent = (item: EventEntry): EventEntry => ({
+    ...item,
+    subjectName: renameOptional(item.subjectName),
+    text: rename(item.text),
+    shorter: item.shorter?.map(rename),
+    cause: renameOptional(item.cause),
+  });
+  const mapEntry = (item: Happening): Happening => ({
+    ...item,
+    text: rename(item.text),
+    shorter: item.shorter?.map(rename),
+    short: rename(item.short),
+    // Lazy, because few entries are ever expanded.
+    get events() {
+      return item.events.map(mapEvent);
+    },
+  });
+  const { leader } = view;
+  const { last } = leader;
+  return {
+    ...view,
+    leader: {
+      ...leader,
+      name: renameOptional(leader.name),
+      last: last && { ...last, from: renameOptional(last.from), to: renameOptional(last.to) },
+      spans: leader.spans.map((span) => ({ ...span, name: renameOptional(span.name) })),
+    },
+    alarms: view.alarms.map((alarm) => ({ ...alarm, memberName: rename(alarm.memberName) })),
+    members: view.members.map((member) => ({ ...member, label: rename(member.label) })),
+    findings: [...findings.values()],
+    causes: view.causes.map(mapCause),
+    unmeasured: view.unmeasured?.map(mapMessage),
+    alerts: view.alerts.map(mapAlert),
+    events: view.events.map(mapEvent),
+    happenings: view.happenings?.map(mapEntry),
+  };
 }

@@ -6,28 +6,28 @@ import { total } from '../sample/series-index.ts';
 
 /** Whether a member that does not respond has started and is waiting for its peers. */
 export function isWaitingForPeers(moment: Moment, member: MemberSample): boolean {
-  if (!isSilent(moment.sample, member) || isJoining(moment, member.id)) return false;
+  if (!isTimingOut(moment.sample, member) || isJoining(moment, member.id)) return false;
   // A member that is connected to all peers is replaying its WAL, or has run out of file descriptors.
   if (isConnected(moment.sample, member)) return false;
-  return waitsForPeers(member.peerPort) || isBesideWaiting(moment.sample) || neverSawLeader(member);
+  return waitsForPeers(member.peerPort) || areAllEndpointsWaiting(moment.sample) || neverSawLeader(member);
 }
 
-/** Whether a peer port is that of a member that serves no client yet, and has peers to wait for. */
+/** Whether the member behind this peer port serves no clients yet, and has peers to wait for. */
 export const waitsForPeers = (port: PeerPortSample | undefined): boolean =>
   servesPeersOnly(port) && port?.members?.length !== 1;
 
-/** Without a member list it is not known which endpoint belongs to a metrics page. */
-const isSilent = ({ clusterId, endpoints }: ClusterSample, { statusError }: MemberSample): boolean =>
+/** Without a member list, a metrics page cannot be matched to its endpoint, so any endpoint's timeout counts. */
+const isTimingOut = ({ clusterId, endpoints }: ClusterSample, { statusError }: MemberSample): boolean =>
   statusError?.kind === 'timeout' ||
   (clusterId === undefined && statusError !== undefined && endpoints.some(({ error }) => error.kind === 'timeout'));
 
-/** Whether there are as many endpoints that wait as members that are known by their metrics pages alone. */
-const isBesideWaiting = ({ clusterId, members, endpoints }: ClusterSample): boolean =>
+/** Without a member list: whether there is a waiting endpoint for every member known from a metrics page. */
+const areAllEndpointsWaiting = ({ clusterId, members, endpoints }: ClusterSample): boolean =>
   clusterId === undefined && members.length <= endpoints.filter(({ peerPort }) => waitsForPeers(peerPort)).length;
 
 function isConnected({ members }: ClusterSample, { id }: MemberSample): boolean {
-  const links = members.flatMap(({ id: own, metrics, status }) =>
-    own !== id && metrics && status ? [total(metrics.set, 'etcd_network_active_peers', { Remote: id }) ?? 0] : [],
+  const links = members.flatMap(({ id: peerId, metrics, status }) =>
+    peerId !== id && metrics && status ? [total(metrics.set, 'etcd_network_active_peers', { Remote: id }) ?? 0] : [],
   );
   return links.length > 0 && !links.includes(0);
 }

@@ -4,7 +4,7 @@ import type { AnyMetricId } from '../metrics/own-metrics.ts';
 import { metricIds, registry } from '../metrics/registry.ts';
 import type { AnyChart } from './cause.ts';
 
-/** ★ The panes of the screen by name; what each of them draws is the screen's business. */
+/** The pane names that the config file accepts. `may` shows which members are safe to stop. */
 export const paneIds = [
   'advice',
   'members',
@@ -20,7 +20,7 @@ export const paneIds = [
 
 export type ColumnId = AnyMetricId | 'version' | 'id' | 'age';
 
-/** The columns of the member table that can be switched on and off, by name. */
+/** The optional columns of the member table. */
 export const columnIds: readonly ColumnId[] = [
   ...metricIds.filter((id) => registry[id].column !== undefined),
   'version',
@@ -28,21 +28,19 @@ export const columnIds: readonly ColumnId[] = [
   'age',
 ];
 
-/** Seconds, true or false, one of these words, or true or false for each of these names. */
-type Holds = 'seconds' | 'switch' | readonly string[] | { readonly each: readonly string[] };
+/** A duration, a boolean, one of a list of choices, or a boolean for each of a list of names. */
+type OptionType = 'seconds' | 'switch' | readonly string[] | { readonly each: readonly string[] };
 
 type ViewOption = {
-  readonly holds: Holds;
-  /** Its value where the config file says nothing. */
+  readonly holds: OptionType;
   readonly usual: number | boolean | string | Readonly<Record<string, boolean>>;
-  /** The least number of seconds. */
   readonly least?: number;
-  /** Whether the names of the metrics under `metrics:` count among its words. */
+  /** Whether the names of custom metrics (under `metrics:`) are also valid choices. */
   readonly takesOwnMetrics?: true;
   readonly help: string;
 };
 
-/** ★ What the config file can say of the screen of `etcdoc top`, by key under `view:`. */
+/** The options for `etcdoc top`, by their key under `view:` in the config file. */
 const options = {
   interval: { holds: 'seconds', least: 0.5, usual: usualInterval, help: 'seconds between samples, at least 0.5' },
   window: { holds: 'seconds', least: 1, usual: usualWindow, help: 'window for rates and p99, in seconds' },
@@ -81,24 +79,22 @@ const options = {
 type Options = typeof options;
 export type ViewKey = keyof Options;
 
-type ValueOf<What> = What extends 'seconds'
+type OptionValue<Type> = Type extends 'seconds'
   ? number
-  : What extends 'switch'
+  : Type extends 'switch'
     ? boolean
-    : What extends { readonly each: readonly (infer Name extends string)[] }
+    : Type extends { readonly each: readonly (infer Name extends string)[] }
       ? Readonly<Partial<Record<Name, boolean>>>
-      : What extends readonly (infer Word)[]
-        ? Word
+      : Type extends readonly (infer Choice)[]
+        ? Choice
         : never;
 
-/** Each of these options with its value. */
-export type WholeView = { readonly [Key in ViewKey]: ValueOf<Options[Key]['holds']> };
+export type WholeView = { readonly [Key in ViewKey]: OptionValue<Options[Key]['holds']> };
 
-/** What the config file says under `view:`. */
+/** The `view:` section of the config file. */
 export type SavedView = { readonly [Key in ViewKey]?: WholeView[Key] | undefined };
 
 export const viewOptions: Readonly<Record<ViewKey, ViewOption>> = options;
 export const viewKeys = Object.keys(options) as readonly ViewKey[];
 
-/** The view where the config file says nothing. */
 export const usualView = Object.fromEntries(viewKeys.map((key) => [key, options[key].usual])) as WholeView;

@@ -1,5 +1,5 @@
 import type { Reading } from '../basics/reading.ts';
-import type { RuleSetId } from '../basics/rules-option.ts';
+import type { RuleSetId } from '../basics/screen-options.ts';
 import type { Level } from '../basics/severity.ts';
 import type { NodeSteps } from '../history/node-steps.ts';
 import type { Change } from '../history/value-changes.ts';
@@ -18,18 +18,18 @@ import type { Happening } from './happening.ts';
 import type { MemberState } from './member-state.ts';
 import type { WritesView } from './writes-view.ts';
 
-/** All that the screen, the reports and /metrics show of one moment. It is derived from raw samples and never stored. */
+/** Everything that the screen, reports and /metrics show of one moment. Derived from samples and never stored. */
 export type ClusterView = {
-  /** The sample's own time, wall ms. */
+  /** The time of the sample, in epoch ms. */
   readonly at: number;
   readonly intervalSeconds: number;
   readonly windowSeconds: number;
-  /** The rule set from which the findings are, when it takes the place of etcdoc's own checks. */
+  /** The rule set that produced the findings, if one replaces the built-in checks. */
   readonly rules?: RuleSetId | undefined;
-  /** The bounds that the configuration changed; see `boundsOf`. */
+  /** Threshold overrides from the config file. */
   readonly bounds?: ChangedBounds | undefined;
   readonly waits?: Waits | undefined;
-  /** The metrics of the config file; each member has a reading of them. */
+  /** The metrics that the config file defines. Each member has readings for them. */
   readonly ownMetrics?: OwnMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
   readonly historySeconds: number;
@@ -37,9 +37,9 @@ export type ClusterView = {
   readonly freshness: Freshness;
   readonly quorum: Quorum;
   readonly leader: Leadership;
-  /** Whether the leader keeps changing, by the default limit. */
+  /** Whether the leader keeps changing, by the default threshold. */
   readonly isLeaderUnstable?: boolean | undefined;
-  /** Since when the leader has proposals in hand and commits nothing, wall ms; undefined while it commits. */
+  /** Since when the leader has had pending proposals without committing any, in epoch ms. */
   readonly commitsNothingSince?: number | undefined;
   readonly term?: bigint | undefined;
   readonly revision?: bigint | undefined;
@@ -51,9 +51,9 @@ export type ClusterView = {
   readonly versions: readonly string[];
   readonly clusterVersion?: string | undefined;
   readonly storageVersion?: string | undefined;
-  /** Numbers of the whole cluster; see totals.ts. */
+  /** Cluster-wide values. See `sumTotals`. */
   readonly totals: Readonly<Partial<Record<MetricId, number>>>;
-  /** Alarms in force, one row per member that raised one, and one for each that has no member. */
+  /** The active alarms: one per member that raised one, plus any without a member. */
   readonly alarms: readonly Alarm[];
   readonly members: readonly MemberView[];
   readonly endpoints: readonly EndpointSample[];
@@ -61,39 +61,38 @@ export type ClusterView = {
   readonly unasked?: readonly UnaskedMember[] | undefined;
   readonly lock?: MaintenanceLock | undefined;
   readonly lockProblem?: LockProblem | undefined;
-  /** See `ClusterSample`. */
+  /** The endpoints that the user passed explicitly. */
   readonly given?: readonly string[] | undefined;
-  /** Who writes; undefined where no log of a member can be read. */
+  /** Undefined if no member's WAL can be read. */
   readonly writes?: WritesView | undefined;
-  /** API servers, scheduler and controller manager; undefined where etcd holds no Kubernetes, or it is not read. */
+  /** Undefined if etcd holds no Kubernetes data, or that data is not read. */
   readonly controlPlane?: ControlPlaneView | undefined;
-  /** Each maintenance of the node of a member that was seen, oldest first. */
+  /** Every observed maintenance of a member's node, oldest first. */
   readonly nodeSteps?: readonly NodeSteps[] | undefined;
-  /** The flags with which another command of etcdoc finds this cluster; none where it needs none. */
+  /** The flags, if any, that another etcdoc command needs to reach this cluster. */
   readonly flags?: string | undefined;
-  /** When writes worked and when they did not, oldest first. */
+  /** Changes in write availability, oldest first. */
   readonly writesStates?: readonly Change<WritesState>[] | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
-  /** Round trips in seconds, by the ids of the member that measures and of its peer. */
+  /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */
   readonly rtt: Readonly<Record<string, Readonly<Record<string, Reading>>>>;
-  /** Followers of which one receives nothing from the other, by their ids. */
+  /** Pairs of follower ids in which one receives nothing from the other. */
   readonly silentPairs?: readonly SilentPair[] | undefined;
   /** Worst first. */
   readonly findings: readonly Finding[];
-  /** What explains the findings, worst first. */
+  /** Worst first. */
   readonly causes: readonly Cause[];
-  /** Where checks could not be made, and why. */
   readonly unmeasured?: readonly UnmeasuredCheck[] | undefined;
   /** Active first, worst first; then cleared, newest first. */
   readonly alerts: readonly Alert[];
   /** Newest first. */
   readonly events: readonly EventEntry[];
-  /** The events, told as one line for each thing that happened; newest first. */
+  /** Newest first. */
   readonly happenings?: readonly Happening[] | undefined;
 };
 
-/** `partial`: some members did not answer this poll; `stale`: no member has answered for more than three intervals. */
+/** `partial`: some members missed this poll. `stale`: no member has responded for more than three intervals. */
 export type Freshness = { readonly state: 'complete' | 'partial' | 'stale'; readonly completeAt?: number | undefined };
 
 export type Quorum = {
@@ -101,23 +100,23 @@ export type Quorum = {
   readonly voters: number;
   /** Voters that are available, see a leader, store entries and hold the same data as the others. */
   readonly healthy: number;
-  /** Voters that were not asked or have no known address. They count as neither healthy nor lost. */
+  /** Voters that were not queried or have no known address. They count as neither healthy nor lost. */
   readonly unknown?: number | undefined;
   readonly needed: number;
-  /** How many more voters may fail before the quorum is lost. */
+  /** How many more voter failures the cluster tolerates. */
   readonly canLose: number;
 };
 
 export type Leadership = {
   readonly id?: string | undefined;
   readonly name?: string | undefined;
-  /** Since when it is seen as the leader, wall ms. */
+  /** When this leader was first observed, in epoch ms. */
   readonly since?: number | undefined;
   /** How often the leader changed in the last hour, and how many seconds of that hour the history covers. */
   readonly changes: number;
   readonly changesSeconds: number;
   readonly last?: { readonly from?: string | undefined; readonly to?: string | undefined } | undefined;
-  /** Who led when, over the whole history, oldest first; without an id while there was no leader. */
+  /** The leaders over the whole history, oldest first. A span without an id had no leader. */
   readonly spans: readonly LeaderSpan[];
 };
 
@@ -129,12 +128,12 @@ export type LeaderSpan = {
   readonly term?: bigint | undefined;
 };
 
-/** `memberName` is '' where the alarm has no member. */
+/** `memberName` is '' if the alarm has no member. */
 export type Alarm = RaisedAlarm & { readonly memberName: string };
 
 export type Role = 'leader' | 'follower' | 'learner' | 'unstarted' | 'unknown';
 
-/** The words of the HEALTH column; see health.ts. */
+/** The values of the HEALTH column. See health.ts. */
 export type HealthWord =
   | 'DOWN'
   | 'HUNG'
@@ -164,25 +163,46 @@ export type MemberView = {
   readonly health: HealthWord;
   readonly level: Level;
   readonly access: Access;
-  /** What is wrong with the member or missing from it, in one sentence. */
+  /** One sentence on the member's problem or missing data. */
   readonly trouble?: string | undefined;
   readonly version?: string | undefined;
-  /** Seconds since the member last answered; undefined when it never has. */
+  /** Seconds since the member last responded. Undefined if it never has. */
   readonly ageSeconds?: number | undefined;
-  /** For how many seconds it has answered without a pause over one connection; undefined when it does not answer. */
+  /** How long the member has responded continuously on one connection. Undefined if it is not responding. */
   readonly seenSeconds?: number | undefined;
-  /** When its process started, in wall ms on our clock. */
+  /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
-  /** When its last restart was noticed, in wall ms. Without metrics this includes a restart that is only likely. */
+  /** When the last restart was noticed, in epoch ms. Without metrics, this includes probable restarts. */
   readonly restartedAt?: number | undefined;
-  /** It was not seen to store an entry recently, so it is not known whether its disk works. */
+  /** The member has not been seen storing an entry recently, so its disk is unverified. */
   readonly untested?: boolean | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
-  /** Seconds since another daemon read the metrics that it passed on; undefined when they were read directly. */
+  /** The age of metrics that a peer daemon relayed. Undefined if they were scraped directly. */
   readonly relayAgeSeconds?: number | undefined;
   readonly readings: Readings;
   readonly alarms: readonly Alarm[];
   /** The raw sample behind this row, for the detail view. */
   readonly sample: MemberSample;
+};
+
+/** A placeholder, so that help and diagnostics can open before the first sample arrives. */
+export const blankView: ClusterView = {
+  at: 0,
+  intervalSeconds: 0,
+  windowSeconds: 0,
+  historySeconds: 0,
+  freshness: { state: 'stale' },
+  quorum: { state: 'unknown', voters: 0, healthy: 0, needed: 0, canLose: 0 },
+  leader: { changes: 0, changesSeconds: 0, spans: [] },
+  versions: [],
+  totals: {},
+  alarms: [],
+  members: [],
+  endpoints: [],
+  rtt: {},
+  findings: [],
+  causes: [],
+  alerts: [],
+  events: [],
 };

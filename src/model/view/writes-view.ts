@@ -1,41 +1,40 @@
-/** Who writes, as the log of one member says. */
+/** Write statistics from one member's WAL. */
 export type WritesView = {
-  /** The member whose log it is. */
   readonly memberId?: string | undefined;
-  /** How many seconds of the window it covers; 0 when there is nothing to tell yet. */
+  /** How many seconds of the window are covered. 0 means that there is no data yet. */
   readonly seconds: number;
   /** The heaviest first. */
   readonly writers: readonly WriterView[];
-  /** Those that are not told apart. */
+  /** Writes that are not attributed to a listed writer. */
   readonly others: WriteRates;
   readonly total: WriteRates;
-  /** Why nothing is known, or less than all. */
+  /** The reason why the data is missing or incomplete. */
   readonly problem?: string | undefined;
 };
 
-/** Puts and deletes, deletes alone, and the bytes that they take in the log. */
+/** Writes include deletes. Bytes are measured in the WAL. */
 export type WriteRates = {
   readonly writesPerSecond: number;
   readonly deletesPerSecond: number;
   readonly bytesPerSecond: number;
 };
 
-/** What one writer does to one resource. */
+/** One writer's writes to one resource. */
 export type WriterView = WriteRates & {
   readonly resource: string;
-  /** The field manager, or the user of etcd; undefined when it is not known, as with deletes. */
+  /** The field manager or etcd user. Undefined if unknown, as for deletes. */
   readonly writer?: string | undefined;
-  /** What controls the objects, or its kind. */
+  /** The controller that owns the objects, or its kind. */
   readonly owner?: string | undefined;
-  /** Where the objects are, the heaviest namespace first; empty for those of the whole cluster. */
+  /** The heaviest first. Empty for cluster-scoped objects. */
   readonly namespaces: readonly string[];
-  /** Its part of all writes, from 0 to 1. */
+  /** The fraction of all writes, from 0 to 1. */
   readonly share: number;
-  /** The writes per second of the last sample: 0 when it has stopped. */
+  /** The write rate in the latest sample, or 0 if the writer has stopped. */
   readonly nowPerSecond: number;
-  /** How many objects it writes in the time of one sample, as far as they are told apart. */
+  /** The number of distinct objects written per sample, as far as they are tracked. */
   readonly objects: number;
-  /** The keys written most. Samples hold only some of them, so that the rates are the least that they can be unless `exact`. */
+  /** The most written keys. Samples hold only some keys, so the rates are lower bounds unless `exact` is set. */
   readonly keys: readonly KeyRates[];
   readonly exact: boolean;
 };
@@ -46,6 +45,6 @@ export type KeyRates = { readonly key: string; readonly writesPerSecond: number;
 export function whatIsWritten({ resource, namespaces, ...rates }: WriterView): string {
   const isDeleted = rates.deletesPerSecond > rates.writesPerSecond / 2;
   if (namespaces.length === 0) return isDeleted ? `${resource}, deleted` : resource;
-  const what = isDeleted ? `${resource}, deleted,` : resource;
-  return `${what} in ${namespaces.length > 2 ? `${namespaces.length} namespaces` : namespaces.join(' and ')}`;
+  const label = isDeleted ? `${resource}, deleted,` : resource;
+  return `${label} in ${namespaces.length > 2 ? `${namespaces.length} namespaces` : namespaces.join(' and ')}`;
 }

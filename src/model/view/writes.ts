@@ -1,57 +1,216 @@
+import { formatBytes, formatPerSecond, formatRatio } from '../basics/format.ts';
+import { getOrCreate } from '../basics/get-or-create.ts';
 import { usualWindow } from '../basics/screen-options.ts';
 import type { Moment } from '../history/moment.ts';
 import { answered } from '../sample/access.ts';
 import { alarmsIn } from '../sample/alarms.ts';
-import { furthestStatus } from '../sample/furthest-status.ts';
+import { furthestStatus } from '../sample/reported-leader.ts';
 import type { ClusterSample } from '../sample/sample.ts';
-import { sumWrites } from './sum-writes.ts';
-import type { WritesView } from './writes-view.ts';
+import {
+  commonOwner,
+  type WriteCount,
+  type WriterSample,
+  type WritesSample,
+  writeWeight,
+} from '../sample/writes-sample.ts';
+import { type KeyRates, type WriteRates, type WriterView, type WritesView, whatIsWritten } from './writes-view.ts';
 
-/**
- * Kubernetes renews leases every ten seconds: over twice that time an idle cluster looks the same at each moment, and who has begun or stopped is
- * seen soon.
- */
+/** Twice the Kubernetes lease renewal interval, so an idle cluster looks steady and changes still show quickly. */
 export const recentSeconds = 20;
 
-/** Over how many seconds who writes is told: the last ones, unless a person has chosen a longer window than the usual one. */
+/** Writer statistics use a short window, unless the user chose one longer than the default. */
 export const writesSeconds = (windowSeconds: number): number =>
   windowSeconds > usualWindow ? windowSeconds : Math.min(windowSeconds, recentSeconds);
 
-/** The writes of the last seconds; undefined when no log is read. */
+/** Returns undefined if no WAL is read. */
 export function writesOver(moment: Moment, seconds: number): WritesView | undefined {
   const { sample } = moment;
   if (sample.writes === undefined) return undefined;
-  // A sample tells what was written before it: the one from just so many seconds ago does not count.
-  const samples = moment.past(seconds - 0.001).map((then) => then.sample);
+  // A sample covers the writes before it, so exclude the one that is exactly `seconds` old.
+  const samples = moment.past(seconds - 0.001).map((past) => past.sample);
   const { unread, ...rates } = sumWrites(samples.flatMap(({ writes }) => writes ?? []));
-  return { memberId: sample.writes.memberId, ...rates, problem: problemOf(sample, samples, unread) };
+  return { memberId: sample.writes.memberId, ...rates, problem: findWalProblem(sample, samples, unread) };
 }
 
-/** The log of a member that is cut off from the leader ends; more entries than this are more than a delay. */
-const mostBehind = 1000;
+/** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */
+const maxWalLagEntries = 1000;
 
-function problemOf(sample: ClusterSample, samples: readonly ClusterSample[], unread: number): string | undefined {
+function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[], unread: number): string | undefined {
   const { writes } = sample;
   if (writes?.problem !== undefined) return writes.problem;
-  // The log has what was proposed; a full database refuses that before, and this alarm behind it.
+  // The WAL holds proposals. NOSPACE rejects writes before they are proposed, but CORRUPT only afterwards.
   if (alarmsIn(sample).some(({ type }) => type === 'CORRUPT'))
     return 'these are only attempts: etcd rejects all writes while the CORRUPT alarm is active';
-  const behind = reachedIn(sample) - (writes?.index ?? reachedIn(sample));
-  if (behind > mostBehind) return `the local WAL lags the cluster by ${behind} entries`;
-  // Of a member that answers it may only be a pause.
+  const lag = getMaxRaftIndex(sample) - (writes?.index ?? getMaxRaftIndex(sample));
+  if (lag > maxWalLagEntries) return `the local WAL lags the cluster by ${lag} entries`;
+  // A member that responds could just be pausing, so its WAL must be stalled for the whole window.
   const owner = sample.members.find(({ id }) => id === writes?.memberId);
-  const isAway = owner !== undefined && !answered(owner);
-  if (standsStill(isAway ? samples.slice(-2) : samples))
+  const isDown = owner !== undefined && !answered(owner);
+  if (isWalStalled(isDown ? samples.slice(-2) : samples))
     return 'the local WAL has no new entries: its member is down or cut off';
   return unread > 0 ? `${unread} more entries were counted but not decoded, because they arrived too fast` : undefined;
 }
 
-const reachedIn = (sample: ClusterSample) => Number(furthestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);
+const getMaxRaftIndex = (sample: ClusterSample) => Number(furthestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);
 
-/** Whether the log ended where it does in all samples, while the cluster was further on already in the one before the last. */
-function standsStill(samples: readonly ClusterSample[]): boolean {
+/** Whether the WAL index is the same in all samples, although the cluster was already ahead in the previous one. */
+function isWalStalled(samples: readonly ClusterSample[]): boolean {
   const [before, last] = samples.slice(-2);
   const index = last?.writes?.index;
   if (before === undefined || index === undefined) return false;
-  return samples.every(({ writes }) => writes?.index === index) && reachedIn(before) > index;
+  return samples.every(({ writes }) => writes?.index === index) && getMaxRaftIndex(before) > index;
 }
+
+/** Caps on the writers tracked per window, and on the namespaces and keys tracked per writer. */
+const maxTracked = { writers: 300, namespaces: 200, keys: 100 };
+
+type Count = { writes: number; deletes: number; bytes: number };
+type WriterRow = Count & {
+  readonly of: WriterSample;
+  owner: string | undefined;
+  readonly namespaces: Map<string, Count>;
+  readonly keys: Map<string, Count>;
+  now: number;
+  /** The highest object count in any one sample, and the count in the sample being added. */
+  objects: number;
+  objectsNow: number;
+  known: number;
+};
+
+const createCount = (): Count => ({ writes: 0, deletes: 0, bytes: 0 });
+
+function addCount(to: Count, { puts, deletes, bytes }: WriteCount) {
+  to.writes += puts + deletes;
+  to.deletes += deletes;
+  to.bytes += bytes;
+}
+
+/** Sums consecutive samples, oldest first. There is one row per writer and resource, across all namespaces. */
+export function sumWrites(
+  samples: readonly WritesSample[],
+): Omit<WritesView, 'memberId' | 'problem'> & { readonly unread: number } {
+  const rows = new Map<string, WriterRow>();
+  const [others, total] = [createCount(), createCount()];
+  let [seconds, unread] = [0, 0];
+  const last = samples.at(-1);
+  for (const sample of samples) {
+    seconds += sample.seconds;
+    const { entries = 0, bytes = 0 } = sample.unread ?? {};
+    unread += entries;
+    // An entry that was counted but not decoded is at least one write.
+    for (const rest of [sample.others, { puts: entries, deletes: 0, bytes }]) {
+      addCount(others, rest);
+      addCount(total, rest);
+    }
+    for (const row of rows.values()) row.objectsNow = 0;
+    for (const writer of sample.writers) {
+      addCount(total, writer);
+      const row = getOrAddRow(rows, writer);
+      addCount(row ?? others, writer);
+      if (row !== undefined) addDetails(row, writer);
+      if (row !== undefined && sample === last)
+        row.now += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
+    }
+  }
+  const writers = [...rows.values()]
+    .sort((a, b) => writeWeight(b.writes, b.bytes) - writeWeight(a.writes, a.bytes))
+    .map((row) => toWriterView(row, seconds, total.writes));
+  return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds), unread };
+}
+
+/** Returns undefined for a new writer once the cap is reached. */
+function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): WriterRow | undefined {
+  const id = `${writer.resource}\n${writer.writer ?? ''}`;
+  if (!rows.has(id) && rows.size >= maxTracked.writers) return undefined;
+  return getOrCreate(rows, id, () => ({
+    of: writer,
+    owner: writer.owner,
+    ...createCount(),
+    namespaces: new Map(),
+    keys: new Map(),
+    now: 0,
+    objects: 0,
+    objectsNow: 0,
+    known: 0,
+  }));
+}
+
+function addDetails(row: WriterRow, writer: WriterSample) {
+  const { namespaces, keys } = row;
+  const { namespace } = writer;
+  row.owner = commonOwner(row.owner, writer.owner);
+  row.objectsNow += writer.objects;
+  row.objects = Math.max(row.objects, row.objectsNow);
+  row.known += writer.keys.reduce((sum, { writes }) => sum + writes, 0);
+  if (namespace !== undefined) addToMap(namespaces, namespace, writer, maxTracked.namespaces);
+  for (const { key, writes, bytes } of writer.keys)
+    addToMap(keys, key, { puts: writes, deletes: 0, bytes }, maxTracked.keys);
+}
+
+function addToMap(counts: Map<string, Count>, name: string, count: WriteCount, limit: number) {
+  if (counts.has(name) || counts.size < limit) addCount(getOrCreate(counts, name, createCount), count);
+}
+
+function toWriterView(
+  { of, owner, namespaces, keys, now, objects, known, ...count }: WriterRow,
+  seconds: number,
+  totalWrites: number,
+): WriterView {
+  return {
+    resource: of.resource,
+    // These records have no field manager, and only API servers write them.
+    writer: of.writer ?? (of.resource === 'masterleases' ? 'kube-apiserver' : undefined),
+    owner,
+    ...toRates(count, seconds),
+    namespaces: sortByWrites(namespaces).map(([name]) => name),
+    share: totalWrites === 0 ? 0 : count.writes / totalWrites,
+    nowPerSecond: now,
+    objects,
+    exact: known === count.writes,
+    keys: sortByWrites(keys).map(([key, keyCount]): KeyRates => {
+      const { writesPerSecond, bytesPerSecond } = toRates(keyCount, seconds);
+      return { key, writesPerSecond, bytesPerSecond };
+    }),
+  };
+}
+
+const sortByWrites = (counts: ReadonlyMap<string, Count>) =>
+  [...counts].sort(([, a], [, b]) => b.writes - a.writes || b.bytes - a.bytes);
+
+function toRates({ writes, deletes, bytes }: Count, seconds: number): WriteRates {
+  const perSecond = (count: number) => (seconds > 0 ? count / seconds : 0);
+  return {
+    writesPerSecond: perSecond(writes),
+    deletesPerSecond: perSecond(deletes),
+    bytesPerSecond: perSecond(bytes),
+  };
+}
+
+/** Ignores the configured window. Returns undefined if no WAL is read. */
+export function recentWrites(moment: Moment): WritesView | undefined {
+  const writes = writesOver(moment, recentSeconds);
+  return writes !== undefined && writes.seconds > 0 ? writes : undefined;
+}
+
+/** A writer is named only if it accounts for this share of the writes or bytes. */
+export const leastShare = 0.4;
+/** Below this write weight, even a sole writer does not make a cluster busy. */
+const minWriterWeight = 10;
+
+/** Returns the writer that dominates by writes or bytes, or undefined if none does or the load is low. */
+export function mainWriter(moment: Moment): WriterView | undefined {
+  const writes = recentWrites(moment);
+  const [first] = writes?.writers ?? [];
+  if (writes === undefined || first === undefined) return undefined;
+  if (writeWeight(first.writesPerSecond, first.bytesPerSecond) < minWriterWeight) return undefined;
+  const byteShare = first.bytesPerSecond / Math.max(1, writes.total.bytesPerSecond);
+  return Math.max(first.share, byteShare) >= leastShare ? first : undefined;
+}
+
+/** "label-sync writes configmaps in ci at 40/s" */
+export const writerText = (writer: WriterView): string =>
+  `${writer.writer ?? 'an unknown client'} writes ${whatIsWritten(writer)} at ${formatPerSecond(writer.writesPerSecond)}`;
+
+/** "81% of all writes, 13M/min" */
+export const writerShare = ({ share, bytesPerSecond }: WriterView): string =>
+  `${formatRatio(share)} of all writes, ${formatBytes(bytesPerSecond * 60)}/min`;

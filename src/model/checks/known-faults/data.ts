@@ -1,6 +1,5 @@
-import { type Fault, until } from '../fault.ts';
+import { affects, type Fault, until } from '../fault.ts';
 
-/** ★ What can damage data, newest first. */
 export const dataFaults: readonly Fault[] = [
   {
     date: '2026-12-15',
@@ -49,3 +48,228 @@ export const dataFaults: readonly Fault[] = [
     source: 'etcd pull requests 17465, 17425',
   },
 ];
+
+export const stops: readonly Fault[] = [
+  {
+    date: '2026-11-18',
+    releases: until('3.7.4'),
+    text: 'a member can fail to start on WAL entries from an earlier release',
+    source: 'etcd issue 22633, pull request 22804',
+  },
+  {
+    date: '2026-09-22',
+    releases: until('3.5.35', '3.6.15', '3.7.2'),
+    when: ['several'],
+    rare: true,
+    text: 'a member can fail to start after a power loss',
+    source: 'etcd issue 22340, pull requests 22472, 22401, 22378',
+  },
+  {
+    date: '2026-07-23',
+    releases: until('3.5.33', '3.6.14', '3.7.1'),
+    when: ['tls'],
+    text: 'anyone who reaches the TLS port can exhaust memory',
+    source: 'CVE-2026-73500, GHSA-6vch-q96h-7gc3',
+  },
+  {
+    date: '2025-07-25',
+    releases: until('3.6.4'),
+    when: ['several'],
+    text: 'a member can fail to start after a learner was promoted',
+    source: 'etcd issue 20340, pull request 20387',
+  },
+  {
+    date: '2024-11-12',
+    releases: until('3.4.35', '3.5.17'),
+    defragmenting: 'without room',
+    text: 'a member that runs out of disk space during defragmentation crashes on the next write',
+    source: 'etcd issue 18810, pull requests 18843, 18842',
+  },
+  {
+    date: '2023-01-20',
+    releases: [['3.5.5', '3.5.7']],
+    rare: true,
+    text: 'a member can fail to start after a power loss',
+    source: 'etcd pull request 15068',
+  },
+];
+
+export const wrongAnswers: readonly Fault[] = [
+  {
+    date: '2026-11-18',
+    releases: until('3.5.36'),
+    when: ['several'],
+    rare: true,
+    text: 'reads can be stale after a pause or a leader change',
+    source: 'etcd pull request 22652',
+  },
+  {
+    date: '2026-06-01',
+    releases: until('3.5.31', '3.6.12'),
+    when: ['learner'],
+    text: 'a member update shows a learner as a voter',
+    source: 'etcd issue 21694, pull requests 21736, 21737',
+  },
+  {
+    date: '2026-03-20',
+    releases: until('3.4.42', '3.5.28', '3.6.9'),
+    when: ['several'],
+    rare: true,
+    text: 'reads can be stale after a pause or a leader change',
+    source: 'etcd issue 20418, pull requests 21385, 21423, 21387, 21421, 21378, 21417',
+  },
+  {
+    date: '2025-09-19',
+    releases: until('3.4.38', '3.5.23', '3.6.5'),
+    when: ['leases'],
+    rare: true,
+    text: 'a revoked lease can appear renewed',
+    source: 'etcd pull requests 20813, 20616, 20615',
+  },
+  {
+    date: '2025-07-09',
+    releases: until('3.4.38', '3.5.22', '3.6.2'),
+    rare: true,
+    text: 'watches can miss events or receive wrong ones',
+    source: 'etcd pull requests 20291, 20290, 20286',
+  },
+  {
+    date: '2025-01-24',
+    releases: until('3.4.36', '3.5.18'),
+    rare: true,
+    text: 'watches can miss events or receive wrong ones',
+    source: 'etcd pull requests 19251, 19249',
+  },
+  {
+    date: '2024-05-29',
+    releases: until('3.4.32', '3.5.14'),
+    rare: true,
+    text: 'the revision can decrease after a crash during compaction',
+    source: 'etcd issue 17780, pull requests 17864, 17865',
+  },
+  {
+    date: '2024-03-29',
+    releases: until('3.4.31', '3.5.13'),
+    rare: true,
+    text: 'watches can miss events or receive wrong ones',
+    source: 'etcd pull requests 17610, 17612',
+  },
+];
+
+export const rightsFaults: readonly Fault[] = [
+  {
+    date: '2026-11-18',
+    releases: until('3.5.36'),
+    when: ['users'],
+    text: 'while the NOSPACE alarm is active, any user can delete keys and change users',
+    source: 'etcd pull request 22386',
+  },
+  {
+    date: '2026-07-23',
+    releases: until('3.5.33', '3.6.14', '3.7.1'),
+    when: ['users'],
+    text: 'users can bypass authorization',
+    source: 'CVE-2026-73499, GHSA-xg4h-6gfc-h4m8',
+  },
+  {
+    date: '2026-07-01',
+    releases: [
+      ['3.5.8', '3.5.32'],
+      ['3.6.0', '3.6.13'],
+    ],
+    when: ['revokedCertificates'],
+    text: 'a revoked client certificate is accepted',
+    source: 'GHSA-3wh4-j44w-pg92, etcd pull requests 22021, 22025',
+  },
+  {
+    date: '2026-05-01',
+    releases: until('3.4.44', '3.5.30', '3.6.11'),
+    when: ['users'],
+    text: 'users can bypass authorization',
+    source: 'CVE-2026-44283, GHSA-x35m-3gp4-4fh5',
+  },
+  {
+    date: '2026-03-20',
+    releases: until('3.4.42', '3.5.28', '3.6.9'),
+    when: ['users'],
+    text: 'users can bypass authorization',
+    source: 'CVE-2026-33413, CVE-2026-33343',
+  },
+  {
+    date: '2023-05-11',
+    releases: until('3.4.26', '3.5.9'),
+    when: ['users'],
+    text: 'users can bypass authorization',
+    source: 'CVE-2023-32082, etcd pull requests 15814, 15815',
+  },
+];
+
+export const refusals: readonly Fault[] = [
+  {
+    date: '2026-06-01',
+    releases: [
+      ['3.4.42', '3.5.0'],
+      ['3.5.28', '3.5.32'],
+      ['3.6.0', '3.6.12'],
+    ],
+    when: ['users'],
+    text: 'only users with the root role can read member status',
+    source: 'etcd issue 21663, pull requests 21815, 21811',
+  },
+  {
+    date: '2026-05-01',
+    releases: until('3.5.30', '3.6.11'),
+    when: ['several'],
+    text: 'no member can be added while another is down',
+    source: 'etcd issue 21640, pull requests 21667, 21669',
+  },
+];
+
+/** Bugs with the same impact, newest first. */
+export type Harm = {
+  readonly words: string;
+  readonly rareWords?: string | undefined;
+  readonly faults: readonly Fault[];
+};
+
+/** Older versions no longer get patch releases. */
+export const oldestSupported = '3.5.0';
+
+const endOfLifeNotices: readonly Fault[] = [
+  {
+    date: '2026-06-01',
+    releases: [['3.4.0', oldestSupported]],
+    text: 'bugs found since 2026-06-01 are not fixed',
+    source: 'etcd.io/blog/2026/june-patch-release',
+  },
+  {
+    date: '2021-10-15',
+    releases: [['3.0.0', '3.4.0']],
+    text: 'releases before 3.4 have had no fixes since 2021, and most of their bugs are not listed here',
+    source: 'etcd CHANGELOG-3.3 (3.3.27)',
+  },
+];
+
+/**
+ * The known bugs by impact, worst first. They need rare timing, unusual clients or untrusted users, and distributions
+ * ship affected releases for years, so unlike `advisories` they raise no alert. Bugs without a fix are omitted, because
+ * there is nothing to upgrade to.
+ */
+export const harms: readonly Harm[] = [
+  createCategory('corrupt data', dataFaults),
+  createCategory('stop a member', stops),
+  createCategory('return wrong results', wrongAnswers),
+  createCategory('allow unauthorized access', rightsFaults),
+  createCategory('reject valid requests', refusals),
+  { words: 'is unsupported', faults: endOfLifeNotices },
+];
+
+export const knownFaults = (version: string): readonly Harm[] =>
+  harms.flatMap((category) => {
+    const bugs = category.faults.filter((bug) => affects(bug, version));
+    return bugs.length === 0 ? [] : [{ ...category, faults: bugs }];
+  });
+
+function createCategory(impact: string, bugs: readonly Fault[]): Harm {
+  return { words: `can ${impact}`, rareWords: `can rarely ${impact}`, faults: bugs };
+}
