@@ -1,28 +1,143 @@
-import { CommanderError } from 'commander';
-import { actionIds } from '../model/basics/action-id.ts';
+import { Command, CommanderError } from 'commander';
+import { nearest } from '../model/basics/did-you-mean.ts';
+import { actionIds } from '../model/basics/screen-options.ts';
 import { cleanLines } from '../text/clean.ts';
+import { UsageError } from '../text/errors.ts';
 import { limitReportWidth } from '../text/report-width.ts';
-import { chooseCommand } from './arguments.ts';
+import { commands } from './commands/commands.ts';
 import { connectionHelp } from './options/connection-flags.ts';
+import { commandInstead, flagInstead } from './options/etcdctl-usage.ts';
+import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
+import { seconds } from './options/parsers.ts';
 import { endOnSignalAsFirstProcess } from './process/signals.ts';
 import { print } from './process/standard-output.ts';
-import { createProgram } from './program.ts';
+import { version } from './process/version.ts';
 
-/** Commands that have to end what they have begun: they have handlers of their own for signals. */
-const endsByItself: ReadonlySet<string> = new Set(['serve', 'record', 'diagnose', ...actionIds]);
+/** These commands install their own signal handlers, because they must clean up before they exit. */
+const signalHandlingCommands: ReadonlySet<string> = new Set(['serve', 'record', 'diagnose', ...actionIds]);
 
-/** Runs the command that these words ask for. Errors of usage are thrown as UsageError. */
-export async function runCommandLine(given: readonly string[]): Promise<void> {
-  const words = chooseCommand(given, process.stdout.isTTY === true);
-  if (!endsByItself.has(words[0] ?? '')) endOnSignalAsFirstProcess();
+export async function runCommandLine(argv: readonly string[]): Promise<void> {
+  const args = chooseCommand(argv, process.stdout.isTTY === true);
+  if (!signalHandlingCommands.has(args[0] ?? '')) endOnSignalAsFirstProcess();
   const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
-  // These two write reports into files and logs, which have nothing to do with the terminal.
-  if (words[0] !== 'top' && words[0] !== 'serve') limitReportWidth(columns);
-  if (words[0] === 'help' && words[1] === 'connection') return void (await print(cleanLines(connectionHelp(columns))));
+  // These two write reports to files and logs, where the terminal width is irrelevant.
+  if (args[0] !== 'top' && args[0] !== 'serve') limitReportWidth(columns);
+  if (args[0] === 'help' && args[1] === 'connection') return void (await print(cleanLines(connectionHelp(columns))));
   try {
-    await createProgram(words[0], columns).parseAsync(words, { from: 'user' });
+    await createProgram(args[0], columns).parseAsync(args, { from: 'user' });
   } catch (error) {
-    // Help and the version leave the parser by an error, too.
+    // Commander also throws after it prints help or the version.
     if (!(error instanceof CommanderError)) throw error;
   }
+}
+
+const help: HelpSections = {
+  examples: [
+    ['Monitor the etcd of this node', 'sudo etcdoc'],
+    [
+      'Check any cluster once',
+      'etcdoc check --endpoints https://10.0.0.11:2379 --cacert ca.crt \\',
+      '  --cert client.crt --key client.key',
+    ],
+  ],
+  notes: ['Run etcdoc help COMMAND for its options, and etcdoc help connection for the connection options.'],
+};
+
+/** Includes all commands by default. Parsing throws a UsageError, or a CommanderError after help or the version. */
+export function createProgram(commandName?: string, columns = 80): Command {
+  const program = new Command('etcdoc')
+    .description('top for etcd: monitor, diagnose and maintain etcd clusters')
+    .version(version, '-V, --version', 'print the version')
+    .commandsGroup('Help:')
+    .helpCommand('help [command]', 'print help for a command, or for "connection"');
+  addHelp(program, help);
+  // Help and completion need all commands.
+  const selected = commandName === undefined || commandName === 'completion' ? undefined : commands[commandName];
+  for (const create of selected === undefined ? Object.values(commands) : [selected]) program.addCommand(create());
+  for (const command of [program, ...program.commands]) {
+    command
+      .helpOption('-h, --help', 'print help')
+      .exitOverride((error) => onExit(error, command))
+      .configureOutput({ outputError: () => {}, writeOut: (text) => void print(cleanLines(text)) });
+    command.configureHelp(configureHelp(columns));
+  }
+  return program;
+}
+
+function onExit(error: CommanderError, command: Command): never {
+  if (error.exitCode === 0 || error.code === 'commander.help') throw error;
+  const text = error.message.replace(/^error: /, '').replace(/\.$/, '');
+  const [, flag = ''] = /^unknown option '(--?[\w-]+)/.exec(text) ?? [];
+  const [first = text, suggestion] = text.split(/\n\((.*)\)$/);
+  const help = error.code === 'commander.missingArgument' ? `see etcdoc ${command.name()} --help` : 'see etcdoc --help';
+  throw new UsageError(first, flagInstead(flag) ?? suggestion ?? help);
+}
+
+const globalFlags = new Set(['-h', '--help', '-V', '--version']);
+
+/** Flags of the Go etcdoc, which accepted one dash or two. */
+const onceFlag = /^--?once(=(true|t|1))?$/i;
+const oneDashFlags = /^-(config|interval)(=|$)/;
+
+/** Moves the command to the front, because etcdctl allows flags before it. Picks a default if there is none. */
+export const chooseCommand = (argv: readonly string[], onTerminal: boolean): string[] =>
+  translateWriteOut(moveCommandFirst(argv, onTerminal));
+
+/** Turns etcdctl's `-w json` into `-o json` and drops its text formats. `defrag` handles that flag itself. */
+function translateWriteOut(args: string[]): string[] {
+  const [name = ''] = args;
+  const flagIndex = args.findIndex((arg) => /^(-w|--write-out(=|$))/.test(arg));
+  if (flagIndex < 0 || name === 'defrag' || !commands[name]?.().options.some(({ long }) => long === '--output'))
+    return args;
+  const inline = args[flagIndex]?.replace(/^(-w|--write-out)=?/, '');
+  const format = inline || args[flagIndex + 1];
+  if (format !== 'json' && format !== 'table' && format !== 'simple') return args;
+  return args.toSpliced(flagIndex, inline ? 1 : 2, ...(format === 'json' ? ['-o', 'json'] : []));
+}
+
+function moveCommandFirst(argv: readonly string[], onTerminal: boolean): string[] {
+  const args = argv.map((arg) => (oneDashFlags.test(arg) ? `-${arg}` : arg));
+  const [first] = args;
+  const names = [...Object.keys(commands), 'help'];
+  if (args.some((arg) => onceFlag.test(arg))) {
+    const others = removeInterval(args.filter((arg) => !onceFlag.test(arg)));
+    return ['check', '--once', ...others.slice(['check', 'top'].includes(others[0] ?? '') ? 1 : 0)];
+  }
+  if (first === undefined) return onTerminal ? ['top'] : ['help'];
+  if (globalFlags.has(first) || names.includes(first)) return args;
+  if ((first === '-v' || first === 'version') && args.length === 1) return ['--version'];
+  if (!first.startsWith('-')) throw unknownCommandError(first, names);
+  const commandIndex = args.findIndex((arg, index) => Object.hasOwn(commands, arg) && !isFlagValue(args, index, arg));
+  const command = args[commandIndex];
+  if (command !== undefined) return [command, ...args.toSpliced(commandIndex, 1)];
+  const stray = args.find((arg, index) => !arg.startsWith('-') && /^[^-]|=/.test(args[index - 1] ?? ''));
+  if (stray !== undefined) throw unknownCommandError(stray, names);
+  return ['top', ...args];
+}
+
+function unknownCommandError(arg: string, names: readonly string[]): UsageError {
+  const closest = nearest(arg, names);
+  const hint = commandInstead(arg) ?? (closest === undefined ? 'see etcdoc --help' : `did you mean ${closest}?`);
+  return new UsageError(`unknown command ${arg}`, hint);
+}
+
+/** Whether the argument at `index` is the value of the preceding flag of `top` or `command`. */
+function isFlagValue(args: readonly string[], index: number, command: string): boolean {
+  const previous = args[index - 1];
+  const flags = ['top', command].flatMap((name) => commands[name]?.().options ?? []);
+  return flags.some(
+    ({ long, short, required, optional }) => (required || optional) && [long, short].includes(previous),
+  );
+}
+
+/** The Go etcdoc accepted and ignored `--interval` with `--once`. */
+function removeInterval(args: readonly string[]): string[] {
+  const flagIndex = args.findIndex((arg) => /^--interval(=|$)/.test(arg));
+  const arg = args[flagIndex];
+  if (arg === undefined) return [...args];
+  const [, inline] = arg.split('=');
+  const value = inline ?? args[flagIndex + 1];
+  if (value === undefined) throw new UsageError('--interval', 'it needs a number of seconds');
+  seconds(0)('--interval')(value);
+  return args.toSpliced(flagIndex, inline === undefined ? 2 : 1);
 }

@@ -7,10 +7,8 @@ import type { DaemonSettings } from './daemon.ts';
 import type { OutputsConfig } from './outputs/outputs.ts';
 import type { ServeSettings } from './state/settings.ts';
 
-/** What flags, variables and the config file say about the daemon at one moment. */
 export type Configuration = {
   readonly settings: ServeSettings;
-  /** How the cluster is reached. */
   readonly plan: Pick<Connection, 'endpoints' | 'metricsUrls'> & {
     readonly distribution?: DistributionId | undefined;
     readonly reach: ConnectionSettings;
@@ -20,65 +18,64 @@ export type Configuration = {
   readonly outputs: OutputsConfig;
 };
 
-/** The part of the configuration that `createDaemon` needs. */
 export function daemonSettings({ settings, thresholds, plan }: Configuration): DaemonSettings {
   return { ...settings, thresholds, distribution: plan.distribution, reach: plan.reach };
 }
 
-type Part = {
-  readonly what: string;
-  readonly of: (configuration: Configuration) => unknown;
+type ConfigPart = {
+  readonly name: string;
+  readonly select: (configuration: Configuration) => unknown;
   /** The settings that keep their value until a restart. */
   readonly fixed?: readonly (keyof ServeSettings)[];
 };
 
-const setting = (what: string, ...keys: readonly (keyof ServeSettings)[]): Part => ({
-  what,
-  of: ({ settings }) => keys.map((key) => settings[key]),
+const reloadable = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
+  name,
+  select: ({ settings }) => keys.map((key) => settings[key]),
 });
 
-const fixed = (what: string, ...keys: readonly (keyof ServeSettings)[]): Part => ({
-  ...setting(what, ...keys),
+const restartOnly = (name: string, ...keys: readonly (keyof ServeSettings)[]): ConfigPart => ({
+  ...reloadable(name, ...keys),
   fixed: keys,
 });
 
-/** ★ The parts of the configuration as a message names them when they change, and which of them need a restart. */
-const parts: readonly Part[] = [
-  { what: 'thresholds', of: ({ thresholds }) => thresholds ?? null },
-  { what: 'connection', of: ({ plan }) => plan },
-  { what: 'outputs', of: ({ outputs }) => outputs },
-  setting('rules', 'rules'),
-  setting('scope', 'scope'),
-  setting('interval', 'intervalSeconds'),
-  setting('window', 'windowSeconds'),
-  setting('repeat', 'repeatSeconds'),
-  setting('heartbeat', 'heartbeatSeconds'),
-  setting('boot_wait', 'bootWaitSeconds'),
-  setting('report_every', 'reportSeconds'),
-  setting('peers', 'peers'),
-  setting('log format and level', 'logFormat', 'logLevel'),
-  fixed('listen', 'listen'),
-  fixed('metrics', 'metrics'),
-  fixed('tls_cert_file, tls_key_file, token_file', 'tlsCertFile', 'tlsKeyFile', 'tokenFile'),
+/** The parts of the configuration, as named in reload messages. */
+const parts: readonly ConfigPart[] = [
+  { name: 'thresholds', select: ({ thresholds }) => thresholds ?? null },
+  { name: 'connection', select: ({ plan }) => plan },
+  { name: 'outputs', select: ({ outputs }) => outputs },
+  reloadable('rules', 'rules'),
+  reloadable('scope', 'scope'),
+  reloadable('interval', 'intervalSeconds'),
+  reloadable('window', 'windowSeconds'),
+  reloadable('repeat', 'repeatSeconds'),
+  reloadable('heartbeat', 'heartbeatSeconds'),
+  reloadable('boot_wait', 'bootWaitSeconds'),
+  reloadable('report_every', 'reportSeconds'),
+  reloadable('peers', 'peers'),
+  reloadable('log format and level', 'logFormat', 'logLevel'),
+  restartOnly('listen', 'listen'),
+  restartOnly('metrics', 'metrics'),
+  restartOnly('tls_cert_file, tls_key_file, token_file', 'tlsCertFile', 'tlsKeyFile', 'tokenFile'),
 ];
 
-/** The names of the parts that differ: those that change at once, and those that need a restart. */
+/** The names of the changed parts. Those in `now` apply immediately, and those in `later` need a restart. */
 export type Changes = { readonly now: readonly string[]; readonly later: readonly string[] };
 
-export function changesBetween(old: Configuration, fresh: Configuration): Changes {
-  const changed = parts.filter(({ of }) => textOf(of(old)) !== textOf(of(fresh)));
+export function changesBetween(old: Configuration, next: Configuration): Changes {
+  const changed = parts.filter(({ select }) => serialize(select(old)) !== serialize(select(next)));
   return {
-    now: changed.filter((part) => !part.fixed).map(({ what }) => what),
-    later: changed.filter((part) => part.fixed).map(({ what }) => what),
+    now: changed.filter((part) => !part.fixed).map(({ name }) => name),
+    later: changed.filter((part) => part.fixed).map(({ name }) => name),
   };
 }
 
-/** Without where files were given: a line of the config file that has only moved is no change. */
-const textOf = (part: unknown): string =>
+/** Omits the source locations, so that moving a line in the config file is not a change. */
+const serialize = (part: unknown): string =>
   JSON.stringify(part, (key, value) => (/^(?:ca|cert|key|token)From$/.test(key) ? undefined : value));
 
-/** The fresh configuration, with the old values of what needs a restart. */
-export function takenOver(old: Configuration, fresh: Configuration): Configuration {
-  const kept = parts.flatMap((part) => part.fixed ?? []).map((key) => [key, old.settings[key]]);
-  return { ...fresh, settings: { ...fresh.settings, ...Object.fromEntries(kept) } };
+/** Returns the new configuration, but keeps the old values of settings that need a restart. */
+export function takenOver(old: Configuration, next: Configuration): Configuration {
+  const retained = parts.flatMap((part) => part.fixed ?? []).map((key) => [key, old.settings[key]]);
+  return { ...next, settings: { ...next.settings, ...Object.fromEntries(retained) } };
 }

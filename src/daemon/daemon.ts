@@ -1,16 +1,21 @@
-import { createHeartbeatClock } from '../model/alerts/heartbeat.ts';
-import type { Notice } from '../model/alerts/notice.ts';
-import { createNotices, type NewNotices } from '../model/alerts/notices.ts';
-import { createQuietNotices } from '../model/alerts/quiet-notices.ts';
+import type { AlertNotice, Notice } from '../model/alerts/notice.ts';
+import { createHeartbeatClock, createNotices, createQuietNotices, type NewNotices } from '../model/alerts/notices.ts';
+import { formatDuration } from '../model/basics/format.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
-import type { ClusterSample } from '../model/sample/sample.ts';
-import { bootWaitText, createBootWait } from './boot-wait.ts';
-import { createCounters } from './counters.ts';
-import { staleLoop } from './daemon-alerts.ts';
+import { accessOf, refusesStatus, seesLeader, unstarted } from '../model/sample/access.ts';
+import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
+import type { Alert } from '../model/view/finding.ts';
 import type { LineQueue } from './log/line-queue.ts';
 import type { PeerLiveness } from './peers/peer-liveness.ts';
 import { reportedHere } from './peers/reporting-daemon.ts';
-import { type DaemonState, silentTooLong, staleSeconds, statusOf } from './state/daemon-state.ts';
+import {
+  countedAs,
+  type DaemonState,
+  silentTooLong,
+  staleSeconds,
+  statusOf,
+  type Totals,
+} from './state/daemon-state.ts';
 import type { ServeSettings } from './state/settings.ts';
 
 export type DaemonSettings = Pick<
@@ -24,8 +29,8 @@ export type DaemonOptions = {
   readonly node: string;
   readonly localIdOf: (sample: ClusterSample) => string | undefined;
   readonly peers: Pick<PeerLiveness, 'ask' | 'answers'> | undefined;
-  readonly report: (notices: readonly Notice[]) => void;
-  /** Wall and monotonic ms. */
+  readonly report: (notifications: readonly Notice[]) => void;
+  /** Wall-clock and monotonic time in ms. */
   readonly clock: () => { readonly at: number; readonly mono: number };
   readonly hostUptimeSeconds: () => number;
   readonly lines: Pick<LineQueue, 'dropped' | 'stuckSeconds'>;
@@ -34,17 +39,18 @@ export type DaemonOptions = {
 
 const historySeconds = 3600;
 
-/** Turns samples into notices, and keeps the daemon's state and counters. It uses no network, file or stream. */
+/** Turns samples into notifications, and maintains the daemon's state and counters. Performs no I/O. */
 export function createDaemon(options: DaemonOptions) {
   let { settings } = options;
   const { clock, peers } = options;
   const counters = createCounters(options);
-  const notices = createNotices(settings.repeatSeconds);
-  const quietNotices = createQuietNotices();
+  const notifications = createNotices(settings.repeatSeconds);
+  const collectQuiet = createQuietNotices();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   const bootWait = createBootWait(options.hostUptimeSeconds);
   let waitsForEtcd = false;
-  let monitor = monitorOf(settings, () => state.localId);
+  const getLocalId = () => state.localId;
+  let monitor = buildMonitor(settings, getLocalId);
   let lastMono = clock().mono;
 
   const silentSeconds = () => (clock().mono - lastMono) / 1000;
@@ -67,70 +73,75 @@ export function createDaemon(options: DaemonOptions) {
       return state.sample && monitor.latest;
     },
     get firing() {
-      return notices.firing;
+      return notifications.firing;
     },
   };
 
   function report({ changes, reported }: NewNotices, others: readonly Notice[] = []) {
     counters.alerts(changes);
-    const all = [...reported, ...others];
-    if (all.length > 0) options.report(all);
+    const batch = [...reported, ...others];
+    if (batch.length > 0) options.report(batch);
   }
 
   return {
     state: state as DaemonState,
     counters,
-    take(taken: ClusterSample) {
-      state.sample = taken;
+    take(sample: ClusterSample) {
+      state.sample = sample;
       lastMono = clock().mono;
-      // A local member that is down answers nowhere, but stays the local one while the member list has it.
-      if (!taken.members.some(({ id }) => id === state.localId))
-        state.localId = options.localIdOf(taken) ?? state.localId;
+      // A member that is down remains the local member as long as it is in the member list.
+      if (!sample.members.some(({ id }) => id === state.localId))
+        state.localId = options.localIdOf(sample) ?? state.localId;
       const { localId } = state;
-      const view = monitor.push(taken);
-      counters.sample(taken, localId);
+      const view = monitor.push(sample);
+      counters.sample(sample, localId);
       if (settings.scope === 'local' && localId !== undefined) peers?.ask(view, localId);
       const daemonAnswers = peers?.answers ?? (() => undefined);
-      const isOurs = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
-      waitsForEtcd = bootWait(taken, settings);
-      const judged = waitsForEtcd ? { ...view, alerts: [] } : view;
-      const news = notices.update(judged, taken.mono, isOurs);
-      const now = { status: statusOf(state), firing: state.firing.length };
-      const beat = heartbeat.due(view, taken.mono, waitsForEtcd ? { ...now, summary: bootWaitText(settings) } : now);
-      report(news, [...quietNotices(view, isOurs), ...(beat ? [beat] : [])]);
+      const shouldReport = reportedHere(view, { scope: settings.scope, localId, daemonAnswers });
+      waitsForEtcd = bootWait(sample, settings);
+      const alertView = waitsForEtcd ? { ...view, alerts: [] } : view;
+      const updates = notifications.update(alertView, sample.mono, shouldReport);
+      const health = { status: statusOf(state), firing: state.firing.length };
+      const beat = heartbeat.due(
+        view,
+        sample.mono,
+        waitsForEtcd ? { ...health, summary: bootWaitText(settings) } : health,
+      );
+      report(updates, [...collectQuiet(view, shouldReport), ...(beat ? [beat] : [])]);
       return view;
     },
-    /** To be called between samples: raises an alert when they stop coming. */
+    /** Raises an alert if samples have stopped. Call it between samples. */
     watch() {
       if (!silentTooLong(state)) return;
       const { at, mono } = clock();
-      report(notices.updateOwn(staleLoop(at, silentSeconds(), staleSeconds(state)), at, mono));
+      report(notifications.updateOwn(staleLoop(at, silentSeconds(), staleSeconds(state)), at, mono));
     },
-    /** Puts new settings in force; samples and alerts stay. */
+    /** Applies new settings and preserves samples and alerts. */
     reconfigure(changed: DaemonSettings) {
-      const newMonitor = JSON.stringify(monitorSettings(changed)) !== JSON.stringify(monitorSettings(settings));
+      const needsNewMonitor = JSON.stringify(toMonitorOptions(changed)) !== JSON.stringify(toMonitorOptions(settings));
       settings = changed;
-      notices.setRepeat(changed.repeatSeconds);
+      notifications.setRepeat(changed.repeatSeconds);
       heartbeat.setEvery(changed.heartbeatSeconds);
-      if (newMonitor)
-        monitor = replayed(
-          monitor,
-          monitorOf(changed, () => state.localId),
-        );
+      if (needsNewMonitor) monitor = copyHistory(monitor, buildMonitor(changed, getLocalId));
     },
-    /** Looks for the local member anew, because the connection may lead to another cluster now. */
+    /** Call this when the connection changes, because it could lead to another cluster. */
     forgetLocal() {
       state.localId = undefined;
     },
   };
 }
 
-function monitorOf(settings: DaemonSettings, getLocalId: () => string | undefined): Monitor {
-  const kept = memberSamples(settings.intervalSeconds);
-  return createMonitor({ ...monitorSettings(settings), memberSamples: kept, alertDelay: 'outlast-window', getLocalId });
+function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undefined): Monitor {
+  const size = getHistorySize(settings.intervalSeconds);
+  return createMonitor({
+    ...toMonitorOptions(settings),
+    memberSamples: size,
+    alertDelay: 'outlast-window',
+    getLocalId,
+  });
 }
 
-const monitorSettings = ({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) => ({
+const toMonitorOptions = ({ windowSeconds, thresholds, rules, distribution, reach }: DaemonSettings) => ({
   windowSeconds,
   thresholds,
   rules,
@@ -138,15 +149,101 @@ const monitorSettings = ({ windowSeconds, thresholds, rules, distribution, reach
   reach,
 });
 
-/** Enough for an hour of seven members; no more at intervals below 4 seconds, to bound the memory. */
-const memberSamples = (intervalSeconds: number): number =>
+/** An hour of seven members. Intervals below 4 seconds get a shorter history, to bound memory. */
+const getHistorySize = (intervalSeconds: number): number =>
   Math.ceil((7 * historySeconds) / Math.max(4, intervalSeconds));
 
-/** Gives the samples of the old monitor to the new one, so that alerts which the new settings raise too do not end. */
-function replayed(old: Monitor, fresh: Monitor): Monitor {
+/** Replays the history, so that alerts that also fire under the new settings do not resolve. */
+function copyHistory(old: Monitor, next: Monitor): Monitor {
   for (let number = Math.max(0, old.oldest); number <= old.newest; number += 1) {
     const sample = old.sampleAt(number);
-    if (sample) fresh.push(sample);
+    if (sample) next.push(sample);
   }
-  return fresh;
+  return next;
 }
+
+export function createCounters(sources: Pick<DaemonOptions, 'lines' | 'outputs'>) {
+  const totals = {
+    samples: 0,
+    loopErrors: 0,
+    scrapeErrors: new Map<ErrorKind, number>(),
+    alerts: new Map<string, number>(),
+    reloads: { ok: 0, failed: 0 },
+    get linesDropped() {
+      return sources.lines.dropped();
+    },
+    get linesStuckSeconds() {
+      return sources.lines.stuckSeconds();
+    },
+    get outputs() {
+      return sources.outputs();
+    },
+  } satisfies Totals;
+  const increment = <K>(map: Map<K, number>, key: K) => void map.set(key, (map.get(key) ?? 0) + 1);
+  return {
+    totals,
+    sample: (sample: ClusterSample, localId: string | undefined) => {
+      totals.samples += 1;
+      for (const kind of listErrorKinds(sample, localId)) increment(totals.scrapeErrors, kind);
+    },
+    alerts: (changes: readonly AlertNotice[]) => {
+      for (const { occasion, alert, severity } of changes)
+        if (occasion === 'raised') increment(totals.alerts, countedAs(alert.check, severity));
+    },
+    loopError: () => {
+      totals.loopErrors += 1;
+    },
+    reload: (result: 'ok' | 'failed') => {
+      totals.reloads[result] += 1;
+    },
+  };
+}
+
+/** Ignores metrics errors of remote members, because some distributions serve metrics only on loopback. */
+function listErrorKinds({ members, endpoints }: ClusterSample, localId: string | undefined): readonly ErrorKind[] {
+  const memberErrors = members.flatMap((member) => {
+    if (unstarted(member)) return [];
+    const { id, statusError, metricsError } = member;
+    // A metrics-only member always has a status error, which does not count.
+    if (statusError && (accessOf(member) === 'down' || refusesStatus(member))) return statusError.kind;
+    return metricsError && id === localId ? metricsError.kind : [];
+  });
+  return [...memberErrors, ...endpoints.map(({ error }) => error.kind)];
+}
+
+/**
+ * After a reboot, the daemon often starts before the local etcd, so only its peers can see that the reboot was planned.
+ * The returned function takes each sample and returns whether the daemon is still waiting for etcd.
+ */
+export function createBootWait(hostUptimeSeconds: () => number) {
+  let isOver = false;
+  return ({ clusterId, members }: ClusterSample, { scope, bootWaitSeconds }: DaemonSettings): boolean => {
+    const hasResponded = clusterId !== undefined || members.some(seesLeader);
+    isOver ||= hasResponded || scope !== 'local' || hostUptimeSeconds() >= bootWaitSeconds;
+    return !isOver;
+  };
+}
+
+export const bootWaitText = ({ bootWaitSeconds }: DaemonSettings): string =>
+  `etcd is not responding yet; alerts are held until it does, or until this host has been up for ${formatDuration(bootWaitSeconds)}`;
+
+/** While the polling loop is stalled, no other alert can fire. */
+export const staleLoop = (at: number, seconds: number, thresholdSeconds: number): Alert => {
+  const common = { check: 'stale', severity: 'critical', subject: 'cluster', subjectName: 'etcdoc' } as const;
+  return {
+    ...common,
+    key: 'stale loop',
+    raisedAt: at - seconds * 1000,
+    flaps: 0,
+    finding: {
+      ...common,
+      subjectType: 'cluster',
+      value: seconds,
+      threshold: thresholdSeconds,
+      unit: 'seconds',
+      text: `no sample was taken for ${formatDuration(seconds)}: the daemon's polling loop is stalled, so its data is stale`,
+      remedy: "Check the daemon's CPU and memory limits. Restart it if the problem persists.",
+      source: 'three intervals without a sample',
+    },
+  };
+};

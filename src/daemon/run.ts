@@ -1,42 +1,43 @@
+import { whyUnread } from '../system/input/input-error.ts';
+import { readSmallText } from '../system/input/text.ts';
 import { repeatEvery } from '../system/repeat.ts';
+import { fingerprints } from '../system/watched-files.ts';
+import { errorMessage } from '../text/errors.ts';
 import { hostPort } from '../text/host.ts';
 import { type Assembly, assemble } from './assembly.ts';
-import type { Configuration } from './configuration.ts';
+import { type Changes, type Configuration, changesBetween, daemonSettings, takenOver } from './configuration.ts';
 import { type Listener, type ListenerOptions, openListener } from './http/listener.ts';
 import type { LineSink } from './log/line-queue.ts';
-import { reloading, watchConfig } from './reload.ts';
-import { takeSignals } from './signals.ts';
 import type { ServeSettings } from './state/settings.ts';
 
-/** What the command line gives to the daemon. */
 type DaemonProgram = {
   readonly version: string;
-  /** Reads the configuration as it is now; rejects with a UsageError when it cannot be used. */
+  /** Rejects with a UsageError if the configuration is invalid. */
   readonly read: () => Promise<Configuration>;
-  /** The config files: the daemon reads them again when they change. */
+  /** The config files to watch for changes. */
   readonly files: readonly string[];
   readonly sink: LineSink;
 };
 
-/** How long the end may take: for answers under way, for queued notices, for log lines. */
+/** Shutdown deadlines for in-flight responses, queued notifications and log lines. */
 const deadlines = { listenerMs: 1000, outputsMs: 3000, linesMs: 2000 };
 
-/** Runs the daemon until a signal ends it, whatever etcd does meanwhile. */
+/** Runs until a signal stops the daemon, regardless of etcd's state. */
 export async function runDaemon(program: DaemonProgram): Promise<void> {
-  const started = takeSignals();
+  const onStarted = takeSignals();
   const configuration = await program.read();
-  const assembly = assemble(configuration, program);
-  const { daemon, sessions, outputs, memberPage, log } = assembly;
+  const components = assemble(configuration, program);
+  const { daemon, sessions, outputs, memberPage, log } = components;
   const feed = await configuration.open();
   outputs.open(configuration.outputs, daemon.state);
-  const options = listenerOptions(program.version, configuration.settings);
+  const options = toListenerOptions(program.version, configuration.settings);
   const listener = await openListener(options, daemon.state, { memberPage: memberPage.text });
-  logStart(program.version, assembly, listener);
+  logStart(program.version, components, listener);
 
-  const unwatch = startPeriodicChecks(assembly, listener);
-  const reload = reloading(program.read, assembly);
+  const unwatch = startPeriodicChecks(components, listener);
+  const reload = reloading(program.read, components);
   const unwatchConfig = watchConfig(program.files, () => reload('the file changed'));
-  started({ reload: () => reload('SIGHUP'), end: sessions.stop });
+  onStarted({ reload: () => reload('SIGHUP'), end: sessions.stop });
   try {
     await sessions.run(async () => feed);
   } finally {
@@ -48,7 +49,7 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   }
 }
 
-function listenerOptions(version: string, settings: ServeSettings): ListenerOptions {
+function toListenerOptions(version: string, settings: ServeSettings): ListenerOptions {
   const { listen, tlsCertFile: cert, tlsKeyFile: key, tokenFile, metrics, certFrom, keyFrom, tokenFrom } = settings;
   const tls = cert !== undefined && key !== undefined ? { cert, key, certFrom, keyFrom } : undefined;
   return { listen, version, tls, tokenFile, tokenFrom, metrics };
@@ -56,20 +57,142 @@ function listenerOptions(version: string, settings: ServeSettings): ListenerOpti
 
 function logStart(version: string, { inForce, log }: Assembly, { address }: Listener): void {
   const { settings, plan } = inForce.configuration;
-  const where = hostPort(address.host, address.port);
-  const asked = (plan.endpoints.length > 0 ? plan.endpoints : plan.metricsUrls).join(',');
-  const start = { version, listen: where, scope: settings.scope, interval: settings.intervalSeconds, endpoints: asked };
-  log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${where} and monitoring ${asked}`, start);
+  const listen = hostPort(address.host, address.port);
+  const endpoints = (plan.endpoints.length > 0 ? plan.endpoints : plan.metricsUrls).join(',');
+  const start = { version, listen, scope: settings.scope, interval: settings.intervalSeconds, endpoints };
+  log.message('info', 'ETCD_START', `etcdoc ${version} is listening on ${listen} and monitoring ${endpoints}`, start);
 }
 
-/** Checks each second that the loop still takes samples, and logs new problems with outputs and files. Returns a function that stops it. */
+/** Checks for a stalled loop and logs new problems every second. Returns a function that stops the checks. */
 export function startPeriodicChecks({ daemon, outputs, log, peers }: Assembly, listener: Listener): () => void {
-  let known: readonly string[] = [];
+  let logged: readonly string[] = [];
   return repeatEvery(1000, () => {
     daemon.watch();
     for (const problem of outputs.newProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [peers.problem() ?? [], ...listener.problems(), ...(daemon.state.sample?.notices ?? [])].flat();
-    for (const problem of problems) if (!known.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
-    known = problems;
+    for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
+    logged = problems;
   });
+}
+
+type SignalHandlers = { readonly reload: () => void; readonly end: () => void };
+
+/**
+ * Installs the handlers early, because an unhandled SIGHUP kills the process and PID 1 ignores an unhandled SIGTERM.
+ * Call the returned function once the daemon has started. It applies any earlier SIGHUP.
+ */
+export function takeSignals(): (handlers: SignalHandlers) => void {
+  let handlers: SignalHandlers | undefined;
+  let reloadRequested = false;
+  let stopping = false;
+  process.on('SIGHUP', () => {
+    reloadRequested = true;
+    handlers?.reload();
+  });
+  // The first signal shuts down gracefully. A second one, or one during startup, exits immediately.
+  for (const signal of ['SIGTERM', 'SIGINT'] as const)
+    process.on(signal, () => {
+      if (stopping || !handlers) process.exit(0);
+      stopping = true;
+      handlers.end();
+    });
+  return (started) => {
+    handlers = started;
+    if (reloadRequested) started.reload();
+  };
+}
+
+/** Returns a function that reloads the configuration and logs the result. An invalid one changes nothing. */
+export function reloading(read: () => Promise<Configuration>, components: Assembly): (reason: string) => void {
+  const { daemon, log } = components;
+  return oneAtATime(async (reason) => {
+    try {
+      const changes = await replaceConfiguration(read, components);
+      daemon.counters.reload('ok');
+      const level = changes.later.length > 0 ? 'warn' : 'info';
+      log.message(level, 'ETCD_CONFIG', `configuration reloaded (${reason}): ${describeChanges(changes)}`);
+    } catch (error) {
+      daemon.counters.reload('failed');
+      const message = `reload failed, the old configuration stays in use (${reason}): ${errorMessage(error)}`;
+      log.message('error', 'ETCD_CONFIG', message);
+    }
+  });
+}
+
+async function replaceConfiguration(read: () => Promise<Configuration>, components: Assembly): Promise<Changes> {
+  const { inForce, daemon, outputs, sessions } = components;
+  const next = await read();
+  const { intervalSeconds } = next.settings;
+  const changes = changesBetween(inForce.configuration, next);
+  const { now } = changes;
+  // Open the new feed and outputs before closing the old ones, which stay in use on failure.
+  const feed = now.includes('connection') ? await next.open() : undefined;
+  try {
+    if (now.includes('outputs')) outputs.open(next.outputs, daemon.state);
+  } catch (error) {
+    feed?.close();
+    throw error;
+  }
+  inForce.configuration = takenOver(inForce.configuration, next);
+  daemon.reconfigure(daemonSettings(inForce.configuration));
+  if (feed) {
+    daemon.forgetLocal();
+    sessions.replaceWith(async () => feed);
+  } else if (now.includes('interval')) sessions.setInterval(intervalSeconds);
+  return changes;
+}
+
+function describeChanges({ now, later }: Changes): string {
+  const applied = now.length > 0 ? `applied: ${now.join(', ')}` : 'no reloadable setting changed';
+  return later.length > 0 ? `${applied}; needs a restart: ${later.join(', ')}` : applied;
+}
+
+/** Serializes calls to `work`. All calls that arrive during a run are coalesced into one more run. */
+export function oneAtATime(work: (reason: string) => Promise<void>): (reason: string) => void {
+  let busy = false;
+  let queued: string | undefined;
+  const run = async (reason: string) => {
+    if (busy) {
+      queued = reason;
+      return;
+    }
+    busy = true;
+    await work(reason);
+    busy = false;
+    const next = queued;
+    queued = undefined;
+    if (next !== undefined) void run(next);
+  };
+  return (reason) => void run(reason);
+}
+
+/** Calls `onChange` when the content of a file changes, following symlinks. Returns a function that stops watching. */
+export function watchConfig(files: readonly string[], onChange: () => void, intervalMs = 1000): () => void {
+  const read = () => files.map(readOrError).join('\0');
+  let lastFingerprint = fingerprints(files);
+  let reported = read();
+  let lastContent = reported;
+  let isSteady = false;
+  return repeatEvery(intervalMs, () => {
+    const fingerprint = fingerprints(files);
+    // Timestamps are coarse, so the files are read until two reads agree.
+    if (isSteady && fingerprint === lastFingerprint) return;
+    const content = read();
+    // Wait for a stable read, because the file could be half written or briefly missing.
+    const isSame = content === lastContent;
+    isSteady = isSame && fingerprint === lastFingerprint;
+    lastFingerprint = fingerprint;
+    lastContent = content;
+    if (!isSame || content === reported) return;
+    reported = content;
+    onChange();
+  });
+}
+
+function readOrError(file: string): string {
+  try {
+    return `+${readSmallText(file)}`;
+  } catch (error) {
+    return `-${whyUnread(error)}`;
+  }
 }

@@ -4,7 +4,7 @@ import type { Connection } from '../collector/wire/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { asUsage, errorMessage, UsageError } from '../text/errors.ts';
 
-/** A source and the functions that control it. Those that make no sense for the source do nothing. */
+/** A source and its controls. Controls that do not apply to the source do nothing. */
 export type Feed = {
   readonly source: Source;
   readonly setInterval: (seconds: number) => void;
@@ -14,10 +14,10 @@ export type Feed = {
   readonly close: () => void;
 };
 
-/** Opens a feed. It loads the network code, so the screen draws its first frame before. */
+/** Opening loads the network code, so it is deferred to let the screen draw its first frame. */
 export type OpenFeed = () => Promise<Feed>;
 
-/** Gives the connection when the feed is opened. It may look up SRV records for that. */
+/** Called when the feed opens. It can look up SRV records. */
 type Connect = () => Promise<Connection>;
 
 /** Adds data from a higher layer to each sample. The poller uses the `connection` that it returns. */
@@ -29,15 +29,15 @@ export type OpenEnricher = (connection: Connection) => Promise<{
 
 type FeedOptions = PollerOptions & { readonly enrich?: OpenEnricher | undefined };
 
-/** Polls the cluster once an interval, and sooner when a member ends. */
+/** Polls once per interval, and sooner when a member exits. */
 export const liveFeed = (
   connect: Connect,
   intervalSeconds: number,
   options?: Pick<FeedOptions, 'followsPods' | 'enrich'>,
-): OpenFeed => pollerFeed(connect, { intervalSeconds, sampleAfterLoss: true, ...options });
+): OpenFeed => createPollerFeed(connect, { intervalSeconds, sampleAfterLoss: true, ...options });
 
-/** Polls the cluster. A certificate that cannot be used is a usage error. */
-const pollerFeed =
+/** An unusable certificate is a usage error. */
+const createPollerFeed =
   (connect: Connect, { enrich, ...options }: FeedOptions): OpenFeed =>
   async () => {
     const [{ createPoller }, connection] = await Promise.all([import('../collector/poll/poller.ts'), connect()]);
@@ -56,23 +56,24 @@ const pollerFeed =
     return { ...poller, source, close };
   };
 
-/** Polls the cluster for a few samples. Also with a short interval the members have time to answer, twice within the command timeout. */
+/** Polls for a few samples. Members get time to respond even at a short interval, twice per command timeout. */
 export const windowFeed = (
   connect: Connect,
   intervalSeconds: number,
   commandTimeoutMs: number,
   enrich?: OpenEnricher,
 ): OpenFeed =>
-  pollerFeed(connect, {
+  createPollerFeed(connect, {
     intervalSeconds,
     enrich,
     leastDeadlineMs: Math.min(longestAnswerMs, commandTimeoutMs / 2),
   });
 
-/** Polls the cluster for one look: no metrics, so that there are no rates. */
-export const quickFeed = (connect: Connect): OpenFeed => pollerFeed(connect, { intervalSeconds: 1, statusOnly: true });
+/** Polls Status only, so there are no metrics or rates. */
+export const quickFeed = (connect: Connect): OpenFeed =>
+  createPollerFeed(connect, { intervalSeconds: 1, statusOnly: true });
 
-/** In this time also a member on a busy machine answers. */
+/** Even a member on a busy machine responds within this time. */
 export const longestAnswerMs = 2000;
 
 export const replayFeed =

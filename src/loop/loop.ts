@@ -2,25 +2,24 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { UsageError } from '../text/errors.ts';
 
-/** One thing that is done with each sample, such as recording it. */
-type Step = { readonly name: string; readonly take: (sample: ClusterSample) => void | Promise<void> };
+type LoopStep = { readonly name: string; readonly take: (sample: ClusterSample) => void | Promise<void> };
 
 type LoopOptions = {
-  readonly steps: readonly Step[];
-  /** A step or the source failed; the loop goes on. */
-  readonly failed: (what: string, error: unknown) => void;
+  readonly steps: readonly LoopStep[];
+  /** Called when a step or the source fails. The loop continues. */
+  readonly failed: (step: string, error: unknown) => void;
   readonly signal: AbortSignal;
-  /** A source that fails is iterated again after this many ms; undefined ends the loop with its error. */
+  /** The delay before retrying a failed source. If undefined, the loop rejects instead. */
   readonly retryMs?: number | undefined;
 };
 
-/** The one loop of every command: takes samples until the source ends or the signal fires, even if a step throws. */
+/** Runs the steps on each sample until the source ends or the signal aborts. All commands share this loop. */
 export async function runLoop(source: Source, { steps, failed, signal, retryMs }: LoopOptions): Promise<void> {
   while (!signal.aborted) {
     try {
       for await (const sample of source) {
         if (signal.aborted) return;
-        await takeSteps(sample, steps, failed);
+        await runSteps(sample, steps, failed);
         if (signal.aborted) return;
       }
       return;
@@ -32,7 +31,11 @@ export async function runLoop(source: Source, { steps, failed, signal, retryMs }
   }
 }
 
-async function takeSteps(sample: ClusterSample, steps: readonly Step[], failed: LoopOptions['failed']): Promise<void> {
+async function runSteps(
+  sample: ClusterSample,
+  steps: readonly LoopStep[],
+  failed: LoopOptions['failed'],
+): Promise<void> {
   for (const { name, take } of steps) {
     try {
       await take(sample);

@@ -7,12 +7,12 @@ import { canReadTwice } from '../system/regular-file.ts';
 import { errorLine, UsageError } from '../text/errors.ts';
 import { replayFeed } from './feed.ts';
 
-type Options = MonitorOptions & {
+type ReplayOptions = MonitorOptions & {
   /** Samples after this time (ms since epoch) are ignored. */
   readonly until?: number | undefined;
 };
 
-type Measured = { readonly view: ClusterView | undefined; readonly samples: number };
+type Measurement = { readonly view: ClusterView | undefined; readonly samples: number };
 
 /** An alert without a finding ends within a minute, and can return as the same alert for another 30 seconds. */
 const settleMs = 120_000;
@@ -25,18 +25,18 @@ const tailMs = 15 * 60_000 + settleMs;
  * Every sample enters the history, but earlier views matter only for when an alert began. The checks therefore run on
  * the tail of the recording. They run on all of it if a current problem was already there when the tail began.
  */
-export async function measureRecording(path: string, options: Options): Promise<Measured> {
+export async function measureRecording(path: string, options: ReplayOptions): Promise<Measurement> {
   const measured = await replay(path, options, canReadTwice(path) ? tailMs : undefined);
   return measured.hasOlderProblem ? replay(path, options, undefined) : measured;
 }
 
-async function replay(path: string, options: Options, checkedMs: number | undefined) {
+async function replay(path: string, options: ReplayOptions, checkedMs: number | undefined) {
   const monitor = createMonitor(options);
   const tail: ClusterSample[] = [];
   const collectGarbage = createGarbageCollection();
-  const add = (sample: ClusterSample, how: 'push' | 'append') => {
+  const add = (sample: ClusterSample, method: 'push' | 'append') => {
     try {
-      monitor[how](sample);
+      monitor[method](sample);
       collectGarbage();
     } catch (error) {
       process.stderr.write(errorLine(new Error(`derive: ${String(error)}`)));
@@ -62,7 +62,7 @@ async function replay(path: string, options: Options, checkedMs: number | undefi
     if (tail.length < samples && monitor.latest) older.update(monitor.latest);
   }
   const view = monitor.latest;
-  return { view, samples, hasOlderProblem: view !== undefined && datedProblems(view).some(older.has) };
+  return { view, samples, hasOlderProblem: view !== undefined && listDatedProblems(view).some(older.has) };
 }
 
 /** Tracks the problems that were there when the tail began, until they have been absent for `settleMs`. */
@@ -70,7 +70,7 @@ function trackOlderProblems(startAt: number) {
   const lastSeenAt = new Map<string, number>();
   return {
     update(view: ClusterView): void {
-      for (const key of currentProblems(view).map(keyOf))
+      for (const key of listProblems(view).map(toProblemKey))
         if (view.at <= startAt + settleMs || lastSeenAt.has(key)) lastSeenAt.set(key, view.at);
       for (const [key, at] of lastSeenAt) if (view.at - at > settleMs) lastSeenAt.delete(key);
     },
@@ -86,16 +86,16 @@ function isLongEnough(tail: readonly ClusterSample[], ms: number): boolean {
 }
 
 /** The findings and alerts whose start a report can show. */
-function datedProblems(view: ClusterView): readonly string[] {
+function listDatedProblems(view: ClusterView): readonly string[] {
   const supporting = new Set(view.causes.flatMap(({ because }) => because));
-  return currentProblems(view)
+  return listProblems(view)
     .filter(({ check, severity }) => severity !== 'info' || supporting.has(check))
-    .map(keyOf);
+    .map(toProblemKey);
 }
 
-const currentProblems = ({ findings, alerts }: ClusterView) => [
+const listProblems = ({ findings, alerts }: ClusterView) => [
   ...findings,
   ...alerts.filter(({ clearedAt }) => clearedAt === undefined),
 ];
 
-const keyOf = ({ check, subject }: Pick<Finding, 'check' | 'subject'>): string => `${check} ${subject}`;
+const toProblemKey = ({ check, subject }: Pick<Finding, 'check' | 'subject'>): string => `${check} ${subject}`;

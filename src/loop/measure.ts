@@ -9,43 +9,42 @@ import { runLoop } from './loop.ts';
 type MeasureOptions = MonitorOptions & {
   /** How many samples to take; undefined takes all until the source ends. */
   readonly samples: number | undefined;
-  /** After these samples, when to take more of them. */
+  /** Extends sampling beyond `samples`. */
   readonly more?: More | undefined;
   /** How long to wait for the samples in ms; undefined waits until the source ends. */
   readonly limitMs: number | undefined;
   /** Whether waiting for the next sample is pointless. It is then taken early, to confirm this one. */
   readonly isFutile?: ((view: ClusterView) => boolean) | undefined;
-  /** Called after each sample with the number of samples so far, and whether the cluster is watched for longer than planned. */
-  readonly taken?: ((samples: number, watches: boolean) => void) | undefined;
+  /** Called after each sample with the count so far, and whether sampling is being extended. */
+  readonly taken?: ((samples: number, isExtended: boolean) => void) | undefined;
 };
 
 export type More = {
-  /** Whether the latest view needs more samples. */
   readonly needed: (view: ClusterView) => boolean;
-  /** Adds knowledge from outside the samples to a view. It is called before `needed`, and can ask for the next sample early. */
+  /** Adds outside data to a view before `needed` sees it. It can request the next sample early. */
   readonly refine?: ((view: ClusterView, sampleNow: () => void) => ClusterView) | undefined;
   readonly ms: number;
-  /** The interval of these samples; undefined keeps the interval. */
+  /** The interval during the extension. Unchanged by default. */
   readonly everySeconds?: number | undefined;
 };
 
 /** Leaves time for the probes of the peer ports, which run between samples. */
 const confirmAfterMs = 500;
 
-/** Takes samples of a feed and returns the last view; undefined when none came in time. */
+/** Samples a feed and returns the last view, or undefined if no sample arrived in time. */
 export async function measure(open: OpenFeed, options: MeasureOptions): Promise<ClusterView | undefined> {
   const monitor = createMonitor(options);
-  const enough = new AbortController();
-  const failed = (what: string, error: unknown) =>
-    process.stderr.write(errorLine(new Error(`${what}: ${String(error)}`)));
+  const done = new AbortController();
+  const failed = (step: string, error: unknown) =>
+    process.stderr.write(errorLine(new Error(`${step}: ${String(error)}`)));
   let samples = 0;
   let wasFutile = false;
   let latest: ClusterView | undefined;
   let feed: Feed | undefined;
-  const isMeasured = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
-  const limit = async (ms: number) => {
+  const hasEnough = () => samples >= (options.samples ?? Number.POSITIVE_INFINITY);
+  const waitForLimit = async (ms: number) => {
     await pause(ms, undefined, { ref: false });
-    if (isMeasured() && options.more !== undefined) await pause(options.more.ms, undefined, { ref: false });
+    if (hasEnough() && options.more !== undefined) await pause(options.more.ms, undefined, { ref: false });
   };
   const take = (sample: ClusterSample) => {
     const pushed = monitor.push(sample);
@@ -53,27 +52,29 @@ export async function measure(open: OpenFeed, options: MeasureOptions): Promise<
     // If the cluster responds after all, the window starts now.
     samples = wasFutile && !isFutile ? 1 : samples + 1;
     wasFutile = isFutile;
-    if (isFutile && !isMeasured()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
-    const view = (isMeasured() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
+    if (isFutile && !hasEnough()) setTimeout(() => feed?.sampleNow(), confirmAfterMs).unref();
+    const view = (hasEnough() && options.more?.refine?.(pushed, () => feed?.sampleNow())) || pushed;
     latest = view;
-    const more = isMeasured() && options.more?.needed(view) === true ? options.more : undefined;
+    const more = hasEnough() && options.more?.needed(view) === true ? options.more : undefined;
     options.taken?.(samples, more !== undefined);
-    // An unresponsive member can delay a sample past its interval. The next regular one would come after the time limit.
+    // An unresponsive member can delay a sample past its interval, so the next one would miss the time limit.
     const isOverdue = options.limitMs !== undefined && performance.now() > sample.mono + sample.intervalSeconds * 1000;
-    if (isOverdue && !isFutile && !isMeasured()) feed?.sampleNow();
-    if (!isMeasured()) return;
-    if (more === undefined) enough.abort();
+    if (hasEnough()) extendOrStop(more);
+    else if (isOverdue && !isFutile) feed?.sampleNow();
+  };
+  const extendOrStop = (more: More | undefined) => {
+    if (more === undefined) done.abort();
     else if (more.everySeconds !== undefined) feed?.setInterval(more.everySeconds);
   };
   const run = async () => {
     feed = await open();
-    if (enough.signal.aborted) return feed.close();
-    await runLoop(feed.source, { steps: [{ name: 'derive', take }], failed, signal: enough.signal });
+    if (done.signal.aborted) return feed.close();
+    await runLoop(feed.source, { steps: [{ name: 'derive', take }], failed, signal: done.signal });
   };
   try {
-    await Promise.race([run(), ...(options.limitMs === undefined ? [] : [limit(options.limitMs)])]);
+    await Promise.race([run(), ...(options.limitMs === undefined ? [] : [waitForLimit(options.limitMs)])]);
   } finally {
-    enough.abort();
+    done.abort();
     feed?.close();
   }
   return latest;

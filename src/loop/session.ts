@@ -8,30 +8,30 @@ import { runLoop } from './loop.ts';
 export type SessionOptions = {
   readonly monitor: Pick<Monitor, 'push'>;
   readonly open: OpenFeed;
-  /** Records each sample before anything else uses it; gives undefined while nothing is recorded. */
+  /** Returns the recorder, if one is active. It gets each sample first. */
   readonly writer?: () => { readonly write: (sample: ClusterSample) => void } | undefined;
-  readonly failed?: ((what: string, error: unknown) => void) | undefined;
+  readonly failed?: ((step: string, error: unknown) => void) | undefined;
 };
 
-/** A live source that fails is iterated again after so long; a replay is not. */
+/** The retry delay for a failed live source. A replay is not retried. */
 const retryMs = 1000;
 
 /** Runs the loop: each sample of the feed goes into the monitor, and then the listeners are called. */
 export type Session = ReturnType<typeof createSession>;
 
-export function createSession({ monitor, open, writer, failed: tell }: SessionOptions) {
+export function createSession({ monitor, open, writer, failed: onError }: SessionOptions) {
   const listeners = new Set<() => void | Promise<void>>();
   const stopping = new AbortController();
   let feed: Feed | undefined;
-  let waiting: ((feed: Feed) => void)[] = [];
+  let queued: ((feed: Feed) => void)[] = [];
   let marks: Mark[] = [];
   let problem: string | undefined;
   let ended = false;
 
   const notify = () => Promise.all([...listeners].map((listener) => listener()));
-  const failed = (what: string, error: unknown) => {
-    problem = `${what} failed: ${errorMessage(error)}`;
-    tell?.(what, error);
+  const failed = (step: string, error: unknown) => {
+    problem = `${step} failed: ${errorMessage(error)}`;
+    onError?.(step, error);
     void notify();
   };
   const steps = [
@@ -54,8 +54,8 @@ export function createSession({ monitor, open, writer, failed: tell }: SessionOp
       const opened = await open();
       feed = opened;
       if (stopping.signal.aborted) return opened.close();
-      for (const how of waiting) how(opened);
-      waiting = [];
+      for (const command of queued) command(opened);
+      queued = [];
       const source = { [Symbol.asyncIterator]: () => withMarks(opened.source) };
       const isReplay = opened.setSpeed !== undefined;
       await runLoop(source, { steps, failed, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs });
@@ -73,13 +73,12 @@ export function createSession({ monitor, open, writer, failed: tell }: SessionOp
     },
     /** Adds a mark to the next sample. */
     mark: (mark: Mark) => void marks.push(mark),
-    /** Calls `how` with the feed, now or as soon as it is open. */
-    control: (how: (feed: Feed) => void) => {
-      if (feed) how(feed);
-      else waiting.push(how);
+    /** Calls `command` with the feed, now or as soon as it is open. */
+    control: (command: (feed: Feed) => void) => {
+      if (feed) command(feed);
+      else queued.push(command);
     },
     ended: () => ended,
-    /** The last failure, in one sentence. */
     problem: () => problem,
   };
 }

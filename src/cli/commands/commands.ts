@@ -22,10 +22,10 @@ import {
 } from './single-actions.ts';
 import { topCommand } from './top.ts';
 
-type Commands = Readonly<Record<string, () => Command>>;
+type CommandFactories = Readonly<Record<string, () => Command>>;
 
-/** ★ The commands by task, in the order of the help. Each one loads its implementation only when it runs. */
-const groups: Readonly<Record<string, Commands>> = {
+/** The commands by task, in help order. Each one loads its implementation only when it runs. */
+const groups: Readonly<Record<string, CommandFactories>> = {
   Monitor: { top: topCommand, check: checkCommand, serve: serveCommand },
   Investigate: { diagnose: diagnoseCommand, keys: keysCommand, entries: entriesCommand, inspect: inspectCommand },
   Maintain: {
@@ -41,9 +41,8 @@ const groups: Readonly<Record<string, Commands>> = {
   'Set up': { discover: discoverCommand, env: envCommand, completion: completionCommand },
 };
 
-/** The commands by name, each with its help group and the rules for typed text on its flags. */
-export const commands: Commands = Object.fromEntries(
-  Object.entries(groups).flatMap(([group, rows]) =>
-    Object.entries(rows).map(([name, create]) => [name, () => withTypedFlags(create()).helpGroup(`${group}:`)]),
+export const commands: CommandFactories = Object.fromEntries(
+  Object.entries(groups).flatMap(([group, factories]) =>
+    Object.entries(factories).map(([name, create]) => [name, () => withTypedFlags(create()).helpGroup(`${group}:`)]),
   ),
 );

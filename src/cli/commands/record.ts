@@ -1,10 +1,10 @@
 import { Command } from 'commander';
 import { addConnectionFlags } from '../options/connection-flags.ts';
 import { addHelp, type HelpSections } from '../options/help.ts';
-import { count, seconds } from '../options/parsers.ts';
+import { count, momentOrClock, oneOf, seconds } from '../options/parsers.ts';
 import { runBy } from './run-by.ts';
 
-const help: HelpSections = {
+const recordHelp: HelpSections = {
   examples: [
     ['Record overnight in the background', 'nohup etcdoc record night.ndjson --duration 8h &'],
     ['Replay it at 60 times the speed', 'etcdoc top --replay night.ndjson --speed 60'],
@@ -22,6 +22,34 @@ export function recordCommand(): Command {
     .option('-d, --interval <seconds>', 'time between samples, at least 0.5', seconds(0.5)('--interval'), 2)
     .option('-n, --count <count>', 'stop after this many samples', count('--count'))
     .option('--duration <time>', 'stop after this time, such as 90s or 8h', seconds(1)('--duration'));
-  addHelp(command, help);
+  addHelp(command, recordHelp);
   return runBy(addConnectionFlags(command), async () => (await import('../run/record.ts')).record);
+}
+
+const reportHelp: HelpSections = {
+  examples: [
+    ['Summarize events, problems and losses', 'etcdoc report night.ndjson'],
+    ['Write a self-contained page with charts', 'etcdoc report night.ndjson -o html > night.html'],
+    ['Write one hour as Markdown for a ticket', 'etcdoc report night.ndjson -o md --from 02:00 --to 03:00'],
+  ],
+  notes: [
+    'Times in the report are UTC, and so is a time of day such as 02:00. A full timestamp without Z or an offset is local time.',
+  ],
+  exitCodes: [
+    ['0', 'the report was written, whatever it says'],
+    ['2', 'invalid usage, not a recording, or no sample in that period'],
+    ['3', 'the report could not be written'],
+  ],
+};
+
+export function reportCommand(): Command {
+  const command = new Command('report')
+    .description('summarize a recording on one page')
+    .argument('<recording>', 'a file from record or top --record')
+    .option('-o, --output <format>', 'text, md or html', oneOf(['text', 'md', 'html'])('--output'), 'text')
+    .option('--from <time>', 'start at this time', momentOrClock('--from'))
+    .option('--to <time>', 'stop at this time', momentOrClock('--to'))
+    .option('--config <file>', 'config file with thresholds');
+  addHelp(command, reportHelp);
+  return runBy(command, async () => (await import('../run/report.ts')).report);
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 
-/** Has a command run by what it loads then: a function that takes the arguments and flags, and gives the exit code. */
-export const runBy = (command: Command, load: () => Promise<(...given: never[]) => Promise<number>>): Command =>
-  command.action(async (...given) => {
-    process.exitCode = await (await load())(...(given as never[]));
+/** Loads the command's runner on demand. The runner takes the arguments and flags, and returns the exit code. */
+export const runBy = (command: Command, load: () => Promise<(...args: never[]) => Promise<number>>): Command =>
+  command.action(async (...args) => {
+    process.exitCode = await (await load())(...(args as never[]));
   });

@@ -1,9 +1,11 @@
 import { Command, Option } from 'commander';
 import { UsageError } from '../../text/errors.ts';
 import { addActionFlags, addConnectionFlags } from '../options/connection-flags.ts';
+import { addDefragFlags } from '../options/defrag-settings.ts';
 import { addHelp, type HelpSections } from '../options/help.ts';
 import { momentOrAge, oneOf, seconds } from '../options/parsers.ts';
 import { listOf } from '../options/typed-text.ts';
+import { version } from '../process/version.ts';
 import { runBy } from './run-by.ts';
 
 const load = () => import('../run/single-action.ts');
@@ -16,7 +18,7 @@ const exitCodes: HelpSections['exitCodes'] = [
   ['130', 'interrupted by Ctrl-C (143 for SIGTERM, 129 for a closed terminal)'],
 ];
 
-const asks =
+const confirmationNote =
   'On a terminal, the command shows its plan and asks. Elsewhere it needs --yes. It refuses to run if it would harm the cluster.';
 
 export function rescueCommand(): Command {
@@ -26,14 +28,14 @@ export function rescueCommand(): Command {
     .option(
       '--without <members>',
       'continue although these members are down (names or ids)',
-      (text: string, before: readonly string[] = []) => [...before, ...listOf(text)],
+      (text: string, previous: readonly string[] = []) => [...previous, ...listOf(text)],
     );
-  return finish(command, async () => (await load()).rescue, {
+  return configureAction(command, async () => (await load()).rescue, {
     examples: [['Free space and disarm the NOSPACE alarm', 'etcdoc rescue nospace']],
     notes: [
       'The command finds what fills the database, compacts, defragments all members, disarms NOSPACE, verifies that writes work and estimates when the database will be full again. It deletes no key, and says so if the live data is too large.',
       'If a member is down, it refuses and prints the command with --without. One more failure can then cost quorum.',
-      asks,
+      confirmationNote,
     ],
   });
 }
@@ -41,10 +43,10 @@ export function rescueCommand(): Command {
 export function compactCommand(): Command {
   const command = new Command('compact')
     .description('compact old revisions')
-    .argument('[revision]', 'the oldest revision to keep; the latest by default', revisionOf);
-  return finish(command, async () => (await load()).compact, {
+    .argument('[revision]', 'the oldest revision to keep; the latest by default', parseRevision);
+  return configureAction(command, async () => (await load()).compact, {
     examples: [['Compact to the latest revision', 'etcdoc compact']],
-    notes: [asks],
+    notes: [confirmationNote],
   });
 }
 
@@ -54,19 +56,19 @@ export function disarmCommand(): Command {
     .argument(
       '[alarms...]',
       'nospace, corrupt or both; nospace by default',
-      (text: string, before: readonly string[] = []) => [
-        ...before,
+      (text: string, previous: readonly string[] = []) => [
+        ...previous,
         oneOf(['nospace', 'corrupt'])('disarm')(text.toLowerCase()).toUpperCase(),
       ],
     );
-  return finish(command, async () => (await load()).disarm, {
+  return configureAction(command, async () => (await load()).disarm, {
     examples: [
       ['Disarm NOSPACE after freeing space', 'etcdoc disarm'],
       ['Disarm CORRUPT after replacing the corrupt member', 'etcdoc disarm corrupt'],
     ],
     notes: [
       'Only the named alarms are disarmed: NOSPACE if there is space again, and CORRUPT if all voters hold the same data.',
-      asks,
+      confirmationNote,
     ],
   });
 }
@@ -75,12 +77,12 @@ export function moveLeaderCommand(): Command {
   const command = new Command('move-leader')
     .description('move the leader to another voter')
     .argument('[to]', 'name or id of the new leader; the healthiest follower by default');
-  return finish(command, async () => (await load()).moveLeader, {
+  return configureAction(command, async () => (await load()).moveLeader, {
     examples: [
       ['Move the leader to the healthiest follower', 'etcdoc move-leader'],
       ['Move it to cp-2', 'etcdoc move-leader cp-2'],
     ],
-    notes: [asks],
+    notes: [confirmationNote],
   });
 }
 
@@ -89,7 +91,7 @@ export function snapshotCommand(): Command {
     .description('save a snapshot of the database')
     .argument('<file>', 'the file to write, or - for standard output')
     .option('--replace', 'replace an existing file once the new snapshot is verified');
-  return finish(command, async () => (await load()).snapshot, {
+  return configureAction(command, async () => (await load()).snapshot, {
     examples: [
       ['Save a verified snapshot', 'etcdoc snapshot backup.db'],
       [
@@ -116,7 +118,7 @@ export function drainReadyCommand(): Command {
       momentOrAge('--since'),
     )
     .option('--timeout <time>', 'maximum time to wait', seconds(1)('--timeout'), 1800);
-  return finish(command, async () => (await load()).drainReady, {
+  return configureAction(command, async () => (await load()).drainReady, {
     examples: [
       ['Before the reboot, wait until it is safe and move the leader', 'etcdoc drain-ready cp-1 --yes'],
       ['After the reboot, wait until the member has caught up', 'etcdoc drain-ready cp-1 --wait'],
@@ -124,15 +126,56 @@ export function drainReadyCommand(): Command {
     notes: [
       'The command takes the maintenance lock, which blocks other actions until the member is back, for 20 minutes at most. --wait also releases it, and accepts only a restart that it observes or that came after --since.',
       'docs/maintenance.md has a complete script for a rolling reboot.',
-      asks,
+      confirmationNote,
     ],
   });
 }
 
-const finish = (command: Command, run: Parameters<typeof runBy>[1], help: HelpSections): Command =>
+const configureAction = (command: Command, run: Parameters<typeof runBy>[1], help: HelpSections): Command =>
   runBy(addConnectionFlags(addHelp(addActionFlags(command), { ...help, exitCodes })), run);
 
-function revisionOf(text: string): bigint {
+function parseRevision(text: string): bigint {
   if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);
   throw new UsageError('compact', `invalid revision "${text}"`, 'use a positive integer');
+}
+
+const defragHelp: HelpSections = {
+  examples: [
+    ['Defragment all members', 'etcdoc defrag --cluster'],
+    ['Only members that use over 80% of their quota', "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'"],
+  ],
+  notes: [
+    'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
+    'On a terminal, defrag shows its plan and asks. Elsewhere it runs without --yes, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
+  ],
+  exitCodes: [
+    ['0', 'done, or nothing to do'],
+    ['1', 'a member failed, the cluster was unhealthy, or the plan was not confirmed'],
+    ['2', 'invalid usage or configuration'],
+    ['3', 'all members are unreachable'],
+  ],
+};
+
+const ignoredFlags = [
+  '-w, --write-out <format>',
+  '--debug [bool]',
+  '--hex [bool]',
+  '--max-recv-bytes <bytes>',
+  '--max-request-bytes <bytes>',
+];
+
+export function defragCommand(): Command {
+  const command = new Command('defrag')
+    .description('defragment members to free disk space')
+    .version(version, '--version', 'print the version');
+  addHelp(addDefragFlags(addActionFlags(command)), defragHelp);
+  addConnectionFlags(command);
+  // Match the flag syntax of etcdctl and etcd-defrag.
+  const findOption = (name: string) => command.options.find(({ long }) => long === name);
+  const srv = findOption('--discovery-srv');
+  if (srv !== undefined) Object.assign(srv, { short: '-d', flags: `-d, ${srv.flags}` });
+  Object.assign(findOption('--insecure-skip-tls-verify') ?? {}, { optional: true });
+  for (const flag of ignoredFlags)
+    command.addOption(new Option(flag, 'accepted for etcdctl compatibility and ignored').hideHelp());
+  return runBy(command, async () => (await import('../run/defrag.ts')).defrag);
 }

@@ -9,26 +9,26 @@ import type { Config } from './config-text.ts';
 import { readAdvice } from './readable-files.ts';
 import { variableIn } from './typed-text.ts';
 
-/** The config file in force: the one named by flag or variable, else the first that exists; undefined without any. */
+/** Reads the file named by flag or variable, or else the first default file that exists. */
 export async function readConfigFile(flag: string | undefined, env: Environment): Promise<Config | undefined> {
   for (const { file, namedBy } of configCandidates(flag, env)) {
     const text = readIfPresent(file, namedBy);
     if (text === undefined) continue;
-    // Most runs have none, or the one that the packages install, all comments: YAML and the schema are then never loaded.
+    // The packaged config file has only comments. Avoid loading the YAML parser and the schema for it.
     if (!/^[^\S\n]*[^\s#]/m.test(text)) return undefined;
     return (await import('./config-text.ts')).parseConfig(text, file, env);
   }
   return undefined;
 }
 
-/** The config file to write a setting into: the one that was read, else one without settings that this user may write, else the first place. */
+/** Picks where to save a setting: the loaded file, else a writable candidate, else the first candidate. */
 export function fileForSettings(flag: string | undefined, env: Environment, config: Config | undefined): string {
   if (config !== undefined) return config.file;
   const files = configCandidates(flag, env).map(({ file }) => file);
   return files.find(isWritable) ?? files[0] ?? '';
 }
 
-/** Where a config file may be; the first that exists is read. `namedBy` is the flag or variable that named it. */
+/** Lists the paths in search order. `namedBy` is the flag or variable that named the file. */
 export function configCandidates(flag: string | undefined, env: Environment): { file: string; namedBy?: string }[] {
   if (flag !== undefined) return [{ file: flag, namedBy: '--config' }];
   const named = variableIn(env, 'ETCDOC_CONFIG', 'path');
@@ -37,8 +37,8 @@ export function configCandidates(flag: string | undefined, env: Environment): { 
   return [{ file: join(home, 'etcdoc', 'config.yaml') }, { file: '/etc/etcdoc/config.yaml' }];
 }
 
-/** Not where this user may not look, as in the home of another one: under `runuser`, in cron, in containers HOME is often that. */
-function mayExist(file: string): boolean {
+/** An inaccessible path counts as missing. Under `runuser`, cron or in a container, HOME is often another user's. */
+function canExist(file: string): boolean {
   try {
     statSync(file);
     return true;
@@ -52,8 +52,8 @@ function readIfPresent(file: string, namedBy: string | undefined): string | unde
     return readSmallText(file);
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    if (namedBy === undefined && !mayExist(file)) return undefined;
-    const why = error instanceof InputError || code === 'EFBIG' ? whyUnread(error) : readAdvice(code);
-    throw new UsageError(namedBy, `cannot read ${file}`, why);
+    if (namedBy === undefined && !canExist(file)) return undefined;
+    const reason = error instanceof InputError || code === 'EFBIG' ? whyUnread(error) : readAdvice(code);
+    throw new UsageError(namedBy, `cannot read ${file}`, reason);
   }
 }

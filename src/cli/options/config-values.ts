@@ -1,102 +1,173 @@
 import * as z from 'zod';
 import { UsageError } from '../../text/errors.ts';
 import type { Environment } from '../process/environment.ts';
-import { formsOf, schemaUnder, withOwnKey } from './config-keys.ts';
+import { type SettingRow, settings } from './settings.ts';
 import { besideConfig, meantBy, numberOf, switchOf, type TextKind, wordOf } from './typed-text.ts';
-import { inQuotes, type YamlEntry, type YamlNode } from './yaml-tree.ts';
+import { inQuotes, type YamlEntry, type YamlNode, type YamlScalar } from './yaml-tree.ts';
 
-/** What a config file says, as its schema wants it, and the entry of each dotted path. */
+/** The converted content of a config file, and the YAML entry for each dotted path. */
 export type ConfigValues = { readonly content: unknown; readonly written: ReadonlyMap<string, YamlEntry> };
 
-/** Makes values of the texts of a file, by what the schema expects at each key. What does not fit stays, for the schema to refuse. */
-export function configValues(root: YamlNode, whole: z.ZodType, file: string, env: Environment): ConfigValues {
+/** Converts YAML strings to the types that the schema expects. Invalid values are left for the schema to reject. */
+export function configValues(root: YamlNode, rootSchema: z.ZodType, file: string, env: Environment): ConfigValues {
   const written = new Map<string, YamlEntry>();
-  const place = ({ line }: YamlEntry, path: readonly string[]) => `${file} line ${line} (${path.join('.')})`;
+  const locate = ({ line }: YamlEntry, path: readonly string[]) => `${file} line ${line} (${path.join('.')})`;
 
-  /** The value of all entries that have this path; undefined when none gives one. */
-  function contentOf(all: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
-    const [first] = all;
+  /** Combines all entries for one path. Returns undefined if none has a value. */
+  function convertGroup(group: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
+    const [first] = group;
     if (first === undefined) return undefined;
     if (path.length > 0) written.set(path.join('.'), first);
     if (schema === undefined) return null;
-    if (path.join('.') === 'etcd.password') for (const entry of all) refuseEaten(entry.node, place(entry, path));
-    const inside = all.flatMap(({ node }) => ('entries' in node ? node.entries : []));
-    const mapping = all.find(({ node }) => 'entries' in node);
-    const given = all.flatMap((entry) => {
+    if (path.join('.') === 'etcd.password')
+      for (const entry of group) rejectMangledPassword(entry.node, locate(entry, path));
+    const children = group.flatMap(({ node }) => ('entries' in node ? node.entries : []));
+    const mapping = group.find(({ node }) => 'entries' in node);
+    const candidates = group.flatMap((entry) => {
       if ('entries' in entry.node && entry !== mapping) return [];
-      const value = entry === mapping ? mappingOf(inside, path, schema) : singleOf(entry, path, schema);
+      const value = entry === mapping ? convertMapping(children, path, schema) : convertEntry(entry, path, schema);
       return value === undefined ? [] : [{ entry, value }];
     });
-    const own = given.filter(({ entry }) => !entry.isMerged);
-    const [one = given[0], other] = own;
-    if (one && other)
-      throw new UsageError(place(other.entry, path), `is also set on line ${one.entry.line}`, 'remove one of the two');
-    if (one && path.length > 0) written.set(path.join('.'), one.entry);
-    // Thresholds and view may name an own metric: one that says nothing is refused for its missing recipe.
-    return one?.value ?? (path.length === 2 && path[0] === 'metrics' ? {} : undefined);
+    rejectDuplicates(candidates, path);
+    const winner = candidates.find(({ entry }) => !entry.isMerged) ?? candidates[0];
+    if (winner && path.length > 0) written.set(path.join('.'), winner.entry);
+    // Keep an empty custom metric, so that the error is about its missing query and not about references to it.
+    return winner?.value ?? (path.length === 2 && path[0] === 'metrics' ? {} : undefined);
   }
 
-  function mappingOf(entries: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
+  function rejectDuplicates(candidates: readonly { entry: YamlEntry }[], path: readonly string[]): void {
+    const [first, second] = candidates.map(({ entry }) => entry).filter(({ isMerged }) => !isMerged);
+    if (first && second)
+      throw new UsageError(locate(second, path), `is also set on line ${first.line}`, 'remove one of the two');
+  }
+
+  function convertMapping(entries: readonly YamlEntry[], path: readonly string[], schema: unknown): unknown {
     const byKey = Map.groupBy(
       entries.map((entry) => withOwnKey(entry, path, schema)),
       ({ key }) => key,
     );
     const pairs = [...byKey].map(
-      ([key, all]) => [key, contentOf(all, [...path, key], schemaUnder(schema, key))] as const,
+      ([key, group]) => [key, convertGroup(group, [...path, key], schemaUnder(schema, key))] as const,
     );
-    const given = pairs.filter(([, value]) => value !== undefined);
-    // An output whose URL a template left empty is not given. One that needs no key is.
-    if (given.length === 0 && pairs.length > 0 && !(schema as z.ZodType).safeParse({}).success) return undefined;
-    const isList = given.length > 0 && given.every(([key]) => /^\d+$/.test(key)) && takes(schema, z.ZodArray);
-    return isList ? Object.values(Object.fromEntries(given)) : Object.fromEntries(given);
+    const present = pairs.filter(([, value]) => value !== undefined);
+    // A mapping that a template left empty counts as unset, unless all its keys are optional.
+    if (present.length === 0 && pairs.length > 0 && !(schema as z.ZodType).safeParse({}).success) return undefined;
+    const isList = present.length > 0 && present.every(([key]) => /^\d+$/.test(key)) && canAccept(schema, z.ZodArray);
+    return isList ? Object.values(Object.fromEntries(present)) : Object.fromEntries(present);
   }
 
-  function singleOf(entry: YamlEntry, path: readonly string[], schema: unknown): unknown {
+  function convertEntry(entry: YamlEntry, path: readonly string[], schema: unknown): unknown {
     const { node } = entry;
-    // An empty label is one that a series does not have, and no endpoint means the metrics alone.
-    const isLabel = path[0] === 'metrics' && path.slice(2, -1).includes('where');
-    const keepsEmpty = isLabel || path.join('.') === 'etcd.endpoints';
     if ('items' in node) {
       const values = node.items
-        .map((item) => contentOf([item], [...path, item.key], schemaUnder(schema, item.key)))
+        .map((item) => convertGroup([item], [...path, item.key], schemaUnder(schema, item.key)))
         .filter((value) => value !== undefined);
-      return values.length > 0 || keepsEmpty ? values : undefined;
+      return values.length > 0 || canBeEmpty(path) ? values : undefined;
     }
-    if (!('text' in node)) return undefined;
-    if (isLabel) return node.isNull && node.text === '' ? undefined : node.text;
-    if (node.isNull) return undefined;
-    if (path.at(-2) === 'labels') return node.text.trim() === '' ? undefined : node.text;
-    const kind = takes(schema, z.ZodString) ? kindAt(path) : 'text';
-    const text = meantBy(node.text, kind, place(entry, path), env);
-    if (text === undefined) return keepsEmpty ? '' : undefined;
-    return kind === 'path' ? besideConfig(text, file) : scalarOf(text, schema);
+    return 'text' in node ? convertText(node, locate(entry, path), path, schema) : undefined;
   }
 
-  return { content: contentOf([{ key: '', line: 1, node: root }], [], whole) ?? {}, written };
+  function convertText(node: YamlScalar, from: string, path: readonly string[], schema: unknown): unknown {
+    if (isLabelMatcher(path)) return node.isNull && node.text === '' ? undefined : node.text;
+    if (node.isNull) return undefined;
+    if (path.at(-2) === 'labels') return node.text.trim() === '' ? undefined : node.text;
+    const kind = getTextKind(path, schema);
+    const text = meantBy(node.text, kind, from, env);
+    if (text === undefined) return canBeEmpty(path) ? '' : undefined;
+    return kind === 'path' ? besideConfig(text, file) : convertScalar(text, schema);
+  }
+
+  return { content: convertGroup([{ key: '', line: 1, node: root }], [], rootSchema) ?? {}, written };
 }
 
-/** Refuses a password of which YAML has made a list, a mapping or nothing. */
-function refuseEaten(node: YamlNode, from: string): void {
+/** Rejects a password that YAML parsed as a list, a mapping or an empty value. */
+function rejectMangledPassword(node: YamlNode, from: string): void {
   if (!('text' in node) || (node.text === '' && node.isCut))
     throw new UsageError(from, 'starts with a YAML special character', inQuotes);
 }
 
-function kindAt(path: readonly string[]): TextKind {
+const isLabelMatcher = (path: readonly string[]) => path[0] === 'metrics' && path.slice(2, -1).includes('where');
+
+/** An empty label matches series without that label, and empty endpoints mean metrics only. */
+const canBeEmpty = (path: readonly string[]) => isLabelMatcher(path) || path.join('.') === 'etcd.endpoints';
+
+function getTextKind(path: readonly string[], schema: unknown): TextKind {
+  if (!canAccept(schema, z.ZodString)) return 'text';
   const key = path.findLast((part) => !/^\d+$/.test(part)) ?? '';
   if (key === 'password') return 'password';
   if (key === 'user' || key === 'username') return 'user';
   return /_(file|dir|root)$/.test(key) ? 'path' : 'text';
 }
 
-const takes = (schema: unknown, form: typeof z.ZodArray | typeof z.ZodString): boolean =>
-  formsOf(schema).some((one) => one instanceof form);
+const canAccept = (schema: unknown, type: typeof z.ZodArray | typeof z.ZodString): boolean =>
+  formsOf(schema).some((variant) => variant instanceof type);
 
-/** The number, the switch or the word that a text is where one of them is expected. */
-function scalarOf(text: string, schema: unknown): unknown {
-  const [form] = formsOf(schema);
-  if (form instanceof z.ZodNumber) return numberOf(text) ?? text;
-  if (form instanceof z.ZodBoolean || (form instanceof z.ZodLiteral && form.values.has(false)))
+/** Converts to the boolean, number or enum value that the schema expects, or returns the text unchanged. */
+function convertScalar(text: string, schema: unknown): unknown {
+  const [type] = formsOf(schema);
+  if (type instanceof z.ZodNumber) return numberOf(text) ?? text;
+  if (type instanceof z.ZodBoolean || (type instanceof z.ZodLiteral && type.values.has(false)))
     return switchOf(text) ?? text;
-  const words = form instanceof z.ZodEnum ? form.options : form instanceof z.ZodLiteral ? [...form.values] : [];
-  return wordOf(text, words.map(String)) ?? text;
+  const choices = type instanceof z.ZodEnum ? type.options : type instanceof z.ZodLiteral ? [...type.values] : [];
+  return wordOf(text, choices.map(String)) ?? text;
+}
+
+/** Unwraps optionals and pipes, and flattens unions. */
+export function formsOf(schema: unknown): readonly unknown[] {
+  if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable) return formsOf(schema.unwrap());
+  if (schema instanceof z.ZodPipe) return formsOf(schema.in instanceof z.ZodTransform ? schema.out : schema.in);
+  return schema instanceof z.ZodUnion ? schema.options.flatMap(formsOf) : [schema];
+}
+
+/** Returns the schema for a mapping key or list index, or undefined if there is no such key. */
+export function schemaUnder(schema: unknown, key: string): unknown {
+  for (const variant of formsOf(schema)) {
+    if (variant instanceof z.ZodObject && Object.hasOwn(variant.shape, key)) return variant.shape[key];
+    if (variant instanceof z.ZodRecord) return variant.valueType;
+    if (variant instanceof z.ZodArray && /^\d+$/.test(key)) return variant.element;
+  }
+  return undefined;
+}
+
+/** Lists the valid keys at a path, for "did you mean" suggestions. */
+export function keysUnder(path: readonly string[], schema: z.ZodType): readonly string[] {
+  const variants = formsOf(path.reduce<unknown>(schemaUnder, schema));
+  return variants.flatMap((variant) => {
+    if (variant instanceof z.ZodArray) return ['0', '1'];
+    return variant instanceof z.ZodObject ? Object.keys(variant.shape) : [];
+  });
+}
+
+/** Rewrites an entry to use the schema's key. Dotted keys are nested, and flag names become config keys. */
+export function withOwnKey(entry: YamlEntry, path: readonly string[], schema: unknown): YamlEntry {
+  const parts = entry.key.split('.');
+  if (formsOf(schema).some((variant) => variant instanceof z.ZodRecord)) {
+    // These keys are user-defined, so a dot is part of the name unless a schema key follows it.
+    const split = parts.findIndex(
+      (part, index) => index > 0 && schemaUnder(schemaUnder(schema, ''), part) !== undefined,
+    );
+    return split < 0 ? entry : nestEntry(entry, parts.slice(0, split).join('.'), parts.slice(split));
+  }
+  const [first = '', ...rest] = parts;
+  const key = [first, first.replaceAll('-', '_')].find((spelling) => schemaUnder(schema, spelling) !== undefined);
+  if (key !== undefined) return nestEntry(entry, key, rest);
+  const name = `--${entry.key.replace(/^--/, '').replaceAll('_', '-')}`;
+  const setting = Object.values<SettingRow>(settings).find(({ flag }) => flag?.split(' ')[0] === name);
+  if (setting === undefined || path.length > 1) return entry;
+  const [group = '', configKey = ''] = setting.config.split('.');
+  const adjusted =
+    name.startsWith('--no-') && !configKey.startsWith('no_') ? { ...entry, node: negateNode(entry.node) } : entry;
+  if (path[0] === group) return { ...adjusted, key: configKey };
+  return path.length === 0 && !ambiguousFlags.includes(name) ? nestEntry(adjusted, group, [configKey]) : entry;
+}
+
+/** Other commands share these flags with the daemon, so they are ambiguous outside a group. */
+const ambiguousFlags = ['--interval', '--window', '--rules'];
+
+const nestEntry = (entry: YamlEntry, key: string, rest: readonly string[]): YamlEntry =>
+  rest.length === 0 ? { ...entry, key } : { ...entry, key, node: { entries: [{ ...entry, key: rest.join('.') }] } };
+
+function negateNode(node: YamlNode): YamlNode {
+  const isOn = 'text' in node ? switchOf(node.text.trim()) : undefined;
+  return isOn === undefined ? node : { text: String(!isOn) };
 }

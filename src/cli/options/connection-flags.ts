@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { addHelp, configureHelp } from './help.ts';
 import { oneOf } from './parsers.ts';
 import { addFlags, type FlagValues, flagName } from './read-settings.ts';
@@ -6,18 +6,17 @@ import { type ConnectionKey, connectionKeys } from './settings.ts';
 
 const group = 'Connection options:';
 
-/** The connection flags as commander gives them; `expand` and `nodes` are its names for --no-expand and --no-nodes. */
+/** Commander names `--no-expand` and `--no-nodes` `expand` and `nodes`. */
 export type ConnectionFlags = FlagValues<ConnectionKey> & {
   readonly expand?: boolean | undefined;
   readonly nodes?: boolean | undefined;
   readonly config?: string | undefined;
-  /** The recording to read instead of a cluster, where the command has this flag. */
+  /** A recording to read instead of a cluster. */
   readonly replay?: string | undefined;
-  /** The moment in it, wall ms. */
+  /** The time in the recording, in ms since the epoch. */
   readonly at?: number | undefined;
 };
 
-/** Gives a command the flags that etcdctl has for reaching a cluster. */
 export function addConnectionFlags(command: Command): Command {
   addAllFlags(command);
   const rare = connectionKeys.filter((key) => !commonKeys.includes(key)).map(flagName);
@@ -32,7 +31,6 @@ const addAllFlags = (command: Command): Command =>
     'config file (~/.config/etcdoc/config.yaml or /etc/etcdoc/config.yaml)',
   );
 
-/** The text of `etcdoc help connection`. */
 export function connectionHelp(columns: number): string {
   const command = new Command('etcdoc')
     .usage('COMMAND [options]')
@@ -53,7 +51,6 @@ export function connectionHelp(columns: number): string {
   return command.configureHelp(configureHelp(columns)).helpInformation();
 }
 
-/** The flags of every command that changes a cluster. */
 export type ActionFlags = ConnectionFlags & {
   readonly output: 'text' | 'json';
   readonly dryRun?: boolean | string | undefined;
@@ -62,6 +59,14 @@ export type ActionFlags = ConnectionFlags & {
 
 export const addActionFlags = (command: Command): Command =>
   command
-    .option('-o, --output <format>', 'text or json', oneOf(['text', 'json'])('--output'), 'text')
+    .addOption(createOutputOption())
     .option('--dry-run [bool]', 'show the plan without changing anything')
     .option('--yes', 'skip the confirmation');
+
+export const createOutputOption = (description = 'text or json'): Option =>
+  new Option('-o, --output <format>', description).argParser(oneOf(['text', 'json'])('--output')).default('text');
+
+export const createFailOnOption = (): Option =>
+  new Option('--fail-on <severity>', 'lowest severity that exits with 1: warning or critical')
+    .argParser(oneOf(['warning', 'critical'])('--fail-on'))
+    .default('critical');

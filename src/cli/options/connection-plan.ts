@@ -1,43 +1,43 @@
+import { relative, resolve } from 'node:path';
 import type { Connection, TlsFiles } from '../../collector/wire/connection.ts';
 import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import { shellWord } from '../../model/commands/command-line.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
 import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
 import { UsageError } from '../../text/errors.ts';
-import { commandReach } from './command-reach.ts';
 import type { Discovered } from './discovery.ts';
 import { normaliseEndpoint } from './endpoint.ts';
 import { commaList } from './parsers.ts';
-import { type Given, type GivenConnection, settingValue } from './read-settings.ts';
+import { flagName, type Given, type GivenConnection, settingValue } from './read-settings.ts';
 import { checkedDirectory, checkReadable, checkTls } from './readable-files.ts';
+import { settings as definitions, type SettingRow } from './settings.ts';
+import { kindOfFlag, listOf } from './typed-text.ts';
 import { type User, userOf } from './user.ts';
 
-/** A connection, except for what has to be looked up or asked for: SRV records and a password. */
+/** A connection before the SRV lookup and the password prompt. */
 export type ConnectionPlan = Omit<ConnectionHere, 'user'> & {
   readonly user: User | undefined;
   /** The same connection for the etcdctl commands in remedies. */
   readonly reach: ConnectionSettings;
   readonly daemonPortGiven: boolean;
-  /** The SRV records to take the endpoints from instead. */
+  /** If set, the endpoints come from these SRV records. */
   readonly srv?: { readonly domain: Given; readonly name?: string | undefined } | undefined;
 };
 
 const defaultEndpoint = 'http://127.0.0.1:2379';
-/** Where most installers have etcd serve metrics without TLS; asked only when nothing at all is known. */
+/** Most installers serve metrics here without TLS. Used only if nothing is configured or discovered. */
 const defaultMetricsUrl = 'http://127.0.0.1:2381/metrics';
 
-/**
- * Combines the settings with what discovery found; settings win. Uses no network; named files must be readable.
- * `configFile` is the one that a flag names.
- */
+/** Settings override discovery. Checks files but uses no network. `configFile` is the value of `--config`. */
 export function planConnection(
   settings: GivenConnection,
   discovered?: Discovered,
   configFile?: string,
 ): ConnectionPlan {
   checkTls(settings);
-  const tls = tlsOf(settings, discovered);
-  const endpoints = endpointsOf(settings, discovered);
-  const srv = srvOf(settings);
+  const tls = resolveTls(settings, discovered);
+  const endpoints = resolveEndpoints(settings, discovered);
+  const srv = resolveSrv(settings);
   const owner = discovered?.found?.owner;
   return {
     endpoints,
@@ -46,7 +46,7 @@ export function planConnection(
     origin: discovered?.origin,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
     hostRoot: settings.hostRoot?.value,
-    ...placeOf(settings, discovered),
+    ...resolveDirectories(settings, discovered),
     distribution: discovered?.distribution,
     reach: {
       ...commandReach(settings, discovered, { endpoints, tls, configFile }),
@@ -54,21 +54,21 @@ export function planConnection(
     },
     srv,
     tls,
-    certificateFiles: certificateFilesOf(tls, discovered),
+    certificateFiles: listCertificateFiles(tls, discovered),
     user: userOf(settings.user, settings.password),
     dialTimeoutMs: settingValue(settings, 'dialTimeout'),
     commandTimeoutMs: settingValue(settings, 'commandTimeout'),
-    metricsUrls: metricsUrlsOf(settings, discovered),
+    metricsUrls: resolveMetricsUrls(settings, discovered),
     metricsUrlsGiven: settings.metricsUrls !== undefined,
-    daemons: daemonsOf(settings),
+    daemons: resolveDaemons(settings),
     daemonPortGiven: settings.daemonPort !== undefined,
     expand: !settingValue(settings, 'noExpand'),
     withoutNodes: settingValue(settings, 'noNodes'),
   };
 }
 
-/** The endpoints in order of precedence: what was given, what discovery found, the default. An empty list is none at all. */
-function endpointsOf(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
+/** Prefers configured endpoints, then discovered ones, then the default. An empty setting means metrics only. */
+function resolveEndpoints(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
   if (settings.endpoints?.value === '') {
     if (settings.metricsUrls) return [];
     throw new UsageError(settings.endpoints.from, 'there is nothing to query', 'set an endpoint or metrics_urls');
@@ -77,14 +77,14 @@ function endpointsOf(settings: GivenConnection, discovered: Discovered | undefin
   const secure = (cacert ?? cert ?? key) !== undefined || settingValue(settings, 'insecureSkipTlsVerify');
   if (settings.endpoints) {
     const { value, from } = settings.endpoints;
-    return commaList((where) => (text) => normaliseEndpoint(text, secure, where))(from)(value);
+    return commaList((source) => (text) => normaliseEndpoint(text, secure, source))(from)(value);
   }
   if (discovered?.found !== undefined) return discovered.found.endpoints;
   return [secure ? defaultEndpoint.replace('http:', 'https:') : defaultEndpoint];
 }
 
-/** Certificate and key go together: a given pair, or the one that was found. */
-function tlsOf(settings: GivenConnection, discovered: Discovered | undefined): TlsFiles {
+/** The certificate and key are either both configured or both discovered. */
+function resolveTls(settings: GivenConnection, discovered: Discovered | undefined): TlsFiles {
   const found = discovered?.found?.tls;
   const pair = (settings.cert ?? settings.key) ? undefined : found;
   return {
@@ -98,13 +98,13 @@ function tlsOf(settings: GivenConnection, discovered: Discovered | undefined): T
   };
 }
 
-function metricsUrlsOf(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
-  const given = settingValue(settings, 'metricsUrls');
-  if (given !== undefined || discovered === undefined) return given ?? [];
+function resolveMetricsUrls(settings: GivenConnection, discovered: Discovered | undefined): readonly string[] {
+  const configured = settingValue(settings, 'metricsUrls');
+  if (configured !== undefined || discovered === undefined) return configured ?? [];
   return discovered.found?.metricsUrls ?? [defaultMetricsUrl];
 }
 
-function daemonsOf(settings: GivenConnection): Connection['daemons'] {
+function resolveDaemons(settings: GivenConnection): Connection['daemons'] {
   const { daemonCacert, daemonTokenFile } = settings;
   for (const file of [daemonCacert, daemonTokenFile]) if (file !== undefined) checkReadable(file);
   const port = settingValue(settings, 'daemonPort');
@@ -112,27 +112,24 @@ function daemonsOf(settings: GivenConnection): Connection['daemons'] {
   return port === 0 ? undefined : { port, ca: daemonCacert?.value, tokenFile: daemonTokenFile?.value, ...from };
 }
 
-/** Those in use, then those that were found beside them. */
-function certificateFilesOf(
-  { ca, cert }: TlsFiles,
-  discovered: Discovered | undefined,
-): Connection['certificateFiles'] {
+/** Lists the certificates in use, then the other discovered ones. */
+function listCertificateFiles({ ca, cert }: TlsFiles, discovered?: Discovered): Connection['certificateFiles'] {
   const used = [
     { what: 'CA', path: ca },
     { what: 'client certificate', path: cert },
   ].flatMap(({ what, path }) => (path === undefined ? [] : [{ what, path }]));
   const { certificateFiles = [], unreadFiles = [] } = discovered?.found ?? {};
   const others = [...certificateFiles, ...unreadFiles];
-  return [...used, ...others.filter(({ path }) => used.every((one) => one.path !== path))];
+  return [...used, ...others.filter(({ path }) => used.every((file) => file.path !== path))];
 }
 
 /**
- * A directory that a person names has to be one; what discovery found may have gone since. Where the endpoints were given, it can be another etcd
- * that discovery has found.
+ * Only configured directories must exist, because a discovered one can disappear. With explicit endpoints, discovered
+ * directories are ignored, because they could belong to another etcd.
  */
-function placeOf(
+function resolveDirectories(
   { dataDir, walDir, endpoints }: GivenConnection,
-  discovered: Discovered | undefined,
+  discovered?: Discovered,
 ): Pick<ConnectionHere, 'dataDir' | 'walDir'> {
   const found = dataDir === undefined && endpoints === undefined ? discovered?.found : undefined;
   return {
@@ -141,8 +138,78 @@ function placeOf(
   };
 }
 
-function srvOf(settings: GivenConnection): ConnectionPlan['srv'] {
+function resolveSrv(settings: GivenConnection): ConnectionPlan['srv'] {
   const { discoverySrv: domain, endpoints, discoverySrvName } = settings;
   if (domain === undefined || (endpoints !== undefined && endpoints.rank > domain.rank)) return undefined;
   return { domain, name: discoverySrvName?.value };
+}
+
+type CommandTarget = {
+  readonly endpoints: readonly string[];
+  readonly tls: TlsFiles;
+  readonly configFile: string | undefined;
+};
+
+/** Returns the settings that printed etcdctl commands need to reach this cluster from any directory. */
+export function commandReach(
+  settings: GivenConnection,
+  discovered: Discovered | undefined,
+  plan: CommandTarget,
+): ConnectionSettings {
+  const { tls } = plan;
+  const { hostRoot, discoverySrv } = settings;
+  const { tls: foundTls = {}, dataDir } = discovered?.found ?? {};
+  const discoveredPaths = [...Object.values(foundTls), dataDir];
+  const toHostPath = (path: string | undefined): string | undefined => {
+    if (path === undefined) return undefined;
+    // The command runs on the host, so discovered paths lose the `--host-root` prefix.
+    return hostRoot !== undefined && discoveredPaths.includes(path)
+      ? `/${relative(hostRoot.value, path)}`
+      : resolve(path);
+  };
+  return {
+    ca: toHostPath(tls.ca),
+    cert: toHostPath(tls.cert),
+    key: toHostPath(tls.key),
+    dataDir: toHostPath(dataDir),
+    insecureSkipVerify: tls.insecureSkipVerify,
+    user: pickUserName(settings),
+    srv: discoverySrv !== undefined,
+    endpoints: plan.endpoints,
+    envFlags: formatEnvFlags(settings, plan),
+    exportedEndpoints: countExportedEndpoints(settings),
+  };
+}
+
+/** Reproduces the flags that select the cluster, with absolute paths and without the password. */
+function formatEnvFlags(settings: GivenConnection, { endpoints, configFile }: CommandTarget): string {
+  const keys = [...clusterKeys, ...credentialKeys];
+  const args = keys.flatMap((key) => {
+    const { from, value = '' } = settings[key] ?? {};
+    const { flag = '' }: SettingRow = definitions[key];
+    if (from !== flagName(key)) return [];
+    if (!flag.includes(' ')) return [from];
+    const isPath = kindOfFlag(flag) === 'path';
+    if (key === 'endpoints') return [from, shellWord(endpoints.join())];
+    if (key === 'user') return [from, shellWord(value.split(':', 1).join())];
+    return [from, shellWord(isPath ? resolve(value) : value)];
+  });
+  return [...args, ...(configFile === undefined ? [] : ['--config', shellWord(resolve(configFile))])].join(' ');
+}
+
+const clusterKeys = ['endpoints', 'discoverySrv', 'discoverySrvName', 'noExpand', 'noNodes', 'hostRoot'] as const;
+const credentialKeys = ['cacert', 'cert', 'key', 'insecureSkipTlsVerify', 'user'] as const;
+
+function countExportedEndpoints({ endpoints, commandTimeout, ...others }: GivenConnection): number {
+  // etcdctl rejects a flag whose variable is also set, and long-running commands need `--command-timeout`.
+  if (endpoints?.from !== 'ETCDCTL_ENDPOINTS' || commandTimeout?.from === 'ETCDCTL_COMMAND_TIMEOUT') return 0;
+  const areAllExported = credentialKeys.every((key) => others[key]?.from.startsWith('ETCDCTL_') ?? true);
+  return areAllExported ? listOf(endpoints.value).length : 0;
+}
+
+/** Returns undefined if the shell exports both user and password, because `--user NAME` would override them. */
+function pickUserName({ user, password }: GivenConnection): string | undefined {
+  const name = user?.value.split(':')[0];
+  const exported = user?.from === 'ETCDCTL_USER' && (user.value !== name || password?.from === 'ETCDCTL_PASSWORD');
+  return exported ? undefined : name;
 }

@@ -15,19 +15,17 @@ import { type DaemonKey, daemonKeys } from './settings.ts';
 
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
-/** The daemon's configuration, read now from flags, variables and the config file. */
 export async function readConfiguration(flags: ServeFlags): Promise<Configuration & { readonly plan: ConnectionPlan }> {
   const { plan, thresholds, config } = await readConnection(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = readServeSettings(flags, process.env, config);
-  // A command in an alert is run in another shell, without the daemon's variables for user, password and proxy.
+  // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
   const reach = { ...plan.reach, user: plan.user?.name, proxy: undefined };
-  const connection = { ...plan, reach, daemons: otherDaemons(plan, settings) };
+  const connection = { ...plan, reach, daemons: resolvePeerDaemons(plan, settings) };
   const open = liveFeed(connectionOf(connection), settings.intervalSeconds, { enrich: autoDiagnose() });
   return { settings, plan: connection, open, thresholds, outputs };
 }
 
-/** The files whose change is a change of the configuration. */
 export function configurationFiles(flags: ServeFlags): readonly string[] {
   return configCandidates(flags.config, process.env).map(({ file }) => file);
 }
@@ -37,35 +35,35 @@ export function readServeSettings(
   env: Environment,
   config: Config | undefined,
 ): ServeSettings {
-  // Commander says true where --no-metrics was not given.
+  // Commander sets `metrics` to true if `--no-metrics` is absent.
   const values = { ...flags, metrics: flags.metrics === true ? undefined : flags.metrics };
-  const given = readSettings(daemonKeys, values, env, config);
-  checkPair(given.tlsCertFile, given.tlsKeyFile, '--tls-cert-file', '--tls-key-file');
+  const raw = readSettings(daemonKeys, values, env, config);
+  checkPair(raw.tlsCertFile, raw.tlsKeyFile, '--tls-cert-file', '--tls-key-file');
   return {
-    scope: settingValue(given, 'scope'),
-    listen: settingValue(given, 'listen'),
-    intervalSeconds: settingValue(given, 'interval'),
-    windowSeconds: settingValue(given, 'window'),
-    logFormat: settingValue(given, 'logFormat'),
-    logLevel: settingValue(given, 'logLevel'),
-    repeatSeconds: settingValue(given, 'repeat'),
-    heartbeatSeconds: settingValue(given, 'heartbeat'),
-    bootWaitSeconds: settingValue(given, 'bootWait'),
-    rules: settingValue(given, 'rules'),
-    reportSeconds: settingValue(given, 'reportEvery'),
-    metrics: settingValue(given, 'metrics'),
-    tlsCertFile: settingValue(given, 'tlsCertFile'),
-    tlsKeyFile: settingValue(given, 'tlsKeyFile'),
-    tokenFile: settingValue(given, 'tokenFile'),
-    certFrom: given.tlsCertFile?.from,
-    keyFrom: given.tlsKeyFile?.from,
-    tokenFrom: given.tokenFile?.from,
-    peers: settingValue(given, 'peers'),
+    scope: settingValue(raw, 'scope'),
+    listen: settingValue(raw, 'listen'),
+    intervalSeconds: settingValue(raw, 'interval'),
+    windowSeconds: settingValue(raw, 'window'),
+    logFormat: settingValue(raw, 'logFormat'),
+    logLevel: settingValue(raw, 'logLevel'),
+    repeatSeconds: settingValue(raw, 'repeat'),
+    heartbeatSeconds: settingValue(raw, 'heartbeat'),
+    bootWaitSeconds: settingValue(raw, 'bootWait'),
+    rules: settingValue(raw, 'rules'),
+    reportSeconds: settingValue(raw, 'reportEvery'),
+    metrics: settingValue(raw, 'metrics'),
+    tlsCertFile: settingValue(raw, 'tlsCertFile'),
+    tlsKeyFile: settingValue(raw, 'tlsKeyFile'),
+    tokenFile: settingValue(raw, 'tokenFile'),
+    certFrom: raw.tlsCertFile?.from,
+    keyFrom: raw.tlsKeyFile?.from,
+    tokenFrom: raw.tokenFile?.from,
+    peers: settingValue(raw, 'peers'),
   };
 }
 
-/** How to ask the daemons of the other members: at this daemon's port and with its token, unless others are given. */
-function otherDaemons(
+/** Peer daemons are assumed to use this daemon's port and token, unless configured otherwise. */
+function resolvePeerDaemons(
   { daemons, daemonPortGiven }: ConnectionPlan,
   settings: ServeSettings,
 ): ConnectionPlan['daemons'] {

@@ -3,7 +3,7 @@ import { whatLiesIn } from '../../inspect/nearby.ts';
 import { UsageError } from '../../text/errors.ts';
 import { checkReadable, readAdvice } from './readable-files.ts';
 
-/** The database that `--file` means: a snapshot, a database, or the one in a data directory. */
+/** Resolves `--file`, which names a snapshot, a database or a data directory. */
 export function databaseOf(path: string): string {
   let file: string | undefined;
   try {

@@ -5,27 +5,27 @@ import { milliseconds, onOrOff, type Parser } from './parsers.ts';
 import type { GivenRow, ValueOf } from './settings.ts';
 import { variableIn } from './typed-text.ts';
 
-/** Where the variables of etcd-defrag begin: a job that sets them goes on to work. */
+/** etcd-defrag's variables are supported so that existing jobs keep working. */
 export const defragVariables = 'ETCD_DEFRAG_';
 
-const wholeBytes: Parser<number> = (from) => (text) => {
+const bytesParser: Parser<number> = (from) => (text) => {
   if (/^[1-9]\d{0,15}$/.test(text)) return Number(text);
   throw new UsageError(from, `invalid size "${text}"`, 'use bytes, such as 8589934592');
 };
 
-const share: Parser<number> = (from) => (text) => {
+const ratioParser: Parser<number> = (from) => (text) => {
   const value = Number(text);
   if (text.trim() !== '' && value > 0 && value < 1) return value;
   throw new UsageError(from, `invalid ratio "${text}"`, 'use a number between 0 and 1, such as 0.9');
 };
 
-const pause: Parser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : milliseconds(from)(text));
+const pauseParser: Parser<number> = (from) => (text) => (/^0[a-z]*$/.test(text) ? 0 : milliseconds(from)(text));
 
 const off = { read: onOrOff, default: 'false' } as const;
 const on = { read: onOrOff, default: 'true' } as const;
 
-/** ★ What can be said of a defragmentation, by the names that etcdctl and etcd-defrag have for it. Switches take =false, too. */
-const rows = {
+/** The flag names match etcdctl and etcd-defrag. Boolean flags also accept `=false`. */
+const definitions = {
   cluster: { flag: '--cluster [bool]', help: 'defragment all members, not only the given endpoints', ...off },
   defragRule: {
     flag: '--defrag-rule <rule>',
@@ -46,7 +46,7 @@ const rows = {
   waitBetweenDefrags: {
     flag: '--wait-between-defrags <duration>',
     help: 'pause after each member and after moving the leader (0s)',
-    read: pause,
+    read: pauseParser,
     default: '0s',
   },
   autoDisalarm: {
@@ -57,13 +57,13 @@ const rows = {
   disalarmThreshold: {
     flag: '--disalarm-threshold <ratio>',
     help: 'highest quota usage at which to disarm (0.9)',
-    read: share,
+    read: ratioParser,
     default: '0.9',
   },
   etcdStorageQuotaBytes: {
     flag: '--etcd-storage-quota-bytes <bytes>',
     help: 'quota for the rule; by default that of the members',
-    read: wholeBytes,
+    read: bytesParser,
   },
   excludeLocalhost: {
     flag: '--exclude-localhost [bool]',
@@ -93,29 +93,28 @@ const rows = {
     ...on,
   },
   insecureDiscovery: { flag: '--insecure-discovery [bool]', help: 'false ignores SRV records without TLS', ...on },
-} as const satisfies Record<string, DefragRow>;
+} as const satisfies Record<string, DefragDefinition>;
 
-type DefragRow = GivenRow & { readonly flag: string };
-type DefragKey = keyof typeof rows;
+type DefragDefinition = GivenRow & { readonly flag: string };
+type DefragKey = keyof typeof definitions;
 
-/** Their values as commander gives them. */
 export type DefragFlags = { readonly [Key in DefragKey]?: string | boolean | undefined };
-export type DefragSettings = { readonly [Key in DefragKey]: ValueOf<(typeof rows)[Key]> };
+export type DefragSettings = { readonly [Key in DefragKey]: ValueOf<(typeof definitions)[Key]> };
 
 export function addDefragFlags(command: Command): Command {
-  for (const { flag, help } of Object.values(rows)) command.option(flag, help);
+  for (const { flag, help } of Object.values(definitions)) command.option(flag, help);
   return command;
 }
 
-/** From the flag, the variable of etcd-defrag, or the default. */
+/** A flag overrides the etcd-defrag variable, which overrides the default. */
 export function readDefragSettings(flags: DefragFlags, env: Environment): DefragSettings {
-  const read = Object.entries(rows).map(([key, row]: [string, DefragRow]) => {
-    const flag = row.flag.split(' ')[0] ?? '';
+  const entries = Object.entries(definitions).map(([key, setting]: [string, DefragDefinition]) => {
+    const flag = setting.flag.split(' ')[0] ?? '';
     const variable = defragVariables + flag.slice(2).replaceAll('-', '_').toUpperCase();
-    const given = flags[key as DefragKey];
-    const text = given === undefined ? (variableIn(env, variable) ?? row.default) : String(given);
-    const from = given === undefined ? variable : flag;
-    return [key, text === undefined || row.read === undefined ? text : row.read(from)(text)];
+    const flagValue = flags[key as DefragKey];
+    const text = flagValue === undefined ? (variableIn(env, variable) ?? setting.default) : String(flagValue);
+    const from = flagValue === undefined ? variable : flag;
+    return [key, text === undefined || setting.read === undefined ? text : setting.read(from)(text)];
   });
-  return Object.fromEntries(read) as DefragSettings;
+  return Object.fromEntries(entries) as DefragSettings;
 }

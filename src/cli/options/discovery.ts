@@ -6,7 +6,7 @@ import type { GivenConnection } from './read-settings.ts';
 import { checkedDirectory } from './readable-files.ts';
 import { listOf } from './typed-text.ts';
 
-/** What discovery found of etcd on this host, and where, in words. */
+/** The result of searching this host for etcd. `origin` describes where it was found. */
 export type Discovered = {
   readonly found: Found | undefined;
   /** The id of the distribution, for the commands in remedies. */
@@ -14,10 +14,7 @@ export type Discovered = {
   readonly origin: string;
 };
 
-/**
- * Searches the host for etcd when no endpoint is given. It also does when `etcdoc env` has exported what is found here:
- * the endpoints are then known, but not the distribution and where the metrics are.
- */
+/** Runs if no endpoint is set, or if `etcdoc env` set it, which exports no distribution or metrics URLs. */
 export async function discoverUnlessGiven(settings: GivenConnection): Promise<Discovered | undefined> {
   const { endpoints, cert, discoverySrv } = settings;
   const exported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
@@ -31,25 +28,24 @@ export async function discoverUnlessGiven(settings: GivenConnection): Promise<Di
     if (chosen === undefined || chosen.found.owner?.trusted === false) return undefined;
     return { found: chosen.found, distribution: chosen.id, origin: endpoints.from };
   }
-  const named = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
-  // The directory that a person names may belong to an etcd that nothing on the host describes.
-  const { chosen, candidates } = named?.chosen ? named : await search();
+  const byDataDir = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
+  // `--data-dir` can belong to an etcd that discovery cannot find.
+  const { chosen, candidates } = byDataDir?.chosen ? byDataDir : await search();
   if (chosen === undefined)
     return { found: undefined, origin: `the default, because discovery found no etcd: ${whatToDo(candidates)}` };
   const { found, id: distribution, path } = chosen;
   return { found, distribution, origin: `discovery: ${chosen.distribution}, ${path}` };
 }
 
-/** Whether it is what `etcdoc env` has exported: two clusters of a host may have one certificate, but not one port. */
+/** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */
 const isExported =
   (endpoints: string, cert: string) =>
   ({ tls, endpoints: found }: Found): boolean => {
-    const portsIn = (texts: readonly string[]) => texts.flatMap((text) => URL.parse(text) ?? []).map(portOf);
-    const ports = portsIn(listOf(endpoints));
-    return tls.cert === cert && portsIn(found).some((port) => ports.includes(port));
+    const listPorts = (texts: readonly string[]) => texts.flatMap((text) => URL.parse(text) ?? []).map(portOf);
+    const ports = listPorts(listOf(endpoints));
+    return tls.cert === cert && listPorts(found).some((port) => ports.includes(port));
   };
 
-/** The directory that is the host's `/`; one that is none is an error of usage. */
 export function checkedHostRoot({ hostRoot }: GivenConnection): string {
   return hostRoot === undefined ? '/' : checkedDirectory(hostRoot, "the directory where the host's / is mounted");
 }

@@ -1,4 +1,4 @@
-/** ★ Commands of etcdctl and of other programs that etcdoc has under another name. */
+/** etcdoc's equivalents for commands of etcdctl and other tools. */
 const commands: Readonly<Record<string, string>> = {
   version: 'etcdoc --version',
   status: 'etcdoc check',
@@ -11,12 +11,11 @@ const commands: Readonly<Record<string, string>> = {
   watch: 'etcdoc entries --follow --prefix PREFIX DATA-DIRECTORY on the host of a member',
 };
 
-const leftToEtcdctl = ['put', 'del', 'txn', 'lease', 'lock', 'elect', 'user', 'role', 'auth'];
+const etcdctlOnlyCommands = ['put', 'del', 'txn', 'lease', 'lock', 'elect', 'user', 'role', 'auth'];
 
 const notNeeded = 'remove it';
 
-/** ★ Flags of etcdctl that etcdoc does not take, and what to do instead. */
-const flags: Readonly<Record<string, string>> = {
+const hints: Readonly<Record<string, string>> = {
   '--write-out': 'choose the format with -o',
   '-w': 'choose the format with -o',
   '--keys-only': 'remove it, etcdoc keys PREFIX prints only names',
@@ -33,16 +32,14 @@ const flags: Readonly<Record<string, string>> = {
 
 const formats = ['simple', 'table', 'fields', 'json', 'protobuf'];
 
-/** The command to use for a word that is none. */
-export function commandInstead(word: string): string | undefined {
-  if (leftToEtcdctl.includes(word)) return `etcdoc does not change data or permissions, use etcdctl ${word}`;
-  return Object.hasOwn(commands, word) ? `use ${commands[word]}` : undefined;
+export function commandInstead(name: string): string | undefined {
+  if (etcdctlOnlyCommands.includes(name)) return `etcdoc does not change data or permissions, use etcdctl ${name}`;
+  return Object.hasOwn(commands, name) ? `use ${commands[name]}` : undefined;
 }
 
-/** What to do about a flag that does not exist. */
-export const flagInstead = (flag: string): string | undefined => (Object.hasOwn(flags, flag) ? flags[flag] : undefined);
+export const flagInstead = (flag: string): string | undefined => (Object.hasOwn(hints, flag) ? hints[flag] : undefined);
 
-/** What to write where a short flag was given a value that it has in etcdctl. */
+/** Returns a hint if a short flag was used with its etcdctl meaning. */
 export function valueInstead(flag: string, value: string): string | undefined {
   if (flag === '--window' && formats.includes(value)) return '-w sets the window, choose the format with -o';
   if (flag === '--interval' && /^[a-z][\w-]*(\.[\w-]+)+$/i.test(value))

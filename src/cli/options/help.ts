@@ -1,8 +1,8 @@
 import { type Command, Help, type HelpConfiguration } from 'commander';
 
-/** What a command's help shows besides its options. The man page is built from the same data. */
+/** The parts of a command's help besides its options. The man page is built from the same data. */
 export type HelpSections = {
-  /** Each example is its purpose, followed by the lines of the command. Commands are never wrapped, so they can be pasted. */
+  /** Commands are never wrapped, so that they can be pasted. */
   readonly examples?: readonly (readonly [purpose: string, ...lines: string[]])[];
   readonly notes?: readonly string[];
   readonly exitCodes?: readonly (readonly [code: string, meaning: string])[];
@@ -15,17 +15,17 @@ const sections = new WeakMap<Command, HelpSections>();
 
 export const readHelp = (command: Command): HelpSections => sections.get(command) ?? {};
 
-export function addHelp(command: Command, more: HelpSections): Command {
-  sections.set(command, { ...readHelp(command), ...more });
+export function addHelp(command: Command, added: HelpSections): Command {
+  sections.set(command, { ...readHelp(command), ...added });
   return command;
 }
 
-const widestHelp = 100;
-const widestTerm = 26;
+const maxHelpWidth = 100;
+const maxTermWidth = 26;
 
 /** Lays out help with the examples first, wrapped to the terminal. */
 export const configureHelp = (columns: number): HelpConfiguration => ({
-  helpWidth: Math.min(columns, widestHelp),
+  helpWidth: Math.min(columns, maxHelpWidth),
   minWidthToWrap: 1,
   subcommandTerm: (command) => command.name(),
   formatItem,
@@ -35,23 +35,23 @@ export const configureHelp = (columns: number): HelpConfiguration => ({
 function formatHelp(command: Command, helper: Help): string {
   const { examples = [], notes = [], exitCodes = [], omittedFlags = [], footer } = readHelp(command);
   const wrap = (text: string, indent = '') =>
-    helper.boxWrap(text, (helper.helpWidth ?? widestHelp) - indent.length).replaceAll(/^/gm, indent);
+    helper.boxWrap(text, (helper.helpWidth ?? maxHelpWidth) - indent.length).replaceAll(/^/gm, indent);
   // Only the layout omits flags. Suggestions for a mistyped flag still know all of them.
   const layout: Help = Object.create(helper);
-  layout.visibleOptions = (one) =>
-    helper.visibleOptions(one).filter(({ long = '', short }) => short !== undefined || !omittedFlags.includes(long));
+  layout.visibleOptions = (target) =>
+    helper.visibleOptions(target).filter(({ long = '', short }) => short !== undefined || !omittedFlags.includes(long));
   const [usage, description, ...lists] = Help.prototype.formatHelp
     .call(layout, command, layout)
     .trimEnd()
     .split('\n\n');
-  const shown = examples.map(([purpose, ...lines]) =>
+  const exampleBlocks = examples.map(([purpose, ...lines]) =>
     [wrap(purpose, '  # '), ...lines.map((line) => `  ${line}`)].join('\n'),
   );
   const codes = exitCodes.map(([code, meaning]) => formatItem(code, 3, meaning, helper));
   const blocks = [
     usage,
     description,
-    shown.length > 0 && `Examples:\n${shown.join('\n\n')}`,
+    exampleBlocks.length > 0 && `Examples:\n${exampleBlocks.join('\n\n')}`,
     // The commands matter more than --help and --version.
     ...(command.commands.length > 0 ? [...lists.slice(1), lists[0]] : lists),
     footer && wrap(footer),
@@ -63,8 +63,8 @@ function formatHelp(command: Command, helper: Help): string {
 
 /** A long term gets a line of its own, so that it does not squeeze every description. */
 function formatItem(term: string, termWidth: number, description: string, helper: Help): string {
-  const columns = helper.helpWidth ?? widestHelp;
-  const width = Math.min(termWidth, columns < 60 ? 4 : widestTerm);
+  const columns = helper.helpWidth ?? maxHelpWidth;
+  const width = Math.min(termWidth, columns < 60 ? 4 : maxTermWidth);
   const indent = ' '.repeat(width + 4);
   const text = helper.boxWrap(description, columns - indent.length).replaceAll('\n', `\n${indent}`);
   return term.length > width ? `  ${term}\n${indent}${text}` : `  ${term.padEnd(width)}  ${text}`;

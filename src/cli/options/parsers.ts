@@ -1,38 +1,39 @@
 import type { ListenAddress } from '../../daemon/state/settings.ts';
+import type { Since } from '../../diagnostics/diagnostic.ts';
 import { timeOfDay } from '../../model/basics/clock.ts';
 import { suggestion } from '../../model/basics/did-you-mean.ts';
 import { parseDuration } from '../../text/duration.ts';
 import { UsageError } from '../../text/errors.ts';
 import { valueInstead } from './etcdctl-usage.ts';
-import { listOf, numberCure, numberOf, switchOf, wordOf } from './typed-text.ts';
+import { listOf, numberCure, numberOf, removeQuotes, switchOf, wordOf } from './typed-text.ts';
 
-/** Reads the text of a setting; `from` is where it was given, for errors: flag, variable, or line of the config file. */
+/** Parses the text of a setting. `from` names its source for errors: a flag, a variable or a config file line. */
 export type Parser<T> = (from: string) => (text: string) => T;
 
-/** The longest time that may be asked for, in ms: two of them still fit a timer, which beyond 24 days fires at once. */
-const longestMs = 12 * 24 * 3_600_000;
+/** Twice this duration still fits in a timer, which fires immediately beyond 24 days. */
+const maxDurationMs = 12 * 24 * 3_600_000;
 
-/** A parser of seconds, `60`, `60s` or `1m`, of at least `least` and at most twelve days. */
+/** Parses `60`, `60s` or `1m` to seconds. */
 export const seconds =
-  (least: number): Parser<number> =>
+  (min: number): Parser<number> =>
   (from) =>
   (text) => {
     const value = parseSeconds(text);
     if (value === undefined) {
-      const what = valueInstead(from, text) ?? numberCure(text, 'use 5, 0.5 or 1m');
-      throw new UsageError(from, `invalid duration "${text}"`, what);
+      const hint = valueInstead(from, text) ?? numberCure(text, 'use 5, 0.5 or 1m');
+      throw new UsageError(from, `invalid duration "${text}"`, hint);
     }
-    if (value < least) throw new UsageError(from, `${text} is too short`, `use ${least} or more`);
-    if (value * 1000 > longestMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
+    if (value < min) throw new UsageError(from, `${text} is too short`, `use ${min} or more`);
+    if (value * 1000 > maxDurationMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
     return value;
   };
 
-/** A parser of durations with a unit, as etcdctl has them, to ms. */
+/** Parses a duration to ms. As in etcdctl, the unit is required. */
 export const milliseconds: Parser<number> = (from) => (text) => {
   const ms = parseDuration(text);
   if (ms === undefined) throw new UsageError(from, `invalid duration "${text}"`, 'add a unit, such as 5s or 500ms');
   if (ms < 1) throw new UsageError(from, `${text} is too short`, 'use 1ms or more');
-  if (ms > longestMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
+  if (ms > maxDurationMs) throw new UsageError(from, `${text} is too long`, 'use 288h or less');
   return ms;
 };
 
@@ -42,22 +43,22 @@ export const count: Parser<number> = (from) => (text) => {
 };
 
 export const oneOf =
-  <const T extends string>(words: readonly T[]): Parser<T> =>
+  <const T extends string>(choices: readonly T[]): Parser<T> =>
   (from) =>
   (text) => {
-    const found = wordOf(text, words);
-    if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestion(text, words));
+    const found = wordOf(text, choices);
+    if (found === undefined) throw new UsageError(from, `unknown value ${text}`, suggestion(text, choices));
     return found;
   };
 
-/** A parser of a comma list; what is there twice is taken once. */
+/** Parses a comma-separated list and removes duplicates. */
 export const commaList =
-  <T>(read: Parser<T>): Parser<readonly T[]> =>
+  <T>(parser: Parser<T>): Parser<readonly T[]> =>
   (from) =>
   (text) => {
     const parts = listOf(text);
     if (parts.length === 0) throw new UsageError(from, 'the list is empty', 'add a value, or remove the flag');
-    return [...new Set(parts.map(read(from)))];
+    return [...new Set(parts.map(parser(from)))];
   };
 
 export const onOrOff: Parser<boolean> = (from) => (text) => {
@@ -66,7 +67,7 @@ export const onOrOff: Parser<boolean> = (from) => (text) => {
   throw new UsageError(from, `invalid boolean "${text}"`, 'use true or false');
 };
 
-/** A parser of speeds: 0 holds, 1 is the recording's own pace. */
+/** 0 pauses the replay, and 1 is real time. */
 export const speed: Parser<number> = (from) => (text) => {
   const value = Number(text.replace(/x$/, ''));
   if (text === '' || !(value >= 0) || !Number.isFinite(value))
@@ -74,31 +75,31 @@ export const speed: Parser<number> = (from) => (text) => {
   return value;
 };
 
-/** A parser of moments, RFC 3339 or seconds since 1970, to wall ms. */
+/** Parses RFC 3339 or Unix seconds to ms since the epoch. */
 export const moment: Parser<number> = (from) => (text) => {
   const at = /^\d{9,11}(\.\d+)?$/.test(text) ? Number(text) * 1000 : Date.parse(text);
   if (Number.isNaN(at)) throw new UsageError(from, `invalid time "${text}"`, 'use the format 2026-11-21T14:02:11Z');
   return at;
 };
 
-/** A date, or seconds since 1970. `Date.parse` alone takes `5` for a day too. */
-const looksLikeMoment = /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/;
+/** Matches a date or Unix seconds. `Date.parse` alone would also accept `5`. */
+const timestampPattern = /^(\d{4}-\d\d-\d\d|\d{9,11}(\.\d+)?$)/;
 
-/** Wall ms, or a time of day in UTC whose day is not known yet. */
+/** Milliseconds since the epoch, or a UTC time of day whose date is not known yet. */
 export type MomentOrClock = number | { readonly msOfDay: number };
 
-/** A parser of moments that also takes a time of day as etcdoc prints it, 14:02 or 14:02:11. */
+/** Also accepts a time of day as etcdoc prints it, such as 14:02 or 14:02:11. */
 export const momentOrClock: Parser<MomentOrClock> = (from) => (text) => {
   const msOfDay = timeOfDay(text.replace(/Z$/, ''));
   if (msOfDay !== undefined) return { msOfDay };
-  if (looksLikeMoment.test(text)) return moment(from)(text);
+  if (timestampPattern.test(text)) return moment(from)(text);
   throw new UsageError(from, `invalid time "${text}"`, 'use 14:02 (UTC) or 2026-11-21T14:02:11Z');
 };
 
-/** A parser of moments in the past to wall ms: RFC 3339, seconds since 1970, or an age with its unit, as 10m. */
+/** Also accepts an age with a unit, such as 10m. */
 export const momentOrAge: Parser<number> = (from) => (text) => {
   const age = parseDuration(text);
-  const at = age === undefined && looksLikeMoment.test(text) ? moment(from)(text) : undefined;
+  const at = age === undefined && timestampPattern.test(text) ? moment(from)(text) : undefined;
   if (at === undefined && age === undefined)
     throw new UsageError(from, `invalid time "${text}"`, 'use 10m or 2026-11-21T14:02:11Z');
   return at ?? Date.now() - (age ?? 0);
@@ -111,7 +112,7 @@ export const daemonPort: Parser<number> = (from) => (text) => {
   return port;
 };
 
-/** A parser of `ADDR:PORT`, `[::]:PORT`, `:PORT` or `PORT`; port 0 is any free one. */
+/** Parses `ADDR:PORT`, `[::]:PORT`, `:PORT` or `PORT`. Port 0 picks a free port. */
 export const listenAddress: Parser<ListenAddress> = (from) => (text) => {
   const [, bracketed, plain, port] =
     /^(?:(?:\[([0-9a-fA-F:.%\w]+)\]|([^\s:[\]/]*)):)?(\d{1,5})$/.exec(text.trim()) ?? [];
@@ -125,10 +126,95 @@ export const hostName: Parser<string> = (from) => (text) => {
   throw new UsageError(from, `invalid host name "${text}"`, 'use only the name, such as etcdoc.kube-system.svc');
 };
 
-/** Seconds of `60`, `0.5` or a duration with units; undefined when it is neither. */
+/** Parses `60`, `0.5` or a duration with units. Returns undefined for anything else. */
 export function parseSeconds(text: string): number | undefined {
   const plain = numberOf(text);
   if (plain !== undefined && plain >= 0) return plain;
   const ms = parseDuration(text);
   return ms === undefined ? undefined : ms / 1000;
+}
+
+const dateTimePattern = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d(?:\.\d{1,9})?)? ?(?:Z|UTC|([+-]\d\d):?(\d\d))?)?$/i;
+/** A number this long is a Unix time. As a duration it would be over three years. */
+const unixTimePattern = /^@?(\d{9,10}(?:\.\d+)?)$/;
+const maxAgeSeconds = 100 * 365 * 86_400;
+
+/** Parses `90`, `2h`, `7d`, a date or a timestamp. The default zone is UTC, to match the printed times. */
+export const since: Parser<Since> = (from) => (text) => {
+  const at = parseUtcTime(text);
+  if (at !== undefined) return { at };
+  // journalctl writes ages with a leading minus.
+  const seconds = parseSeconds(text.replace(/^-(?=.*[a-z]$)/, ''));
+  if (seconds === undefined)
+    throw new UsageError(from, `invalid time "${text}"`, 'use 2h, 7d, 2026-12-01 or 2026-12-01T14:02:11Z');
+  if (seconds < 1) throw new UsageError(from, `${text} is too short`, 'use 1 or more');
+  return { seconds: Math.min(seconds, maxAgeSeconds) };
+};
+
+function parseUtcTime(text: string): number | undefined {
+  const epoch = unixTimePattern.exec(text)?.[1];
+  if (epoch !== undefined) return Number(epoch) * 1000;
+  const [, day, time = '00:00', seconds = ':00', hours, minutes] = dateTimePattern.exec(text) ?? [];
+  const at = Date.parse(`${day}T${time}${seconds.slice(0, 7)}${hours === undefined ? 'Z' : `${hours}:${minutes}`}`);
+  // `Date.parse` accepts February 30.
+  return day !== undefined && !Number.isNaN(at) && new Date(day).toISOString().startsWith(day) ? at : undefined;
+}
+
+const defaultPort = '2379';
+
+/** Returns a URL with scheme, host and port. `secure` selects the default scheme. */
+export function normaliseEndpoint(text: string, secure: boolean, from: string): string {
+  const input = text.trim();
+  if (/^[^?]*["'\u201c\u201d\u2018\u2019]/.test(input))
+    throw new UsageError(from, 'an endpoint contains quotes', removeQuotes);
+  const invalid = (problem: string, hint: string) => new UsageError(from, `${redact(input)} ${problem}`, hint);
+  const [member] = /^[\w.-]+=(?=[^@]*$)/.exec(input) ?? [];
+  if (member !== undefined)
+    throw invalid(
+      'is in --initial-cluster format, which lists peer ports',
+      `remove ${member} and use the client port, usually 2379`,
+    );
+  if (/^unixs?:/.test(input))
+    throw invalid('is a unix socket', 'use an http or https endpoint, because unix sockets are not supported');
+  const withScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(input) ? input : `${secure ? 'https' : 'http'}://${input}`;
+  const url = URL.parse(withScheme);
+  if (withScheme.includes('@')) {
+    throw new UsageError(from, 'an endpoint contains a user name or password', 'use --user or ETCDCTL_USER instead');
+  }
+  if (url === null || url.hostname === '')
+    throw new UsageError(
+      from,
+      `invalid endpoint ${redact(input)}`,
+      'use HOST:PORT or https://HOST:PORT, and [::1]:2379 for IPv6',
+    );
+  if (url.protocol !== 'http:' && url.protocol !== 'https:')
+    throw invalid(`has the unknown scheme ${url.protocol}//`, 'use http:// or https://');
+  return `${url.protocol}//${url.hostname}:${resolvePort(withScheme, url)}`;
+}
+
+/** Requires http or https without credentials. The path defaults to `/metrics`. */
+export function normaliseMetricsUrl(text: string, from: string): string {
+  if (text.includes('@')) throw new UsageError(from, 'a metrics URL contains a user name or password', 'remove it');
+  if (/^["'\u201c\u2018]/.test(text)) throw new UsageError(from, 'a metrics URL contains quotes', removeQuotes);
+  const url = URL.parse(text.trim());
+  if (url === null || !/^https?:$/.test(url.protocol))
+    throw new UsageError(
+      from,
+      `${redact(text.trim())} is not an http or https URL`,
+      'use a URL such as http://127.0.0.1:2381/metrics',
+    );
+  if (url.pathname === '/') url.pathname = '/metrics';
+  return url.href;
+}
+
+/** Removes the credentials and the query, which can be secret. */
+function redact(input: string): string {
+  return input.replace(/^([^/]*:\/\/)?[^/]*@/, '$1').replace(/\?.*/s, '?...');
+}
+
+/** `URL` drops the scheme's default port even if it is explicit. */
+function resolvePort(input: string, url: URL): string {
+  if (url.port !== '') return url.port;
+  const explicit = /^[a-z]+:\/\/(?:\[[^\]]*\]|[^/:?#]*):(\d+)/i.exec(input)?.[1];
+  return explicit ?? defaultPort;
 }

@@ -1,8 +1,11 @@
+import { resolveSrv } from 'node:dns/promises';
 import type { ConnectionHere } from '../../collector/write-log/connection-here.ts';
+import type { OpenEnricher } from '../../loop/feed.ts';
 import { proxyIn } from '../../model/commands/proxy.ts';
 import { ownFamilies } from '../../model/metrics/own-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
-import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
+import { answerWithin } from '../../system/deadline.ts';
+import { runBlockingReads } from '../../system/guarded-fs/guarded-fs.ts';
 import { UsageError } from '../../text/errors.ts';
 import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
@@ -11,26 +14,25 @@ import type { ConnectionFlags } from './connection-flags.ts';
 import { type ConnectionPlan, planConnection } from './connection-plan.ts';
 import { discoverUnlessGiven } from './discovery.ts';
 import { etcdctl2Variables } from './former-names.ts';
-import { type GivenConnection, readSettings, variableNames } from './read-settings.ts';
+import { type Given, type GivenConnection, readSettings, variableNames } from './read-settings.ts';
 import { connectionKeys } from './settings.ts';
-import { endpointsFromSrv } from './srv-records.ts';
 import { readThresholds } from './thresholds.ts';
 import { askPassword } from './user.ts';
 
-type ConnectionRead = {
+type ConnectionSetup = {
   readonly plan: ConnectionPlan;
   readonly thresholds: Thresholds | undefined;
   readonly config: Config | undefined;
 };
 
-/** Reads flags, variables and the config file; asks for a password where one is missing. */
-export async function readConnection(flags: ConnectionFlags, otherVariables?: string): Promise<ConnectionRead> {
-  const read = await readPlan(flags, otherVariables);
-  return { ...read, plan: await withPassword(read.plan) };
+/** Reads flags, variables and the config file, and prompts for a missing password. */
+export async function readConnection(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
+  const setup = await readPlan(flags, envPrefix);
+  return { ...setup, plan: await withPassword(setup.plan) };
 }
 
-/** The same, and asks for nothing. A replay needs no connection, so that its settings are then not read. */
-export async function readPlan(flags: ConnectionFlags, otherVariables?: string): Promise<ConnectionRead> {
+/** Like `readConnection`, but never prompts. A replay ignores the connection settings. */
+export async function readPlan(flags: ConnectionFlags, envPrefix?: string): Promise<ConnectionSetup> {
   if (flags.at !== undefined && flags.replay === undefined)
     throw new UsageError('--at', 'it applies only to a replay', 'add --replay FILE');
   const config = await readConfigFile(flags.config, process.env);
@@ -41,37 +43,39 @@ export async function readPlan(flags: ConnectionFlags, otherVariables?: string):
     noExpand: flags.expand === false ? true : undefined,
     noNodes: flags.nodes === false ? true : undefined,
   };
-  const settings = readSettings(connectionKeys, values, process.env, config, otherVariables);
-  sayUnread(settings);
+  const settings = readSettings(connectionKeys, values, process.env, config, envPrefix);
+  warnAboutIgnoredVariables(settings);
   const discovered = await discoverUnlessGiven(settings);
   const planned = await runBlockingReads(() => planConnection(settings, discovered, flags.config));
-  // `password: null` is no password, but a user who has none from elsewhere may have meant the word.
-  const doubt = planned.user && planned.user.password === undefined && config?.doubtAt('etcd.password');
-  if (doubt) throw new UsageError(config?.where('etcd.password'), doubt);
+  // `password: null` means no password, but the user could have meant the string "null".
+  const pitfall = planned.user && planned.user.password === undefined && config?.doubtAt('etcd.password');
+  if (pitfall) throw new UsageError(config?.where('etcd.password'), pitfall);
   const plan = { ...planned, reach: { ...planned.reach, proxy: proxyIn(process.env) } };
   return { plan: thresholds?.ownMetrics ? { ...plan, families: ownFamilies(thresholds) } : plan, thresholds, config };
 }
 
-let hasSaidUnread = false;
+let hasWarned = false;
 
-/** Once: the daemon reads its settings again and again. */
-function sayUnread(settings: GivenConnection): void {
-  const unread = etcdctl2Variables.filter(({ now, variable }) => !settings[now] && process.env[variable]?.trim());
-  if (unread.length === 0 || hasSaidUnread) return;
-  hasSaidUnread = true;
-  const old = unread.map(({ variable }) => variable).join(', ');
-  const present = unread.map(({ now }) => variableNames(now).at(-1)).join(', ');
-  printError(`${old} is ignored, because only etcdctl 2 used it: set ${present}`);
+/** Warns only once, because the daemon reads its settings on every reload. */
+function warnAboutIgnoredVariables(settings: GivenConnection): void {
+  const ignored = etcdctl2Variables.filter(
+    ({ setting, variable }) => !settings[setting] && process.env[variable]?.trim(),
+  );
+  if (ignored.length === 0 || hasWarned) return;
+  hasWarned = true;
+  const oldNames = ignored.map(({ variable }) => variable).join(', ');
+  const newNames = ignored.map(({ setting }) => variableNames(setting).at(-1)).join(', ');
+  printError(`${oldNames} is ignored, because only etcdctl 2 used it: set ${newNames}`);
 }
 
-/** The plan with its password, which is asked for before a screen takes the terminal. */
+/** Prompts for a missing password. Must be called before the screen takes over the terminal. */
 export async function withPassword(plan: ConnectionPlan): Promise<ConnectionPlan> {
   const { user } = plan;
   if (user === undefined || user.password !== undefined) return plan;
   return { ...plan, user: { ...user, password: await askPassword(user.name, user.from) } };
 }
 
-/** Returns what makes the connection. It looks up SRV records, so it is called after the first frame. */
+/** The returned function can look up SRV records, so the screen calls it after the first frame. */
 export const connectionOf =
   ({ srv, user, ...plan }: ConnectionPlan) =>
   async (): Promise<ConnectionHere> => {
@@ -81,13 +85,47 @@ export const connectionOf =
       endpoints,
       ...(user && { user: { name: user.name, password: user.password ?? '', doubt: user.doubt } }),
     };
-    // Where discovery has found nothing, there is nothing to tell apart.
-    const isAnyEtcd =
+    // If discovery already found no local etcd, there is no need to search again.
+    const isFallback =
       srv === undefined && !plan.endpointsGiven && plan.distribution === undefined && plan.dataDir === undefined;
-    return isAnyEtcd ? connection : { ...connection, searchHere: () => searchHere(connection) };
+    return isFallback ? connection : { ...connection, searchHere: () => findLocalMember(connection) };
   };
 
-async function searchHere({ endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs }: ConnectionHere) {
+async function findLocalMember({ endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs }: ConnectionHere) {
   const { searchEtcdHere } = await import('../../collector/discovery/etcd-here.ts');
   return searchEtcdHere({ endpoints, hostRoot, dataDir, walDir, timeoutMs });
 }
+
+type SrvRecord = { readonly name: string; readonly port: number };
+
+/** Like etcd's clients, maps `_etcd-client-ssl._tcp` to https and `_etcd-client._tcp` to http. */
+export async function endpointsFromSrv(
+  domain: Given,
+  name: string | undefined,
+  timeoutMs: number,
+  lookUp: (service: string) => Promise<readonly SrvRecord[]> = resolveSrv,
+): Promise<readonly string[]> {
+  const suffix = name ? `-${name}` : '';
+  const query = (service: string) => answerWithin(lookUp(`_${service}${suffix}._tcp.${domain.value}`), timeoutMs);
+  const [secure, plain] = await Promise.allSettled([query('etcd-client-ssl'), query('etcd-client')]);
+  const urls = [...toUrls('https', secure), ...toUrls('http', plain)];
+  if (urls.length > 0) return urls;
+  const reason = secure.status === 'rejected' ? String((secure.reason as Error).message) : 'no records';
+  throw new UsageError(
+    domain.from,
+    `no etcd SRV records under ${domain.value}`,
+    reason,
+    'check the domain, or pass --endpoints',
+  );
+}
+
+function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[]>): string[] {
+  if (result.status === 'rejected') return [];
+  return result.value.map((record) => `${scheme}://${record.name.replace(/\.$/, '')}:${record.port}`);
+}
+
+/** Adds the automatic diagnostics to a live feed. See `createAutoDiagnostics` for `waitMs`. */
+export const autoDiagnose =
+  (waitMs = 0): OpenEnricher =>
+  async (connection) =>
+    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(connection, waitMs);

@@ -1,41 +1,40 @@
 import { defaultDaemonPort, logFormats, logLevels } from '../../daemon/state/settings.ts';
-import { rulesOptions } from '../../model/basics/rules-option.ts';
-import { normaliseMetricsUrl } from './endpoint.ts';
+import type { CheckId } from '../../model/basics/check-id.ts';
+import { rulesOptions } from '../../model/basics/screen-options.ts';
+import type { MetricId } from '../../model/metrics/registry.ts';
 import {
   commaList,
   daemonPort,
   hostName,
   listenAddress,
   milliseconds,
+  normaliseMetricsUrl,
   oneOf,
   onOrOff,
   type Parser,
   seconds,
 } from './parsers.ts';
 
-/** One thing that a flag, a variable or the config file can say. */
 export type SettingRow = {
-  /** Flag as commander reads it; undefined for what has only a key in the config file. */
+  /** In commander's syntax. Undefined for a config-only setting. */
   readonly flag?: string;
   /** Group and key in the config file. */
   readonly config: string;
-  /** What that key may hold; any text or number, true or false, or a list of texts unless given here. */
+  /** The type of the config key. By default, a scalar or a list of strings. */
   readonly holds?: ConfigValue;
-  /** One line for --help; DEFAULT stands for the default. */
+  /** One line for `--help`. DEFAULT is replaced with the default value. */
   readonly help: string;
-  /** Makes a value of the text; without it the text is the value. */
+  /** Without a parser, the value is the text itself. */
   readonly read?: Parser<unknown>;
-  /** The text that is read when none is given. */
   readonly default?: string;
 };
 
-/** What a key of the config file may hold: true or false, a port, or one of these words. */
 export type ConfigValue = 'switch' | 'port' | readonly string[];
 
-/** A row as it is written: its key in the config file is the name of the setting, unless it says another. */
+/** The config key defaults to the setting's name in snake case. */
 export type GivenRow = Omit<SettingRow, 'config'> & Partial<Pick<SettingRow, 'config'>>;
 
-/** ★ How the cluster is reached. Each has its variable of etcdctl, ETCDCTL_*, beside that of etcdoc. */
+/** Each of these has an ETCDCTL_* variable as well as an ETCDOC_* one. */
 const connectionSettings = {
   endpoints: { flag: '--endpoints <urls>', help: 'comma-separated client URLs; one is enough to find all members' },
   cacert: { flag: '--cacert <file>', config: 'etcd.ca_file', help: 'CA that signed the server certificates' },
@@ -96,7 +95,6 @@ const connectionSettings = {
   noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', read: onOrOff, default: 'false' },
 } as const satisfies Record<string, GivenRow>;
 
-/** ★ The daemon's own settings. */
 const daemonSettings = {
   scope: {
     flag: '--scope <scope>',
@@ -170,13 +168,12 @@ const daemonSettings = {
   },
 } as const satisfies Record<string, GivenRow>;
 
-/** Every setting: flags, variables, the keys of the config file and the help come from these rows. */
-export const settings = { ...inGroup('etcd', connectionSettings), ...inGroup('serve', daemonSettings) };
+/** Flags, variables, config keys and help are all generated from these definitions. */
+export const settings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSettings) };
 
-/** What the text of a setting is read as. */
-export type ValueOf<Row> =
-  | (Row extends { readonly read: (from: string) => (text: string) => infer T } ? T : string)
-  | (Row extends { readonly default: string } ? never : undefined);
+export type ValueOf<Spec> =
+  | (Spec extends { readonly read: (from: string) => (text: string) => infer T } ? T : string)
+  | (Spec extends { readonly default: string } ? never : undefined);
 
 export type ConnectionKey = keyof typeof connectionSettings;
 export type DaemonKey = keyof typeof daemonSettings;
@@ -185,12 +182,48 @@ export type SettingKey = keyof typeof settings;
 export const connectionKeys = Object.keys(connectionSettings) as readonly ConnectionKey[];
 export const daemonKeys = Object.keys(daemonSettings) as readonly DaemonKey[];
 
-/** `log_format` of `logFormat`. */
 export function snakeCase(key: string): string {
   return key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
 }
 
-function inGroup<Rows extends Record<string, GivenRow>>(group: string, rows: Rows) {
-  const all = Object.entries(rows).map(([key, row]) => [key, { config: `${group}.${snakeCase(key)}`, ...row }]);
-  return Object.fromEntries(all) as { readonly [Key in keyof Rows]: Rows[Key] & Pick<SettingRow, 'config'> };
+function addConfigKeys<Specs extends Record<string, GivenRow>>(group: string, specs: Specs) {
+  const entries = Object.entries(specs).map(([key, spec]) => [key, { config: `${group}.${snakeCase(key)}`, ...spec }]);
+  return Object.fromEntries(entries) as { readonly [Key in keyof Specs]: Specs[Key] & Pick<SettingRow, 'config'> };
 }
+
+type LegacySetting = Pick<SettingRow, 'config' | 'holds'> & {
+  readonly setting: SettingKey;
+  /** The full variable name. It overrides the config file. */
+  readonly variable?: string;
+  /** Converts the value to the format of the current setting. */
+  readonly text?: (value: string) => string;
+};
+
+/** Setting names of the Go etcdoc, used as fallbacks. */
+export const formerSettings: readonly LegacySetting[] = [
+  { setting: 'metricsUrls', config: 'etcd.metrics_url' },
+  { setting: 'metrics', config: 'observability.enabled', holds: 'switch' },
+  { setting: 'listen', config: 'observability.metrics_port', holds: 'port', text: (port) => `0.0.0.0:${port}` },
+  { setting: 'logFormat', config: 'logging.format', holds: ['json', 'text'] },
+  { setting: 'reportEvery', config: 'logging.diagnostic_interval', variable: 'DIAGNOSTIC_INTERVAL' },
+];
+
+/** Like etcdctl 3, etcdoc ignores these variables, but it prints a warning. */
+export const etcdctl2Variables = [
+  { setting: 'cacert', variable: 'ETCDCTL_CA_FILE' },
+  { setting: 'cert', variable: 'ETCDCTL_CERT_FILE' },
+  { setting: 'key', variable: 'ETCDCTL_KEY_FILE' },
+  { setting: 'endpoints', variable: 'ETCDCTL_ENDPOINT' },
+] as const satisfies readonly { setting: SettingKey; variable: string }[];
+
+/** Thresholds of the Go etcdoc. Each one now sets the critical threshold of a metric or check. */
+export const formerThresholds = [
+  { key: 'fsync_latency_seconds', variable: 'FSYNC_LATENCY_SECONDS', metric: 'walFsyncP99' },
+  { key: 'backend_commit_latency_seconds', variable: 'BACKEND_COMMIT_LATENCY_SECONDS', metric: 'backendCommitP99' },
+  { key: 'max_leader_changes_5m', variable: 'MAX_LEADER_CHANGES_5M', check: 'leader-changes', withinSeconds: 300 },
+  { key: 'max_pending_proposals', variable: 'MAX_PENDING_PROPOSALS', metric: 'proposalsPending' },
+  { key: 'max_db_size_bytes', variable: 'MAX_DB_SIZE_BYTES', metric: 'dbSizeBytes' },
+] as const satisfies readonly ({ key: string; variable: string } & (
+  | { metric: MetricId }
+  | { check: CheckId; withinSeconds: number }
+))[];

@@ -3,32 +3,29 @@ import type { Ask } from '../../model/basics/consent.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 
-/** Whether a question would be seen and answered. */
 export const canAsk = (): boolean => process.stdin.isTTY === true && process.stderr.isTTY === true;
 
-/** Whether somebody may sit there, although what is printed goes elsewhere. */
+/** Whether a user could be present, even if the output is redirected. */
 export const isAttended = (): boolean => process.stdin.isTTY === true;
 
-/**
- * Asks on the terminal, where the word that is asked for agrees, or y where none is. Enter alone does not. `isYes` is the answer of who gave --yes.
- */
-export function askOnTerminal(isYes: boolean, cancelled: AbortSignal): Ask {
+/** The user confirms by typing the requested word, or `y` if there is none. Enter alone declines. */
+export function askOnTerminal(assumeYes: boolean, cancelled: AbortSignal): Ask {
   return async ({ text: question, confirm }) => {
     const { stderr } = process;
-    if (isYes) {
+    if (assumeYes) {
       stderr.write(cleanLines(`${question} Confirmed by --yes.\n`));
       return true;
     }
     if (!canAsk()) throw new UsageError('there is no terminal to prompt on', 'add --yes to confirm', question);
-    const asked = confirm === undefined ? 'Continue? [y/N] ' : `To confirm, type ${confirm.word} (${confirm.what}): `;
-    stderr.write(cleanLines(`${question} ${asked}`));
-    const typed = (await typedLine(cancelled)).trim();
+    const prompt = confirm === undefined ? 'Continue? [y/N] ' : `To confirm, type ${confirm.word} (${confirm.what}): `;
+    stderr.write(cleanLines(`${question} ${prompt}`));
+    const typed = (await readLine(cancelled)).trim();
     return confirm === undefined ? /^y(es)?$/i.test(typed) : typed === confirm.word;
   };
 }
 
-/** The terminal stays as it is: it echoes, and Ctrl-C is a signal. Ctrl-D gives an empty line. */
-async function typedLine(cancelled: AbortSignal): Promise<string> {
+/** Leaves the terminal in line mode, so it echoes and Ctrl-C sends a signal. Ctrl-D returns an empty line. */
+async function readLine(cancelled: AbortSignal): Promise<string> {
   const { stdin } = process;
   const answered = new AbortController();
   const signal = AbortSignal.any([cancelled, answered.signal]);

@@ -1,12 +1,15 @@
 import { cleanLines } from '../../text/clean.ts';
+import type { Environment } from './environment.ts';
 
-/** The longest that terminals accept. */
-const longestBase64 = 74_994;
+/** The longest OSC 52 payload that terminals accept. */
+const maxBase64Length = 74_994;
 
-type Env = Readonly<Record<string, string | undefined>>;
-
-/** Copies the text and returns a message that says where it went. With its default settings, tmux ignores OSC 52 from programs, so it is asked directly. */
-export async function copyToClipboard(text: string, env: Env, write: (sequence: string) => void): Promise<string> {
+/** Returns a status message. By default tmux ignores OSC 52 from programs, so its buffer is set directly. */
+export async function copyToClipboard(
+  text: string,
+  env: Environment,
+  write: (sequence: string) => void,
+): Promise<string> {
   if (env.TMUX && (await loadTmuxBuffer(cleanLines(text), env))) return 'copied to the tmux buffer';
   const sequence = clipboardSequence(text, env);
   if (sequence === undefined) return 'too long for the clipboard';
@@ -15,7 +18,7 @@ export async function copyToClipboard(text: string, env: Env, write: (sequence: 
 }
 
 /** `-w` also sets the clipboard of the terminal around tmux. It needs tmux 3.2. */
-async function loadTmuxBuffer(text: string, env: Env): Promise<boolean> {
+async function loadTmuxBuffer(text: string, env: Environment): Promise<boolean> {
   const { execFile } = await import('node:child_process');
   return new Promise((resolve) => {
     const child = execFile('tmux', ['load-buffer', '-w', '-'], { env, timeout: 2000 }, (error) => resolve(!error));
@@ -23,10 +26,10 @@ async function loadTmuxBuffer(text: string, env: Env): Promise<boolean> {
   });
 }
 
-/** The sequence that puts text on the terminal's clipboard (OSC 52), wrapped for tmux and screen; undefined when it is too long. */
-export function clipboardSequence(text: string, env: Env): string | undefined {
+/** Builds the OSC 52 sequence, wrapped for tmux or screen. Returns undefined if the text is too long. */
+export function clipboardSequence(text: string, env: Environment): string | undefined {
   const base64 = Buffer.from(cleanLines(text), 'utf8').toString('base64');
-  if (base64.length > longestBase64) return undefined;
+  if (base64.length > maxBase64Length) return undefined;
   const sequence = `\x1b]52;c;${base64}\x07`;
   // tmux accepts the plain sequence with set-clipboard on, and the wrapped one with allow-passthrough on.
   if (env.TMUX) return `${sequence}\x1bPtmux;${sequence.replaceAll('\x1b', '\x1b\x1b')}\x1b\\`;

@@ -1,13 +1,13 @@
 /**
- * Node answers SIGUSR1 with a debugger on a port of loopback, and through it every local user can do what this process may. A handler that
- * does nothing prevents that. This file is imported before all others.
+ * On SIGUSR1, Node opens a debugger on a loopback port, which gives every local user this process's privileges. An
+ * empty handler prevents that. This file must be imported first.
  */
 process.on('SIGUSR1', () => {});
 
-// A signal that came before this file was read may open a debugger later: after a second, and on a busy machine after several.
+// A signal that arrived before the handler can still open the debugger, several seconds later on a busy machine.
 const flags = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
-const isWanted = /--inspect(-brk|-wait)?\b(?!-)/.test(flags);
-if (!isWanted && process.features.inspector) {
+const isRequested = /--inspect(-brk|-wait)?\b(?!-)/.test(flags);
+if (!isRequested && process.features.inspector) {
   const until = performance.now() + 10_000;
   const timer = setInterval(() => {
     const inspector = process.getBuiltinModule('node:inspector');

@@ -3,13 +3,13 @@ import { isAbsolute, join, relative, resolve } from 'node:path';
 import { isWritable } from '../../system/regular-file.ts';
 import { type Environment, homeDirectory } from './environment.ts';
 
-/** A path for a file of our own, `etcdoc-20261121T140211Z<ending>`: in the working directory, else under $XDG_STATE_HOME/etcdoc. */
-export function outputPath(at: number, ending: string, env: Environment = process.env): string {
-  const stamp = new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');
-  return resolve(outputDirectory(env), `etcdoc-${stamp}${ending}`);
+/** Returns `etcdoc-20261121T140211Z<suffix>` in the working directory, or else in $XDG_STATE_HOME/etcdoc. */
+export function outputPath(at: number, suffix: string, env: Environment = process.env): string {
+  const timestamp = new Date(at).toISOString().replace(/[-:]|\.\d+/g, '');
+  return resolve(pickOutputDirectory(env), `etcdoc-${timestamp}${suffix}`);
 }
 
-/** Writes a file that did not exist, readable by its owner alone; a taken name gets a number. Returns the path. */
+/** Creates a file that only its owner can read, and returns its path. Appends a number if the name is taken. */
 export function writeNew(path: string, text: string): string {
   for (let attempt = 1; ; attempt += 1) {
     const candidate = attempt === 1 ? path : path.replace(/(\.[^.]*)?$/, `-${attempt}$1`);
@@ -22,19 +22,18 @@ export function writeNew(path: string, text: string): string {
   }
 }
 
-/** The path relative to the working directory where it lies in that. */
 export function shortPath(path: string): string {
-  const near = relative(process.cwd(), path);
-  return near.startsWith('.') || isAbsolute(near) ? path : near;
+  const relativePath = relative(process.cwd(), path);
+  return relativePath.startsWith('.') || isAbsolute(relativePath) ? path : relativePath;
 }
 
-function outputDirectory(env: Environment): string {
+function pickOutputDirectory(env: Environment): string {
   if (isWritable('.')) return '.';
   const directory = join(env.XDG_STATE_HOME || join(homeDirectory(env), '.local', 'state'), 'etcdoc');
   try {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
   } catch {
-    // What matters is whether it can be written to.
+    // The check below reports the failure.
   }
   if (!isWritable(directory)) throw new Error(`cannot write to ${process.cwd()} or ${directory}`);
   return directory;

@@ -2,55 +2,47 @@ import { isatty } from 'node:tty';
 
 const exitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
-/**
- * The kernel keeps a signal from the first process of a container unless that has a handler for it: `docker run etcdoc --once` could
- * not be ended.
- */
+/** PID 1 receives only the signals that it handles, so `docker run etcdoc --once` could not be stopped. */
 export function endOnSignalAsFirstProcess(): void {
   if (process.pid !== 1) return;
   for (const [signal, code] of Object.entries(exitCodes)) process.on(signal, () => process.exit(code));
 }
 
-/** Whether any of the three streams is on a terminal. */
 export const hasTerminal = (): boolean => [0, 1, 2].some(isatty);
 
-/**
- * A process without a terminal goes on when a terminal is closed, as under `nohup`. Whether SIGHUP was to be ignored cannot be found out:
- * Node.js resets that before any of our code runs.
- */
+/** Supports `nohup`. Node.js resets an ignored SIGHUP at startup, so having no terminal is the only clue. */
 export function ignoreHangUpWithoutTerminal(): void {
   if (!hasTerminal()) process.on('SIGHUP', () => {});
 }
 
 /**
- * Does work that a signal cancels, so that it can end what it has started. Returns the exit code of the work, or that of the signal unless the work `keepsCode`. A second
- * signal ends the program at once.
+ * Runs `work` and aborts it on a signal, so that it can clean up. A second signal exits immediately. After a signal,
+ * returns that signal's exit code unless `keepsCode` is set.
  */
 export async function untilSignal(
-  work: (cancelled: AbortSignal, codeOfSignal: () => number | undefined) => Promise<number>,
+  work: (cancelled: AbortSignal, getSignalCode: () => number | undefined) => Promise<number>,
   { keepsCode = false }: { readonly keepsCode?: boolean } = {},
 ): Promise<number> {
-  const cancelling = new AbortController();
-  let cancelledBy: number | undefined;
+  const controller = new AbortController();
+  let signalCode: number | undefined;
   const handlers = Object.entries(exitCodes)
-    // Without a terminal SIGHUP is ignored.
     .filter(([name]) => name !== 'SIGHUP' || hasTerminal())
     .map(([name, code]) => {
       const cancel = () => {
-        // The first process of a container is not ended by a signal without a handler.
-        if (cancelledBy !== undefined) process.exit(code);
-        cancelledBy = code;
-        cancelling.abort();
+        // Exit explicitly, because PID 1 has no default signal action.
+        if (signalCode !== undefined) process.exit(code);
+        signalCode = code;
+        controller.abort();
       };
       process.on(name, cancel);
       return () => process.off(name, cancel);
     });
   try {
-    const exitCode = await work(cancelling.signal, () => cancelledBy);
-    return keepsCode ? exitCode : (cancelledBy ?? exitCode);
+    const exitCode = await work(controller.signal, () => signalCode);
+    return keepsCode ? exitCode : (signalCode ?? exitCode);
   } catch (error) {
-    if (cancelledBy === undefined) throw error;
-    return cancelledBy;
+    if (signalCode === undefined) throw error;
+    return signalCode;
   } finally {
     for (const remove of handlers) remove();
   }

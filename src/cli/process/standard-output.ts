@@ -3,68 +3,63 @@ import { endsWithin } from '../../system/deadline.ts';
 import type { PrintableText } from '../../text/clean.ts';
 import { errorLine, writeErrorText } from '../../text/errors.ts';
 
-/** Why text was not taken: the reader has closed its end, or what went wrong in words. */
+/** `closed` means that the reader closed the pipe. */
 export type WriteFailure = { readonly closed: boolean; readonly why: string };
 
-/** Writes some bytes; gives undefined when all of them were taken. */
+/** Resolves to undefined if all bytes were written. */
 type WriteBytes = (bytes: Buffer) => Promise<WriteFailure | undefined>;
 
-/** Prints texts in order and whole, as fast as the reader takes them. */
-type Printer = ReturnType<typeof createPrinter>;
+/** The capacity of a pipe. */
+const chunkBytes = 65_536;
 
-/** As much as a pipe holds. */
-const pieceBytes = 65_536;
-
+/** Prints texts completely and in order, with backpressure. */
 export function createPrinter(write: WriteBytes) {
   let last = Promise.resolve(true);
-  let refusal: WriteFailure | undefined;
-  let pieces = 0;
+  let failure: WriteFailure | undefined;
+  let chunks = 0;
 
-  async function put(text: string): Promise<boolean> {
+  async function writeText(text: string): Promise<boolean> {
     const bytes = Buffer.from(text);
-    for (let at = 0; at < bytes.length && refusal === undefined; at += pieceBytes) {
-      refusal = await write(bytes.subarray(at, at + pieceBytes));
-      pieces += 1;
+    for (let offset = 0; offset < bytes.length && failure === undefined; offset += chunkBytes) {
+      failure = await write(bytes.subarray(offset, offset + chunkBytes));
+      chunks += 1;
     }
-    return refusal === undefined;
+    return failure === undefined;
   }
 
   return {
-    /** Resolves when the text was taken; false when it was not, and then nothing after it is printed. */
+    /** Resolves once the text is written. After a failure, resolves to false and prints nothing more. */
     print: (text: string) => {
-      last = last.then(() => put(text));
+      last = last.then(() => writeText(text));
       return last;
     },
-    /**
-     * Waits until everything was taken, at most `limitMs` for each piece, and gives what went wrong in words. That a reader closed its end
-     * is no error.
-     */
+    /** Waits up to `limitMs` per pending chunk. Returns the error message, if any. A closed pipe is not an error. */
     finish: async (limitMs: number) => {
-      for (let before = -1; before < pieces; ) {
-        before = pieces;
-        if (await endsWithin(last, limitMs)) return refusal?.closed === false ? refusal.why : undefined;
+      for (let before = -1; before < chunks; ) {
+        before = chunks;
+        if (await endsWithin(last, limitMs)) return failure?.closed === false ? failure.why : undefined;
       }
       return `the reader has been blocked for ${limitMs / 1000} s`;
     },
   };
 }
 
-let standard: Printer | undefined;
+let stdoutPrinter: ReturnType<typeof createPrinter> | undefined;
 
-/** Prints on standard output; resolves to false when nobody reads it. */
+/** Resolves to false if stdout is closed or the write failed. */
 export function print(text: PrintableText): Promise<boolean> {
-  standard ??= createPrinter(isOutputFile() ? toFile : toReader);
-  return standard.print(text);
+  stdoutPrinter ??= createPrinter(isOutputFile() ? writeToFile : writeToStream);
+  return stdoutPrinter.print(text);
 }
 
-/** Writes what is no text, as it is; gives the reason when it was not taken. */
+/** Writes binary data. Returns an error message on failure. */
 export async function writeData(data: Uint8Array): Promise<string | undefined> {
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
-  const failure = await (isOutputFile() ? toFile(bytes) : toReader(bytes));
+  const failure = await (isOutputFile() ? writeToFile(bytes) : writeToStream(bytes));
   return failure?.closed === true ? 'the reader has exited' : failure?.why;
 }
 
-/** Prints a short text at once; false when it could not, and `print` then says why. */
+/** Prints a short text synchronously. If it returns false, fall back to `print`, which reports the error. */
 export function printNow(text: string): boolean {
   try {
     return writeSync(1, text) > 0;
@@ -83,10 +78,10 @@ export function isOutputFile(): boolean {
   return !(stat.isFIFO() || stat.isSocket() || process.stdout.isTTY);
 }
 
-/** Not by the stream: to a disk that is full it may write a part and report no error. */
-async function toFile(bytes: Buffer): Promise<WriteFailure | undefined> {
+/** Bypasses the stream, which can silently write only a part when the disk is full. */
+async function writeToFile(bytes: Buffer): Promise<WriteFailure | undefined> {
   try {
-    for (let done = 0; done < bytes.length; ) done += writeSync(process.stdout.fd, bytes, done);
+    for (let written = 0; written < bytes.length; ) written += writeSync(process.stdout.fd, bytes, written);
     return undefined;
   } catch (error) {
     return { closed: false, why: writeErrorText(error) };
@@ -94,25 +89,25 @@ async function toFile(bytes: Buffer): Promise<WriteFailure | undefined> {
 }
 
 /** Writing to a pipe, a socket or a terminal fails only when its reader has closed it. */
-function toReader(bytes: Buffer): Promise<WriteFailure | undefined> {
+function writeToStream(bytes: Buffer): Promise<WriteFailure | undefined> {
   return new Promise((resolve) => {
     process.stdout.write(bytes, (error) => resolve(error ? { closed: true, why: writeErrorText(error) } : undefined));
   });
 }
 
-/** What failed in writing is returned to the caller; an `error` event without a listener would end the program. */
+/** Write errors are returned to the caller. An `error` event without a listener would crash the process. */
 export function ignoreStreamErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 }
 
-/** Somebody may read one page of `less` for minutes. */
-const readerLimitMs = 600_000;
-const stderrLimitMs = 2000;
+/** A user can stay on one page of `less` for minutes. */
+const stdoutTimeoutMs = 600_000;
+const stderrTimeoutMs = 2000;
 
-/** Waits until what was printed has been taken. Says on stderr what could not be written, and returns whether all went well. */
+/** Waits for pending output. If it could not be written, reports that on stderr and returns false. */
 export async function endOutputs(): Promise<boolean> {
-  const problem = await standard?.finish(readerLimitMs);
+  const problem = await stdoutPrinter?.finish(stdoutTimeoutMs);
   if (problem !== undefined) printError(`cannot write to standard output: ${problem}`);
-  await endsWithin(new Promise<void>((resolve) => process.stderr.write('', () => resolve())), stderrLimitMs);
+  await endsWithin(new Promise<void>((resolve) => process.stderr.write('', () => resolve())), stderrTimeoutMs);
   return problem === undefined;
 }

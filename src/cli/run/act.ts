@@ -3,10 +3,9 @@ import { memberStates } from '../../actions/member-states.ts';
 import { type MakePlan, prepareAction } from '../../actions/prepare-action.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
 import type { MemberStates } from '../../model/actions/member-health.ts';
-import type { ActionResult } from '../../model/actions/outcome.ts';
+import type { ActionEvent, ActionResult } from '../../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../model/actions/plan.ts';
 import type { ActionId } from '../../model/basics/action-id.ts';
-import type { Ask } from '../../model/basics/consent.ts';
 import {
   type ActionEnd,
   actionJson,
@@ -26,19 +25,16 @@ import { untilSignal } from '../process/signals.ts';
 import { print } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
-type Wanted = {
+type ActionCommand = {
   readonly action: ActionId;
   readonly connection: Connection;
   readonly makePlan: MakePlan;
   readonly options?: ActionOptions | undefined;
-  /** Where nobody can be asked: whether the command itself is enough, or --yes is wanted. */
-  readonly withoutTerminal: 'runs' | 'wants --yes';
-  /** Whether standard output is for data: then all text goes to stderr. */
+  readonly withoutTerminal: 'runs' | 'needs-yes';
+  /** If stdout carries data, all text goes to stderr. */
   readonly outputIsData?: boolean | undefined;
-  /** Whether the state of each member is told before the run and after it. */
-  readonly tellsMembers?: boolean | undefined;
-  /** What else has to be said of how the run ended. */
-  readonly noteOn?: ((result: ActionResult) => string | undefined) | undefined;
+  readonly reportsMembers?: boolean | undefined;
+  readonly getNote?: ((result: ActionResult) => string | undefined) | undefined;
 };
 
 const exitCodes: Readonly<Record<ActionEnd, number>> = {
@@ -53,91 +49,106 @@ const exitCodes: Readonly<Record<ActionEnd, number>> = {
   unknown: 3,
 };
 
-/** ★ The way of every command that changes a cluster: plan, show, ask, run. Gives the exit code. */
-export function act(
-  flags: ActionFlags,
-  { action, connection, makePlan, options, withoutTerminal, outputIsData = false, tellsMembers, noteOn }: Wanted,
-): Promise<number> {
-  const isText = flags.output === 'text';
-  const say = async (text: PrintableText): Promise<void> => {
-    if (outputIsData) process.stderr.write(text);
-    else await print(text);
-  };
-  const isOnTerminal = (outputIsData ? process.stderr : process.stdout).isTTY;
-  const progress = openProgress();
-  const now = () => (isOnTerminal ? undefined : Date.now());
-  const run = async (cancelled: AbortSignal, codeOfSignal: () => number | undefined) => {
-    let members: MemberStates | undefined = tellsMembers ? {} : undefined;
-    const tellMembers = async (when: keyof MemberStates) => {
-      if (members === undefined) return;
-      progress.show('checking the members');
-      const states = await memberStates(connection, cancelled).finally(progress.clear);
-      members = { ...members, [when]: states };
-      if (isText) for (const state of states ?? []) await say(runLine(when, memberStateText(state), now()));
-    };
-    const end = async (how: ActionEnd, planned: ActionPlan | NoPlan, result?: ActionResult) => {
-      const exitCode = how === 'cancelled' ? (codeOfSignal() ?? exitCodes[how]) : exitCodes[how];
-      const note = result && noteOn?.(result);
-      if (!isText) await say(actionJson({ action, at: Date.now(), how, exitCode, planned, result, members, note }));
-      return exitCode;
-    };
-    /** Whoever ends it before the run is told that nothing has happened. */
-    const beforeRun = async <T>(work: Promise<T>): Promise<T> => {
-      try {
-        return await work;
-      } catch (error) {
-        if (cancelled.aborted) process.stderr.write(cleanLines('\nNothing was changed.\n'));
-        throw error;
-      }
-    };
-    progress.show('checking the cluster');
-    const preparing = prepareAction(makePlan, connection, cancelled, options).finally(progress.clear);
-    const prepared = await beforeRun(preparing);
-    if (!('plan' in prepared)) {
-      if (isText) await say(noPlanText(action, prepared));
-      return end(prepared.kind, prepared);
-    }
-    const { plan } = prepared;
-    if (isText) await say(planText(plan));
-    else if (!isDryRun(flags) && flags.yes !== true && plan.confirm !== undefined && canAsk())
-      process.stderr.write(planText(plan));
-    if (isDryRun(flags)) {
-      await tellMembers('before');
-      if (isText) await say(cleanLines('Nothing was changed (--dry-run).\n'));
-      return end('planned', plan);
-    }
-    const byCommand: Ask = async () => true;
-    const ask = withoutTerminal === 'runs' && !isAttended() ? byCommand : askOnTerminal(flags.yes === true, cancelled);
-    const agreed = await beforeRun(prepared.agree(ask));
-    if (agreed === undefined) {
-      if (isText) await say(cleanLines('Nothing was changed.\n'));
-      return end('declined', plan);
-    }
-    await tellMembers('before');
-    let result: ActionResult | undefined;
-    let waited: string | undefined;
-    try {
-      for await (const event of agreed(cancelled)) {
-        if (event.kind === 'progress') progress.show(event.text);
-        else progress.clear();
-        const waitsFor = event.kind === 'progress' ? event.waitsFor : undefined;
-        if (waitsFor !== undefined && waitsFor !== waited && isText && !isOnTerminal)
-          await say(waitingText(waitsFor, Date.now()));
-        waited = waitsFor ?? waited;
-        if (event.kind === 'step' && isText) await say(outcomeText(event.outcome, now()));
-        if (event.kind === 'result') result = event.result;
-      }
-    } finally {
-      progress.clear();
-    }
-    if (result === undefined) throw new Error('the run returned no result');
-    await tellMembers('after');
-    const note = noteOn?.(result);
-    if (isText && note !== undefined) await say(runLine('note', note, now()));
-    if (isText) await say(resultText(result));
-    return end(result.how, plan, result);
+/** Plans, shows, confirms and runs an action. Every command that changes a cluster uses this. */
+export function act(flags: ActionFlags, command: ActionCommand): Promise<number> {
+  const output = createOutput(flags, command);
+  const run = async (cancelled: AbortSignal, getSignalCode: () => number | undefined) => {
+    const members: CollectedStates | undefined = command.reportsMembers ? {} : undefined;
+    const { how, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
+    const note = result && command.getNote?.(result);
+    if (note !== undefined) await output.writeText(runLine('note', note, output.getTimestamp()));
+    if (result) await output.writeText(resultText(result));
+    const exitCode = how === 'cancelled' ? (getSignalCode() ?? exitCodes[how]) : exitCodes[how];
+    const { action } = command;
+    if (flags.output === 'json')
+      await output.write(actionJson({ action, at: Date.now(), how, exitCode, planned, result, members, note }));
+    return exitCode;
   };
   return untilSignal(run, { keepsCode: true });
+}
+
+type CollectedStates = { -readonly [When in keyof MemberStates]: MemberStates[When] };
+type RunOutcome = { readonly how: ActionEnd; readonly planned: ActionPlan | NoPlan; readonly result?: ActionResult };
+
+type RunContext = {
+  readonly flags: ActionFlags;
+  readonly command: ActionCommand;
+  readonly output: ReturnType<typeof createOutput>;
+  readonly members: CollectedStates | undefined;
+  readonly cancelled: AbortSignal;
+};
+
+async function planAndRun(context: RunContext): Promise<RunOutcome> {
+  const { flags, command, output, cancelled } = context;
+  const failBeforeRun = (error: unknown): never => {
+    if (cancelled.aborted) process.stderr.write(cleanLines('\nNothing was changed.\n'));
+    throw error;
+  };
+  output.progress.show('checking the cluster');
+  const preparing = prepareAction(command.makePlan, command.connection, cancelled, command.options);
+  const prepared = await preparing.finally(output.progress.clear).catch(failBeforeRun);
+  if (!('plan' in prepared)) {
+    await output.writeText(noPlanText(command.action, prepared));
+    return { how: prepared.kind, planned: prepared };
+  }
+  const { plan } = prepared;
+  await output.writeText(planText(plan));
+  if (isDryRun(flags)) {
+    await reportMembers('before', context);
+    await output.writeText(cleanLines('Nothing was changed (--dry-run).\n'));
+    return { how: 'planned', planned: plan };
+  }
+  if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canAsk())
+    process.stderr.write(planText(plan));
+  const skipsPrompt = command.withoutTerminal === 'runs' && !isAttended();
+  const prompt = skipsPrompt ? async () => true : askOnTerminal(flags.yes === true, cancelled);
+  const run = await prepared.agree(prompt).catch(failBeforeRun);
+  if (run === undefined) {
+    await output.writeText(cleanLines('Nothing was changed.\n'));
+    return { how: 'declined', planned: plan };
+  }
+  await reportMembers('before', context);
+  const result = await printEvents(run(cancelled), context).finally(output.progress.clear);
+  await reportMembers('after', context);
+  return { how: result.how, planned: plan, result };
+}
+
+async function printEvents(events: AsyncIterable<ActionEvent>, { output }: RunContext): Promise<ActionResult> {
+  let result: ActionResult | undefined;
+  let lastWait: string | undefined;
+  for await (const event of events) {
+    if (event.kind === 'progress') output.progress.show(event.text);
+    else output.progress.clear();
+    const waitsFor = event.kind === 'progress' ? event.waitsFor : undefined;
+    if (waitsFor !== undefined && waitsFor !== lastWait && !output.isTerminal)
+      await output.writeText(waitingText(waitsFor, Date.now()));
+    lastWait = waitsFor ?? lastWait;
+    if (event.kind === 'step') await output.writeText(outcomeText(event.outcome, output.getTimestamp()));
+    if (event.kind === 'result') result = event.result;
+  }
+  if (result === undefined) throw new Error('the run returned no result');
+  return result;
+}
+
+async function reportMembers(when: keyof MemberStates, { command, output, members, cancelled }: RunContext) {
+  if (members === undefined) return;
+  output.progress.show('checking the members');
+  members[when] = await memberStates(command.connection, cancelled).finally(output.progress.clear);
+  for (const state of members[when] ?? [])
+    await output.writeText(runLine(when, memberStateText(state), output.getTimestamp()));
+}
+
+function createOutput(flags: ActionFlags, { outputIsData }: ActionCommand) {
+  const isTerminal = (outputIsData ? process.stderr : process.stdout).isTTY;
+  const write = async (text: PrintableText) => (outputIsData ? process.stderr.write(text) : print(text));
+  return {
+    isTerminal,
+    progress: openProgress(),
+    write,
+    /** Does nothing with `-o json`. */
+    writeText: async (text: PrintableText) => flags.output === 'text' && write(text),
+    getTimestamp: () => (isTerminal ? undefined : Date.now()),
+  };
 }
 
 const isDryRun = ({ dryRun = false }: ActionFlags): boolean => onOrOff('--dry-run')(String(dryRun));

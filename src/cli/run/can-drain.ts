@@ -32,7 +32,7 @@ type RunningProbe = { result?: WriteProbe };
 /** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
 export function createDrainQuestion(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
   const isAll = name === 'all';
-  const ask = (view: ClusterView) => drainsNamed(canDrain(view, plan.distribution, plan.reach), name);
+  const assess = (view: ClusterView) => drainsNamed(canDrain(view, plan.distribution, plan.reach), name);
   const waitEndsAt = performance.now() + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
   let lastReason: string | undefined;
@@ -49,18 +49,18 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
       return applyProbe(view, result);
     }
     // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
-    if (lastResult !== undefined && !isAll && ask(view).every(({ leader }) => leader))
+    if (lastResult !== undefined && !isAll && assess(view).every(({ leader }) => leader))
       return applyProbe(view, lastResult);
     const unproven = applyProbe(view, { storedBy: new Set() });
-    const isLastDoubt = ask(unproven).some(
+    const needsOnlyProbe = assess(unproven).some(
       ({ blockers }) => blockers.length === 1 && blockers[0]?.id === 'write-evidence',
     );
-    if (probe === undefined && isLastDoubt) {
+    if (probe === undefined && needsOnlyProbe) {
       const running: RunningProbe = {};
       probe = running;
       probes += 1;
-      void runProbe(view, plan).then((ended) => {
-        [running.result, probeEndedAt] = [ended, Date.now()];
+      void runProbe(view, plan).then((outcome) => {
+        [running.result, probeEndedAt] = [outcome, Date.now()];
         sampleNow();
       });
     }
@@ -70,9 +70,9 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
   /** Without `--wait`, sampling goes on only while it can turn an unknown into an answer. */
   function canLearnMore(view: ClusterView): boolean {
     firstAt ??= view.at;
-    const drains = ask(view);
+    const drains = assess(view);
     const lacksUptime = view.members.some(
-      (one) => isVoter(one) && !isUnavailable(one) && !tellsUptime(one) && isRecentlyStarted(one),
+      (member) => isVoter(member) && !isUnavailable(member) && !tellsUptime(member) && isRecentlyStarted(member),
     );
     if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
     const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probes === 1);
@@ -80,8 +80,8 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
   }
 
   /** Prints each new reason once, on stderr. */
-  function keepsWaiting(view: ClusterView): boolean {
-    const drains = ask(view);
+  function shouldKeepWaiting(view: ClusterView): boolean {
+    const drains = assess(view);
     // Waiting does not help if no member has that name.
     if (view.members.length > 0 && drainExitCode(drains, isAll) === 0) return false;
     if (probe !== undefined) return probes === 1 || performance.now() < waitEndsAt;
@@ -97,24 +97,25 @@ export function createDrainQuestion(name: string, { wait, writeTest, output }: D
 
   return {
     more: {
-      needed: wait === undefined ? canLearnMore : keepsWaiting,
+      needed: wait === undefined ? canLearnMore : shouldKeepWaiting,
       refine: writeTest ? refine : undefined,
       ms: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
       everySeconds: 2,
       watched: wait === undefined ? 'the members until there is enough data' : name,
-    },
+    } satisfies More & { watched: string },
 
     /** Whether the name matches no member or node, so that measuring any longer is pointless. */
     isUnknownMember: (view: ClusterView): boolean =>
-      view.clusterId !== undefined && !view.members.some(({ sample }) => sample.nodePending) && ask(view).length === 0,
-    /** Prints the answer and returns it as an exit code. */
-    async answer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
+      view.clusterId !== undefined &&
+      !view.members.some(({ sample }) => sample.nodePending) &&
+      assess(view).length === 0,
+    async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
       if (view.members.length === 0) {
         await print(output === 'json' ? json(view, options) : noMemberText(view));
         return 3;
       }
       const probeError = lastResult?.error;
-      const drains = ask(view).map((drain) =>
+      const drains = assess(view).map((drain) =>
         probeError !== undefined && drain.answer === 'unknown'
           ? { ...drain, reasons: [...drain.reasons, probeError] }
           : drain,

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { windowFeed } from '../../loop/feed.ts';
+import { type OpenEnricher, windowFeed } from '../../loop/feed.ts';
 import { type More, measure } from '../../loop/measure.ts';
 import type { RulesOption } from '../../model/basics/rules-option.ts';
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
@@ -13,10 +13,12 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { briefText } from '../../report/brief-text.ts';
 import { checkText, quickText } from '../../report/check-text.ts';
 import { exitCodeFor } from '../../report/exit-code.ts';
+import type { ReportOptions } from '../../report/format.ts';
 import { json } from '../../report/json.ts';
 import { noSampleJson, noSampleText } from '../../report/no-sample.ts';
 import { coloured } from '../../report/report-colours.ts';
 import type { ReportOrigin } from '../../report/report-origin.ts';
+import type { PrintableText } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import { autoDiagnose } from '../options/auto-diagnose.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
@@ -24,7 +26,7 @@ import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { print, printError } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
-import type { createDrainQuestion, DrainFlags } from './can-drain.ts';
+import type { DrainFlags } from './can-drain.ts';
 import { inColour } from './colour.ts';
 import { openCheckProgress, openProgress } from './progress.ts';
 import { quickLook } from './quick-look.ts';
@@ -42,39 +44,20 @@ export type CheckFlags = ConnectionFlags &
     readonly color: ColorChoice;
   };
 
-type DrainQuestion = ReturnType<typeof createDrainQuestion>;
+type CheckContext = { readonly flags: CheckFlags; readonly plan: ConnectionPlan; readonly settings: MonitorOptions };
+type Measurement = { readonly view: ClusterView | undefined; readonly samples: number };
+type Reporter = (view: ClusterView, options: ReportOptions) => Promise<ExitCode>;
 
-type Watch = More & { readonly watched: string };
-
-/** A voter that still sees no leader when an election would be over is cut off. Whether a member is down on purpose, its node tells. */
-const elections: Watch = {
-  needed: (view) =>
-    isTooSoon(view) ||
-    isPeerProbePending(view) ||
-    view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
-  ms: 6000,
-  everySeconds: 1,
-  watched: 'an unconfirmed problem for a few seconds',
+type SamplingPolicy = {
+  /** `watched` names the reason for the extension in the progress line. */
+  readonly more: More & { readonly watched: string };
+  readonly enrich?: OpenEnricher;
+  readonly isUnknownMember?: (view: ClusterView) => boolean;
 };
 
-/** Only the peer port tells a frozen member from one that is connected to its peers and still starting. */
-const isPeerProbePending = ({ members }: ClusterView): boolean =>
-  members.some(
-    ({ id, state, access, sample }) =>
-      state.kind === 'hung' &&
-      access === 'down' &&
-      sample.peerPort === undefined &&
-      sample.statusError?.code !== 'connect-timeout' &&
-      hasConnectedPeer(
-        members.map((one) => one.sample),
-        id,
-      ),
-  );
-
-/** Samples, a report, an exit code. */
 export async function check(flags: CheckFlags): Promise<number> {
   try {
-    return exitCodeFor(await measureAndReport(flags), flags);
+    return exitCodeFor(await dispatch(await createContext(flags)), flags);
   } catch (error) {
     if (flags.once !== true || error instanceof UsageError) throw error;
     printError(error);
@@ -82,17 +65,37 @@ export async function check(flags: CheckFlags): Promise<number> {
   }
 }
 
-async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
-  const { failOn, once, output } = flags;
-  const ofDrain = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
-  if (ofDrain && (flags.canDrain === undefined || flags.replay !== undefined))
-    throw new UsageError(ofDrain, 'it needs --can-drain on a live cluster', 'remove it');
+function dispatch(context: CheckContext): Promise<ExitCode> {
+  const { canDrain, quick } = context.flags;
+  if (canDrain !== undefined) return runCanDrain(context, canDrain);
+  return quick ? runQuickCheck(context) : runFullCheck(context);
+}
+
+async function runFullCheck(context: CheckContext): Promise<ExitCode> {
+  const { flags, plan } = context;
+  const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
+  const measurement = await measureWindow(context, { more: confirmProblems, enrich });
+  return printResult(context, measurement, createReporter(flags, isBrief(flags) ? briefText : checkText));
+}
+
+async function runQuickCheck(context: CheckContext): Promise<ExitCode> {
+  const { flags, plan, settings } = context;
+  const view = await measure(quickLook(plan), { ...settings, samples: 1, limitMs: undefined });
+  const measurement = { view, samples: view === undefined ? 0 : 1 };
+  return printResult(context, measurement, createReporter(flags, flags.brief ? briefText : quickText));
+}
+
+async function runCanDrain(context: CheckContext, member: string): Promise<ExitCode> {
+  const drainCheck = (await import('./can-drain.ts')).createDrainQuestion(member, context.flags, context.plan);
+  return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
+}
+
+async function createContext(flags: CheckFlags): Promise<CheckContext> {
+  const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
+  if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
+    throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
   const { plan, thresholds } = await readConnection(flags);
-  const question =
-    flags.canDrain === undefined
-      ? undefined
-      : (await import('./can-drain.ts')).createDrainQuestion(flags.canDrain, flags, plan);
-  const windowSeconds = flags.quick === true && flags.replay === undefined ? 0 : flags.window;
+  const windowSeconds = flags.quick ? 0 : flags.window;
   const settings: MonitorOptions = {
     windowSeconds,
     thresholds,
@@ -102,26 +105,28 @@ async function measureAndReport(flags: CheckFlags): Promise<ExitCode> {
     // Rules must be evaluated at both samples, and near the end of a recording.
     rulesStepSeconds: Math.min(windowSeconds, 30),
   };
-  const { view: measured, samples } = await (flags.replay === undefined
-    ? measureLive(flags, plan, settings, question)
-    : measureReplay(flags.replay, flags.at, settings));
-  const from = originOf(plan, flags, samples);
-  if (measured === undefined) {
-    const nothing = { at: Date.now(), windowSeconds, from, once };
-    await print(output === 'json' ? noSampleJson(nothing) : noSampleText(nothing));
-    return judge(undefined, failOn).exitCode;
-  }
-  const { distribution, reach } = plan;
-  const off = checksOff(thresholds, flags.rules);
-  // Programs get everything, people who want it too.
-  const brief = output === 'text' && flags.verbose !== true;
-  const view = off.has('version-advisory') ? measured : withUpgradeAdvice(measured, { distribution, brief });
-  const options = { failOn, once, from, distribution, reach, off, verbose: flags.verbose };
-  if (question !== undefined) return question.answer(view, options);
-  const text = flags.quick === true && flags.brief !== true ? quickText : isBrief(flags) ? briefText : checkText;
-  const report = (output === 'json' ? json : text)(view, options);
-  await print(output === 'text' && inColour(flags.color) ? coloured(report) : report);
-  return judge(view, failOn).exitCode;
+  return { flags, plan, settings };
+}
+
+/** Samples the cluster for `--window`, or reads the recording given with `--replay`. */
+async function measureWindow({ flags, plan, settings }: CheckContext, policy: SamplingPolicy): Promise<Measurement> {
+  if (flags.replay !== undefined) return measureReplay(flags.replay, flags.at, settings);
+  const planned = flags.window < judgedWithinSeconds ? 2 : 3;
+  const feed = windowFeed(connectionOf(plan), flags.window / (planned - 1), plan.commandTimeoutMs, policy.enrich);
+  const progress = flags.wait === undefined ? openCheckProgress(flags.window, policy.more.watched, planned) : undefined;
+  let samples = 0;
+  const view = await measure(feed, {
+    ...settings,
+    samples: planned,
+    more: policy.more,
+    limitMs: flags.window * 1000 + plan.commandTimeoutMs,
+    isFutile: (latest) => isRefusedEverywhere(latest) || policy.isUnknownMember?.(latest) === true,
+    taken: (count, isExtended) => {
+      samples = count;
+      progress?.taken(count, isExtended);
+    },
+  }).finally(progress?.end);
+  return { view, samples };
 }
 
 async function measureReplay(path: string, until: number | undefined, settings: MonitorOptions) {
@@ -131,41 +136,30 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function measureLive(
-  flags: CheckFlags,
-  plan: ConnectionPlan,
-  settings: MonitorOptions,
-  question?: DrainQuestion,
-) {
-  const { open, progress, ...enough } = samplesFor(flags, plan, question?.more ?? elections);
-  let samples = 0;
-  const view = await measure(open, {
-    ...settings,
-    ...enough,
-    isFutile: (one) => isRefusedEverywhere(one) || question?.isUnknownMember(one) === true,
-    taken: (count, watches) => {
-      samples = count;
-      progress?.taken(count, watches);
-    },
-  }).finally(progress?.end);
-  return { view, samples };
+async function printResult({ flags, plan, settings }: CheckContext, { view, samples }: Measurement, report: Reporter) {
+  const { failOn, once, output, verbose } = flags;
+  const from = describeOrigin(plan, flags, samples);
+  if (view === undefined) {
+    const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once };
+    await print(output === 'json' ? noSampleJson(attempt) : noSampleText(attempt));
+    return judge(undefined, failOn).exitCode;
+  }
+  const { distribution, reach } = plan;
+  const off = checksOff(settings.thresholds, flags.rules);
+  const brief = output === 'text' && verbose !== true;
+  const advised = off.has('version-advisory') ? view : withUpgradeAdvice(view, { distribution, brief });
+  return report(advised, { failOn, once, from, distribution, reach, off, verbose });
 }
 
-/** Where the samples come from, how many are needed, and what shows the progress. */
-function samplesFor({ window: windowSeconds, ...flags }: CheckFlags, plan: ConnectionPlan, more: Watch) {
-  if (flags.quick === true) return { open: quickLook(plan), samples: 1, limitMs: undefined };
-  const samples = windowSeconds < judgedWithinSeconds ? 2 : 3;
-  const enrich = flags.canDrain === undefined ? autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2)) : undefined;
-  return {
-    open: windowFeed(connectionOf(plan), windowSeconds / (samples - 1), plan.commandTimeoutMs, enrich),
-    progress: flags.wait !== undefined ? undefined : openCheckProgress(windowSeconds, more.watched, samples),
-    samples,
-    more,
-    limitMs: windowSeconds * 1000 + plan.commandTimeoutMs,
+function createReporter(flags: CheckFlags, formatText: (...args: Parameters<Reporter>) => PrintableText): Reporter {
+  return async (view, options) => {
+    const report = (flags.output === 'json' ? json : formatText)(view, options);
+    await print(flags.output === 'text' && inColour(flags.color) ? coloured(report) : report);
+    return judge(view, flags.failOn).exitCode;
   };
 }
 
-function originOf(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: number): ReportOrigin {
+function describeOrigin(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: number): ReportOrigin {
   const live = [
     plan.srv === undefined ? plan.endpoints : [`SRV records of ${plan.srv.domain.value}`],
     plan.metricsUrls,
@@ -185,8 +179,36 @@ function originOf(plan: ConnectionPlan, { replay, rules }: CheckFlags, samples: 
 const isBrief = ({ brief, verbose, rules }: CheckFlags): boolean =>
   brief === true || (process.stdout.isTTY === true && verbose !== true && rules === 'etcdoc');
 
-/** Whether every endpoint refuses the connection or the TLS handshake. Waiting for the window would not change that. */
+/** Whether every endpoint refuses the connection or the TLS handshake. Waiting would not change that. */
 const isRefusedEverywhere = ({ members, endpoints }: ClusterView): boolean =>
   members.length === 0 &&
   endpoints.length > 0 &&
   endpoints.every(({ error }) => error.kind === 'tls' || error.code === 'port-closed');
+
+/**
+ * Waits out an election before calling a voter partitioned, and waits for the node of a down member, which shows
+ * whether the downtime is planned.
+ */
+const confirmProblems: SamplingPolicy['more'] = {
+  needed: (view) =>
+    isTooSoon(view) ||
+    isPeerProbePending(view) ||
+    view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
+  ms: 6000,
+  everySeconds: 1,
+  watched: 'an unconfirmed problem for a few seconds',
+};
+
+/** Only the peer port distinguishes a frozen member from one that is connected to its peers and still starting. */
+const isPeerProbePending = ({ members }: ClusterView): boolean =>
+  members.some(
+    ({ id, state, access, sample }) =>
+      state.kind === 'hung' &&
+      access === 'down' &&
+      sample.peerPort === undefined &&
+      sample.statusError?.code !== 'connect-timeout' &&
+      hasConnectedPeer(
+        members.map((member) => member.sample),
+        id,
+      ),
+  );

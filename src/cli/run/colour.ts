@@ -1,7 +1,6 @@
 import type { ColorChoice } from '../../model/basics/screen-options.ts';
 import { terminalUse } from '../../ui/terminal.ts';
 
-/** Whether a report is printed in colour. */
 export function inColour(color: ColorChoice): boolean {
   const stdoutIsTerminal = process.stdout.isTTY === true;
   if (color === 'auto' && !stdoutIsTerminal) return false;

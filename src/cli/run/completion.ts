@@ -1,49 +1,42 @@
 import type { Command, Option } from 'commander';
 import { diagnosticArguments, diagnosticIds } from '../../model/basics/diagnostic.ts';
 
-/** ★ The shells that can be completed; each script is made from the commands as they are. */
 export const completionScripts: Readonly<Record<string, (program: Command) => string>> = { bash, zsh, fish };
 
-type Words = {
-  readonly name: string;
-  readonly help: string;
-  readonly options: readonly Option[];
-  readonly values: readonly string[];
-};
+type CommandInfo = ReturnType<typeof listCommands>[number];
 
-function wordsOf(program: Command): readonly Words[] {
+function listCommands(program: Command) {
   return program.commands.map((command) => ({
     name: command.name(),
     help: command.description(),
     options: command.options,
-    values: valuesOf(command.name()),
+    values: listPositionals(command.name()),
   }));
 }
 
-/** Words that may follow a command and are no flags. */
-function valuesOf(name: string): readonly string[] {
+function listPositionals(name: string): readonly string[] {
   if (name === 'diagnose') return diagnosticIds;
   return name === 'completion' ? Object.keys(completionScripts) : [];
 }
 
-/** Words after which nothing can be completed: what follows them is a name that only etcd knows. */
-const before = Object.keys(diagnosticArguments);
+/** These diagnostics take a name that only etcd knows, so nothing can be completed after them. */
+const idsWithArgument = Object.keys(diagnosticArguments);
 
-const flagsOf = (options: readonly Option[]) =>
+const listFlags = (options: readonly Option[]) =>
   options.flatMap(({ short, long }) => [short, long]).filter((flag) => flag !== undefined);
 
 function bash(program: Command): string {
-  const commands = wordsOf(program);
+  const commands = listCommands(program);
   const cases = commands.map(
-    ({ name, options, values }) => `    ${name}) words="${[...values, ...flagsOf(options)].join(' ')}" ;;`,
+    ({ name, options, values }) => `    ${name}) words="${[...values, ...listFlags(options)].join(' ')}" ;;`,
   );
   return `_etcdoc() {
   local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD-1]} words
   case $previous in
-    ${fileFlags(commands).join('|')}) COMPREPLY=($(compgen -f -- "$current")); return ;;
+    ${listFileFlags(commands).join('|')}) COMPREPLY=($(compgen -f -- "$current")); return ;;
   esac
   case "\${COMP_WORDS[1]} $previous" in
-    ${before.map((id) => `"diagnose ${id}"`).join('|')}) COMPREPLY=(); return ;;
+    ${idsWithArgument.map((id) => `"diagnose ${id}"`).join('|')}) COMPREPLY=(); return ;;
   esac
   case \${COMP_WORDS[1]} in
 ${cases.join('\n')}
@@ -57,10 +50,10 @@ complete -o default -F _etcdoc etcdoc
 }
 
 function zsh(program: Command): string {
-  const commands = wordsOf(program);
+  const commands = listCommands(program);
   const cases = commands.map(({ name, options, values }) => {
     const specs = options.map((option) =>
-      quote(`${option.long}[${escapeZsh(option.description)}]${argumentOf(option)}`),
+      quote(`${option.long}[${escapeZsh(option.description)}]${formatZshValue(option)}`),
     );
     const rest = values.length > 0 ? ` ${quote(`*:value:(${values.join(' ')})`)}` : ` ${quote('*:file:_files')}`;
     return `    ${name}) _arguments ${specs.join(' ')}${rest} ;;`;
@@ -72,7 +65,7 @@ _etcdoc() {
   if (( CURRENT == 2 )); then _describe command commands; return; fi
   local name=$words[2]
   case "$name $words[CURRENT-1]" in
-    ${before.map((id) => `"diagnose ${id}"`).join('|')}) _message ${quote('a name')}; return ;;
+    ${idsWithArgument.map((id) => `"diagnose ${id}"`).join('|')}) _message ${quote('a name')}; return ;;
   esac
   shift words; (( CURRENT-- ))
   case $name in
@@ -85,7 +78,7 @@ if [[ $funcstack[1] = _etcdoc ]]; then _etcdoc "$@"; else compdef _etcdoc etcdoc
 }
 
 function fish(program: Command): string {
-  const lines = wordsOf(program).flatMap(({ name, help, options, values }) => [
+  const lines = listCommands(program).flatMap(({ name, help, options, values }) => [
     `complete -c etcdoc -n __fish_use_subcommand -f -a ${name} -d ${quote(help)}`,
     ...options.map((option) => {
       const condition = quote(`__fish_seen_subcommand_from ${name}`);
@@ -95,7 +88,7 @@ function fish(program: Command): string {
     }),
     ...(values.length > 0
       ? [
-          `complete -c etcdoc -n ${quote(`__fish_seen_subcommand_from ${name}${name === 'diagnose' ? `; and not __fish_prev_arg_in ${before.join(' ')}` : ''}`)} -f -a ${quote(values.join(' '))}`,
+          `complete -c etcdoc -n ${quote(`__fish_seen_subcommand_from ${name}${name === 'diagnose' ? `; and not __fish_prev_arg_in ${idsWithArgument.join(' ')}` : ''}`)} -f -a ${quote(values.join(' '))}`,
         ]
       : []),
   ]);
@@ -103,9 +96,9 @@ function fish(program: Command): string {
 }
 
 const isFile = (option: Option) => /<(file|dir)>/.test(option.flags);
-const fileFlags = (commands: readonly Words[]) => [
+const listFileFlags = (commands: readonly CommandInfo[]) => [
   ...new Set(commands.flatMap(({ options }) => options.filter(isFile).map(({ long }) => long))),
 ];
-const argumentOf = (option: Option) => (option.required ? `:value:${isFile(option) ? '_files' : ''}` : '');
+const formatZshValue = (option: Option) => (option.required ? `:value:${isFile(option) ? '_files' : ''}` : '');
 const quote = (text: string) => `'${text.replaceAll("'", "'\\''")}'`;
 const escapeZsh = (text: string) => text.replace(/[[\]:]/g, (character) => `\\${character}`);

@@ -14,20 +14,20 @@ import {
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { act } from './act.ts';
 
-/** The deadline of calls that answer at once. */
-const quickMs = 5000;
+/** The timeout for calls that normally return immediately. */
+const maxCallTimeoutMs = 5000;
 
 export type DefragCommandFlags = ActionFlags & DefragFlags;
 
-export async function defrag(given: DefragCommandFlags): Promise<number> {
-  const flags = { ...given, dryRun: given.dryRun ?? (process.env.ETCD_DEFRAG_DRY_RUN || undefined) };
+export async function defrag(rawFlags: DefragCommandFlags): Promise<number> {
+  const flags = { ...rawFlags, dryRun: rawFlags.dryRun ?? (process.env.ETCD_DEFRAG_DRY_RUN || undefined) };
   const settings = readDefragSettings(flags, process.env);
-  checkTogether(flags, settings);
-  const rule = readRule(settings.defragRule);
-  const { plan } = await readConnection(withScheme(flags, settings), defragVariables);
-  const found = await connectionOf(plan)();
+  validateFlags(flags, settings);
+  const rule = parseRule(settings.defragRule);
+  const { plan } = await readConnection(addDefaultScheme(flags, settings), defragVariables);
+  const resolved = await connectionOf(plan)();
   const isSecureOnly = plan.srv !== undefined && !settings.insecureDiscovery;
-  const connection = connectionFor(isSecureOnly ? withTlsOnly(found) : found, settings);
+  const connection = adjustConnection(isSecureOnly ? withTlsOnly(resolved) : resolved, settings);
   const due = rule && { rule, quotaBytes: settings.etcdStorageQuotaBytes };
   const disarm = settings.autoDisalarm
     ? { below: settings.disalarmThreshold, quotaBytes: settings.etcdStorageQuotaBytes }
@@ -41,29 +41,28 @@ export async function defrag(given: DefragCommandFlags): Promise<number> {
     options: {
       continueOnError: settings.continueOnError,
       pauseMs: settings.waitBetweenDefrags,
-      longestMs: flags.commandTimeout === undefined ? undefined : found.commandTimeoutMs,
+      longestMs: flags.commandTimeout === undefined ? undefined : resolved.commandTimeoutMs,
       keepAlive: { everyMs: settings.keepaliveTime, timeoutMs: settings.keepaliveTimeout },
     },
     withoutTerminal: 'runs',
-    tellsMembers: true,
-    noteOn: (result) => whyNotContinued(result, settings.continueOnError),
+    reportsMembers: true,
+    getNote: (result) => whyNotContinued(result, settings.continueOnError),
   });
 }
 
-function readRule(text: string): DefragRule | undefined {
+function parseRule(text: string): DefragRule | undefined {
   if (text.trim() === '') return undefined;
-  const read = parseDefragRule(text);
-  if ('holds' in read) return read;
-  // The place is marked in the text itself: an error is one line.
+  const parsed = parseDefragRule(text);
+  if ('holds' in parsed) return parsed;
+  // An error is a single line, so the position is marked inline.
   throw new UsageError(
     '--defrag-rule',
-    `${text.slice(0, read.at).trimEnd()} >>> ${text.slice(read.at)}`.trim(),
-    read.message,
+    `${text.slice(0, parsed.at).trimEnd()} >>> ${text.slice(parsed.at)}`.trim(),
+    parsed.message,
   );
 }
 
-/** Flags that say different things; said before anything is asked of etcd. */
-function checkTogether({ endpoints, discoverySrv, dataDir }: DefragCommandFlags, settings: DefragSettings): void {
+function validateFlags({ endpoints, discoverySrv, dataDir }: DefragCommandFlags, settings: DefragSettings): void {
   if (dataDir !== undefined)
     throw new UsageError(
       '--data-dir',
@@ -78,17 +77,16 @@ function checkTogether({ endpoints, discoverySrv, dataDir }: DefragCommandFlags,
     throw new UsageError(flag, 'no endpoints were given', 'add --endpoints');
 }
 
-function withScheme(flags: DefragCommandFlags, { insecureTransport }: DefragSettings): DefragCommandFlags {
+function addDefaultScheme(flags: DefragCommandFlags, { insecureTransport }: DefragSettings): DefragCommandFlags {
   const { endpoints } = flags;
   if (insecureTransport || typeof endpoints !== 'string') return flags;
-  const secure = endpoints.split(',').map((one) => (one.includes('://') ? one : `https://${one.trim()}`));
+  const secure = endpoints.split(',').map((url) => (url.includes('://') ? url : `https://${url.trim()}`));
   return { ...flags, endpoints: secure.join() };
 }
 
-/** Without the endpoints of SRV records that have no TLS. */
-export function withTlsOnly<Found extends Pick<Connection, 'endpoints'>>(found: Found): Found {
-  const endpoints = found.endpoints.filter((one) => one.startsWith('https:'));
-  if (endpoints.length > 0) return { ...found, endpoints };
+export function withTlsOnly<Resolved extends Pick<Connection, 'endpoints'>>(resolved: Resolved): Resolved {
+  const endpoints = resolved.endpoints.filter((url) => url.startsWith('https:'));
+  if (endpoints.length > 0) return { ...resolved, endpoints };
   throw new UsageError(
     '--insecure-discovery=false',
     'the domain has no SRV record with TLS',
@@ -96,11 +94,11 @@ export function withTlsOnly<Found extends Pick<Connection, 'endpoints'>>(found: 
   );
 }
 
-function connectionFor(connection: Connection, settings: DefragSettings): Connection {
+function adjustConnection(connection: Connection, settings: DefragSettings): Connection {
   return {
     ...connection,
-    // What may be long is the defragmentation; whoever does not answer Status is not there.
-    commandTimeoutMs: Math.min(connection.commandTimeoutMs, quickMs) + extraDialMs(connection),
+    // Only the defragmentation needs the long timeout. A member that is slow to return Status counts as down.
+    commandTimeoutMs: Math.min(connection.commandTimeoutMs, maxCallTimeoutMs) + extraDialMs(connection),
     expand: connection.expand && !settings.skipHealthcheckClusterEndpoints,
   };
 }

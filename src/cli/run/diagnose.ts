@@ -37,7 +37,6 @@ export type DiagnoseFlags = ConnectionFlags & {
   readonly showValue?: boolean | undefined;
   /** For `object`. */
   readonly file?: string | undefined;
-  /** Agrees to all that is asked. */
   readonly yes?: boolean | undefined;
   readonly logFile?: readonly string[] | undefined;
   readonly since?: Since | undefined;
@@ -49,23 +48,23 @@ export async function listDiagnostics({ output }: DiagnoseFlags): Promise<void> 
   await print(output === 'json' ? diagnosticListJson(diagnosticEntries) : diagnosticList(diagnosticEntries));
 }
 
-/** Looks at the cluster for a moment, then runs each diagnostic after the other; each prints as it ends. A signal cancels them. */
-export async function diagnose(wanted: readonly WantedDiagnostic[], flags: DiagnoseFlags): Promise<number> {
-  const file = flags.file === undefined ? undefined : await fileFor(wanted, flags.file);
-  const logFiles = flags.logFile?.flatMap(logFilesOf);
+/** Samples the cluster, then runs the diagnostics in order and prints each result. A signal cancels them. */
+export async function diagnose(requested: readonly WantedDiagnostic[], flags: DiagnoseFlags): Promise<number> {
+  const file = flags.file === undefined ? undefined : await resolveFileFlag(requested, flags.file);
+  const logFiles = flags.logFile?.flatMap(expandLogPath);
   if (flags.backups !== undefined)
     checkedDirectory({ value: flags.backups, from: '--backups' }, 'the directory that contains the snapshots');
-  const earlier = flags.compare === undefined ? undefined : await earlierKeys(flags.compare);
+  const earlier = flags.compare === undefined ? undefined : await loadBaseline(flags.compare);
   const { plan, thresholds } = await readConnection(flags);
-  const isNamed = plan.endpointsGiven === true || plan.srv !== undefined;
+  const isExplicit = plan.endpointsGiven === true || plan.srv !== undefined;
   return untilSignal(async (cancelled) => {
     const connection = await connectionOf(plan)();
-    const chosen = wanted.map((one) => diagnosticFor(one, { showValue: flags.showValue === true, file }));
+    const chosen = requested.map((request) => diagnosticFor(request, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
     progress.show('checking the cluster ...');
     const { view, problem } = await untilAborted(
       cancelled,
-      look(connection, { windowSeconds: flags.window, thresholds }, chosen),
+      observeCluster(connection, { windowSeconds: flags.window, thresholds }, chosen),
     ).finally(progress.clear);
     if (problem !== undefined && chosen.every(({ needs }) => needs === 'members')) {
       printError(problem);
@@ -74,44 +73,48 @@ export async function diagnose(wanted: readonly WantedDiagnostic[], flags: Diagn
     const subject = {
       view,
       connection,
-      log: { files: logFiles, since: flags.since, isOfAnyCluster: logFiles !== undefined && !isNamed },
+      log: { files: logFiles, since: flags.since, isOfAnyCluster: logFiles !== undefined && !isExplicit },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
       earlier,
     };
     const ask = askOnTerminal(flags.yes === true, cancelled);
-    // All questions come first: who has answered them need not wait for the next.
-    const prepared: (readonly [Diagnostic, DiagnosticRun | string])[] = [];
+    // Prompt for everything first, so that the user does not have to wait between prompts.
+    const prepared: PreparedRun[] = [];
     for (const diagnostic of chosen) {
-      const isOutOfReach = problem !== undefined && diagnostic.needs === 'members';
-      prepared.push([diagnostic, isOutOfReach ? problem : await prepare(diagnostic, subject, ask, cancelled)]);
+      const isUnreachable = problem !== undefined && diagnostic.needs === 'members';
+      prepared.push([diagnostic, isUnreachable ? problem : await prepare(diagnostic, subject, ask, cancelled)]);
     }
-    const results: DiagnosticResult[] = [];
-    for (const [diagnostic, run] of prepared) {
-      const result =
-        typeof run === 'string'
-          ? notRun(diagnostic, run)
-          : await runOne(diagnostic, run, cancelled, progress.show).finally(progress.clear);
-      if (flags.output === 'text')
-        await print(cleanLines(`${results.length > 0 ? '\n' : ''}${diagnosticText(result)}`));
-      results.push(result);
-      cancelled.throwIfAborted();
-    }
-    const exitCode = judgeLevels(
-      results.map(({ verdict }) => verdict),
-      flags.failOn,
-    );
-    if (flags.output === 'json') await print(diagnosticJson(results, Date.now(), exitCode));
-    return exitCode;
+    return runAll(prepared, flags, cancelled);
   });
 }
 
-/** A wildcard arrives as it was typed where it stood in quotes, or where only sudo may look into the directory. */
-function logFilesOf(path: string): readonly string[] {
+type PreparedRun = readonly [diagnostic: Diagnostic, runOrReason: DiagnosticRun | string];
+
+async function runAll(prepared: readonly PreparedRun[], flags: DiagnoseFlags, cancelled: AbortSignal): Promise<number> {
+  const progress = openProgress();
+  const results: DiagnosticResult[] = [];
+  for (const [diagnostic, run] of prepared) {
+    const result =
+      typeof run === 'string'
+        ? toFailedResult(diagnostic, run)
+        : await runOne(diagnostic, run, cancelled, progress.show).finally(progress.clear);
+    if (flags.output === 'text') await print(cleanLines(`${results.length > 0 ? '\n' : ''}${diagnosticText(result)}`));
+    results.push(result);
+    cancelled.throwIfAborted();
+  }
+  const verdicts = results.map(({ verdict }) => verdict);
+  const exitCode = judgeLevels(verdicts, flags.failOn);
+  if (flags.output === 'json') await print(diagnosticJson(results, Date.now(), exitCode));
+  return exitCode;
+}
+
+/** Expands globs that the shell did not, because they were quoted or only sudo can read the directory. */
+function expandLogPath(path: string): readonly string[] {
   if (path === '-') return [path];
   const host = openHost();
   const isWildcard = /[*?[]/.test(path) && !isThere(host, path);
-  const matches = isWildcard ? matchingFiles(host, resolve(path)).filter((one) => isThere(host, one)) : [];
+  const matches = isWildcard ? matchingFiles(host, resolve(path)).filter((file) => isThere(host, file)) : [];
   if (matches.length > 0) return matches;
   if (path === '' || !isDirectory(host.stat(path)?.mode)) checkReadable({ value: path, from: '--log-file' }, true);
   return [path];
@@ -119,29 +122,29 @@ function logFilesOf(path: string): readonly string[] {
 
 const isDirectory = (mode = 0): boolean => (mode & constants.S_IFMT) === constants.S_IFDIR;
 
-/** With the key `-` the file holds what etcdctl printed; else it is a database. */
-async function fileFor(wanted: readonly WantedDiagnostic[], path: string): Promise<string> {
-  if (!wanted.some(({ argument }) => argument === '-'))
+/** With the key `-`, the file contains etcdctl output. Otherwise it is a database. */
+async function resolveFileFlag(requested: readonly WantedDiagnostic[], path: string): Promise<string> {
+  if (!requested.some(({ argument }) => argument === '-'))
     return (await import('../options/database-flag.ts')).databaseOf(path);
   checkReadable({ value: path, from: '--file' });
   return path;
 }
 
-async function earlierKeys(file: string) {
+async function loadBaseline(file: string) {
   checkReadable({ value: file, from: '--compare' });
   return (await import('../../diagnostics/keyspace/read-earlier.ts')).readEarlier(file);
 }
 
-type Look = { readonly view?: ClusterView | undefined; readonly problem?: string | undefined };
+type Observation = { readonly view?: ClusterView | undefined; readonly problem?: string | undefined };
 
-/** The cluster as it is now, or why no member could be reached. */
-async function look(
+/** Returns the current view, or the reason why no member was reachable. */
+async function observeCluster(
   connection: Connection,
   { windowSeconds, thresholds }: Pick<MonitorOptions, 'windowSeconds' | 'thresholds'>,
   chosen: readonly Diagnostic[],
-): Promise<Look> {
+): Promise<Observation> {
   if (chosen.every(({ needs }) => needs === 'nothing')) return {};
-  // When nothing but the host is looked at, nobody waits for a member that is down.
+  // Diagnostics that only need the host should not wait long for a member that is down.
   const hostOnly = chosen.every(({ needs }) => needs !== 'members');
   const timeoutMs = Math.min(connection.commandTimeoutMs, hostOnly ? longestAnswerMs : Number.POSITIVE_INFINITY);
   const feed = windowFeed(async () => connection, windowSeconds, timeoutMs);
@@ -151,20 +154,20 @@ async function look(
     if (view !== undefined && view.members.length > 0) return { view };
     return { problem: whyNoMember(view, connection.endpoints) };
   } catch (error) {
-    // A certificate that cannot be used does not keep the files of the host from being read.
+    // An unusable certificate does not prevent reading the host's files.
     if (!hostOnly) throw error;
     return { problem: errorMessage(error) };
   }
 }
 
-function notRun({ id }: Diagnostic, error: unknown): DiagnosticResult {
+function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult {
   const input = error instanceof UsageError ? error.cause : error;
   if (!(input instanceof InputError && input.fix))
     return resultOf(id, notKnown(`could not run: ${errorMessage(error)}`));
   return resultOf(id, { ...notKnown(`could not run: ${input.reason}`), notes: [input.fix] });
 }
 
-/** The run of a diagnostic, or why there is none. */
+/** Returns the prepared run, or the reason why the diagnostic cannot run. */
 async function prepare(
   diagnostic: Diagnostic,
   subject: Subject,
@@ -180,7 +183,7 @@ async function prepare(
   }
 }
 
-/** Rejects when it is cancelled. */
+/** Rejects only if canceled. */
 async function runOne(
   diagnostic: Diagnostic,
   run: DiagnosticRun,
@@ -195,6 +198,6 @@ async function runOne(
     throw new Error('it returned no result');
   } catch (error) {
     cancelled.throwIfAborted();
-    return notRun(diagnostic, error);
+    return toFailedResult(diagnostic, error);
   }
 }

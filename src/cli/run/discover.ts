@@ -9,15 +9,15 @@ import { print } from '../process/standard-output.ts';
 
 export type DiscoverFlags = { readonly output: 'text' | 'json'; readonly hostRoot?: string | undefined };
 
-/** Prints every place where etcd was looked for; exit code 0 when one of them fits. */
+/** Prints every location that was searched. Returns 0 if etcd was found. */
 export async function discoverHere({ output, hostRoot }: DiscoverFlags): Promise<number> {
   const root = checkedHostRoot(readSettings(['hostRoot'], { hostRoot }, process.env, undefined));
   const discovery = discover({ hostRoot: root, all: true });
-  await print(output === 'json' ? asJson(discovery, root) : asText(discovery));
+  await print(output === 'json' ? formatJson(discovery, root) : formatText(discovery));
   return discovery.chosen === undefined ? 1 : 0;
 }
 
-const words: Readonly<Record<Outcome['state'], string>> = {
+const stateLabels: Readonly<Record<Outcome['state'], string>> = {
   parsed: 'found',
   absent: 'absent',
   denied: 'denied',
@@ -25,23 +25,23 @@ const words: Readonly<Record<Outcome['state'], string>> = {
   unusable: 'unusable',
 };
 
-function asText({ candidates, chosen }: Discovery): PrintableText {
-  const widest = Math.max(...candidates.map(({ distribution }) => distribution.length));
-  const places = candidates.flatMap(({ distribution, path, outcome }) => {
+function formatText({ candidates, chosen }: Discovery): PrintableText {
+  const width = Math.max(...candidates.map(({ distribution }) => distribution.length));
+  const locations = candidates.flatMap(({ distribution, path, outcome }) => {
     const mark = path === chosen?.path && outcome.state === 'parsed' ? '*' : ' ';
-    const reason = reasonOf(outcome);
+    const reason = explainOutcome(outcome);
     return [
-      `${mark} ${words[outcome.state].padEnd(8)}  ${distribution.padEnd(widest)}  ${path}`,
+      `${mark} ${stateLabels[outcome.state].padEnd(8)}  ${distribution.padEnd(width)}  ${path}`,
       ...(reason === undefined ? [] : [`      ${reason}`]),
     ];
   });
-  const found = chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...rowsOf(chosen)];
-  const lines = [...places, '', ...found].map((line) => `${clean(line)}\n`).join('');
+  const found =
+    chosen === undefined ? [] : [`found: ${chosen.distribution}, from ${chosen.path}`, ...formatDetails(chosen)];
+  const lines = [...locations, '', ...found].map((line) => `${clean(line)}\n`).join('');
   return cleanLines(chosen === undefined ? lines + paragraph(whatToDo(candidates), 'no etcd found: ') : lines);
 }
 
-/** Everything that was found, a line each. */
-function rowsOf({ found }: NonNullable<Discovery['chosen']>): string[] {
+function formatDetails({ found }: NonNullable<Discovery['chosen']>): string[] {
   const { endpoints, peers, metricsUrls, tls, dataDir, walDir, certificateFiles, unreadFiles = [], owner } = found;
   const rows: readonly (readonly [string, string | undefined])[] = [
     ['endpoints', endpoints.join(',')],
@@ -53,21 +53,23 @@ function rowsOf({ found }: NonNullable<Discovery['chosen']>): string[] {
     ['data', dataDir],
     ['log', walDir],
     ['run by', owner?.name],
-    ...certificateEnds(certificateFiles).map(({ what, notAfter }) => ['', `${what} expires ${day(notAfter)}`] as const),
+    ...certificateEnds(certificateFiles).map(
+      ({ what, notAfter }) => ['', `${what} expires ${toDate(notAfter)}`] as const,
+    ),
     ...unreadCertificates([...certificateFiles, ...unreadFiles]).map(({ text }) => ['unread', text] as const),
   ];
   return rows.flatMap(([name, value]) => (value === undefined ? [] : [`  ${name.padEnd(10)}${value}`]));
 }
 
-/** The line below a candidate: why it is not used; undefined for one that fits or does not exist. */
-function reasonOf(outcome: Outcome): string | undefined {
+/** Explains why a candidate is not used. Returns undefined if it is usable or absent. */
+function explainOutcome(outcome: Outcome): string | undefined {
   if (outcome.state === 'absent') return undefined;
   if (outcome.state !== 'parsed') return outcome.reason;
   const { owner } = outcome.found;
   return owner?.trusted === false ? `run by ${owner.name}: not preferred, and no password is sent to it` : undefined;
 }
 
-function asJson({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {
+function formatJson({ candidates, chosen }: Discovery, hostRoot: string): PrintableText {
   const report = {
     schema: 'etcdoc.discover/v1',
     hostRoot,
@@ -88,6 +90,4 @@ function asJson({ candidates, chosen }: Discovery, hostRoot: string): PrintableT
   return jsonText(report, 2);
 }
 
-function day(at: number): string {
-  return new Date(at).toISOString().slice(0, 10);
-}
+const toDate = (at: number): string => new Date(at).toISOString().slice(0, 10);

@@ -6,7 +6,7 @@ import { checkReadable } from '../options/readable-files.ts';
 import { untilSignal } from '../process/signals.ts';
 import { printError, writeData } from '../process/standard-output.ts';
 
-/** Writes the stored form of the object in a file, or in standard input for `-`, to standard output. It asks no etcd. Gives the exit code. */
+/** Writes the storage encoding of the object in `file` (`-` for stdin) to stdout, without contacting etcd. */
 export async function encodeObject(file: string, encoding: ObjectEncoding | undefined): Promise<number> {
   if (process.stdout.isTTY)
     throw new UsageError('--encode', 'standard output is a terminal', 'redirect it to a file: add > value.bin');
@@ -18,14 +18,14 @@ export async function encodeObject(file: string, encoding: ObjectEncoding | unde
       throw new UsageError('--encode', errorMessage(error));
     });
     cancelled.throwIfAborted();
-    const failure = await writeData(bytesOf(input, path ?? 'standard input', encoding));
+    const failure = await writeData(encodeInput(input, path ?? 'standard input', encoding));
     if (failure === undefined) return 0;
     printError(`cannot write to standard output: ${failure}`);
     return 3;
   });
 }
 
-function bytesOf(input: Uint8Array, name: string, encoding: ObjectEncoding | undefined): Uint8Array {
+function encodeInput(input: Uint8Array, name: string, encoding: ObjectEncoding | undefined): Uint8Array {
   try {
     return encodeDocument(input, encoding);
   } catch (error) {

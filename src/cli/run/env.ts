@@ -1,25 +1,28 @@
 import { readFile } from 'node:fs/promises';
 import type { Connection } from '../../collector/wire/connection.ts';
-import { passwordRuleFor } from '../../collector/wire/grpc/password-rule.ts';
+import { passwordRuleFor } from '../../collector/wire/grpc/tokens.ts';
 import { longestAnswerMs, quickFeed } from '../../loop/feed.ts';
 import { measure } from '../../loop/measure.ts';
+import { shellWord } from '../../model/commands/command-line.ts';
 import { endpointOf } from '../../model/commands/endpoint.ts';
+import { connectionValues, variableOf } from '../../model/commands/etcdctl.ts';
+import { proxiedHosts, proxyIn } from '../../model/commands/proxy.ts';
 import { leaderLast } from '../../model/view/member-order.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { notForEtcdctl } from '../../system/pem/for-etcdctl.ts';
 import { clean, cleanLines } from '../../text/clean.ts';
 import { UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
+import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf, readPlan, withPassword } from '../options/read-connection.ts';
+import type { Environment } from '../process/environment.ts';
 import { print, printError } from '../process/standard-output.ts';
-import { callingShell, exportLines, noProxyLines, shells } from './shell-exports.ts';
 
 export type EnvFlags = ConnectionFlags & { readonly shell?: keyof typeof shells | undefined };
 
-/** Prints the connection as exports for a shell, and returns the exit code. */
 export async function printExports(flags: EnvFlags): Promise<number> {
   const { plan } = await readPlan(flags);
-  // Without a look at the members nobody gets the password.
+  // With `--no-expand`, no member is contacted, so the password is not needed.
   const connection = await connectionOf(plan.expand ? await withPassword(plan) : plan)();
   if (connection.endpoints.length === 0)
     throw new UsageError(
@@ -27,68 +30,144 @@ export async function printExports(flags: EnvFlags): Promise<number> {
       'there is no endpoint, and etcdctl cannot use metrics URLs',
       'pass one with --endpoints',
     );
-  const { endpoints, others = [], problem } = await endpointsFor(connection);
+  const { endpoints, others = [], problem } = await pickEndpoints(connection);
   if (problem !== undefined && plan.origin !== undefined && plan.distribution === undefined) {
-    // Once exported, the default endpoint would keep etcdoc from looking for etcd, also as root.
+    // Exporting the default endpoint would disable discovery in later runs, even as root.
     printError(`there is nothing to export, because no etcd was found: ${problem}`);
     return 3;
   }
   if (problem !== undefined)
     printError(`all voters are unreachable, so the given or discovered endpoints are exported: ${problem}`);
-  const unread = endpoints.some((endpoint) => !endpoint.startsWith('http:')) ? notForEtcdctl(plan.tls) : [];
-  for (const why of unread) printError(why);
-  // Without a look at the members nothing is said to work, and the files may be meant for etcdoc alone.
-  if (unread.length > 0 && plan.expand) return 2;
-  const shell = shells[flags.shell ?? callingShell(await parentProgram(), process.env)];
+  const tlsProblems = endpoints.some((endpoint) => !endpoint.startsWith('http:')) ? notForEtcdctl(plan.tls) : [];
+  for (const reason of tlsProblems) printError(reason);
+  // With `--no-expand`, nothing is verified, and the files could be meant only for etcdoc.
+  if (tlsProblems.length > 0 && plan.expand) return 2;
+  const shell = shells[flags.shell ?? callingShell(await readParentName(), process.env)];
   const lines = [
     ...exportLines(plan, endpoints, process.env, shell),
     ...noProxyLines([...endpoints, ...others], process.env, shell),
   ];
-  const isRead = process.stdout.isTTY !== true;
+  const isPiped = process.stdout.isTTY !== true;
   const hint = `# to use them: ${shell.read(plan.reach.envFlags ? ` ${plan.reach.envFlags}` : '')}`;
-  await print(cleanLines([...lines, ...(isRead ? [] : [hint])].map((line) => `${clean(line)}\n`).join('')));
+  await print(cleanLines([...lines, ...(isPiped ? [] : [hint])].map((line) => `${clean(line)}\n`).join('')));
   return 0;
 }
 
-type Endpoints = {
+type ExportedEndpoints = {
   readonly endpoints: readonly string[];
-  /** Where else etcdctl may be sent: by --cluster, or by a command that names a member. */
+  /** Other endpoints that etcdctl can contact, with `--cluster` or in a command that names a member. */
   readonly others?: readonly string[];
   readonly problem?: string;
 };
 
-/** The endpoints of all voters that answer, the leader last; where none does those that were given or found, and why. */
-async function endpointsFor(connection: Connection): Promise<Endpoints> {
+/** Lists the reachable voters, the leader last. If there are none, returns the initial endpoints and the reason. */
+async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints> {
   const { endpoints, expand, user } = connection;
   // etcdctl sends the password to every endpoint that it has.
-  const whyNot = user === undefined ? () => undefined : passwordRuleFor(connection);
-  const refusal = endpoints.map((endpoint) => whyNot(new URL(endpoint))).find((why) => typeof why === 'string');
+  const findRefusal = user === undefined ? () => undefined : passwordRuleFor(connection);
+  const refusal = endpoints
+    .map((endpoint) => findRefusal(new URL(endpoint)))
+    .find((reason) => typeof reason === 'string');
   if (refusal !== undefined) throw new UsageError(refusal);
   if (!expand) return { endpoints };
-  const view: Partial<ClusterView> = (await lookAt(connection)) ?? {};
+  const view: Partial<ClusterView> = (await sampleOnce(connection)) ?? {};
   const voters = leaderLast(view.members ?? []).flatMap((member) => endpointOf(member) ?? []);
-  const allowed = voters.filter((endpoint) => whyNot(new URL(endpoint)) === undefined);
+  const allowed = voters.filter((endpoint) => findRefusal(new URL(endpoint)) === undefined);
   const others = [
     ...endpoints,
     ...(view.members ?? []).flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls]),
   ];
   if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };
   const isLearner = view.members?.some(({ role }) => role === 'learner');
-  const [failure = 'timed out'] = failuresIn(view);
+  const [failure = 'timed out'] = listFailures(view);
   return { endpoints, problem: isLearner ? 'a learner does not list the members: pass a voter' : failure };
 }
 
-/** One look, which ends soon also when nobody answers. */
-function lookAt(connection: Connection): Promise<ClusterView | undefined> {
+function sampleOnce(connection: Connection): Promise<ClusterView | undefined> {
   const commandTimeoutMs = Math.min(connection.commandTimeoutMs, longestAnswerMs);
   const open = quickFeed(async () => ({ ...connection, commandTimeoutMs }));
   return measure(open, { windowSeconds: 0, samples: 1, limitMs: 2 * longestAnswerMs });
 }
 
-function failuresIn({ endpoints = [], members = [] }: Partial<ClusterView>): string[] {
-  const asked = [...endpoints, ...members.map(({ sample }) => ({ ...sample, error: sample.statusError }))];
-  return asked.flatMap(({ endpoint, error }) => (error === undefined ? [] : `${endpoint}: ${error.text}`));
+function listFailures({ endpoints = [], members = [] }: Partial<ClusterView>): string[] {
+  const targets = [...endpoints, ...members.map(({ sample }) => ({ ...sample, error: sample.statusError }))];
+  return targets.flatMap(({ endpoint, error }) => (error === undefined ? [] : `${endpoint}: ${error.text}`));
 }
 
-/** The name of the program that called this one; '' where that is hidden. */
-const parentProgram = () => readFile(`/proc/${process.ppid}/comm`, 'utf8').catch(() => '');
+/** Returns '' if the parent process is hidden. */
+const readParentName = () => readFile(`/proc/${process.ppid}/comm`, 'utf8').catch(() => '');
+
+/** A shell's syntax. `read` formats the command that evaluates the output of `etcdoc env`. */
+type Shell = {
+  readonly programs: readonly string[];
+  readonly set: (name: string, value: string) => string;
+  readonly unset: (name: string) => string;
+  readonly read: (flags: string) => string;
+};
+
+export const shells = {
+  sh: {
+    programs: ['sh', 'bash', 'dash', 'ash', 'busybox', 'zsh', 'ksh', 'mksh', 'yash'],
+    // The semicolon keeps an unquoted `eval $(etcdoc env)` working, which joins the lines.
+    set: (name, value) => `export ${name}=${shellWord(value)};`,
+    unset: (name) => `unset ${name};`,
+    read: (flags) => `eval "$(etcdoc env${flags})"`,
+  },
+  fish: {
+    programs: ['fish'],
+    set: (name, value) => `set -gx ${name} '${value.replace(/[\\']/g, '\\$&')}';`,
+    unset: (name) => `set -e ${name};`,
+    read: (flags) => `etcdoc env${flags} | source`,
+  },
+} as const satisfies Readonly<Record<string, Shell>>;
+
+/** Prefers the name of the parent process, because `SHELL` is not always the calling shell. */
+export function callingShell(parent: string, { SHELL = '' }: Environment): keyof typeof shells {
+  const findShell = (program: string) =>
+    (['sh', 'fish'] as const).find((id) => (shells[id].programs as readonly string[]).includes(program));
+  return findShell(parent.trim()) ?? findShell(SHELL.replace(/.*\//, '')) ?? 'sh';
+}
+
+/** These variables must not be left over from another connection. */
+const connectionVariables = [
+  'ETCDCTL_ENDPOINTS',
+  'ETCDCTL_CACERT',
+  'ETCDCTL_CERT',
+  'ETCDCTL_KEY',
+  'ETCDCTL_INSECURE_SKIP_TLS_VERIFY',
+  'ETCDCTL_INSECURE_TRANSPORT',
+  'ETCDCTL_USER',
+  'ETCDCTL_PASSWORD',
+  'ETCDCTL_DISCOVERY_SRV',
+  'ETCDCTL_DISCOVERY_SRV_NAME',
+  // etcdctl rejects a flag whose variable is also set, and long-running commands need this flag.
+  'ETCDCTL_COMMAND_TIMEOUT',
+];
+
+/** Returns the lines that point etcdctl at this connection, in a shell whose variables are `env`. */
+export function exportLines(
+  { reach, user }: Pick<ConnectionPlan, 'reach' | 'user'>,
+  endpoints: readonly string[],
+  env: Environment,
+  shell: Shell,
+): readonly string[] {
+  const values = connectionValues(reach, endpoints).map(([flag, value]) => [variableOf(flag), value] as const);
+  const set = new Map([['ETCDCTL_ENDPOINTS', endpoints.join()], ...values]);
+  const kept = new Set<string>();
+  // No user name here means that the shell exported it, possibly with a password in the same variable.
+  if (user !== undefined && reach.user === undefined) kept.add('ETCDCTL_USER');
+  if (user !== undefined && user.password === env.ETCDCTL_PASSWORD) kept.add('ETCDCTL_PASSWORD');
+  const unset = connectionVariables.filter((name) => env[name] !== undefined && !set.has(name) && !kept.has(name));
+  return [...[...set].map(([name, value]) => shell.set(name, value)), ...unset.map(shell.unset)];
+}
+
+/** Exempts the endpoints from the proxy. Sets both variables, because programs differ in which they read. */
+export function noProxyLines(endpoints: readonly string[], env: Environment, shell: Shell): readonly string[] {
+  const proxy = proxyIn(env);
+  const hosts = proxiedHosts(proxy, endpoints);
+  if (proxy === undefined || hosts.length === 0) return [];
+  return ['NO_PROXY', 'no_proxy'].map((name) => {
+    const kept = (env[name] || proxy.exceptions).split(',').map((entry) => entry.trim());
+    return shell.set(name, [...new Set([...kept, ...hosts])].filter((entry) => entry !== '').join());
+  });
+}

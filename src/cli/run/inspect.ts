@@ -22,32 +22,31 @@ export type InspectFlags = {
   readonly color: ColorChoice;
 };
 
-/** Reads files of etcd, prints what is in them and how they are, and gives the exit code. */
 export async function inspectFiles(paths: readonly string[], flags: InspectFlags): Promise<number> {
   if (flags.walDir !== undefined && paths.length > 1)
     throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
-  for (const path of [...paths, flags.walDir]) if (path !== undefined) refuseMissing(path);
+  for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
   const files = await readAll(paths, flags.walDir);
   const comparison = files.length > 1 ? compareFiles(files) : undefined;
   const levels = files.map(({ judgement }) => judgement.level);
-  // Files are whole only when all could be judged.
+  // Exit code 0 requires that every file could be assessed.
   const exitCode = judgeLevels(levels) || ([...levels, comparison?.level].includes('unknown') ? 3 : 0);
   if (flags.output === 'json') {
     await print(inspectJson(files, comparison, Date.now(), exitCode));
     return exitCode;
   }
-  const all = flags.verbose === true;
+  const verbose = flags.verbose === true;
   const show = (text: PrintableText) => print(inColour(flags.color) ? coloured(text) : text);
   if (comparison) await show(comparisonText(comparison));
-  if (comparison === undefined || all)
+  if (comparison === undefined || verbose)
     for (const { inspected, judgement } of files) {
       if (comparison) await print(cleanLines('\n'));
-      await show(inspectText(inspected, judgement, { all }));
+      await show(inspectText(inspected, judgement, { all: verbose }));
     }
   return exitCode;
 }
 
-function refuseMissing(path: string): void {
+function checkExists(path: string): void {
   if (path === standardInput) {
     if (process.stdin.isTTY) throw new UsageError('standard input is a terminal', 'pipe a snapshot into it');
     return;
@@ -55,7 +54,7 @@ function refuseMissing(path: string): void {
   try {
     statSync(path);
   } catch (error) {
-    // What lies in a directory that may not be read is not missing: the report says why it is not known.
+    // A path in an unreadable directory is not missing. The report explains why its state is unknown.
     if ((error as NodeJS.ErrnoException).code !== 'EACCES')
       throw new UsageError(path, 'no such file or directory', 'check the path');
   }

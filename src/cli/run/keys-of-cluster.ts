@@ -8,21 +8,19 @@ import { closing } from '../../system/closing.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { connectionOf, readConnection } from '../options/read-connection.ts';
 
-/** Finds the members of the cluster, and hands its keys to `use` while the connection is open. */
+/** Calls `use` with the cluster's keys, and closes the connections afterward. */
 export async function withKeysOfCluster<Result>(
   flags: ConnectionFlags,
-  wanted: Parameters<typeof keysInCluster>[1],
-  counted: Parameters<typeof keysInCluster>[2],
+  query: Parameters<typeof keysInCluster>[1],
+  onProgress: Parameters<typeof keysInCluster>[2],
   use: (list: KeyList) => Promise<Result>,
 ): Promise<Result> {
   const connection = await connectionOf((await readConnection(flags)).plan)();
   const { commandTimeoutMs: deadlineMs, dialTimeoutMs, endpoints } = connection;
-  const once = { windowSeconds: 0, samples: 1, limitMs: 2 * (dialTimeoutMs + deadlineMs) };
-  const view = await measure(
-    quickFeed(async () => connection),
-    once,
-  );
+  const options = { windowSeconds: 0, samples: 1, limitMs: 2 * (dialTimeoutMs + deadlineMs) };
+  const feed = quickFeed(async () => connection);
+  const view = await measure(feed, options);
   if (view === undefined || view.members.length === 0) throw new Error(whyNoMember(view, endpoints));
   using clients = closing(createMemberClients(view, connection));
-  return await use(await keysInCluster({ view, client: clients.client, deadlineMs }, wanted, counted));
+  return await use(await keysInCluster({ view, client: clients.client, deadlineMs }, query, onProgress));
 }

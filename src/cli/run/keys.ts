@@ -1,16 +1,18 @@
-import { prefixesOf } from '../../collector/etcd-files/key-place.ts';
-import { keyBytes, keyText } from '../../collector/etcd-files/key-text.ts';
-import { bucketsIn, entriesIn } from '../../inspect/keys/buckets.ts';
-import { keysInFile } from '../../inspect/keys/keys-in-file.ts';
+import { keyBytes, keyText, prefixesOf } from '../../collector/etcd-files/key-place.ts';
+import type { WantedKeys } from '../../inspect/keys/key-table.ts';
+import { bucketsIn, entriesIn, keysInFile } from '../../inspect/keys/keys-in-file.ts';
 import { openDatabase } from '../../inspect/keys/open-database.ts';
-import type { WantedKeys } from '../../inspect/keys/wanted-keys.ts';
 import { formatBytes, formatInteger, joinNames } from '../../model/basics/format.ts';
-import type { KeyOrder } from '../../model/basics/key-order.ts';
+import type { KeyOrder } from '../../model/basics/screen-options.ts';
+import { shellWord } from '../../model/commands/command-line.ts';
 import type { BucketEntry, BucketSum, KeyList, ListedKey } from '../../model/files/key-list.ts';
-import { listAsJson, listAsText, listColumns } from '../../report/files/list-text.ts';
+import { type ListFormat, listAsJson, listAsText, listColumns } from '../../report/files/list-text.ts';
+import { paragraph } from '../../report/paragraph.ts';
+import { clean, type PrintableText } from '../../text/clean.ts';
+import { errorMessage, UsageError } from '../../text/errors.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
 import { databaseOf } from '../options/database-flag.ts';
-import { printList } from './print-list.ts';
+import { print, printError } from '../process/standard-output.ts';
 import { openProgress } from './progress.ts';
 
 export type KeysFlags = ConnectionFlags & {
@@ -25,16 +27,15 @@ export type KeysFlags = ConnectionFlags & {
   readonly bucket?: string | undefined;
 };
 
-const onlyInFiles =
+const versionsNote =
   "A running etcd does not report the number or size of a key's versions. Use a snapshot: etcdoc keys --long --file FILE.";
 
-/** Prints the keys that begin so, of a running cluster or of a file, or the buckets of a file; gives the exit code. */
 export async function listKeys(prefix: string | undefined, flags: KeysFlags): Promise<number> {
   const { sort: order, after } = flags;
   const file = flags.file === undefined ? undefined : databaseOf(flags.file);
   if (file !== undefined && (flags.buckets || flags.bucket !== undefined)) return listBuckets(file, flags);
   const isLong = flags.long === true || order !== 'key';
-  const wanted: WantedKeys = {
+  const query: WantedKeys = {
     prefixes: prefixesOf(prefix ?? '').map(keyBytes),
     after: order === 'key' && after !== undefined ? keyBytes(after) : undefined,
     order,
@@ -42,33 +43,33 @@ export async function listKeys(prefix: string | undefined, flags: KeysFlags): Pr
   const { show, clear } = openProgress();
   if (file !== undefined) {
     const progress = (bytes: number) => show(`reading ${file}: ${formatBytes(bytes)} ...`);
-    const list = await keysInFile(file, { ...wanted, withDeleted: flags.deleted === true }, progress).finally(clear);
-    return printKeys(list, wanted, isLong ? 'file' : 'names', flags);
+    const list = await keysInFile(file, { ...query, withDeleted: flags.deleted === true }, progress).finally(clear);
+    return printKeys(list, query, isLong ? 'file' : 'names', flags);
   }
   const { withKeysOfCluster } = await import('./keys-of-cluster.ts');
-  const counted = (keys: number | undefined) =>
+  const onProgress = (keys: number | undefined) =>
     keys === undefined ? clear() : show(`reading: ${formatInteger(keys)} keys ...`);
-  return withKeysOfCluster(flags, { ...wanted, withSizes: isLong }, counted, (list) => {
-    const notes = isLong ? [...list.notes, onlyInFiles] : list.notes;
-    return printKeys({ ...list, notes }, wanted, isLong ? 'cluster' : 'names', flags);
+  return withKeysOfCluster(flags, { ...query, withSizes: isLong }, onProgress, (list) => {
+    const notes = isLong ? [...list.notes, versionsNote] : list.notes;
+    return printKeys({ ...list, notes }, query, isLong ? 'cluster' : 'names', flags);
   });
 }
 
-function printKeys(list: KeyList, wanted: WantedKeys, columns: 'names' | 'cluster' | 'file', flags: KeysFlags) {
+function printKeys(list: KeyList, query: WantedKeys, columns: 'names' | 'cluster' | 'file', flags: KeysFlags) {
   const { source, revision, pages } = list;
-  const known = { schema: 'etcdoc.keys/v1', source, revision, prefixes: wanted.prefixes.map(keyText) };
-  const beginning = known.prefixes.join('') === '' ? '' : ` with the prefix ${joinNames(known.prefixes, 'or')}`;
-  const none = `No keys found${beginning}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
+  const header = { schema: 'etcdoc.keys/v1', source, revision, prefixes: query.prefixes.map(keyText) };
+  const prefixText = header.prefixes.join('') === '' ? '' : ` with the prefix ${joinNames(header.prefixes, 'or')}`;
+  const emptyNote = `No keys found${prefixText}${flags.after === undefined ? '' : ` after ${flags.after}`}.`;
   return printList<ListedKey>(
     {
       pages,
-      nameOf: ({ key }) => key,
-      notes: (count) => (count === 0 ? [none, ...list.notes] : list.notes),
+      getName: ({ key }) => key,
+      notes: (count) => (count === 0 ? [emptyNote, ...list.notes] : list.notes),
       problem: () => list.problem,
     },
-    flags.output === 'json' ? listAsJson(known, 'keys') : listAsText(listColumns[columns]),
-    // In the order of names the source begins there by itself, also behind a key that is gone.
-    { limit: flags.limit, after: wanted.after === undefined ? flags.after : undefined },
+    flags.output === 'json' ? listAsJson(header, 'keys') : listAsText(listColumns[columns]),
+    // In key order, the source applies `--after` itself, even if that key no longer exists.
+    { limit: flags.limit, after: query.after === undefined ? flags.after : undefined },
   );
 }
 
@@ -78,7 +79,7 @@ async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
   using database = await openDatabase(source, { progress, ofAnyProgram: true }).finally(clear);
   const { bucket } = flags;
   const isJson = flags.output === 'json';
-  const list = { nameOf: ({ name }: { readonly name: string }) => name, problem: database.problem };
+  const list = { getName: ({ name }: { readonly name: string }) => name, problem: database.problem };
   if (bucket === undefined)
     return await printList<BucketSum>(
       { ...list, pages: [await bucketsIn(database.bolt)], notes: () => [] },
@@ -90,4 +91,73 @@ async function listBuckets(source: string, flags: KeysFlags): Promise<number> {
     isJson ? listAsJson({ schema: 'etcdoc.bucket/v1', source, bucket }, 'entries') : listAsText(listColumns.bucket),
     flags,
   );
+}
+
+type PagedList<Row> = {
+  readonly pages: AsyncIterable<readonly Row[]> | Iterable<readonly Row[]>;
+  /** The name that `--after` matches. */
+  readonly getName: (row: Row) => string;
+  /** Called at the end with the number of rows. */
+  readonly notes: (count: number) => readonly string[];
+  readonly problem: () => string | undefined;
+};
+
+type ListRange = { readonly after?: string | undefined; readonly limit?: number | undefined };
+
+/** Streams a list until stdout closes, and returns the exit code. Notes go to stderr. */
+export async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, range: ListRange): Promise<number> {
+  const { limit = Number.POSITIVE_INFINITY } = range;
+  let head = format.head;
+  /** Delays the header, so that nothing is printed if reading the list reveals a usage error. */
+  const write = async (text: PrintableText): Promise<boolean> => {
+    const hasReader = (await print(head)) && (await print(text));
+    head = clean('');
+    return hasReader;
+  };
+  let count = 0;
+  let last: string | undefined;
+  let hasMore = false;
+  let failure: string | undefined;
+  try {
+    for await (const page of skipThrough(list, range.after)) {
+      const rows = page.slice(0, limit - count);
+      const final = rows.at(-1);
+      if (final !== undefined) {
+        if (!(await write(format.rows(rows, count)))) return 0;
+        count += rows.length;
+        last = list.getName(final);
+      }
+      hasMore = rows.length < page.length;
+      if (hasMore) break;
+    }
+  } catch (error) {
+    if (error instanceof UsageError) throw error;
+    failure = errorMessage(error);
+  }
+  const after = hasMore || failure !== undefined ? last : undefined;
+  const problem = failure ?? list.problem();
+  const notes = problem !== undefined && count === 0 ? [] : list.notes(count);
+  if (!(await write(format.end({ count, after, problem, notes })))) return 0;
+  printListNotes(notes, problem, after);
+  return problem === undefined ? 0 : 3;
+}
+
+function printListNotes(notes: readonly string[], problem: string | undefined, after: string | undefined): void {
+  for (const note of notes) process.stderr.write(paragraph(note));
+  if (problem !== undefined) printError(`the list is incomplete: ${problem}`);
+  if (after !== undefined) process.stderr.write(`To continue: --after ${clean(shellWord(after))}\n`);
+}
+
+async function* skipThrough<Row>(
+  { pages, getName }: PagedList<Row>,
+  after: string | undefined,
+): AsyncGenerator<readonly Row[]> {
+  let isPast = after === undefined;
+  for await (const page of pages) {
+    const index: number = isPast ? -1 : page.findIndex((row) => getName(row) === after);
+    isPast ||= index >= 0;
+    if (isPast) yield page.slice(index + 1);
+  }
+  if (!isPast)
+    throw new UsageError('--after', `${after} is not in this list`, 'pass the last key of the previous page');
 }

@@ -3,7 +3,7 @@ import { UsageError } from '../../text/errors.ts';
 import type { ConnectionPlan } from '../options/connection-plan.ts';
 import { connectionOf } from '../options/read-connection.ts';
 
-/** What --quick asks for: each member's Status, once. */
+/** `--quick` requests each member's Status once. */
 export function quickLook(plan: ConnectionPlan): OpenFeed {
   if (plan.endpoints.length === 0)
     throw new UsageError('--quick', 'it needs an endpoint, because metrics alone need a window', 'remove it');

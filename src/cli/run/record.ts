@@ -19,7 +19,6 @@ export type RecordFlags = ConnectionFlags & {
 
 const windowSeconds = 60;
 
-/** Records until the count, the time, or a signal; a terminal's stderr shows how far it is. */
 export async function record(file: string, flags: RecordFlags): Promise<number> {
   const { plan, thresholds } = await readConnection(flags);
   const progress = openProgress();
@@ -27,7 +26,7 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
     progress.clear();
     printError(message);
   });
-  // Only the last views count here: their verdict is the exit code.
+  // A short history is enough, because only the final verdict is used, for the exit code.
   const monitor = createMonitor({ windowSeconds, thresholds, memberSamples: 1000 });
   const session = createSession({
     monitor,
@@ -53,9 +52,9 @@ export async function record(file: string, flags: RecordFlags): Promise<number> 
     progress.clear();
   }
   const { bytes, files } = recording.current() ?? written ?? { bytes: 0, files: 1 };
-  const isWhole = recording.current() !== undefined;
+  const isComplete = recording.current() !== undefined;
   recording.close();
   process.stderr.write(cleanLines(`${file}: ${monitor.newest + 1} samples, ${sizeText(bytes, files)}\n`));
   if (problem !== undefined) printError(problem);
-  return judge(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isWhole ? 3 : 0;
+  return judge(monitor.latest && { ...monitor.latest, unasked: undefined }).exitCode === 3 || !isComplete ? 3 : 0;
 }

@@ -5,16 +5,13 @@ import { outputPath, shortPath } from '../process/output-file.ts';
 
 export type RecordingSwitch = ReturnType<typeof createRecordingSwitch>;
 
-/**
- * A recording that can be switched on and off while samples come. It begins with one to `path`, or without; a path that cannot be written is
- * an error of usage. `onMessage` is called with what happens to its files.
- */
+/** A recording that can be toggled. With `path`, it starts immediately or throws a UsageError. */
 export function createRecordingSwitch(
   path: string | undefined,
   flag = '--record',
   onMessage?: RecorderOptions['tell'],
 ) {
-  let recorder: Recorder | undefined = path === undefined ? undefined : openNamed(path, flag, onMessage);
+  let recorder: Recorder | undefined = path === undefined ? undefined : openOrThrow(path, flag, onMessage);
   const stop = (): Recorder | undefined => {
     const stopped = recorder;
     recorder = undefined;
@@ -29,7 +26,7 @@ export function createRecordingSwitch(
       stop();
       throw new Error(problem);
     },
-    /** Switches the recording on or off; returns what it did, in words. */
+    /** Returns a status message. */
     toggle: () => {
       const stopped = stop();
       if (stopped)
@@ -45,7 +42,7 @@ export function createRecordingSwitch(
 export const sizeText = (bytes: number, files: number): string =>
   files === 1 ? `${bytes} bytes` : `${bytes} bytes, ${files} files`;
 
-function openNamed(path: string, flag: string, onMessage: RecorderOptions['tell']): Recorder {
+function openOrThrow(path: string, flag: string, onMessage: RecorderOptions['tell']): Recorder {
   try {
     return openRecorder(path, { tell: onMessage });
   } catch (error) {

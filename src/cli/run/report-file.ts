@@ -9,62 +9,61 @@ import { UsageError, writeErrorText } from '../../text/errors.ts';
 import { hasTerminal } from '../process/signals.ts';
 import { printError } from '../process/standard-output.ts';
 
-/** The file of `top --report`. It tells all since `top` began, so that a later maintenance takes nothing out of it. */
+/** The file of `top --report`. It covers the whole run, so a later maintenance never displaces an earlier one. */
 export type ReportFile = {
-  /** Passes each sample to the monitor, and writes the file when a maintenance has ended with it. */
-  following(monitor: Monitor, tell: Tell): Pick<Monitor, 'push'>;
-  /** Writes it for the last time; returns whether that worked. */
+  /** Wraps the monitor so that the file is written whenever a maintenance ends. */
+  following(monitor: Monitor, onMessage: MessageHandler): Pick<Monitor, 'push'>;
+  /** Writes the final report, and returns whether that succeeded. */
   close(): boolean;
 };
 
-/** Is called with what happens to the file. */
-type Tell = (message: string) => void;
+type MessageHandler = (message: string) => void;
 
 const formats: Readonly<Record<string, PeriodFormat>> = { '.html': 'html', '.md': 'md', '.txt': 'text' };
 
 const newFile = { flag: 'wx', mode: 0o600 } as const;
 
-/** Creates the file at once, so that a wrong path is an error of usage. */
+/** Creates the file immediately, so that a bad path is a usage error. */
 export function openReportFile(path: string, from: number | undefined): ReportFile {
-  const format = create(path);
-  const counter = createPeriod(from);
+  const format = createFile(path);
+  const builder = createPeriod(from);
   let lastEndedAt: number | undefined;
 
-  function write(tell: Tell): boolean {
-    const period = counter.result();
+  function write(onMessage: MessageHandler): boolean {
+    const period = builder.result();
     if (period === undefined) return false;
     try {
-      replace(path, periodReport(period, format, 'etcdoc top'));
-      tell(`wrote the report ${path}`);
+      replaceAtomically(path, periodReport(period, format, 'etcdoc top'));
+      onMessage(`wrote the report ${path}`);
       return true;
     } catch (error) {
-      tell(`cannot write the report ${path}: ${writeErrorText(error)}`);
+      onMessage(`cannot write the report ${path}: ${writeErrorText(error)}`);
       return false;
     }
   }
 
   function close(): boolean {
-    for (const signal of signals) process.off(signal, endBy);
-    if (counter.result() === undefined) rmSync(path, { force: true });
+    for (const signal of signals) process.off(signal, onSignal);
+    if (builder.result() === undefined) rmSync(path, { force: true });
     return write(printError);
   }
 
-  /** The signal then ends the program as it does without a report. */
-  function endBy(signal: NodeJS.Signals): void {
+  /** Re-raises the signal, so that the process exits as it would without a report. */
+  function onSignal(signal: NodeJS.Signals): void {
     close();
     process.kill(process.pid, signal);
   }
 
   const signals: NodeJS.Signals[] = hasTerminal() ? ['SIGINT', 'SIGTERM', 'SIGHUP'] : ['SIGINT', 'SIGTERM'];
-  for (const signal of signals) process.prependListener(signal, endBy);
+  for (const signal of signals) process.prependListener(signal, onSignal);
   return {
-    following: (monitor, tell) => ({
+    following: (monitor, onMessage) => ({
       push(sample) {
         const view = monitor.push(sample);
-        counter.add(sample);
-        counter.note(view);
+        builder.add(sample);
+        builder.note(view);
         const endedAt = maintenanceOf(view)?.endedAt;
-        if (endedAt !== undefined && endedAt !== lastEndedAt) write(tell);
+        if (endedAt !== undefined && endedAt !== lastEndedAt) write(onMessage);
         lastEndedAt = endedAt;
         return view;
       },
@@ -73,7 +72,7 @@ export function openReportFile(path: string, from: number | undefined): ReportFi
   };
 }
 
-function create(path: string): PeriodFormat {
+function createFile(path: string): PeriodFormat {
   const format = formats[extname(path).toLowerCase()];
   if (format === undefined)
     throw new UsageError('--report', `${path} has an unknown extension`, 'use .html, .md or .txt');
@@ -85,8 +84,8 @@ function create(path: string): PeriodFormat {
   }
 }
 
-/** On a full disk the report before stays whole. */
-function replace(path: string, text: string): void {
+/** Keeps the previous report intact if the disk is full. */
+function replaceAtomically(path: string, text: string): void {
   const partial = `${path}.${randomUUID()}`;
   try {
     writeFileSync(partial, text, newFile);

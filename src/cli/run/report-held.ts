@@ -5,28 +5,31 @@ import { createPeriod } from '../../model/summary/period/period.ts';
 import { periodReport } from '../../report/period/period-report.ts';
 import { outputPath, shortPath, writeNew } from '../process/output-file.ts';
 
-/** The charts begin so long before a maintenance, to show what is usual. */
-const beforeMs = 60_000;
+/** The charts start this long before a maintenance, to show the baseline. */
+const leadInMs = 60_000;
 
-/** After so many samples the screen may draw and take keys. */
-const samplesAtOnce = 20;
+/** Yield after this many samples, to keep the screen responsive. */
+const batchSize = 20;
 
-/** Writes the report on the maintenance, or else on all that the monitor holds, to a new file; returns what it did, in words. */
+/** Writes a report on the maintenance, or else on the whole history, to a new file. Returns a status message. */
 export async function writeHeldReport(monitor: Monitor): Promise<string> {
   const { latest, oldest, newest } = monitor;
   const maintenance = latest && maintenanceOf(latest);
-  // All at once: the monitor drops its oldest samples meanwhile.
-  const samples = Array.from({ length: newest - oldest + 1 }, (_, at) => monitor.sampleAt(oldest + at) ?? []).flat();
-  const heldFrom = samples[0]?.at ?? 0;
-  const counter = createPeriod(Math.max(heldFrom, maintenance ? maintenance.since - beforeMs : 0));
-  if (latest) counter.note(latest);
+  // Copy the samples first, because the monitor keeps dropping the oldest ones.
+  const samples = Array.from(
+    { length: newest - oldest + 1 },
+    (_, offset) => monitor.sampleAt(oldest + offset) ?? [],
+  ).flat();
+  const oldestAt = samples[0]?.at ?? 0;
+  const builder = createPeriod(Math.max(oldestAt, maintenance ? maintenance.since - leadInMs : 0));
+  if (latest) builder.note(latest);
   for (const [index, sample] of samples.entries()) {
-    counter.add(sample);
-    if (index % samplesAtOnce === 0) await letOthersRun();
+    builder.add(sample);
+    if (index % batchSize === 0) await letOthersRun();
   }
-  const period = counter.result();
+  const period = builder.result();
   if (period === undefined) return 'there is no sample to report on yet';
-  const isCut = maintenance !== undefined && maintenance.since < heldFrom;
-  const source = `etcdoc top${isCut ? ', whose history does not include the start of the maintenance' : ''}`;
+  const isTruncated = maintenance !== undefined && maintenance.since < oldestAt;
+  const source = `etcdoc top${isTruncated ? ', whose history does not include the start of the maintenance' : ''}`;
   return `wrote ${shortPath(writeNew(outputPath(period.to, '-report.html'), periodReport(period, 'html', source)))}`;
 }

@@ -20,48 +20,48 @@ type ReportFlags = {
   readonly config?: string | undefined;
 };
 
-/** Prints the report on a recording. */
 export async function report(path: string, flags: ReportFlags): Promise<number> {
-  const { from, to } = await rangeOf(path, flags);
+  const { from, to } = await resolveRange(path, flags);
   if (from > to) throw new UsageError('--from', 'it is later than --to', 'choose an earlier time');
   const thresholds = readThresholds(process.env, await readConfigFile(flags.config, process.env));
   const monitor = createMonitor({ windowSeconds: usualWindow, thresholds });
-  const counter = createPeriod(from);
+  const builder = createPeriod(from);
   let nextAt: number | undefined;
-  for await (const sample of samplesOf(path)) {
+  for await (const sample of readWithProgress(path)) {
     if (sample.at > to) {
       nextAt = sample.at;
       break;
     }
-    counter.add(sample);
-    counter.note(monitor.push(sample));
+    builder.add(sample);
+    builder.note(monitor.push(sample));
   }
-  const period = counter.result();
-  if (period === undefined) throw noSample(path, monitor.latest?.at, nextAt);
+  const period = builder.result();
+  if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);
   await print(periodReport(period, flags.output, basename(path)));
   return 0;
 }
 
-/** Who names a round time may name one shortly before the first sample. */
-const beforeBeginMs = 3_600_000;
+/** Users pick round times, which can be slightly before the first sample. */
+const slackMs = 3_600_000;
 
-/** In wall ms. A time of day is the first one in the recording, or after a `--from` that has a date. */
-async function rangeOf(
+/** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
+async function resolveRange(
   path: string,
   { from = Number.NEGATIVE_INFINITY, to = Number.POSITIVE_INFINITY }: ReportFlags,
 ): Promise<{ readonly from: number; readonly to: number }> {
   if (typeof from === 'number' && typeof to === 'number') return { from, to };
-  const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await beginOf(path)) - beforeBeginMs;
-  const wallMs = (one: MomentOrClock) => (typeof one === 'number' ? one : lastShown(one.msOfDay, earliest + dayMs - 1));
-  return { from: wallMs(from), to: wallMs(to) };
+  const earliest = typeof from === 'number' && Number.isFinite(from) ? from : (await readStartTime(path)) - slackMs;
+  const toEpochMs = (time: MomentOrClock) =>
+    typeof time === 'number' ? time : lastShown(time.msOfDay, earliest + dayMs - 1);
+  return { from: toEpochMs(from), to: toEpochMs(to) };
 }
 
-async function beginOf(path: string): Promise<number> {
-  for await (const { at } of samplesOf(path)) return at;
-  throw noSample(path, undefined, undefined);
+async function readStartTime(path: string): Promise<number> {
+  for await (const { at } of readWithProgress(path)) return at;
+  throw noSampleError(path, undefined, undefined);
 }
 
-async function* samplesOf(path: string): AsyncGenerator<ClusterSample> {
+async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
   const progress = openProgress();
   let count = 0;
   try {
@@ -77,8 +77,8 @@ async function* samplesOf(path: string): AsyncGenerator<ClusterSample> {
   }
 }
 
-/** By the wall ms of the samples before and after the time that was asked for. */
-function noSample(path: string, lastAt: number | undefined, nextAt: number | undefined): UsageError {
+/** `lastAt` and `nextAt` are the times of the samples before and after the requested period. */
+function noSampleError(path: string, lastAt: number | undefined, nextAt: number | undefined): UsageError {
   const [last, next] = [lastAt, nextAt].map((at) => (at === undefined ? undefined : new Date(at).toISOString()));
   if (last && next)
     return new UsageError('--from', `there is no sample between ${last} and ${next}`, 'choose a longer period');

@@ -1,4 +1,4 @@
-import { prepareAction } from '../../actions/prepare-action.ts';
+import { type MakePlan, prepareAction } from '../../actions/prepare-action.ts';
 import type { Connection } from '../../collector/wire/connection.ts';
 import { actions } from '../../model/actions/actions.ts';
 import type { ActionEvent } from '../../model/actions/outcome.ts';
@@ -12,25 +12,19 @@ type ScreenAction = {
   readonly signal: AbortSignal;
   readonly ask: Ask;
   readonly connection: Connection;
-  /** Puts what was done into the events and the recording. */
+  /** Adds a completed step to the events and the recording. */
   readonly noteDone: (text: string) => void;
 };
 
-/** Plans an action, asks, and runs it, as the command of the same name does. */
-export async function* runScreenAction(wanted: ScreenAction): AsyncGenerator<ActionEvent> {
-  const { id, memberId, signal, ask, connection, noteDone } = wanted;
-  const entry = actions.find((one) => one.id === id);
+export async function* runScreenAction(request: ScreenAction): AsyncGenerator<ActionEvent> {
+  const { id, memberId, signal, ask, connection, noteDone } = request;
+  const entry = actions.find((action) => action.id === id);
   if (entry === undefined) throw new Error(`there is no action ${id} here`);
-  const prepared = await prepareAction(
-    (view, disk) =>
-      entry.plan(
-        view,
-        view.members.find((member) => member.id === memberId),
-        disk,
-      ),
-    connection,
-    signal,
-  );
+  const makePlan: MakePlan = (view, disk) => {
+    const target = view.members.find((member) => member.id === memberId);
+    return entry.plan(view, target, disk);
+  };
+  const prepared = await prepareAction(makePlan, connection, signal);
   yield { kind: 'planned', planned: 'plan' in prepared ? prepared.plan : prepared };
   const run = 'plan' in prepared ? await prepared.agree(ask) : undefined;
   if (run === undefined || signal.aborted) return;

@@ -4,13 +4,14 @@ import type { Session } from '../../loop/session.ts';
 import type { ActionEvent } from '../../model/actions/outcome.ts';
 import type { Ask } from '../../model/basics/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../model/basics/diagnostic.ts';
+import { familySeconds, type MetricPages, metricPagesOf } from '../../model/metrics/families.ts';
 import type { Monitor } from '../../model/monitor.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
 import { cleanLines } from '../../text/clean.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { copyToClipboard } from '../process/clipboard.ts';
 import { outputPath, shortPath, writeNew } from '../process/output-file.ts';
-import { createMetricPages } from './metric-pages.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import { createSeek, type Seek } from './seek.ts';
 
@@ -24,41 +25,37 @@ type ScreenHostOptions = Pick<
   readonly seek?: Seek;
   /** Loads the recorder when it is first needed. */
   readonly recording: { readonly get: () => Promise<RecordingSwitch>; readonly current: Host['recording'] };
-  /** Undefined in a replay: there is no cluster to ask. */
+  /** Undefined in a replay. */
   readonly connect: (() => Promise<Connection>) | undefined;
 };
 
-/**
- * `tidiedUp` resolves when no diagnostic is removing any more what it has written and no action changes the cluster, to what a person has to know
- * of that.
- */
+/** `waitForCleanup` resolves once no diagnostic or action is writing to the cluster, with messages for the user. */
 type ScreenHost = Host & { readonly tidiedUp: () => Promise<readonly string[]> };
 
-/** The functions of the program that the screen calls. */
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
   const { session, mode, recording, connect, whyNoActions, seek = createSeek(options.monitor, undefined) } = options;
   const { monitor } = seek;
   let { intervalSeconds, speed } = options;
-  let held = false;
-  const writing = new Set<Promise<void>>();
-  const left: string[] = [];
-  const firstResults: FirstResults = new Map();
-  const pace = () => session.control((feed) => feed.setSpeed?.(held ? 0 : speed));
-  /** Passes the events on. Who quits meanwhile waits for the end of what writes, and is told its result then. */
-  async function* tidily<Event extends DiagnosticEvent | ActionEvent>(
+  let isPaused = false;
+  const pendingWrites = new Set<Promise<void>>();
+  const exitMessages: string[] = [];
+  const firstResults = new Map<string, DiagnosticResult>();
+  const applySpeed = () => session.control((feed) => feed.setSpeed?.(isPaused ? 0 : speed));
+  /** Forwards the events. If the user quits during a write, the program waits for it and prints its result. */
+  async function* trackRun<Event extends DiagnosticEvent | ActionEvent>(
     events: AsyncIterable<Event>,
     writes: boolean,
     signal: AbortSignal,
   ): AsyncGenerator<Event> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    if (writes) writing.add(promise);
+    if (writes) pendingWrites.add(promise);
     try {
       for await (const event of events) {
-        if (signal.aborted && event.kind === 'result') left.push(event.result.summary);
+        if (signal.aborted && event.kind === 'result') exitMessages.push(event.result.summary);
         yield event;
       }
     } finally {
-      writing.delete(promise);
+      pendingWrites.delete(promise);
       resolve();
     }
   }
@@ -82,13 +79,13 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       session.control((feed) => feed.setInterval(seconds));
     },
     sampleNow: () => session.control((feed) => feed.sampleNow()),
-    setSpeed: (wanted) => {
-      speed = wanted;
-      pace();
+    setSpeed: (newSpeed) => {
+      speed = newSpeed;
+      applySpeed();
     },
-    hold: (still) => {
-      held = still;
-      pace();
+    hold: (paused) => {
+      isPaused = paused;
+      applySpeed();
     },
     get replay() {
       const ended = session.ended();
@@ -101,25 +98,25 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     toggleRecording: async () => (await recording.get()).toggle(),
     diagnostics: connect === undefined ? [] : diagnostics,
     runDiagnostic: (id, signal, ask) => {
-      const writes = diagnostics.some((one) => one.id === id && one.effect === 'write');
-      return tidily(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
+      const writes = diagnostics.some((entry) => entry.id === id && entry.effect === 'write');
+      return trackRun(runById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
     whyNoActions: mode === 'replay' ? 'not available in replay' : whyNoActions,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;
       const { runScreenAction } = await import('./screen-action.ts');
-      // What was done is on the screen at once.
+      // Sample immediately, so that the screen shows the effect.
       const noteDone = (text: string) => {
         session.mark({ at: Date.now(), text });
         session.control((feed) => feed.sampleNow());
       };
       const run = runScreenAction({ id, memberId, signal, ask, connection: await connect(), noteDone });
-      yield* tidily(run, true, signal);
+      yield* trackRun(run, true, signal);
     },
     async tidiedUp() {
-      await Promise.all(writing);
-      return left;
+      await Promise.all(pendingWrites);
+      return exitMessages;
     },
     config: options.config,
     suspend: process.platform === 'win32' ? undefined : suspend,
@@ -149,20 +146,17 @@ async function copy(text: string): Promise<string> {
   }
 }
 
-/** What each diagnostic found when it was first run, by its id. */
-type FirstResults = Map<string, DiagnosticResult>;
-
 type RunOptions = Pick<ScreenHostOptions, 'monitor' | 'connect'> & {
   readonly signal: AbortSignal;
   readonly ask: Ask;
-  readonly firstResults: FirstResults;
+  readonly firstResults: Map<string, DiagnosticResult>;
 };
 
 async function* runById(
   id: string,
   { monitor, connect, signal, ask, firstResults }: RunOptions,
 ): AsyncGenerator<DiagnosticEvent> {
-  const diagnostic = diagnostics.find((one) => one.id === id);
+  const diagnostic = diagnostics.find((entry) => entry.id === id);
   if (diagnostic === undefined || connect === undefined) throw new Error(`there is no diagnostic ${id} here`);
   const [{ prepareDiagnostic }, { earlierIn }, connection] = await Promise.all([
     import('../../diagnostics/run.ts'),
@@ -182,4 +176,73 @@ async function* runById(
 function suspend(repaint: () => void): void {
   process.once('SIGCONT', repaint);
   process.kill(0, 'SIGTSTP');
+}
+
+/** Provides all metric families while the screen watches a live cluster, and otherwise those in the history. */
+export function createMetricPages(
+  monitor: Monitor,
+  session: Pick<Session, 'subscribe'>,
+  connect: (() => Promise<Connection>) | undefined,
+): Pick<Host, 'watchMetricPages' | 'metricPages'> {
+  let live: MetricPages | undefined;
+  let cached: { readonly number: number; readonly pages: MetricPages } | undefined;
+
+  function readHistory(number: number): MetricPages {
+    const last = monitor.sampleAt(number);
+    const first = Math.max(monitor.oldest, monitor.numberAt((last?.at ?? 0) - familySeconds * 1000));
+    const samples = Array.from(
+      { length: number - first + 1 },
+      (_, index) => monitor.sampleAt(first + index) ?? [],
+    ).flat();
+    const partly = last?.members.flatMap(({ id, metrics }) => (metrics ? [id] : [])) ?? [];
+    return metricPagesOf(samples, new Map(), partly);
+  }
+
+  async function follow(connection: Connection, signal: AbortSignal, onChange: () => void): Promise<void> {
+    const read = (await import('../../collector/poll/whole-pages.ts')).openWholePages(connection, signal);
+    let samples: readonly ClusterSample[] = [];
+    while (!signal.aborted) {
+      const newest = monitor.sampleAt(monitor.newest);
+      if (newest && newest.mono !== samples.at(-1)?.mono) {
+        const { sample, declared, partly } = await read(newest);
+        if (signal.aborted) return;
+        const recent = samples.filter(({ mono }) => sample.mono - mono <= familySeconds * 1000);
+        // A rate needs two samples, however long the interval is.
+        samples = [...(recent.length > 0 ? recent : samples.slice(-1)), sample];
+        live = metricPagesOf(samples, declared, partly);
+        onChange();
+      } else await waitForSample(session, signal);
+    }
+  }
+
+  return {
+    watchMetricPages(onChange, onError) {
+      const controller = new AbortController();
+      connect?.()
+        .then((connection) => follow(connection, controller.signal, onChange))
+        .catch(onError);
+      return () => {
+        controller.abort();
+        [live, cached] = [undefined, undefined];
+      };
+    },
+    metricPages(paused) {
+      if (paused === undefined && live) return live;
+      const number = paused ?? monitor.newest;
+      if (cached?.number !== number) cached = { number, pages: readHistory(number) };
+      return cached.pages;
+    },
+  };
+}
+
+function waitForSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const finish = () => {
+      unsubscribe();
+      signal.removeEventListener('abort', finish);
+      resolve();
+    };
+    const unsubscribe = session.subscribe(finish);
+    signal.addEventListener('abort', finish);
+  });
 }

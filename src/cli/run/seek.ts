@@ -19,11 +19,11 @@ export type Seek = {
   readonly subscribe: (session: Session, listener: () => void) => () => void;
 };
 
-const progressMs = 250;
+const progressIntervalMs = 250;
 /** The longest window of a check. */
 const previewMs = 15 * 60_000;
 /** With fewer earlier samples, the full replay is almost as fast as a preview. */
-const minSkipped = 200;
+const minSkippedSamples = 200;
 
 export function createSeek(full: Monitor, at: number | undefined): Seek {
   let target = at;
@@ -37,7 +37,7 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
     for (const listener of listeners) listener();
   };
   const notifyIfDue = () => {
-    if (target === undefined || performance.now() - notifiedAt >= progressMs) notify();
+    if (target === undefined || performance.now() - notifiedAt >= progressIntervalMs) notify();
   };
   const finish = () => {
     target = undefined;
@@ -58,7 +58,7 @@ export function createSeek(full: Monitor, at: number | undefined): Seek {
       try {
         const { readSamplesFrom } = await import('../../collector/recording/read-samples.ts');
         for await (const { number, sample } of readSamplesFrom(path, until - previewMs)) {
-          if (sample.at >= until || number < minSkipped) break;
+          if (sample.at >= until || number < minSkippedSamples) break;
           preview ??= { monitor, offset: number, isReady: false };
           monitor.push(sample);
           notifyIfDue();
@@ -91,23 +91,23 @@ function switchMonitor(
   full: Monitor,
   getPreview: () => { readonly monitor: Monitor; readonly offset: number } | undefined,
 ): Monitor {
-  const shown = () => getPreview()?.monitor ?? full;
+  const getActive = () => getPreview()?.monitor ?? full;
   const offset = () => getPreview()?.offset ?? 0;
   return {
     push: full.push,
     get latest() {
-      return shown().latest;
+      return getActive().latest;
     },
     get oldest() {
-      return shown().oldest + offset();
+      return getActive().oldest + offset();
     },
     get newest() {
-      return shown().newest + offset();
+      return getActive().newest + offset();
     },
-    viewAt: (number) => shown().viewAt(number - offset()),
-    numberAt: (at) => shown().numberAt(at) + offset(),
-    trend: (request, number) => shown().trend(request, number === undefined ? undefined : number - offset()),
-    sampleAt: (number) => shown().sampleAt(number - offset()),
+    viewAt: (number) => getActive().viewAt(number - offset()),
+    numberAt: (at) => getActive().numberAt(at) + offset(),
+    trend: (request, number) => getActive().trend(request, number === undefined ? undefined : number - offset()),
+    sampleAt: (number) => getActive().sampleAt(number - offset()),
     setWindow(seconds) {
       full.setWindow(seconds);
       getPreview()?.monitor.setWindow(seconds);

@@ -4,7 +4,6 @@ import { configurationFiles, readConfiguration, type ServeFlags } from '../optio
 import { isOutputFile } from '../process/standard-output.ts';
 import { version } from '../process/version.ts';
 
-/** The daemon: runs until a signal ends it. */
 export async function serve(flags: ServeFlags): Promise<number> {
   await runDaemon({
     version,

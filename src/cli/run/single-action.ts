@@ -15,24 +15,26 @@ import { connectionOf, readConnection } from '../options/read-connection.ts';
 import { writeData } from '../process/standard-output.ts';
 import { act } from './act.ts';
 
-/** Moves the leadership to the member with this name or id, or to the fittest voter. */
+/** `to` is a name or id, and defaults to the healthiest follower. */
 export const moveLeader = (to: string | undefined, flags: ActionFlags): Promise<number> =>
-  single('move-leader', flags, (view) => planMoveLeader(view, to === undefined ? undefined : memberIn(view, to)));
+  connectAndRun('move-leader', flags, (view) =>
+    planMoveLeader(view, to === undefined ? undefined : resolveMember(view, to)),
+  );
 
 export type DrainReadyFlags = ActionFlags & {
   readonly wait?: boolean | undefined;
   readonly release?: boolean | undefined;
   readonly timeout: number;
-  /** Wall ms. */
+  /** Milliseconds since the epoch. */
   readonly since?: number | undefined;
 };
 
-/** Prepares a member to be taken down, or waits for one that was. */
+/** Prepares a member to be taken down, or waits for it to return. */
 export function drainReady(name: string, flags: DrainReadyFlags): Promise<number> {
   const { wait = false, timeout, since } = flags;
   if (since !== undefined && !wait) throw new UsageError('--since', 'it applies only with --wait', 'add --wait');
-  return single('drain-ready', flags, (view) => {
-    const member = memberIn(view, name);
+  return connectAndRun('drain-ready', flags, (view) => {
+    const member = resolveMember(view, name);
     if (member === undefined) return nobodyTells(view);
     if (flags.release === true) return planRelease(member);
     return wait ? planBack(member, timeout, since ?? view.at) : planDrainReady(view, member, timeout);
@@ -41,7 +43,7 @@ export function drainReady(name: string, flags: DrainReadyFlags): Promise<number
 
 export type SnapshotFlags = ActionFlags & { readonly replace?: boolean | undefined };
 
-/** Writes a snapshot to a file, or to standard output for `-`. What can be seen to be wrong with either is said before etcd is asked. */
+/** Writes to `file`, or to stdout for `-`. Checks the destination before contacting etcd. */
 export async function snapshot(file: string, flags: SnapshotFlags): Promise<number> {
   const { replace = false } = flags;
   if (file !== '-') {
@@ -49,7 +51,7 @@ export async function snapshot(file: string, flags: SnapshotFlags): Promise<numb
       const remedy = error.code === 'EEXIST' ? 'choose another path, or add --replace' : undefined;
       throw new UsageError(`cannot write ${file}`, writeErrorText(error), remedy);
     });
-    return single('snapshot', flags, (view) => planSnapshot(view, file, replace));
+    return connectAndRun('snapshot', flags, (view) => planSnapshot(view, file, replace));
   }
   if (process.stdout.isTTY)
     throw new UsageError(
@@ -57,27 +59,26 @@ export async function snapshot(file: string, flags: SnapshotFlags): Promise<numb
       'standard output is a terminal',
       'pass a file, or pipe it: etcdoc snapshot - | gzip > backup.db.gz',
     );
-  return single('snapshot', flags, (view) => planSnapshot(view, undefined, replace), {
+  return connectAndRun('snapshot', flags, (view) => planSnapshot(view, undefined, replace), {
     options: { output: writeData },
     outputIsData: true,
   });
 }
 
-/** ★ What there is a way out of. */
 export const rescues = { nospace: planRescue } as const;
 
 export type RescueFlags = ActionFlags & { readonly without?: readonly string[] | undefined };
 
-export const rescue = (from: keyof typeof rescues, flags: RescueFlags): Promise<number> =>
-  single('rescue', flags, (view, disk, sameCluster) =>
-    rescues[from](view, disk, {
-      without: flags.without?.flatMap((name) => memberIn(view, name) ?? []),
-      command: `etcdoc rescue ${from} ${sameCluster}`.trimEnd(),
+export const rescue = (problem: keyof typeof rescues, flags: RescueFlags): Promise<number> =>
+  connectAndRun('rescue', flags, (view, disk, clusterFlags) =>
+    rescues[problem](view, disk, {
+      without: flags.without?.flatMap((name) => resolveMember(view, name) ?? []),
+      command: `etcdoc rescue ${problem} ${clusterFlags}`.trimEnd(),
     }),
   );
 
-/** The member with this name or id; undefined while nobody answers, because nothing is known of names then. */
-function memberIn({ members }: ClusterView, name: string): MemberView | undefined {
+/** Finds a member by name or id. Returns undefined if the cluster is unreachable, so that no names are known. */
+function resolveMember({ members }: ClusterView, name: string): MemberView | undefined {
   const [found, ...others] = membersNamed(members, name, ({ label, id, sample }) => ({
     label,
     id,
@@ -85,23 +86,21 @@ function memberIn({ members }: ClusterView, name: string): MemberView | undefine
   }));
   if (members.length === 0 || (found !== undefined && others.length === 0)) return found;
   const problem = found === undefined ? `unknown member ${name}` : `${name} matches several members`;
-  throw new UsageError(
-    problem,
-    `use one of ${members.map((one) => (found === undefined ? one.label : one.id)).join(', ')}`,
-  );
+  const choices = members.map(({ label, id }) => (found === undefined ? label : id));
+  throw new UsageError(problem, `use one of ${choices.join(', ')}`);
 }
 
 export const compact = (revision: bigint | undefined, flags: ActionFlags): Promise<number> =>
-  single('compact', flags, (view) => planCompaction(view, revision));
+  connectAndRun('compact', flags, (view) => planCompaction(view, revision));
 
 export const disarm = (alarms: readonly KnownAlarm[], flags: ActionFlags): Promise<number> =>
-  single('disarm', flags, (view) => planDisarm(view, alarms.length === 0 ? undefined : alarms));
+  connectAndRun('disarm', flags, (view) => planDisarm(view, alarms.length === 0 ? undefined : alarms));
 
-async function single(
+async function connectAndRun(
   action: ActionId,
   flags: ActionFlags,
-  makePlan: (...given: [...Parameters<MakePlan>, sameCluster: string]) => ReturnType<MakePlan>,
-  more: Pick<Parameters<typeof act>[1], 'options' | 'outputIsData'> = {},
+  makePlan: (...args: [...Parameters<MakePlan>, sameCluster: string]) => ReturnType<MakePlan>,
+  overrides: Pick<Parameters<typeof act>[1], 'options' | 'outputIsData'> = {},
 ): Promise<number> {
   const { plan } = await readConnection(flags);
   const connection = await connectionOf(plan)();
@@ -110,7 +109,7 @@ async function single(
     action,
     connection,
     makePlan: (view, disk) => makePlan(view, disk, envFlags),
-    withoutTerminal: 'wants --yes',
-    ...more,
+    withoutTerminal: 'needs-yes',
+    ...overrides,
   });
 }

@@ -1,10 +1,17 @@
-import { liveFeed, replayFeed } from '../../loop/feed.ts';
+import { liveFeed, type OpenFeed, replayFeed } from '../../loop/feed.ts';
 import { createSession, type Session } from '../../loop/session.ts';
-import type { RulesOption } from '../../model/basics/rules-option.ts';
-import { type ColorChoice, type GlyphChoice, usualInterval, usualWindow } from '../../model/basics/screen-options.ts';
-import { createMonitor } from '../../model/monitor.ts';
+import {
+  type ColorChoice,
+  type GlyphChoice,
+  type RulesOption,
+  usualInterval,
+  usualWindow,
+} from '../../model/basics/screen-options.ts';
+import { createMonitor, type Monitor } from '../../model/monitor.ts';
 import { judge } from '../../model/summary/verdict.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { SavedView } from '../../model/view/view-options.ts';
+import type { Format } from '../../report/format.ts';
 import type { FormatId } from '../../report/format-id.ts';
 import { formats } from '../../report/formats.ts';
 import { endsWithin } from '../../system/deadline.ts';
@@ -12,18 +19,16 @@ import { UsageError } from '../../text/errors.ts';
 import type { Host } from '../../ui/host.ts';
 import { stateOfView } from '../../ui/saved-view.ts';
 import { type TerminalUse, terminalUse } from '../../ui/terminal.ts';
-import { autoDiagnose } from '../options/auto-diagnose.ts';
 import { fileForSettings } from '../options/config-file.ts';
 import type { ConnectionFlags } from '../options/connection-flags.ts';
-import { connectionOf, readConnection } from '../options/read-connection.ts';
-import { printError } from '../process/standard-output.ts';
-import { runBatch } from './batch.ts';
+import type { ConnectionPlan } from '../options/connection-plan.ts';
+import { autoDiagnose, connectionOf, readConnection } from '../options/read-connection.ts';
+import { print, printError } from '../process/standard-output.ts';
 import { quickLook } from './quick-look.ts';
 import type { RecordingSwitch } from './recording-switch.ts';
 import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
 import { createSeek } from './seek.ts';
-import { createDisksJudged, soon } from './single-line.ts';
 
 export type TopFlags = ConnectionFlags & {
   readonly interval?: number | undefined;
@@ -42,22 +47,21 @@ export type TopFlags = ConnectionFlags & {
   readonly allowActions?: boolean | undefined;
 };
 
-/** The live monitor on a screen, or blocks of text where there is none. */
 export async function top(flags: TopFlags): Promise<number> {
-  if (flags.report === undefined) return watch(flags);
+  if (flags.report === undefined) return runMonitor(flags);
   const report = (await import('./report-file.ts')).openReportFile(flags.report, flags.at);
-  const exitCode = await watch(flags, report).catch((error: unknown) => {
+  const exitCode = await runMonitor(flags, report).catch((error: unknown) => {
     report.close();
     throw error;
   });
   return report.close() ? exitCode : 3;
 }
 
-async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
+async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number> {
   const { replay } = flags;
   const { plan, thresholds, config } = await readConnection(flags);
-  const view = withFlags(config?.view ?? {}, flags);
-  const use = terminalUse({
+  const view = applyFlags(config?.view ?? {}, flags);
+  const terminal = terminalUse({
     env: process.env,
     stdoutIsTerminal: process.stdout.isTTY === true,
     stdinIsTerminal: process.stdin.isTTY === true,
@@ -65,15 +69,15 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
     glyphs: view.glyphs,
   });
   const { quick = false } = flags;
-  if (quick) checkQuick(flags);
-  const onScreen = use.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
-  // What is printed for programs does not depend on how a person likes the screen.
+  if (quick) validateQuickFlags(flags);
+  const onScreen = terminal.mode === 'screen' && flags.batch !== true && flags.output === undefined && !quick;
+  // The saved screen preferences do not affect batch output.
   const { interval = usualInterval, window: windowSeconds = usualWindow } = onScreen ? view : flags;
   const { distribution, reach } = plan;
   const monitorOptions = { windowSeconds, thresholds, rules: flags.rules, distribution, reach };
   const monitor = createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
-  // What happens to the files of a recording or a report is printed when the screen is closed.
+  // Messages about recording and report files are buffered until the screen closes.
   const messages: string[] = [];
   const onMessage = (message: string) => {
     if (onScreen) messages.push(message);
@@ -84,44 +88,36 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
     return recording;
   };
   if (flags.record !== undefined) await loadRecording();
-  // Without a screen a replay is read as fast as it goes.
+  // Batch mode replays as fast as possible.
   const speed = onScreen ? flags.speed : Number.POSITIVE_INFINITY;
-  const format = formats[flags.output ?? (quick ? 'line' : 'table')];
-  const count = flags.count ?? (quick || !(process.stdout.isTTY || flags.batch) ? 1 : undefined);
-  // Who asks for a single line waits for it, so its samples follow each other soon.
-  const isAwaited =
-    format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
-  // A status bar runs the single line every few seconds, and has no room for the results.
-  const enrich = isAwaited ? undefined : autoDiagnose();
-  const live = () =>
-    quick
-      ? quickLook(plan)
-      : liveFeed(connectionOf(plan), isAwaited ? soon : interval, { followsPods: count !== 1, enrich });
   const seek = createSeek(monitor, replay === undefined ? undefined : flags.at);
-  const replayed = (file: string) => async () => {
+  const openReplay = (file: string) => async () => {
     if (onScreen) await seek.loadPreview(file, createMonitor(monitorOptions));
     return replayFeed(file, { at: flags.at, speed, onReached: seek.finish })();
   };
   const session = createSession({
     monitor: report?.following(monitor, onMessage) ?? monitor,
-    open: replay === undefined ? live() : replayed(replay),
+    open: replay === undefined ? pickLiveFeed(flags, plan, interval) : openReplay(replay),
     writer: () => recording,
   });
-  try {
-    if (!onScreen) {
-      const exitCode = await runBatch({
-        session,
-        monitor,
-        format,
-        count,
-        from: flags.at,
-        // A status bar that a stream fills is not to stay empty.
-        fromFirstSample: quick || (replay === undefined && format === formats.line && count === undefined),
-        isWhole: isAwaited ? createDisksJudged() : undefined,
-      });
-      // A recording that is not whole is an error for who asked for one.
-      return flags.record !== undefined && recording?.current() === undefined ? 3 : exitCode;
-    }
+
+  async function runInBatchMode(): Promise<number> {
+    const { format, count, isSingleLine } = planBatch(flags);
+    const exitCode = await runBatch({
+      session,
+      monitor,
+      format,
+      count,
+      from: flags.at,
+      // A status bar that reads a stream of lines should not start empty.
+      fromFirstSample: quick || (replay === undefined && format === formats.line && count === undefined),
+      isWhole: isSingleLine ? createDisksJudged() : undefined,
+    });
+    // An incomplete recording is an error if `--record` requested it.
+    return flags.record !== undefined && recording?.current() === undefined ? 3 : exitCode;
+  }
+
+  async function runOnScreen(): Promise<number> {
     const host = createScreenHost({
       session,
       monitor,
@@ -147,13 +143,17 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
       },
     });
     try {
-      await showScreen(host, session, use, flags, view);
+      await showScreen(host, session, terminal, flags, view);
     } finally {
-      const tidied = host.tidiedUp();
-      if (!(await endsWithin(tidied, 1000))) printError('cleaning up on the cluster ...');
-      messages.push(...(await tidied));
+      const cleanup = host.tidiedUp();
+      if (!(await endsWithin(cleanup, 1000))) printError('cleaning up on the cluster ...');
+      messages.push(...(await cleanup));
     }
     return flags.count === undefined ? 0 : judge(monitor.latest).exitCode;
+  }
+
+  try {
+    return await (onScreen ? runOnScreen() : runInBatchMode());
   } finally {
     session.stop();
     recording?.close();
@@ -161,15 +161,29 @@ async function watch(flags: TopFlags, report?: ReportFile): Promise<number> {
   }
 }
 
-/** One look is one line; `check` has a report of it. */
-function checkQuick({ output = 'line', count = 1 }: TopFlags): void {
+function planBatch({ quick, replay, ...flags }: TopFlags) {
+  const format = formats[flags.output ?? (quick ? 'line' : 'table')];
+  const count = flags.count ?? (quick || !(process.stdout.isTTY || flags.batch) ? 1 : undefined);
+  const isSingleLine =
+    format === formats.line && count === 1 && flags.interval === undefined && !quick && replay === undefined;
+  return { format, count, isSingleLine };
+}
+
+function pickLiveFeed(flags: TopFlags, plan: ConnectionPlan, interval: number): OpenFeed {
+  if (flags.quick) return quickLook(plan);
+  const { count, isSingleLine } = planBatch(flags);
+  // A status bar requests the single line every few seconds, and has no space for diagnostic results.
+  const enrich = isSingleLine ? undefined : autoDiagnose();
+  return liveFeed(connectionOf(plan), isSingleLine ? soon : interval, { followsPods: count !== 1, enrich });
+}
+
+function validateQuickFlags({ output = 'line', count = 1 }: TopFlags): void {
   if (output !== 'line')
     throw new UsageError(`--output ${output}`, '--quick prints one line', 'use etcdoc check --quick');
   if (count !== 1) throw new UsageError(`--count ${count}`, '--quick prints one line', 'remove one of the two flags');
 }
 
-/** Flags win over the config file. */
-function withFlags(view: SavedView, { interval, window, color, glyphs }: TopFlags): SavedView {
+function applyFlags(view: SavedView, { interval, window, color, glyphs }: TopFlags): SavedView {
   return {
     ...view,
     interval: interval ?? view.interval,
@@ -179,11 +193,11 @@ function withFlags(view: SavedView, { interval, window, color, glyphs }: TopFlag
   };
 }
 
-/** Takes the first sample while the screen is loaded; resolves when the screen is closed, rejects when the configuration cannot work. */
+/** Starts sampling while the screen loads. Resolves when the screen closes, and rejects on a configuration error. */
 async function showScreen(
   host: Host,
   session: Session,
-  use: TerminalUse,
+  terminal: TerminalUse,
   flags: TopFlags,
   view: SavedView,
 ): Promise<void> {
@@ -201,15 +215,80 @@ async function showScreen(
     closing.abort();
   });
   const { runScreen } = await import('../../ui/run.tsx');
-  // Nothing has been drawn yet that the error would end.
+  // Fail before anything is drawn.
   throwFatal();
   await runScreen(host, {
-    look: use.look,
-    keys: use.keys,
-    queriesBackground: use.queriesBackground,
+    look: terminal.look,
+    keys: terminal.keys,
+    queriesBackground: terminal.queriesBackground,
     alternateScreen: flags.altScreen,
     signal: closing.signal,
     state: stateOfView(view),
   });
   throwFatal();
 }
+
+type BatchOptions = {
+  readonly session: Session;
+  readonly monitor: Monitor;
+  readonly format: Format;
+  /** Blocks to print; undefined prints until the source ends. */
+  readonly count: number | undefined;
+  /** Samples before this time (ms since the epoch) are processed but not printed. */
+  readonly from?: number | undefined;
+  /** Whether to print the first sample, which has no rates. */
+  readonly fromFirstSample: boolean;
+  /** Whether a view has enough data to print. By default, every view does. */
+  readonly isWhole?: ((view: ClusterView) => boolean) | undefined;
+};
+
+/** Prints a block per sample; returns the exit code. */
+export async function runBatch(options: BatchOptions): Promise<number> {
+  const { session, monitor, format, count, from = 0, isWhole = () => true } = options;
+  const first = options.fromFirstSample ? 0 : 1;
+  let blocks = 0;
+  let lastProblem: string | undefined;
+  let newest = -1;
+  let hasReader = true;
+  const printBlock = async () => {
+    const view = monitor.latest;
+    if (view === undefined || blocks === count) return;
+    blocks += 1;
+    hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
+    if (!hasReader || blocks === count) session.stop();
+  };
+  session.subscribe(async () => {
+    const problem = session.problem();
+    if (problem !== undefined && problem !== lastProblem) printError(problem);
+    lastProblem = problem;
+    if (monitor.newest === newest) return;
+    newest = monitor.newest;
+    const view = monitor.latest;
+    if (view !== undefined && newest >= first && view.at >= from && isWhole(view)) await printBlock();
+  });
+  await session.run();
+  if (blocks === 0) await printBlock();
+  // A closed pipe is not an error.
+  return hasReader ? judge(monitor.latest).exitCode : 0;
+}
+
+/** The interval for a single status line. It is short because the user is waiting. */
+export const soon = 0.5;
+
+/**
+ * Returns a test for whether a view has enough disk data for the status line. A slow disk shows only after two slow
+ * writes, which can take over half a second each, so the line waits up to the default interval.
+ */
+export function createDisksJudged(): (view: ClusterView) => boolean {
+  let firstAt: number | undefined;
+  return ({ at, members }) => {
+    // The first view tested is the second sample. The half interval below allows for jitter.
+    firstAt ??= at - soon * 1000;
+    return at - firstAt >= (usualInterval - soon / 2) * 1000 || !members.some(needsMoreWrites);
+  };
+}
+
+/** True if there were no writes yet, or too few slow ones for a verdict. */
+const needsMoreWrites = ({ readings: { walFsyncP99: disk } }: MemberView): boolean =>
+  disk.level === 'unknown' &&
+  (disk.value !== undefined || disk.unknown?.reason === 'no-observations' || disk.unknown?.reason === 'collecting');

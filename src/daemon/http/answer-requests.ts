@@ -1,89 +1,92 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Limits } from './limits.ts';
+import { readDaemonToken } from '../../system/named-file.ts';
+import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
+import { asUsage } from '../../text/errors.ts';
 import { type Answer, contentTypes, type HttpPage, type PageData, serverName } from './page.ts';
-import { holdsToken, type Token } from './token.ts';
-import type { Refusal, TrafficCount } from './traffic.ts';
+import type { Limits, Refusal, TrafficCount } from './traffic.ts';
 
-type AnswerOptions = {
+type HandlerOptions = {
   readonly data: PageData;
   readonly token: Token | undefined;
   readonly limits: Limits;
   readonly traffic: TrafficCount;
 };
 
-type Refused = Answer & { readonly reason: Refusal };
+type Rejection = Answer & { readonly reason: Refusal };
 
-/** Answers requests with the pages of `data`. No answer repeats anything of the request. */
-export function answerRequests({ data, token, limits, traffic }: AnswerOptions) {
-  const table = new Map(data.pages.map((page) => [page.path, page]));
+/** Responses never echo any part of the request. */
+export function answerRequests({ data, token, limits, traffic }: HandlerOptions) {
+  const pagesByPath = new Map(data.pages.map((page) => [page.path, page]));
   const pending = limitPendingAnswers(limits, () => traffic.refuse('slow'));
 
-  /** The page of exactly this path: the path is not decoded or normalized. */
-  function pageOf(url = ''): HttpPage | undefined {
+  /** Matches the exact path, without decoding or normalizing it. */
+  function findPage(url = ''): HttpPage | undefined {
     const query = url.indexOf('?');
-    return table.get(query < 0 ? url : url.slice(0, query));
+    return pagesByPath.get(query < 0 ? url : url.slice(0, query));
   }
 
-  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const page = pageOf(request.url);
-    const refused = refusalOf(request, page);
-    if (!pending.begin(request, response, page?.large === true && !refused)) {
+  async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const page = findPage(request.url);
+    const rejection = validateRequest(request, page);
+    if (!pending.begin(request, response, page?.large === true && !rejection)) {
       traffic.refuse('in-flight');
       request.socket.destroy();
       return;
     }
-    if (!page || refused) {
-      const given = refused ?? unknownPage;
-      traffic.refuse(given.reason);
-      send(request, response, given);
+    if (!page || rejection) {
+      const reply = rejection ?? unknownPage;
+      traffic.refuse(reply.reason);
+      send(request, response, reply);
       return;
     }
-    const given = await answerOf(page, request.headers.accept);
+    const reply = await renderPage(page, request.headers.accept);
     if (request.socket.destroyed) return;
-    traffic.answer(page.path, given.status);
-    send(request, response, given);
+    traffic.answer(page.path, reply.status);
+    send(request, response, reply);
   }
 
-  async function answerOf(page: HttpPage, accept: string | undefined): Promise<Answer> {
+  async function renderPage(page: HttpPage, accept: string | undefined): Promise<Answer> {
     try {
       return await page.answer(data, accept);
     } catch {
-      // The error may hold foreign text or secrets: the answer says nothing of it.
+      // The error could contain untrusted text or secrets, so the response omits it.
       traffic.refuse('failed');
       return { status: 500, type: contentTypes.plain, body: 'internal error\n' };
     }
   }
 
-  function refusalOf(request: IncomingMessage, page: HttpPage | undefined): Refused | undefined {
+  function validateRequest(request: IncomingMessage, page: HttpPage | undefined): Rejection | undefined {
     const { method, headers, url = '', httpVersion, httpVersionMajor } = request;
-    if (hasBody(request)) return refusal('body', 413, 'request bodies are not accepted\n', { Connection: 'close' });
+    if (hasBody(request)) return reject('body', 413, 'request bodies are not accepted\n', { Connection: 'close' });
     if (method !== 'GET' && method !== 'HEAD')
-      return refusal('method', 405, 'only GET and HEAD are allowed\n', { Allow: 'GET, HEAD' });
-    // A full URL as proxies get it, HTTP/0.9, or HTTP/1.1 without its mandatory Host.
-    const odd = !url.startsWith('/') || httpVersionMajor < 1 || (headers.host === undefined && httpVersion === '1.1');
-    if (odd) return refusal('malformed', 400, 'bad request\n', { Connection: 'close' });
+      return reject('method', 405, 'only GET and HEAD are allowed\n', { Allow: 'GET, HEAD' });
+    // A proxy-style absolute URL, HTTP/0.9, or HTTP/1.1 without the mandatory Host header.
+    const isMalformed =
+      !url.startsWith('/') || httpVersionMajor < 1 || (headers.host === undefined && httpVersion === '1.1');
+    if (isMalformed) return reject('malformed', 400, 'bad request\n', { Connection: 'close' });
     if (!page) return unknownPage;
     if (token && !page.open && !holdsToken(headers.authorization, token))
-      return refusal('unauthorized', 401, 'a bearer token is required\n', { 'WWW-Authenticate': 'Bearer' });
+      return reject('unauthorized', 401, 'a bearer token is required\n', { 'WWW-Authenticate': 'Bearer' });
     if (page.large && pending.full())
-      return refusal('in-flight', 503, 'too many concurrent requests\n', { 'Retry-After': '1' });
+      return reject('in-flight', 503, 'too many concurrent requests\n', { 'Retry-After': '1' });
     return undefined;
   }
 
   return (request: IncomingMessage, response: ServerResponse): void => {
-    // Without a listener an error of one client would end the daemon.
+    // Without a listener, one client's error would crash the daemon.
     response.on('error', () => {});
-    answer(request, response).catch(() => {
+    handleRequest(request, response).catch(() => {
       traffic.refuse('failed');
       request.socket.destroy();
     });
   };
 }
 
-const unknownPage = refusal('unknown-page', 404, 'not found\n');
+const unknownPage = reject('unknown-page', 404, 'not found\n');
 
-function refusal(reason: Refusal, status: number, body: string, headers?: Record<string, string>): Refused {
+function reject(reason: Refusal, status: number, body: string, headers?: Record<string, string>): Rejection {
   return { reason, status, type: contentTypes.plain, body, headers };
 }
 
@@ -107,17 +110,17 @@ function send(request: IncomingMessage, response: ServerResponse, { status, type
   response.end(request.method === 'HEAD' ? undefined : bytes);
 }
 
-/** Limits the answers that clients have not taken yet: a client may read slowly, or send many requests without waiting. `onSlow` is called when one takes too long. */
+/** Limits unread responses, because clients can read slowly or pipeline requests. Calls `onSlow` on a timeout. */
 export function limitPendingAnswers(limits: Limits, onSlow: () => void) {
   const perConnection = new WeakMap<Socket, Set<() => void>>();
-  let large = 0;
+  let largeCount = 0;
 
-  function pendingOf(socket: Socket): Set<() => void> {
-    const known = perConnection.get(socket);
-    if (known) return known;
+  function getPending(socket: Socket): Set<() => void> {
+    const existing = perConnection.get(socket);
+    if (existing) return existing;
     const pending = new Set<() => void>();
     perConnection.set(socket, pending);
-    // An answer that waits behind another one gets no 'close' when its connection ends.
+    // A response that is queued behind another gets no 'close' event when its connection ends.
     socket.once('close', () => {
       for (const release of pending) release();
     });
@@ -125,13 +128,13 @@ export function limitPendingAnswers(limits: Limits, onSlow: () => void) {
   }
 
   return {
-    /** Whether as many answers of large pages are under way as may be. */
-    full: () => large >= limits.inFlight,
-    /** Counts a new answer; false when its connection has too many already. */
+    /** Whether the limit on in-flight responses for large pages is reached. */
+    full: () => largeCount >= limits.inFlight,
+    /** Tracks a new response. Returns false if its connection already has too many. */
     begin: ({ socket }: IncomingMessage, response: ServerResponse, isLarge: boolean): boolean => {
-      const pending = pendingOf(socket);
+      const pending = getPending(socket);
       if (pending.size >= limits.unansweredPerConnection) return false;
-      if (isLarge) large += 1;
+      if (isLarge) largeCount += 1;
       const timer = setTimeout(() => {
         onSlow();
         socket.destroy();
@@ -139,11 +142,30 @@ export function limitPendingAnswers(limits: Limits, onSlow: () => void) {
       const release = () => {
         if (!pending.delete(release)) return;
         clearTimeout(timer);
-        if (isLarge) large -= 1;
+        if (isLarge) largeCount -= 1;
       };
       pending.add(release);
       response.once('close', release);
       return true;
     },
   };
+}
+
+/** Only the hash of the bearer token stays in memory. */
+export type Token = WatchedFiles<Buffer>;
+
+/** Throws a UsageError if the file is empty, because an empty token must not grant access. */
+export function openToken(path: string, from?: string): Token {
+  const load = (isFirst: boolean) => hashToken(readDaemonToken({ path, from: isFirst ? from : undefined }));
+  return asUsage(() => watchFiles([path], load));
+}
+
+/** Compares in constant time. */
+export function holdsToken(header: string | undefined, token: Token): boolean {
+  const [, presented] = /^Bearer +(\S+) *$/i.exec(header ?? '') ?? [];
+  return timingSafeEqual(hashToken(presented ?? ''), token.current());
+}
+
+function hashToken(token: string): Buffer {
+  return createHash('sha256').update(token).digest();
 }

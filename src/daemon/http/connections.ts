@@ -8,15 +8,14 @@ import type { Transport } from './transport.ts';
 type OpenConnection = {
   readonly key: string;
   readonly address: string;
-  /** As it was accepted. */
+  /** The raw TCP socket. */
   readonly socket: Socket;
-  /** On which HTTP is spoken, with TLS another one; undefined until the handshake is over. */
+  /** The socket that carries HTTP. With TLS, it is a different socket and is set after the handshake. */
   http?: Socket;
-  /** Answers under way. */
   underWay: number;
-  /** What had been read when the last answer was over, until more comes; undefined before the first one. */
+  /** `bytesRead` when the last response ended. Undefined before the first response and once more data arrives. */
   bytesAnswered?: number | undefined;
-  /** Since when it waits for a request, or for the rest of its headers. */
+  /** When the wait for a request, or for the rest of its headers, began. */
   since: number;
 };
 
@@ -28,100 +27,101 @@ type ConnectionsOptions = {
 };
 
 /**
- * Hands the connections of a transport to an HTTP server, and limits them, in all and per address. At the limit the connection that has been idle
- * for longest is closed for the new one, which may be a probe; the new one is refused only while all others wait for an answer. Connections that
- * wait too long for a request are closed too: the limits of time that HTTP servers have themselves hold only where they listen.
+ * Passes the transport's connections to the HTTP server, and limits them in total and per address. At the limit, the
+ * longest-idle connection is evicted, because the new one could be a probe. If none is idle, the new one is rejected.
+ * Timeouts are enforced here too, because an HTTP server applies its own only when it listens.
  */
 export function boundConnections({ transport, http, limits, traffic }: ConnectionsOptions) {
-  /** By the client's address and port; the one that has been idle for longest comes first. */
+  /** Keyed by client address and port, with the longest-idle connection first. */
   const open = new Map<string, OpenConnection>();
   let closing = false;
 
-  const makeRoom = (address: string): boolean => {
-    const all = [...open.values()];
-    const same = all.filter((held) => held.address === address);
-    const full = same.length >= limits.connectionsPerAddress ? same : all.length >= limits.connections ? all : [];
+  const tryAdmit = (address: string): boolean => {
+    const conns = [...open.values()];
+    const sameIp = conns.filter((conn) => conn.address === address);
+    const full =
+      sameIp.length >= limits.connectionsPerAddress ? sameIp : conns.length >= limits.connections ? conns : [];
     if (full.length === 0) return true;
     traffic.refuse('connections');
     const idle = full.find(({ underWay }) => underWay === 0);
-    if (idle) end(idle);
+    if (idle) destroy(idle);
     return idle !== undefined;
   };
-  const end = (held: OpenConnection) => {
-    open.delete(held.key);
-    held.socket.destroy();
+  const destroy = (conn: OpenConnection) => {
+    open.delete(conn.key);
+    conn.socket.destroy();
   };
-  const endLate = () => {
+  const closeTimedOut = () => {
     const now = performance.now();
-    for (const held of open.values()) {
-      // The TLS server ends late handshakes, and `limitPendingAnswers` late readers.
-      if (!held.http || held.underWay > 0) continue;
-      if (awaitsNext(held)) {
-        if (now - held.since >= limits.keepAliveMs) end(held);
+    for (const conn of open.values()) {
+      // The TLS server times out handshakes, and `limitPendingResponses` times out slow readers.
+      if (!conn.http || conn.underWay > 0) continue;
+      if (isIdle(conn)) {
+        if (now - conn.since >= limits.keepAliveMs) destroy(conn);
         continue;
       }
-      if (held.bytesAnswered !== undefined) {
-        held.bytesAnswered = undefined;
-        held.since = now;
+      if (conn.bytesAnswered !== undefined) {
+        conn.bytesAnswered = undefined;
+        conn.since = now;
       }
-      if (now - held.since < limits.headersMs) continue;
-      held.since = now;
+      if (now - conn.since < limits.headersMs) continue;
+      conn.since = now;
       traffic.refuse('slow');
-      refuseSocket(held.http, '408 Request Timeout');
+      refuseSocket(conn.http, '408 Request Timeout');
     }
   };
 
-  // Before the transport's own listener, so that a refused connection costs nothing more.
+  // Runs before the transport's listener, so that a rejected connection costs nothing more.
   transport.server.prependListener('connection', (socket: Socket) => {
-    // A refused socket may fail too.
+    // A rejected socket can still emit errors.
     socket.on('error', () => {});
     const address = socket.remoteAddress ?? '';
-    if (!makeRoom(address)) {
+    if (!tryAdmit(address)) {
       socket.destroy();
       return;
     }
-    const key = keyOf(socket);
-    const held: OpenConnection = { key, address, socket, underWay: 0, since: 0 };
-    open.set(key, held);
+    const key = getSocketKey(socket);
+    const conn: OpenConnection = { key, address, socket, underWay: 0, since: 0 };
+    open.set(key, conn);
     traffic.openConnections = open.size;
     socket.once('close', () => {
-      if (open.get(key) === held) open.delete(key);
+      if (open.get(key) === conn) open.delete(key);
       traffic.openConnections = open.size;
     });
   });
   transport.onReady((socket) => {
-    const held = open.get(keyOf(socket));
-    if (!held) {
+    const conn = open.get(getSocketKey(socket));
+    if (!conn) {
       socket.destroy();
       return;
     }
-    held.http = socket;
-    held.since = performance.now();
+    conn.http = socket;
+    conn.since = performance.now();
     http.emit('connection', socket);
   });
   http.prependListener('request', ({ socket }: IncomingMessage, response: ServerResponse) => {
-    const held = open.get(keyOf(socket));
-    if (!held) return;
-    held.underWay += 1;
+    const conn = open.get(getSocketKey(socket));
+    if (!conn) return;
+    conn.underWay += 1;
     response.once('close', () => {
-      held.underWay -= 1;
-      held.bytesAnswered = socket.bytesRead;
-      held.since = performance.now();
-      if (open.get(held.key) !== held) return;
-      open.delete(held.key);
-      open.set(held.key, held);
-      if (closing && awaitsNext(held)) end(held);
+      conn.underWay -= 1;
+      conn.bytesAnswered = socket.bytesRead;
+      conn.since = performance.now();
+      if (open.get(conn.key) !== conn) return;
+      open.delete(conn.key);
+      open.set(conn.key, conn);
+      if (closing && isIdle(conn)) destroy(conn);
     });
   });
   transport.server.once('listening', () => {
-    transport.server.once('close', repeatEvery(Math.min(1000, limits.headersMs), endLate));
+    transport.server.once('close', repeatEvery(Math.min(1000, limits.headersMs), closeTimedOut));
   });
   return {
-    /** Takes no more, and ends idle connections now, others when they have their answer, all after `deadlineMs`. */
+    /** Stops accepting. Closes idle connections now, busy ones after their response, and all after `deadlineMs`. */
     close: async (deadlineMs: number): Promise<void> => {
       closing = true;
       const closed = new Promise<void>((resolve) => transport.server.close(() => resolve()));
-      for (const held of [...open.values()].filter(awaitsNext)) end(held);
+      for (const conn of [...open.values()].filter(isIdle)) destroy(conn);
       const deadline = setTimeout(() => {
         for (const { socket } of open.values()) socket.destroy();
       }, deadlineMs);
@@ -131,13 +131,12 @@ export function boundConnections({ transport, http, limits, traffic }: Connectio
   };
 }
 
-/** Whether it has had its answers, and nothing has come since. */
-const awaitsNext = ({ http, underWay, bytesAnswered }: OpenConnection): boolean =>
+/** Whether all responses are complete and no data has arrived since. */
+const isIdle = ({ http, underWay, bytesAnswered }: OpenConnection): boolean =>
   underWay === 0 && bytesAnswered !== undefined && http?.bytesRead === bytesAnswered;
 
-const keyOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+const getSocketKey = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
 
-/** Answers with a status line, and closes the connection. */
 export function refuseSocket(socket: Socket, status: string): void {
   // The HTTP server no longer handles the errors of this socket.
   socket.on('error', () => {});

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { repeatEvery } from '../../system/repeat.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
+import type { ListenAddress } from '../state/settings.ts';
 import { answerRequests } from './answer-requests.ts';
 import { boundConnections, refuseSocket } from './connections.ts';
 import { type Limits, listenerLimits } from './limits.ts';
@@ -15,20 +16,20 @@ import { countTraffic, type TrafficCount } from './traffic.ts';
 import { listening, transportOf } from './transport.ts';
 
 export type ListenerOptions = {
-  readonly listen: { readonly host: string; readonly port: number };
+  readonly listen: ListenAddress;
   readonly version: string;
   readonly tls?: ListenerTlsFiles | undefined;
-  /** Path of a file with a bearer token: every page needs it then, except those for probes. */
+  /** If set, every page except the probes requires the bearer token in this file. */
   readonly tokenFile?: string | undefined;
   readonly tokenFrom?: string | undefined;
-  /** Whether /metrics is served; true unless said. */
+  /** Whether to serve /metrics. Defaults to true. */
   readonly metrics?: boolean | undefined;
   readonly limits?: Partial<Limits> | undefined;
 };
 
 export type Listener = Awaited<ReturnType<typeof openListener>>;
 
-const refreshMs = 5000;
+const refreshIntervalMs = 5000;
 
 /** Serves the pages. Rejects with a UsageError when the address or a file cannot be used. */
 export async function openListener(
@@ -48,13 +49,13 @@ export async function openListener(
     exposition: metrics.text,
     memberPage,
   };
-  const http = httpServer(limits);
-  const answer = answerRequests({ data, token, limits, traffic });
-  http.on('request', answer);
-  // `Expect: 100-continue` asks before a body is sent: it is refused without the body.
-  http.on('checkContinue', answer);
-  http.on('checkExpectation', answer);
-  refuseOddRequests(http, traffic);
+  const http = createHttpServer(limits);
+  const handleRequest = answerRequests({ data, token, limits, traffic });
+  http.on('request', handleRequest);
+  // Reject `Expect: 100-continue` before the client sends its body.
+  http.on('checkContinue', handleRequest);
+  http.on('checkExpectation', handleRequest);
+  rejectInvalidRequests(http, traffic);
   const transport = transportOf(tls, limits);
   transport.server.on('tlsClientError', (_error, socket: TLSSocket) => {
     traffic.refuse('tls');
@@ -67,20 +68,20 @@ export async function openListener(
     if (tls?.refresh()) transport.renewTls();
     token?.refresh();
   }
-  const stopRefreshing = repeatEvery(refreshMs, refresh);
+  const stopRefreshing = repeatEvery(refreshIntervalMs, refresh);
   return {
-    /** With port 0 in the options the port is the one that the system chose. */
+    /** The bound address, which has the actual port if port 0 was requested. */
     address,
     traffic,
-    /** Reads changed TLS and token files now; it also happens every few seconds. */
+    /** Reloads changed TLS and token files. This also runs every few seconds. */
     refresh,
-    /** Why changed TLS or token files are not in use, one sentence each. */
+    /** Explains why changed TLS or token files could not be loaded. */
     problems: () =>
       [tls, token].flatMap((files) => {
         const problem = files?.problem();
         return problem === undefined ? [] : [`${problem}; the previous one stays in use`];
       }),
-    /** Takes no more requests, gives answers under way `deadlineMs` to end, then closes every connection. */
+    /** Stops accepting, gives in-flight responses `deadlineMs` to finish, then closes every connection. */
     close: async (deadlineMs = 1000) => {
       stopRefreshing();
       metrics.close();
@@ -89,26 +90,26 @@ export async function openListener(
   };
 }
 
-function httpServer(limits: Limits): HttpServer {
+function createHttpServer(limits: Limits): HttpServer {
   const http = createServer({
     maxHeaderSize: limits.headerBytes,
-    // What clients are told; `boundConnections` keeps to it.
+    // Only advertised to clients. `limitConnections` enforces it.
     keepAliveTimeout: limits.keepAliveMs,
-    // `answerRequests` refuses requests without it, so that they are counted.
+    // The request handler rejects a missing Host header itself, so that it is counted.
     requireHostHeader: false,
   });
   http.maxRequestsPerSocket = limits.requestsPerConnection;
   return http;
 }
 
-/** Refuses CONNECT, and data that is no HTTP. */
-function refuseOddRequests(http: HttpServer, traffic: TrafficCount): void {
+/** Rejects CONNECT and data that is not HTTP. */
+function rejectInvalidRequests(http: HttpServer, traffic: TrafficCount): void {
   http.on('connect', (_request, socket: Socket) => {
     traffic.refuse('method');
     refuseSocket(socket, '405 Method Not Allowed\r\nAllow: GET, HEAD');
   });
   http.on('clientError', ({ code }: NodeJS.ErrnoException, socket: Socket) => {
-    // Where an answer has ended the connection, half a request is no error: that answer refused it.
+    // If a response already ended the connection, the partial request was already counted as rejected.
     if (!socket.writableEnded) traffic.refuse('malformed');
     refuseSocket(socket, code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request');
   });

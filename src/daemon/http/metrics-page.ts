@@ -1,30 +1,31 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import type { CheckId } from '../../model/basics/check-id.ts';
+import { checksWith } from '../../model/checks/own-limits.ts';
+import { errorKinds } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import { metricOfCheck } from '../../report/metric-of-check.ts';
 import { writeExposition } from '../../report/metrics/exposition.ts';
-import type { Family } from '../../report/metrics/exposition-family.ts';
+import { counter, type Family, gaugeFamily, moment, one, states } from '../../report/metrics/exposition-family.ts';
 import type { ExpositionFormat } from '../../report/metrics/exposition-format.ts';
-import { viewFamilies } from '../../report/metrics/exposition-view.ts';
-import { type DaemonState, silentTooLong } from '../state/daemon-state.ts';
-import { daemonFamilies } from './daemon-metrics.ts';
-import { watchProcess } from './process-metrics.ts';
+import { subjectLabels, viewFamilies } from '../../report/metrics/exposition-view.ts';
+import { repeatEvery } from '../../system/repeat.ts';
+import { countedAs, type DaemonState, silentTooLong, statusOf } from '../state/daemon-state.ts';
 import type { Traffic } from './traffic.ts';
 
-/** Text older than this is made anew even when no sample came: it must show that the loop hangs. */
-const freshMs = 1000;
+/** The cache expires even without a new sample, so that the page can show a stalled loop. */
+const cacheTtlMs = 1000;
 
-type Made = { readonly at: number; readonly of: ClusterView | undefined; readonly text: Promise<Buffer> };
+type CachedPage = { readonly at: number; readonly view: ClusterView | undefined; readonly text: Promise<Buffer> };
 
-/** The text of /metrics: made once per sample, and at most once a second between samples, however often it is asked for. */
-export function metricsPage(
-  daemonState: DaemonState,
-  { version, traffic }: { readonly version: string; readonly traffic: Traffic },
-) {
-  const ownProcess = watchProcess();
-  const made = new Map<ExpositionFormat, Made>();
+/** Renders /metrics at most once per sample, and at most once a second between samples. */
+export function metricsPage(daemonState: DaemonState, { version, traffic }: Omit<RuntimeInfo, 'process'>) {
+  const processMetrics = watchProcess();
+  const cache = new Map<ExpositionFormat, CachedPage>();
 
-  function families(): Family[] {
+  function collectFamilies(): Family[] {
     const { view } = daemonState;
     return [
-      ...daemonFamilies(daemonState, { version, traffic, process: ownProcess.families() }),
+      ...daemonFamilies(daemonState, { version, traffic, process: processMetrics.families() }),
       ...(view ? viewFamilies(view, { silent: silentTooLong(daemonState) }) : []),
     ];
   }
@@ -32,13 +33,204 @@ export function metricsPage(
   return {
     text: (format: ExpositionFormat): Promise<Buffer> => {
       const now = performance.now();
-      const of = daemonState.view;
-      const last = made.get(format);
-      if (last && now - last.at < freshMs && last.of === of) return last.text;
-      const text = writeExposition(families(), format).then((content) => Buffer.from(content));
-      made.set(format, { at: now, of, text });
+      const { view } = daemonState;
+      const cached = cache.get(format);
+      if (cached && now - cached.at < cacheTtlMs && cached.view === view) return cached.text;
+      const text = writeExposition(collectFamilies(), format).then((content) => Buffer.from(content));
+      cache.set(format, { at: now, view, text });
       return text;
     },
-    close: ownProcess.close,
+    close: processMetrics.close,
   };
+}
+
+/** A timer measures the lag, because the frequent wakeups of `monitorEventLoopDelay` cost more than polling. */
+const lagIntervalMs = 1000;
+const maxLagSamples = 120;
+
+/**
+ * Uses the names of prom-client's default metrics, but not their implementation, whose counters start at creation,
+ * whose start time is rounded, and whose event loop lag is reset by every scrape.
+ */
+export function watchProcess() {
+  const startedAtSeconds = Date.now() / 1000 - process.uptime();
+  const maxFds = readFdLimit();
+  const lags: number[] = [];
+  const close = repeatEvery(lagIntervalMs, (delayMs) => {
+    if (lags.push(delayMs / 1000) > maxLagSamples) lags.shift();
+  });
+  return {
+    families: (): readonly Family[] => {
+      const { user, system } = process.cpuUsage();
+      const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
+      const sorted = lags.toSorted((a, b) => a - b);
+      const getLag = (quantile: number) => sorted[Math.ceil(quantile * sorted.length) - 1] ?? 0;
+      return [
+        counter('process_cpu_seconds_total', 'CPU time used by this process.', [[{}, (user + system) / 1e6]]),
+        one('process_resident_memory_bytes', 'Resident memory of this process.', rss),
+        one('process_start_time_seconds', 'Start time of this process, in Unix seconds.', startedAtSeconds),
+        one('process_open_fds', 'Open file descriptors of this process.', countOpenFds()),
+        one('process_max_fds', 'Limit of open file descriptors.', maxFds),
+        one('nodejs_heap_size_used_bytes', 'Heap in use.', heapUsed),
+        one('nodejs_heap_size_total_bytes', 'Heap reserved.', heapTotal),
+        one('nodejs_external_memory_bytes', 'Memory held outside the heap.', external),
+        one('nodejs_eventloop_lag_p99_seconds', 'Timer delay over the last two minutes, p99.', getLag(0.99)),
+        one('nodejs_eventloop_lag_max_seconds', 'Timer delay over the last two minutes, maximum.', getLag(1)),
+      ];
+    },
+    close,
+  };
+}
+
+function countOpenFds(): number | undefined {
+  try {
+    // Exclude the descriptor of the directory being read.
+    return readdirSync('/proc/self/fd').length - 1;
+  } catch {
+    return undefined;
+  }
+}
+
+function readFdLimit(): number | undefined {
+  try {
+    const [, soft] = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8')) ?? [];
+    return soft === undefined ? undefined : Number(soft);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Info alerts are never reported, so they are not counted. */
+const alertSeverities = ['warning', 'critical'] as const;
+
+type RuntimeInfo = { readonly version: string; readonly traffic: Traffic; readonly process: readonly Family[] };
+
+/** The metrics of the daemon itself: its alerts, loop, outputs, listener and process. */
+export function daemonFamilies(daemonState: DaemonState, runtime: RuntimeInfo): readonly Family[] {
+  return [
+    gaugeFamily('etcdoc_build_info', 'Version of the running etcdoc; always 1.', [
+      [{ version: runtime.version, node_version: process.version }, 1],
+    ]),
+    gaugeFamily(
+      'etcdoc_status',
+      'The cluster status that /health reports.',
+      states('status', ['initializing', 'healthy', 'unhealthy', 'unknown', 'stale'], statusOf(daemonState)),
+    ),
+    ...collectAlertMetrics(daemonState),
+    ...collectLoopMetrics(daemonState),
+    ...collectOutputMetrics(daemonState),
+    ...collectHttpMetrics(runtime.traffic),
+    ...runtime.process,
+    ...collectLegacyMetrics(daemonState),
+  ];
+}
+
+function collectAlertMetrics({ firing, totals, view }: DaemonState): readonly Family[] {
+  return [
+    gaugeFamily(
+      'etcdoc_alert_active',
+      'Firing alerts. Resolved alerts have no series.',
+      firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...subjectLabels(alert) }, 1]),
+    ),
+    counter(
+      'etcdoc_alerts_total',
+      'Alerts raised, not counting repeats.',
+      // Every series starts at 0, so that the first alert shows as an increase.
+      listCheckIds(view).flatMap((check) =>
+        alertSeverities.map(
+          (severity) => [{ check, severity }, totals.alerts.get(countedAs(check, severity)) ?? 0] as const,
+        ),
+      ),
+    ),
+  ];
+}
+
+const listCheckIds = (view: DaemonState['view']): readonly CheckId[] => checksWith(view?.bounds).map(({ id }) => id);
+
+function collectLoopMetrics(daemonState: DaemonState): readonly Family[] {
+  const { sample, intervalSeconds, totals } = daemonState;
+  return [
+    one('etcdoc_interval_seconds', 'Time between samples.', intervalSeconds),
+    counter('etcdoc_samples_total', 'Samples taken.', [[{}, totals.samples]]),
+    moment('etcdoc_last_sample_timestamp_seconds', 'When the last sample was taken, successful or not.', sample?.at),
+    one(
+      'etcdoc_silent_seconds',
+      'Time since the last sample, or since startup before the first one.',
+      daemonState.silentSeconds(),
+    ),
+    counter(
+      'etcdoc_scrape_errors_total',
+      'Failed member polls.',
+      errorKinds.map((kind) => [{ kind }, totals.scrapeErrors.get(kind) ?? 0]),
+    ),
+    counter('etcdoc_loop_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
+    counter(
+      'etcdoc_reloads_total',
+      'Configuration reloads, by result.',
+      Object.entries(totals.reloads).map(([result, count]) => [{ result }, count]),
+    ),
+  ];
+}
+
+function collectOutputMetrics({ totals }: DaemonState): readonly Family[] {
+  return [
+    counter('etcdoc_lines_dropped_total', 'Alert lines dropped because stdout was blocked.', [
+      [{}, totals.linesDropped],
+    ]),
+    one(
+      'etcdoc_lines_stuck_seconds',
+      'Time for which stdout has been blocked, because the reader is stuck or the disk is full.',
+      totals.linesStuckSeconds,
+    ),
+    counter(
+      'etcdoc_output_notices_total',
+      'Notifications by output and result: sent, failed after all retries, or dropped from a full queue.',
+      [...totals.outputs].flatMap(([output, counts]) =>
+        Object.entries(counts).map(([result, count]) => [{ output, result }, count] as const),
+      ),
+    ),
+  ];
+}
+
+function collectHttpMetrics({ answered, refused, openConnections }: Traffic): readonly Family[] {
+  return [
+    counter(
+      'etcdoc_http_requests_total',
+      'HTTP requests served, by page and status.',
+      [...answered].map(([key, count]) => {
+        const [page = '', code = ''] = key.split(' ');
+        return [{ page, code }, count];
+      }),
+    ),
+    counter(
+      'etcdoc_http_refused_total',
+      'Rejected requests and connections, by reason.',
+      [...refused].map(([reason, count]) => [{ reason }, count]),
+    ),
+    one('etcdoc_http_connections', 'Open connections to this listener.', openConnections),
+  ];
+}
+
+/** The metrics of the Go etcdoc, which existing dashboards use. */
+function collectLegacyMetrics({ totals, view }: DaemonState): readonly Family[] {
+  const raised = (check: CheckId) => alertSeverities.map((level) => totals.alerts.get(countedAs(check, level)) ?? 0);
+  const byMetric = Map.groupBy(listCheckIds(view), metricOfCheck);
+  const respondedAt = (view?.members ?? []).flatMap(({ ageSeconds }) =>
+    view === undefined || ageSeconds === undefined ? [] : [view.at / 1000 - ageSeconds],
+  );
+  const scrapeErrors = [...totals.scrapeErrors.values()].reduce((sum, count) => sum + count, 0);
+  return [
+    counter('etcd_reliability_scrape_errors_total', 'Failed member polls.', [[{}, scrapeErrors]]),
+    counter('etcd_reliability_eval_errors_total', 'Failed steps of the polling loop.', [[{}, totals.loopErrors]]),
+    counter(
+      'etcd_reliability_alerts_dispatched_total',
+      'Alerts raised, by metric, or by check if it has no single metric.',
+      [...byMetric].map(([metric, checks]) => [{ metric }, checks.flatMap(raised).reduce((sum, n) => sum + n, 0)]),
+    ),
+    one(
+      'etcd_reliability_last_success_timestamp_seconds',
+      'When a member last responded.',
+      respondedAt.length === 0 ? undefined : Math.max(...respondedAt),
+    ),
+  ];
 }

@@ -1,13 +1,13 @@
 import type { ExpositionFormat } from '../../report/metrics/exposition-format.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
 
-/** The `Server` header, by which daemons know each other: on another host something else may listen on the port. */
+/** The `Server` header. It identifies a peer daemon, because another program could be listening on that port. */
 export const serverName = 'etcdoc';
 
 /** Header of `/livez`: the id of the member on the daemon's host. */
 export const memberHeader = 'etcdoc-member';
 
-/** Header of `/livez` while the daemon cannot write its log lines: other daemons must not leave the cluster's alerts to it. */
+/** Set on `/livez` while the daemon cannot write its log, so that its peers take over the cluster alerts. */
 export const silentHeader = 'etcdoc-silent';
 
 export const contentTypes = {
@@ -20,7 +20,6 @@ export type PageData = {
   readonly daemonState: DaemonState;
   readonly version: string;
   readonly pages: readonly HttpPage[];
-  /** The text of /metrics, made at most once a second. */
   readonly exposition: (format: ExpositionFormat) => Promise<Buffer>;
   /** The last raw sample of the local member, as text; undefined while there is none. */
   readonly memberPage: () => string | undefined;
@@ -35,11 +34,10 @@ export type Answer = {
 
 export type HttpPage = {
   readonly path: string;
-  /** One line for the index page and the documentation. */
   readonly about: string;
-  /** Needs no token: the probes of the kubelet send none. */
+  /** Needs no token, because kubelet probes send none. */
   readonly open?: true | undefined;
-  /** Only a limited number of answers of large pages may be under way at once. */
+  /** Counts toward the limit on in-flight responses. */
   readonly large?: true | undefined;
   readonly answer: (data: PageData, accept: string | undefined) => Answer | Promise<Answer>;
 };

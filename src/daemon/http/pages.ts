@@ -6,19 +6,18 @@ import { firingText } from '../log/alert-line.ts';
 import { type DaemonState, statusOf } from '../state/daemon-state.ts';
 import { type Answer, contentTypes, type HttpPage, memberHeader, type PageData, silentHeader } from './page.ts';
 
-/** ★ Everything the daemon answers over HTTP. */
 export const pages: readonly HttpPage[] = [
   {
     path: '/',
     about: 'this page',
-    answer: (data) => ({ status: 200, type: contentTypes.html, body: indexPage(data) }),
+    answer: (data) => ({ status: 200, type: contentTypes.html, body: renderIndex(data) }),
   },
   {
     path: '/health',
     about: 'cluster status and firing alerts as JSON; 200 if healthy, 503 otherwise',
     answer: ({ daemonState }) => {
       const status = statusOf(daemonState);
-      const body = healthJson(status, daemonState);
+      const body = renderHealth(status, daemonState);
       return { status: status === 'healthy' ? 200 : 503, type: contentTypes.json, body };
     },
   },
@@ -27,9 +26,9 @@ export const pages: readonly HttpPage[] = [
     about: "whether the daemon's polling loop is running, regardless of etcd",
     open: true,
     answer: ({ daemonState }) =>
-      daemonState.silentSeconds() > deadlockSeconds(daemonState)
+      daemonState.silentSeconds() > getDeadlockSeconds(daemonState)
         ? unavailable('the polling loop is stalled\n')
-        : { ...ok('ok\n'), headers: { ...memberOf(daemonState), ...silenceOf(daemonState) } },
+        : { ...ok('ok\n'), headers: { ...buildMemberHeader(daemonState), ...buildSilentHeader(daemonState) } },
   },
   {
     path: '/readyz',
@@ -63,29 +62,29 @@ export const pages: readonly HttpPage[] = [
 const ok = (body: string): Answer => ({ status: 200, type: contentTypes.plain, body });
 const unavailable = (body: string): Answer => ({ status: 503, type: contentTypes.plain, body });
 
-/** Anything but a member id would be foreign text, which must not get into a header. */
-function memberOf({ localId = '' }: DaemonState): Answer['headers'] {
+/** Validates the id, so that untrusted text cannot get into a header. */
+function buildMemberHeader({ localId = '' }: DaemonState): Answer['headers'] {
   return /^[0-9a-f]{1,16}$/.test(localId) ? { [memberHeader]: localId } : undefined;
 }
 
-/** A disk may be full, or the reader of stdout busy, for a shorter time. */
-const silentAfterSeconds = 10;
+/** Tolerates a briefly full disk or a busy stdout reader. */
+const maxBlockedSeconds = 10;
 
-function silenceOf({ totals }: DaemonState): Answer['headers'] {
-  return totals.linesStuckSeconds > silentAfterSeconds ? { [silentHeader]: 'true' } : undefined;
+function buildSilentHeader({ totals }: DaemonState): Answer['headers'] {
+  return totals.linesStuckSeconds > maxBlockedSeconds ? { [silentHeader]: 'true' } : undefined;
 }
 
-/** Seconds without a sample after which only a restart helps: even with etcd down a sample takes no longer than its time-outs. */
-function deadlockSeconds({ intervalSeconds }: DaemonState): number {
+/** After this long without a sample, only a restart helps. Even with etcd down, timeouts bound each poll. */
+function getDeadlockSeconds({ intervalSeconds }: DaemonState): number {
   return Math.max(60, 5 * intervalSeconds);
 }
 
-const mostMembers = 32;
+const maxListedMembers = 32;
 
-/** The page at `/`: what this daemon watches, and links to the other pages. It loads nothing and has no script or style. */
-function indexPage({ daemonState, version, pages }: PageData): string {
+/** The page loads no resources and has no scripts or styles. */
+function renderIndex({ daemonState, version, pages }: PageData): string {
   const { view, scope, node, intervalSeconds } = daemonState;
-  const members = (view?.members ?? []).slice(0, mostMembers);
+  const members = (view?.members ?? []).slice(0, maxListedMembers);
   const watched =
     view === undefined
       ? 'waiting for the first sample'
@@ -95,8 +94,8 @@ function indexPage({ daemonState, version, pages }: PageData): string {
 <html lang="en">
 <head><meta charset="utf-8"><title>etcdoc</title></head>
 <body>
-<h1>etcdoc ${safe(version)}</h1>
-<p>On ${safe(node)}, watching ${scopeText} every ${intervalSeconds} s: ${safe(watched)}.</p>
+<h1>etcdoc ${toSafeHtml(version)}</h1>
+<p>On ${toSafeHtml(node)}, watching ${scopeText} every ${intervalSeconds} s: ${toSafeHtml(watched)}.</p>
 <ul>
 ${pages.map(({ path, about }) => `<li><a href="${path}">${path}</a>: ${about}</li>`).join('\n')}
 </ul>
@@ -105,7 +104,7 @@ ${pages.map(({ path, about }) => `<li><a href="${path}">${path}</a>: ${about}</l
 `;
 }
 
-function safe(text: string): string {
+function toSafeHtml(text: string): string {
   return withoutSecrets(clean(text.slice(0, 4000)))
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
@@ -114,22 +113,21 @@ function safe(text: string): string {
     .replaceAll("'", '&#39;');
 }
 
-/** The body of /health, one JSON object on one line. */
-function healthJson(status: Heartbeat['status'], { sample, firing }: DaemonState): string {
+function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonState): string {
   const body = {
     status,
     last_check: sample === undefined ? null : new Date(sample.at).toISOString(),
-    alerts: firing.map(alertOf),
+    alerts: firing.map(toHealthAlert),
   };
   return withoutSecrets(jsonText(body));
 }
 
-function alertOf(notice: AlertNotice) {
-  const { alert, severity, cause } = notice;
+function toHealthAlert(notification: AlertNotice) {
+  const { alert, severity, cause } = notification;
   return {
     check: alert.check,
     metric: metricOfCheck(alert.check),
-    message: firingText(notice),
+    message: firingText(notification),
     severity,
     member: alert.subjectName,
     since: new Date(alert.raisedAt).toISOString(),

@@ -1,5 +1,4 @@
-/** ★ The reasons for which a request or a connection is refused; each is counted. */
-const refusals = [
+const rejectReasons = [
   'connections',
   'in-flight',
   'malformed',
@@ -12,9 +11,9 @@ const refusals = [
   'failed',
 ] as const;
 
-export type Refusal = (typeof refusals)[number];
+export type Refusal = (typeof rejectReasons)[number];
 
-/** Counts since the start: answers by `PATH STATUS`, refusals by reason. */
+/** Counts since startup. `answered` is keyed by `PATH STATUS`. */
 export type Traffic = {
   readonly answered: ReadonlyMap<string, number>;
   readonly refused: ReadonlyMap<Refusal, number>;
@@ -29,7 +28,7 @@ export type TrafficCount = Traffic & {
 
 export function countTraffic(): TrafficCount {
   const answered = new Map<string, number>();
-  const refused = new Map<Refusal, number>(refusals.map((reason) => [reason, 0]));
+  const refused = new Map<Refusal, number>(rejectReasons.map((reason) => [reason, 0]));
   return {
     answered,
     refused,
@@ -38,3 +37,23 @@ export function countTraffic(): TrafficCount {
     refuse: (reason) => refused.set(reason, (refused.get(reason) ?? 0) + 1),
   };
 }
+
+/** Only a broken or malicious client reaches these limits. */
+export const listenerLimits = {
+  /** Open connections, in total and per address. */
+  connections: 256,
+  connectionsPerAddress: 64,
+  /** In-flight responses for large pages. */
+  inFlight: 64,
+  /** Pipelined requests. */
+  unansweredPerConnection: 16,
+  headerBytes: 8192,
+  /** From the first byte of a connection to the end of the request's headers. */
+  headersMs: 5000,
+  /** The time that a client has to read a response. */
+  answerMs: 15_000,
+  keepAliveMs: 30_000,
+  requestsPerConnection: 1000,
+};
+
+export type Limits = Readonly<typeof listenerLimits>;

@@ -1,44 +1,170 @@
-import type { Notice } from '../../model/alerts/notice.ts';
-import { logLevels, type ServeSettings } from '../state/settings.ts';
-import { entryOf } from './alert-line.ts';
+import { clearedText } from '../../model/alerts/alerts.ts';
+import type { AlertNotice, Heartbeat, Notice, QuietNotice } from '../../model/alerts/notice.ts';
+import { stepText } from '../../model/basics/step.ts';
+import { causeText } from '../../model/view/cause.ts';
+import { metricOfCheck } from '../../report/metric-of-check.ts';
+import { clean, cleanLines, type PrintableText, withoutSecrets } from '../../text/clean.ts';
+import { type LogFormat, type LogLevel, logLevels, type ServeSettings } from '../state/settings.ts';
 import { createLineQueue, type LineQueue, type LineSink } from './line-queue.ts';
-import { type LogEntry, logLine } from './log-line.ts';
 
-/** The daemon's log on stdout, in the format and from the level on that are configured at the moment. */
+/** The daemon's log on stdout. It follows reloads of the format and level. */
 export type DaemonLog = Pick<LineQueue, 'dropped' | 'stuckSeconds' | 'end' | 'flush'> & {
-  readonly notices: (notices: readonly Notice[]) => void;
+  readonly notices: (notifications: readonly Notice[]) => void;
   readonly entry: (entry: LogEntry) => void;
-  /** A sentence of the daemon about itself. */
+  /** Logs a message about the daemon itself. */
   readonly message: (level: LogEntry['level'], msg: string, text: string, fields?: LogEntry['fields']) => void;
 };
+
+const isRoutine = (notification: Notice): boolean =>
+  notification.kind === 'alert' ? notification.occasion === 'repeated' : notification.kind === 'heartbeat';
 
 export function createDaemonLog(
   sink: LineSink,
   node: string,
-  settings: () => Pick<ServeSettings, 'logFormat' | 'logLevel'>,
+  getSettings: () => Pick<ServeSettings, 'logFormat' | 'logLevel'>,
 ): DaemonLog {
-  const lineOf = (entry: LogEntry) => logLine(entry, settings().logFormat);
-  const messageOf = (level: LogEntry['level'], msg: string, text: string, own: LogEntry['fields']): LogEntry => {
-    const fields = { ...own, node, message: text };
+  const format = (entry: LogEntry) => logLine(entry, getSettings().logFormat);
+  const createEntry = (level: LogEntry['level'], msg: string, text: string, extra: LogEntry['fields']): LogEntry => {
+    const fields = { ...extra, node, message: text };
     return { at: Date.now(), level, msg, fields, text };
   };
   const lines = createLineQueue(sink, (dropped) => {
     const text = `${dropped} lines were dropped because standard output was blocked`;
-    return lineOf(messageOf('warn', 'ETCD_DROPPED', text, { dropped }));
+    return format(createEntry('warn', 'ETCD_DROPPED', text, { dropped }));
   });
   const write = (entry: LogEntry, isRepeat = false) => {
-    if (logLevels.indexOf(entry.level) >= logLevels.indexOf(settings().logLevel)) lines.write(lineOf(entry), isRepeat);
+    if (logLevels.indexOf(entry.level) >= logLevels.indexOf(getSettings().logLevel))
+      lines.write(format(entry), isRepeat);
   };
   return {
     ...lines,
     entry: (entry) => write(entry),
-    notices: (notices) => {
-      for (const notice of notices)
-        write(
-          entryOf(notice, node),
-          notice.kind === 'alert' ? notice.occasion === 'repeated' : notice.kind === 'heartbeat',
-        );
+    notices: (notifications) => {
+      for (const notification of notifications) write(entryOf(notification, node), isRoutine(notification));
     },
-    message: (level, msg, text, fields = {}) => write(messageOf(level, msg, text, fields)),
+    message: (level, msg, text, fields = {}) => write(createEntry(level, msg, text, fields)),
   };
 }
+
+/** `node` is the name of this daemon's host. */
+export function entryOf(notification: Notice, node: string): LogEntry {
+  if (notification.kind === 'quiet') return toQuietEntry(notification, node);
+  return notification.kind === 'alert' ? toAlertEntry(notification, node) : toHeartbeatEntry(notification, node);
+}
+
+function toAlertEntry(notification: AlertNotice, node: string): LogEntry {
+  const { alert, state, occasion, severity, cause } = notification;
+  const { value, threshold } = alert.finding;
+  const prefix = alert.subject === 'cluster' ? '' : `${alert.subjectName}: `;
+  const message = `${prefix}${formatMessage(notification)}`;
+  const firing = state === 'firing';
+  const next = firing ? stepText(cause?.next[0] ?? alert.finding.remedy) : undefined;
+  return {
+    at: notification.at,
+    level: pickLogLevel(notification),
+    msg: 'ETCD_ALERT',
+    fields: {
+      check: alert.check,
+      metric: metricOfCheck(alert.check),
+      severity,
+      state,
+      occasion,
+      member: alert.subjectName,
+      memberId: notification.memberId ?? null,
+      endpoint: notification.endpoint ?? null,
+      node,
+      value: value ?? null,
+      threshold: threshold ?? null,
+      for: alert.forSeconds ?? 0,
+      since: new Date(alert.raisedAt).toISOString(),
+      message,
+      cause: cause?.cause,
+      causeText: cause && causeText(cause),
+      next,
+    },
+    text: [
+      `${state} ${severity} ${alert.check} ${message}`,
+      ...(firing && cause ? [`cause: ${causeText(cause)}`] : []),
+      ...(next === undefined ? [] : [`next: ${next}`]),
+    ].join(' | '),
+  };
+}
+
+function formatMessage(notification: AlertNotice): string {
+  const { alert, state } = notification;
+  if (state === 'firing') return firingText(notification);
+  return clearedText(alert, Math.max(0, ((alert.clearedAt ?? alert.raisedAt) - alert.raisedAt) / 1000));
+}
+
+/** Adds "was:" if the finding is gone or cannot be measured now. */
+export const firingText = ({ alert, findingGone }: AlertNotice): string =>
+  `${findingGone ? 'was: ' : ''}${alert.finding.text}`;
+
+function pickLogLevel({ state, severity }: AlertNotice): LogLevel {
+  if (state === 'resolved') return 'info';
+  return severity === 'critical' ? 'error' : 'warn';
+}
+
+function toHeartbeatEntry({ at, status, firing, summary }: Heartbeat, node: string): LogEntry {
+  return {
+    at,
+    level: 'info',
+    msg: 'ETCD_HEARTBEAT',
+    fields: { status, firing, node, message: summary },
+    text: `${status}, ${firing} firing: ${summary}`,
+  };
+}
+
+function toQuietEntry({ at, alert: { check, subject, subjectName, finding } }: QuietNotice, node: string): LogEntry {
+  const message = `${subjectName} ${finding.text}`;
+  const fields = { check, member: subjectName, memberId: subject, node, message };
+  return { at, level: 'info', msg: 'ETCD_MAINTENANCE', fields, text: message };
+}
+
+type FieldValue = string | number | null | undefined;
+
+/** Undefined fields are omitted. Null means that the field has no value. */
+export type LogEntry = {
+  /** Milliseconds since the epoch. */
+  readonly at: number;
+  readonly level: LogLevel;
+  readonly msg: string;
+  readonly fields: Readonly<Record<string, FieldValue>>;
+  /** The message for the text format. */
+  readonly text: string;
+  /** An attached report. */
+  readonly lines?: readonly string[] | undefined;
+};
+
+/** Includes the line break, and redacts secrets in URLs. */
+export function logLine(entry: LogEntry, format: LogFormat): PrintableText {
+  return withoutSecrets(cleanLines(`${formatters[format](entry)}\n`));
+}
+
+const formatters: Readonly<Record<LogFormat, (entry: LogEntry) => string>> = {
+  json: (entry) => JSON.stringify({ ...toFields(entry), ...(entry.lines && { report: entry.lines.map(clean) }) }),
+  logfmt: (entry) =>
+    Object.entries({ ...toFields(entry), ...(entry.lines && { report: entry.lines.map(clean).join(' | ') }) })
+      .filter(([, value]) => value !== null)
+      .map(([key, value]) => `${key}=${quoteIfNeeded(String(value))}`)
+      .join(' '),
+  text: ({ at, level, msg, text, lines = [] }) =>
+    [
+      `${toIsoTime(at)} ${level.toUpperCase().padEnd(5)} ${msg} ${clean(text)}`,
+      ...lines.map((line) => `  ${clean(line)}`.trimEnd()),
+    ].join('\n'),
+};
+
+function toFields({ at, level, msg, fields }: LogEntry): Record<string, Exclude<FieldValue, undefined>> {
+  const line: Record<string, Exclude<FieldValue, undefined>> = { time: toIsoTime(at), level, msg };
+  for (const [key, value] of Object.entries(fields)) {
+    if (value === undefined) continue;
+    line[key] =
+      typeof value === 'string' ? clean(value) : typeof value === 'number' && !Number.isFinite(value) ? null : value;
+  }
+  return line;
+}
+
+const toIsoTime = (at: number): string => new Date(at).toISOString();
+
+const quoteIfNeeded = (text: string): string => (/^[^\s"=]+$/.test(text) ? text : JSON.stringify(text));

@@ -1,84 +1,114 @@
+import { writeSync } from 'node:fs';
 import { endsWithin } from '../../system/deadline.ts';
 
-/** Writes lines to a stream that may stall: `write` never waits, and the number of lines that wait is limited. */
+/** A bounded queue in front of a stream that can stall. `write` never blocks. */
 export type LineQueue = ReturnType<typeof createLineQueue>;
 
-/** The part of a writable stream that is needed. */
 export type LineSink = {
   readonly write: (text: string) => boolean;
   readonly once: (event: 'drain', listener: () => void) => unknown;
 };
 
-type Waiting = { readonly line: string; readonly isRepeat: boolean };
+type QueuedLine = { readonly line: string; readonly isRepeat: boolean };
 
-/** Writes into `sink`, with at most `most` lines waiting. `gapLine` makes the line that says how many were left out. `now` is monotonic ms. */
+/** `formatGap` builds the line that reports dropped lines. `now` returns monotonic ms. */
 export function createLineQueue(
   sink: LineSink,
-  gapLine: (count: number) => string,
-  most = 1000,
+  formatGap: (count: number) => string,
+  maxLines = 1000,
   now = () => performance.now(),
 ) {
-  let waiting: Waiting[] = [];
-  let full = false;
+  let queue: QueuedLine[] = [];
+  let isBlocked = false;
   let stuckSince: number | undefined;
   let ended = false;
   let dropped = 0;
   let reportedDropped = 0;
-  let idle: (() => void)[] = [];
+  let flushWaiters: (() => void)[] = [];
 
   function send(line: string) {
     if (sink.write(line)) return;
-    full = true;
+    isBlocked = true;
     stuckSince = now();
     sink.once('drain', () => {
-      full = false;
+      isBlocked = false;
       if (!ended) stuckSince = undefined;
-      writeWaiting();
+      drainQueue();
     });
   }
 
-  function writeWaiting() {
-    if (!full && reportedDropped < dropped && !ended) {
+  function drainQueue() {
+    if (!isBlocked && reportedDropped < dropped && !ended) {
       const count = dropped - reportedDropped;
       reportedDropped = dropped;
-      send(gapLine(count));
+      send(formatGap(count));
     }
-    while (!full && !ended) {
-      const next = waiting.shift();
+    while (!isBlocked && !ended) {
+      const next = queue.shift();
       if (!next) break;
       send(next.line);
     }
-    if (full && !ended) return;
-    for (const done of idle) done();
-    idle = [];
+    if (isBlocked && !ended) return;
+    for (const done of flushWaiters) done();
+    flushWaiters = [];
   }
 
   return {
-    /** Takes a line with its line break. Repeats are the first to be left out when too many lines wait. */
+    /** `line` includes its line break. Repeats are dropped first when the queue is full. */
     write(line: string, isRepeat: boolean = false) {
       if (ended) return;
-      if (!full) return send(line);
-      waiting.push({ line, isRepeat });
-      if (waiting.length <= most) return;
-      const repeat = waiting.findIndex((one) => one.isRepeat);
-      waiting.splice(Math.max(0, repeat), 1);
+      if (!isBlocked) return send(line);
+      queue.push({ line, isRepeat });
+      if (queue.length <= maxLines) return;
+      const repeat = queue.findIndex((queued) => queued.isRepeat);
+      queue.splice(Math.max(0, repeat), 1);
       dropped += 1;
     },
-    /** How many lines were left out because the stream did not take them. */
     dropped: () => dropped,
-    /** Seconds for which the stream has taken nothing although lines wait: nobody reads, or a disk is full. Otherwise 0. */
+    /** How long the stream has been blocked by a stuck reader or a full disk, or 0. */
     stuckSeconds: () => (stuckSince === undefined ? 0 : (now() - stuckSince) / 1000),
-    /** The stream is closed: nothing is written any more. */
+    /** Call this when the stream closes. Discards all queued and future lines. */
     end() {
       ended = true;
       stuckSince ??= now();
-      waiting = [];
-      writeWaiting();
+      queue = [];
+      drainQueue();
     },
     /** Resolves when every line is written, at the latest after `deadlineMs`. */
     async flush(deadlineMs: number) {
-      if (ended || (!full && waiting.length === 0)) return;
-      await endsWithin(new Promise<void>((resolve) => idle.push(resolve)), deadlineMs);
+      if (ended || (!isBlocked && queue.length === 0)) return;
+      await endsWithin(new Promise<void>((resolve) => flushWaiters.push(resolve)), deadlineMs);
     },
+  };
+}
+
+/** If the disk is full, retries later from the byte where the write stopped. */
+export function createFileSink(fd: number, retryMs = 1000): LineSink {
+  let unwritten = Buffer.alloc(0);
+  let drainListeners: (() => void)[] = [];
+
+  function tryFlush(): boolean {
+    try {
+      while (unwritten.length > 0) unwritten = unwritten.subarray(writeSync(fd, unwritten));
+      return true;
+    } catch {
+      setTimeout(retry, retryMs);
+      return false;
+    }
+  }
+
+  function retry() {
+    if (!tryFlush()) return;
+    const listeners = drainListeners;
+    drainListeners = [];
+    for (const listener of listeners) listener();
+  }
+
+  return {
+    write: (text) => {
+      unwritten = Buffer.concat([unwritten, Buffer.from(text)]);
+      return tryFlush();
+    },
+    once: (_, listener) => void drainListeners.push(listener),
   };
 }

@@ -1,7 +1,10 @@
 import * as z from 'zod';
 import type { AlertNotice } from '../../model/alerts/notice.ts';
+import { stepText } from '../../model/basics/step.ts';
+import { causeText } from '../../model/view/cause.ts';
+import { firingText } from '../log/alert-line.ts';
 import { sumOfDeliveries } from '../state/daemon-state.ts';
-import { type AlertmanagerAlert, annotationsOf, labelsOf } from './alertmanager-alert.ts';
+import { safeText, sentenceOf } from './alert-text.ts';
 import { createDelivery, limitsWith, type Output, type OutputContext } from './delivery.ts';
 import type { Message } from './queue.ts';
 import {
@@ -14,28 +17,23 @@ import {
   secondsBetween,
 } from './receiver.ts';
 
-const withoutCommasAtEnds = (url: string): string => /[^\s,](?:.*[^\s,])?/s.exec(url)?.[0] ?? '';
+/** Splits only before a scheme, because a URL can contain commas too. */
+const urlSeparator = /[\s,](?=https?:\/\/)/;
+const trimCommas = (url: string): string => /[^\s,](?:.*[^\s,])?/s.exec(url)?.[0] ?? '';
 
-const areLabels = (labels: Readonly<Record<string, string>>): boolean =>
+const hasValidLabels = (labels: Readonly<Record<string, string>>): boolean =>
   Object.entries(labels).every(([name, value]) => /^[a-zA-Z_][a-zA-Z0-9_]*$/.test(name) && value !== '');
 
 export const alertmanagerSchema = z
   .strictObject({
-    /** Every one of them gets every alert, as Alertmanagers that form a cluster want it. */
+    /** Every URL gets every alert, as an Alertmanager cluster expects. */
     urls: z.preprocess(
-      // A comma may stand in a URL too.
-      (urls) =>
-        typeof urls === 'string'
-          ? urls
-              .split(/[\s,](?=https?:\/\/)/)
-              .map(withoutCommasAtEnds)
-              .filter(Boolean)
-          : urls,
+      (urls) => (typeof urls === 'string' ? urls.split(urlSeparator).map(trimCommas).filter(Boolean) : urls),
       z.array(receiverUrl).refine(({ length }) => length > 0, 'is empty: set one URL or a list of URLs'),
     ),
     labels: z
       .record(z.string(), z.string())
-      .refine(areLabels, 'need non-empty values, and names made of letters, digits and _')
+      .refine(hasValidLabels, 'need non-empty values, and names made of letters, digits and _')
       .optional(),
     resend_seconds: secondsBetween(1, 300).optional(),
     ...receiverKeys,
@@ -44,14 +42,14 @@ export const alertmanagerSchema = z
 
 export type AlertmanagerConfig = z.infer<typeof alertmanagerSchema>;
 
-/** An alert that is not sent again ends after so many resend times: three resends in a row may be lost. */
-const resendsToEnd = 4;
-const batch = 64;
+/** An alert expires after this many resend intervals, which tolerates three lost resends in a row. */
+const expiryIntervals = 4;
+const batchSize = 64;
 
-/** Without `endsAt` the alert fires, and ends by itself when nobody sends it again. */
+/** Without `endsAt`, the alert is firing and expires unless it is resent. */
 type SentAlert = AlertmanagerAlert & { readonly endsAt?: string };
 
-/** Sends alerts to every Alertmanager named: when they change, and regularly while they fire, because Alertmanager ends what it does not hear of again. */
+/** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): Output {
   checkReceiver('alertmanager', config);
   const { resend_seconds: resendSeconds = 60 } = config;
@@ -62,51 +60,51 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   };
   const resendMs = resendSeconds * 1000;
   const deliveries = config.urls.map((base) => {
-    const url = alertsUrl(base);
+    const url = toAlertsUrl(base);
     return createDelivery<SentAlert>({
-      batch,
+      batch: batchSize,
       limits: limitsWith(config.timeout_seconds),
       send: (alerts, signal) =>
-        postTo(config, url, { body: bodyOf(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
+        postTo(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
     });
   });
-  /** The last message about each alert that fires, by our key: its end needs the labels it was sent with. */
+  /** The last message for each firing alert, by alert key. Resolving an alert requires its original labels. */
   const sent = new Map<string, Message<SentAlert>>();
 
-  function firingMessage(notice: AlertNotice, before: Message<SentAlert> | undefined): Message<SentAlert> {
+  function toFiring(notification: AlertNotice, previous: Message<SentAlert> | undefined): Message<SentAlert> {
     const { node } = context;
-    const labels = before
-      ? { ...before.content.labels, severity: extra.severity ?? notice.severity }
-      : labelsOf(notice, { node, clusterId: context.daemonState().view?.clusterId }, extra);
-    const startsAt = new Date(notice.alert.raisedAt).toISOString();
-    const content = { labels, annotations: annotationsOf(notice, node), startsAt };
+    const labels = previous
+      ? { ...previous.content.labels, severity: extra.severity ?? notification.severity }
+      : labelsOf(notification, { node, clusterId: context.daemonState().view?.clusterId }, extra);
+    const startsAt = new Date(notification.alert.raisedAt).toISOString();
+    const content = { labels, annotations: annotationsOf(notification, node), startsAt };
     return { key: JSON.stringify(labels), state: 'firing', occasion: 'repeated', content };
   }
 
-  function messagesOf(notice: AlertNotice): readonly Message<SentAlert>[] {
-    const { alert, state, occasion } = notice;
-    const before = sent.get(alert.key);
+  function toMessages(notification: AlertNotice): readonly Message<SentAlert>[] {
+    const { alert, state, occasion } = notification;
+    const previous = sent.get(alert.key);
     if (state === 'resolved') {
       sent.delete(alert.key);
-      return [endOf(before ?? firingMessage(notice, undefined), alert.clearedAt ?? notice.at)];
+      return [toResolved(previous ?? toFiring(notification, undefined), alert.clearedAt ?? notification.at)];
     }
-    const message = firingMessage(notice, before);
+    const message = toFiring(notification, previous);
     sent.set(alert.key, message);
-    if (before === undefined || before.key === message.key) return [{ ...message, occasion }];
-    // Another severity is another set of labels, and so another alert.
-    return [endOf(before, notice.at), { ...message, occasion: 'raised' }];
+    if (previous === undefined || previous.key === message.key) return [{ ...message, occasion }];
+    // A new severity changes the labels, which makes it a different alert.
+    return [toResolved(previous, notification.at), { ...message, occasion: 'raised' }];
   }
 
   function deliver(messages: readonly Message<SentAlert>[]): void {
     for (const delivery of deliveries) delivery.take(messages);
   }
 
-  const take = (notices: readonly AlertNotice[]) => deliver(notices.flatMap(messagesOf));
+  const take = (notifications: readonly AlertNotice[]) => deliver(notifications.flatMap(toMessages));
 
   take(context.daemonState().firing);
   const resend = setInterval(() => {
     const firing = new Set(context.daemonState().firing.map(({ alert }) => alert.key));
-    // An alert that ended without a notice to us is reported by another daemon now, which also sends its end.
+    // If an alert vanished without a notification, another daemon has taken it over and will resolve it.
     for (const key of sent.keys()) if (!firing.has(key)) sent.delete(key);
     deliver([...sent.values()]);
   }, resendMs);
@@ -123,19 +121,80 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   };
 }
 
-function endOf(message: Message<SentAlert>, at: number): Message<SentAlert> {
+function toResolved(message: Message<SentAlert>, at: number): Message<SentAlert> {
   // Alertmanager refuses an alert that ends before it began.
   const endsAt = new Date(Math.max(at, Date.parse(message.content.startsAt))).toISOString();
   return { ...message, state: 'resolved', occasion: 'cleared', content: { ...message.content, endsAt } };
 }
 
-function bodyOf(alerts: readonly SentAlert[], resendMs: number): string {
-  const until = new Date(Date.now() + resendsToEnd * resendMs).toISOString();
-  return JSON.stringify(alerts.map((alert) => ({ ...alert, endsAt: alert.endsAt ?? until })));
+function formatBody(alerts: readonly SentAlert[], resendMs: number): string {
+  const expiresAt = new Date(Date.now() + expiryIntervals * resendMs).toISOString();
+  return JSON.stringify(alerts.map((alert) => ({ ...alert, endsAt: alert.endsAt ?? expiresAt })));
 }
 
-function alertsUrl(base: string): URL {
+function toAlertsUrl(base: string): URL {
   const url = new URL(base);
   url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v2/alerts`;
   return url;
+}
+
+/** An alert for `POST /api/v2/alerts`, without `endsAt`. */
+export type AlertmanagerAlert = {
+  /** Alertmanager identifies an alert by its labels. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly startsAt: string;
+};
+
+/** The name that routes and silences match: `EtcdWalFsyncP99` for `wal-fsync-p99`. */
+export function alertName(check: string): string {
+  const words = check.split('-').map((word) => `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`);
+  return `Etcd${words.join('')}`;
+}
+
+/**
+ * Every daemon must produce the same labels, so that an alert keeps its identity when another daemon takes over. The
+ * node and endpoint differ between daemons, so they are labels only if the cluster or member is unknown.
+ */
+export function labelsOf(
+  { alert, severity, memberId, endpoint }: AlertNotice,
+  { node, clusterId }: { readonly node: string; readonly clusterId: string | undefined },
+  extra: Readonly<Record<string, string>>,
+) {
+  const isClusterAlert = alert.subject === 'cluster';
+  const isIdentified = clusterId !== undefined && (isClusterAlert || memberId !== undefined);
+  return omitEmpty({
+    alertname: alertName(alert.check),
+    check: alert.check,
+    severity,
+    member: isClusterAlert ? undefined : safeText(alert.subjectName),
+    cluster: clusterId,
+    node: isIdentified ? undefined : safeText(node),
+    endpoint: isIdentified || endpoint === undefined ? undefined : safeText(endpoint),
+    ...extra,
+  });
+}
+
+export function annotationsOf(notification: AlertNotice, node: string) {
+  const { alert, cause, endpoint } = notification;
+  const { finding } = alert;
+  return omitEmpty({
+    summary: sentenceOf(notification, node),
+    description: safeText(
+      [firingText(notification), cause && causeText(cause), stepText(finding.remedy)].filter(Boolean).join('. '),
+    ),
+    cause: cause && safeText(`${cause.cause}: ${causeText(cause)}`),
+    next: cause?.next.map((step) => safeText(stepText(step))).join('\n'),
+    remedy: safeText(stepText(finding.remedy)),
+    value: finding.value?.toString(),
+    threshold: finding.threshold?.toString(),
+    endpoint: endpoint && safeText(endpoint),
+    node: safeText(node),
+    source: safeText(finding.source),
+  });
+}
+
+/** Alertmanager treats an empty label as absent. */
+function omitEmpty(texts: Readonly<Record<string, string | undefined>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(texts).filter((entry): entry is [string, string] => Boolean(entry[1])));
 }

@@ -2,23 +2,21 @@ import type { AlertNotice } from '../../model/alerts/notice.ts';
 import { endsWithin } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import type { DaemonState, DeliveryCounts } from '../state/daemon-state.ts';
-import { backoffMs } from './backoff.ts';
 import { createQueue, type Message } from './queue.ts';
 
 /** A receiver of alerts besides stdout. The loop never waits for it. */
 export type Output = {
   /** Its key under `serve:` in the config file, and its label in /metrics. */
   readonly id: string;
-  /** Puts notices into a bounded queue and returns at once; never throws. */
-  readonly take: (notices: readonly AlertNotice[]) => void;
+  /** Adds notifications to a bounded queue. Never blocks or throws. */
+  readonly take: (notifications: readonly AlertNotice[]) => void;
   readonly delivered: () => DeliveryCounts;
-  /** The last failure in one sentence; undefined when the last attempt went well. */
+  /** The error of the last attempt, or undefined if it succeeded. */
   readonly problem: () => string | undefined;
   /** Tries to send what is queued within `deadlineMs`, then closes every connection. */
   readonly close: (deadlineMs: number) => Promise<void>;
 };
 
-/** What an output may know of the daemon besides the notices it is given. */
 export type OutputContext = {
   readonly node: string;
   readonly version: string;
@@ -29,30 +27,28 @@ export type OutputContext = {
   readonly serviceAccount?: string | undefined;
 };
 
-/** The result of one attempt: `later` may be tried again, `refused` would be refused again. `why` holds no secret. */
+/** `later` is retryable and `refused` is permanent. `why` contains no secrets. */
 export type AttemptResult =
   | { readonly kind: 'sent' }
   | { readonly kind: 'later'; readonly why: string; readonly afterMs?: number | undefined }
   | { readonly kind: 'refused'; readonly why: string };
 
 export const deliveryLimits = {
-  /** For one attempt, from the name lookup to the end of the answer. */
+  /** Per attempt, from the DNS lookup to the end of the response. */
   timeoutMs: 5_000,
-  /** Messages that may wait. */
+  /** The maximum number of queued messages. */
   queue: 256,
-  /** Attempts for one message, and the time in which they are made. */
+  /** A message is given up after this many attempts, or at this age. */
   tries: 10,
   ageMs: 10 * 60_000,
-  /** The first pause between two attempts, and the longest. */
+  /** The initial and maximum backoff. */
   firstMs: 1_000,
   mostMs: 60_000,
-  /** The longest pause that a receiver may ask for. */
   longestAskedMs: 120_000,
 };
 
 export type DeliveryLimits = Readonly<typeof deliveryLimits>;
 
-/** The limits of an output whose configuration may set the time-out of an attempt. */
 export const limitsWith = (timeoutSeconds: number | undefined): DeliveryLimits => ({
   ...deliveryLimits,
   ...(timeoutSeconds !== undefined && { timeoutMs: timeoutSeconds * 1000 }),
@@ -62,24 +58,23 @@ export const limitsWith = (timeoutSeconds: number | undefined): DeliveryLimits =
 type Delivery<T> = Omit<Output, 'id' | 'take'> & { readonly take: (messages: readonly Message<T>[]) => void };
 
 type DeliveryOptions<T> = {
-  /** Messages in one attempt. */
   readonly batch: number;
   readonly send: (contents: readonly T[], signal: AbortSignal) => Promise<AttemptResult>;
   readonly limits: DeliveryLimits;
 };
 
-/** Sends messages in order, one attempt at a time, and tries again after a pause where that may help. */
+/** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
 export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): Delivery<T> {
   const queue = createQueue<T>(limits.queue);
   let [sent, failed, failures] = [0, 0, 0];
   let problem: string | undefined;
-  let pause: NodeJS.Timeout | undefined;
+  let retryTimer: NodeJS.Timeout | undefined;
   let attempt: AbortController | undefined;
   let state: 'open' | 'closing' | 'closed' = 'open';
   let onIdle: (() => void) | undefined;
 
   function sendNext(): void {
-    if (pause !== undefined || attempt !== undefined || state === 'closed') return;
+    if (retryTimer !== undefined || attempt !== undefined || state === 'closed') return;
     failed += queue.expire(performance.now() - limits.ageMs);
     const contents = queue.begin(batch);
     if (contents.length === 0) {
@@ -103,19 +98,19 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
       failed += queue.again(limits.tries, performance.now() - limits.ageMs);
       // There is no time for another attempt while the output closes.
       if (state === 'closing') onIdle?.();
-      else pause = setTimeout(resume, waitMs(outcome.afterMs));
+      else retryTimer = setTimeout(resume, getRetryDelayMs(outcome.afterMs));
       return;
     }
     sendNext();
   }
 
   function resume(): void {
-    pause = undefined;
+    retryTimer = undefined;
     sendNext();
   }
 
-  const waitMs = (asked = 0): number =>
-    Math.max(backoffMs(failures, limits, Math.random()), Math.min(asked, limits.longestAskedMs));
+  const getRetryDelayMs = (requestedMs = 0): number =>
+    Math.max(backoffMs(failures, limits, Math.random()), Math.min(requestedMs, limits.longestAskedMs));
 
   return {
     take(messages) {
@@ -128,8 +123,8 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
     async close(deadlineMs) {
       if (state !== 'open') return;
       state = 'closing';
-      clearTimeout(pause);
-      pause = undefined;
+      clearTimeout(retryTimer);
+      retryTimer = undefined;
       const idle = Promise.withResolvers<void>();
       onIdle = idle.resolve;
       sendNext();
@@ -141,25 +136,42 @@ export function createDelivery<T>({ batch, send, limits }: DeliveryOptions<T>): 
   };
 }
 
-/** One attempt within its time-out. A `send` that ignores its signal counts as failed a second after that. */
+/** A `send` that ignores its abort signal counts as failed one second after the timeout. */
 async function tryOnce<T>(
   send: DeliveryOptions<T>['send'],
   contents: readonly T[],
   controller: AbortController,
   timeoutMs: number,
 ): Promise<AttemptResult> {
-  const late: AttemptResult = { kind: 'later', why: `no response within ${timeoutMs / 1000} s` };
+  const timedOut: AttemptResult = { kind: 'later', why: `no response within ${timeoutMs / 1000} s` };
   const timers: NodeJS.Timeout[] = [setTimeout(() => controller.abort(), timeoutMs)];
-  const ignored = new Promise<AttemptResult>((resolve) => {
-    timers.push(setTimeout(() => resolve(late), timeoutMs + 1_000));
-    controller.signal.addEventListener('abort', () => timers.push(setTimeout(() => resolve(late), 1_000)));
+  const hardTimeout = new Promise<AttemptResult>((resolve) => {
+    timers.push(setTimeout(() => resolve(timedOut), timeoutMs + 1_000));
+    controller.signal.addEventListener('abort', () => timers.push(setTimeout(() => resolve(timedOut), 1_000)));
   });
   try {
-    return await Promise.race([send(contents, controller.signal), ignored]);
+    return await Promise.race([send(contents, controller.signal), hardTimeout]);
   } catch (error) {
-    if (controller.signal.aborted) return late;
+    if (controller.signal.aborted) return timedOut;
     return { kind: 'later', why: errorMessage(error) };
   } finally {
     for (const timer of timers) clearTimeout(timer);
   }
+}
+
+type Backoff = Pick<DeliveryLimits, 'firstMs' | 'mostMs'>;
+
+/** Exponential backoff. `jitter` (0 to 1) removes up to half the delay, so that daemons do not retry in lockstep. */
+export function backoffMs(failures: number, { firstMs, mostMs }: Backoff, jitter: number): number {
+  const delayMs = Math.min(mostMs, firstMs * 2 ** Math.min(failures - 1, 20));
+  return delayMs * (0.5 + 0.5 * jitter);
+}
+
+/** Parses a Retry-After header (seconds or a date) to a delay in ms. Returns undefined if it is invalid. */
+export function retryAfterMs(header: string | undefined, now: number): number | undefined {
+  const text = header?.trim() ?? '';
+  if (/^\d{1,9}$/.test(text)) return Number(text) * 1000;
+  // `Date.parse` would accept a signed or fractional number as a date.
+  const at = /[a-z]/i.test(text) ? Date.parse(text) : Number.NaN;
+  return Number.isNaN(at) ? undefined : Math.max(0, at - now);
 }

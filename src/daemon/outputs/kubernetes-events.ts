@@ -16,34 +16,36 @@ export const kubernetesEventsSchema = z.strictObject({ object: z.enum(['node', '
 
 export type KubernetesEventsConfig = z.infer<typeof kubernetesEventsSchema>;
 
-/** Where Kubernetes mounts the token and CA of a pod. */
-const mounted = '/var/run/secrets/kubernetes.io/serviceaccount';
+const serviceAccountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The API server deletes an Event after an hour: an alert that fires gets a new one before that. */
+/** The API server deletes an Event after an hour, so a firing alert gets a new one before then. */
 const repeatMs = 30 * 60_000;
 
-/** The API's own bounds on a note (bytes) and on the name of who reports. */
-const noteBytes = 1024;
-const instanceBytes = 128;
+/** The API's limits for `note` and `reportingInstance`. */
+const maxNoteBytes = 1024;
+const maxInstanceBytes = 128;
 
-/** Makes an Event of each notice, on the node or the pod, with the pod's own account. It often fails exactly when an alert fires: the API server needs the etcd that is ill. */
+/**
+ * Creates an Event on the node or pod for each notification, using the pod's service account. This often fails just
+ * when an alert fires, because the API server depends on the unhealthy etcd.
+ */
 export function openKubernetesEvents(config: KubernetesEventsConfig, context: OutputContext): Output {
   const { node, version, environment } = context;
-  const directory = context.serviceAccount ?? mounted;
+  const directory = context.serviceAccount ?? serviceAccountDir;
   const account = { bearer_token_file: join(directory, 'token'), ca_file: join(directory, 'ca.crt') };
-  const server = serverUrl(environment);
-  const regarding = regardingOf(config.object ?? 'node', context);
+  const server = getApiServerUrl(environment);
+  const regarding = buildObjectRef(config.object ?? 'node', context);
   checkReceiver(id, account);
   const url = new URL(`/apis/events.k8s.io/v1/namespaces/${namespaceOf(regarding)}/events`, server);
   const reporter = { node, instance: environment.POD_NAME || node };
   const delivery = createDelivery<ReturnType<typeof eventOf>>({
     batch: 1,
     limits: limitsWith(config.timeout_seconds),
-    // 409: an earlier attempt arrived, only its answer did not.
+    // 409 means that an earlier attempt succeeded but its response was lost.
     send: ([event], signal) =>
-      postTo(account, url, { body: JSON.stringify(event), alsoGood: [409] }, `etcdoc/${version}`, signal),
+      postTo(account, url, { body: JSON.stringify(event), okStatuses: [409] }, `etcdoc/${version}`, signal),
   });
-  /** Wall ms of the last Event about each alert that fires, by its key. */
+  /** The time of the last Event for each firing alert, by alert key. */
   const sentAt = new Map<string, number>();
 
   function needsEvent({ alert: { key }, state, occasion, at }: AlertNotice): boolean {
@@ -57,14 +59,16 @@ export function openKubernetesEvents(config: KubernetesEventsConfig, context: Ou
   return {
     ...delivery,
     id,
-    take: (notices) =>
+    take: (notifications) =>
       delivery.take(
-        notices.filter(needsEvent).map((notice) => messageOf(notice, eventOf(notice, regarding, reporter))),
+        notifications
+          .filter(needsEvent)
+          .map((notification) => messageOf(notification, eventOf(notification, regarding, reporter))),
       ),
   };
 }
 
-function serverUrl(environment: OutputContext['environment']): URL {
+function getApiServerUrl(environment: OutputContext['environment']): URL {
   const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = environment;
   if (host === '')
     throw new UsageError(
@@ -77,12 +81,11 @@ function serverUrl(environment: OutputContext['environment']): URL {
   return new URL(text);
 }
 
-/** The object that an Event is about. */
-function regardingOf(object: 'node' | 'pod', { node, environment }: OutputContext) {
+function buildObjectRef(object: 'node' | 'pod', { node, environment }: OutputContext) {
   const { NODE_NAME, POD_NAME, POD_NAMESPACE, POD_UID } = environment;
   if (object === 'node') {
     const name = NODE_NAME || node;
-    // `kubectl describe node` finds Events by the node's name in place of its uid, as the kubelet writes them.
+    // Like the kubelet, use the node's name as its uid. `kubectl describe node` finds Events that way.
     return { kind: 'Node', apiVersion: 'v1', name, uid: name } as const;
   }
   if (!POD_NAME || !POD_NAMESPACE)
@@ -95,36 +98,39 @@ function regardingOf(object: 'node' | 'pod', { node, environment }: OutputContex
   return { ...pod, ...(POD_UID && { uid: POD_UID }) };
 }
 
-type Regarding = ReturnType<typeof regardingOf>;
+type ObjectRef = ReturnType<typeof buildObjectRef>;
 
-/** An Event lies in the namespace of its object, in `default` if the object has none. */
-export const namespaceOf = (regarding: Regarding): string =>
+/** An Event belongs to its object's namespace, or to `default` for a cluster-scoped object. */
+export const namespaceOf = (regarding: ObjectRef): string =>
   regarding.kind === 'Pod' ? regarding.namespace : 'default';
 
-/** The Event of a notice, as events.k8s.io/v1 takes it. Its name is a hash of the notice, so that sending it twice makes one Event. */
+/** The Event's name is a hash of the notification, which makes retries idempotent. */
 export function eventOf(
-  notice: AlertNotice,
-  regarding: Regarding,
+  notification: AlertNotice,
+  regarding: ObjectRef,
   { node, instance }: { node: string; instance: string },
 ) {
-  const { alert, state, occasion, at, cause } = notice;
+  const { alert, state, occasion, at, cause } = notification;
   const hash = createHash('sha256')
     .update(JSON.stringify([node, alert.key, state, occasion, at]))
     .digest('hex');
   const firing = state === 'firing';
-  const because = firing && cause ? `; ${safeText(`${cause.cause}: ${causeText(cause)}`)}` : '';
+  const causeSuffix = firing && cause ? `; ${safeText(`${cause.cause}: ${causeText(cause)}`)}` : '';
   return {
     apiVersion: 'events.k8s.io/v1',
     kind: 'Event',
     metadata: { name: `etcdoc.${hash.slice(0, 24)}`, namespace: namespaceOf(regarding) },
-    // The API takes exactly six digits of a second.
+    // The API requires exactly six fractional digits.
     eventTime: new Date(at).toISOString().replace('Z', '000Z'),
     reportingController: 'etcdoc',
-    reportingInstance: upToBytes(instance, instanceBytes),
+    reportingInstance: upToBytes(instance, maxInstanceBytes),
     action: firing ? 'Alert' : 'Resolve',
     reason: firing ? 'EtcdAlert' : 'EtcdAlertResolved',
     regarding,
-    note: upToBytes(`${notice.severity} ${alert.check}: ${sentenceOf(notice, node)}${because}`, noteBytes),
+    note: upToBytes(
+      `${notification.severity} ${alert.check}: ${sentenceOf(notification, node)}${causeSuffix}`,
+      maxNoteBytes,
+    ),
     type: firing ? 'Warning' : 'Normal',
   } as const;
 }

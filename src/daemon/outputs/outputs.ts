@@ -1,23 +1,28 @@
 import type * as z from 'zod';
+import type { AlertNotice } from '../../model/alerts/notice.ts';
+import { type DaemonState, type DeliveryCounts, sumOfDeliveries } from '../state/daemon-state.ts';
 import { alertmanagerSchema, openAlertmanager } from './alertmanager.ts';
 import type { Output, OutputContext } from './delivery.ts';
 import { kubernetesEventsSchema, openKubernetesEvents } from './kubernetes-events.ts';
 import { openWebhook, webhookSchema } from './webhook.ts';
 
-/** ★ The outputs, by their key under `serve:` in the config file. */
+/** Keyed as under `serve:` in the config file. */
 export const outputRows = {
   kubernetes_events: { schema: kubernetesEventsSchema, open: openKubernetesEvents },
   alertmanager: { schema: alertmanagerSchema, open: openAlertmanager },
   webhook: { schema: webhookSchema, open: openWebhook },
-} as const satisfies Record<string, OutputRow>;
+} as const satisfies Record<string, OutputDefinition>;
 
-type OutputRow = { readonly schema: z.ZodObject; readonly open: (config: never, context: OutputContext) => Output };
+type OutputDefinition = {
+  readonly schema: z.ZodObject;
+  readonly open: (config: never, context: OutputContext) => Output;
+};
 
 export type OutputKey = keyof typeof outputRows;
 
 export const outputIds = Object.keys(outputRows) as readonly OutputKey[];
 
-/** The configuration of each output; one that is not named is off. */
+/** An output without configuration is disabled. */
 export type OutputsConfig = {
   readonly [Key in OutputKey]?: z.infer<(typeof outputRows)[Key]['schema']> | null | undefined;
 };
@@ -27,7 +32,7 @@ export function openOutputs(config: OutputsConfig, context: OutputContext): read
   const opened: Output[] = [];
   try {
     for (const key of outputIds) {
-      const { open }: OutputRow = outputRows[key];
+      const { open }: OutputDefinition = outputRows[key];
       if (config[key]) opened.push(open(config[key] as never, context));
     }
     return opened;
@@ -35,4 +40,56 @@ export function openOutputs(config: OutputsConfig, context: OutputContext): read
     for (const output of opened) void output.close(0);
     throw error;
   }
+}
+
+/** How long a replaced output can keep sending. */
+const retireMs = 5000;
+
+/** Manages the active outputs. Their counters survive a reload. */
+export function createOutputs(version: string) {
+  let outputs: readonly Output[] = [];
+  /** Both maps are keyed by output id. */
+  const retiredCounts = new Map<string, DeliveryCounts>();
+  const lastProblems = new Map<string, string>();
+
+  const sumCounts = (output: Output): DeliveryCounts => {
+    const earlier = retiredCounts.get(output.id);
+    return sumOfDeliveries([...(earlier ? [earlier] : []), output.delivered()]);
+  };
+
+  async function retire(output: Output, deadlineMs: number): Promise<void> {
+    await output.close(deadlineMs);
+    retiredCounts.set(output.id, sumCounts(output));
+  }
+
+  return {
+    /** Replaces the outputs. If one cannot be opened, throws a UsageError and keeps the old ones. */
+    open(config: OutputsConfig, daemonState: DaemonState): void {
+      const context = { node: daemonState.node, version, daemonState: () => daemonState, environment: process.env };
+      const opened = openOutputs(config, context);
+      for (const output of outputs) void retire(output, retireMs);
+      outputs = opened;
+    },
+    take(notifications: readonly AlertNotice[]): void {
+      for (const output of outputs) output.take(notifications);
+    },
+    delivered: (): ReadonlyMap<string, DeliveryCounts> => {
+      const counts = new Map(retiredCounts);
+      for (const output of outputs) counts.set(output.id, sumCounts(output));
+      return counts;
+    },
+    newProblems: () =>
+      outputs.flatMap((output) => {
+        const problem = output.problem();
+        if (problem === lastProblems.get(output.id)) return [];
+        if (problem === undefined) lastProblems.delete(output.id);
+        else lastProblems.set(output.id, problem);
+        return problem === undefined ? [] : [`${output.id}: ${problem}`];
+      }),
+    close: async (deadlineMs: number) => {
+      const closing = outputs;
+      outputs = [];
+      await Promise.all(closing.map((output) => retire(output, deadlineMs)));
+    },
+  };
 }

@@ -1,87 +1,86 @@
 import type { AlertNotice } from '../../model/alerts/notice.ts';
 
-/** A notice in the form that a receiver takes. */
+/** A notification in a receiver's format. */
 export type Message<T> = Pick<AlertNotice, 'state' | 'occasion'> & {
-  /** The same for all messages about one alert, as the receiver tells alerts apart. */
+  /** The alert's identity, as the receiver defines it. */
   readonly key: string;
   readonly content: T;
 };
 
-/** The message of a notice to a receiver that tells alerts apart as we do. */
+/** For receivers that identify alerts by etcdoc's alert key. */
 export function messageOf<T>({ alert, state, occasion }: AlertNotice, content: T): Message<T> {
   return { key: alert.key, state, occasion, content };
 }
 
-/** `first`: no message about this alert was sent before it. */
-type Waiting<T> = Message<T> & { readonly since: number; readonly first: boolean; tries: number };
+/** `first` means that the receiver has not been told about this alert yet. */
+type QueuedMessage<T> = Message<T> & { readonly since: number; readonly first: boolean; tries: number };
 
 /**
- * Messages that wait to be sent, in order; the first ones may be under way. Above `limit` repeats are dropped first, then the oldest. With
- * the first message about an alert all later ones go too, up to its end: a receiver that never heard of an alert must not be told that it is
- * over.
+ * A FIFO queue whose head can be in flight. Above `limit`, it drops repeats first, then the oldest messages. Dropping
+ * an alert's first message also drops its later ones, so that a receiver never gets a resolution for an unknown alert.
  */
 export function createQueue<T>(limit: number) {
-  let waiting: Waiting<T>[] = [];
-  let underWay = 0;
+  let queue: QueuedMessage<T>[] = [];
+  let inFlight = 0;
   let dropped = 0;
-  /** Alerts whose first message was removed, until they end. */
-  const unheard = new Set<string>();
+  /** Unresolved alerts whose first message was dropped. */
+  const unannounced = new Set<string>();
 
-  function remove(goes: (message: Waiting<T>, index: number) => boolean): number {
-    const before = waiting.length;
-    waiting = waiting.filter((message, index) => {
-      if (index >= underWay && unheard.has(message.key)) {
-        if (message.state === 'resolved') unheard.delete(message.key);
+  function remove(shouldRemove: (message: QueuedMessage<T>, index: number) => boolean): number {
+    const before = queue.length;
+    queue = queue.filter((message, index) => {
+      if (index >= inFlight && unannounced.has(message.key)) {
+        if (message.state === 'resolved') unannounced.delete(message.key);
         return false;
       }
-      if (!goes(message, index)) return true;
-      if (message.first) unheard.add(message.key);
+      if (!shouldRemove(message, index)) return true;
+      if (message.first) unannounced.add(message.key);
       return false;
     });
-    return before - waiting.length;
+    return before - queue.length;
   }
 
   return {
-    size: () => waiting.length,
+    size: () => queue.length,
     add(message: Message<T>, now: number): void {
-      const last = waiting.findLast(({ key }) => key === message.key);
-      // A repeat adds nothing to a message that still waits.
+      const last = queue.findLast(({ key }) => key === message.key);
+      // A repeat is redundant while a firing message is still queued.
       if (message.occasion === 'repeated' && last?.state === 'firing') return;
-      const isUnheard = unheard.delete(message.key);
-      if (isUnheard && message.state === 'resolved') {
+      const isUnannounced = unannounced.delete(message.key);
+      if (isUnannounced && message.state === 'resolved') {
         dropped += 1;
         return;
       }
-      waiting.push({ ...message, since: now, first: isUnheard || isFirst(message), tries: 0 });
-      while (waiting.length > Math.max(limit, underWay)) {
-        const repeat = waiting.findIndex(({ occasion }, index) => index >= underWay && occasion === 'repeated');
-        const victim = repeat >= 0 ? repeat : underWay;
+      queue.push({ ...message, since: now, first: isUnannounced || isFirst(message), tries: 0 });
+      while (queue.length > Math.max(limit, inFlight)) {
+        const repeat = queue.findIndex(({ occasion }, index) => index >= inFlight && occasion === 'repeated');
+        const victim = repeat >= 0 ? repeat : inFlight;
         dropped += remove((_, index) => index === victim);
       }
     },
-    /** Takes the first ones, which are under way until `end` or `again`. */
+    /** Marks the first `count` messages as in flight until `end` or `requeue`. */
     begin(count: number): readonly T[] {
-      underWay = Math.min(count, waiting.length);
-      return waiting.slice(0, underWay).map((message) => {
+      inFlight = Math.min(count, queue.length);
+      return queue.slice(0, inFlight).map((message) => {
         message.tries += 1;
         return message.content;
       });
     },
-    /** Removes those under way; returns how many they were. */
+    /** Removes the in-flight messages and returns their count. */
     end(): number {
-      const count = underWay;
-      waiting = waiting.slice(count);
-      underWay = 0;
+      const count = inFlight;
+      queue = queue.slice(count);
+      inFlight = 0;
       return count;
     },
-    /** Lets those under way wait again, except those tried `tries` times or added before `oldest`; returns how many were removed. */
+    /** Requeues the in-flight messages. Removes those that are out of tries or too old, and returns their count. */
     again(tries: number, oldest: number): number {
-      underWay = 0;
+      inFlight = 0;
       return remove((message) => message.tries >= tries || message.since < oldest);
     },
-    /** Removes what was added before `oldest`; returns how many they were. */
+    /** Removes the messages added before `oldest` and returns their count. */
     expire: (oldest: number) => remove(({ since }) => since < oldest),
-    /** How many were removed because the queue was full. */
+    /** The number of messages dropped because the queue was full. */
     dropped: () => dropped,
   };
 }

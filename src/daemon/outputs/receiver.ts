@@ -1,50 +1,51 @@
 import * as z from 'zod';
+import type { AlertNotice } from '../../model/alerts/notice.ts';
 import { type HttpAnswer, requestOnce } from '../../system/http-request.ts';
+import { readSecret } from '../../system/named-file.ts';
 import { readTrusted } from '../../system/pem/pem-files.ts';
-import { readSecret } from '../../system/secret-file.ts';
-import { clean } from '../../text/clean.ts';
+import { clean, withoutSecrets } from '../../text/clean.ts';
 import { asUsage, errorMessage } from '../../text/errors.ts';
+import { entryOf } from '../log/alert-line.ts';
 import { retryAfterMs } from './backoff.ts';
 import type { AttemptResult } from './delivery.ts';
 
-const given = z.string().refine((text) => text.trim() !== '', 'is empty: set a value, or remove it');
+const nonEmptyString = z.string().refine((text) => text.trim() !== '', 'is empty: set a value, or remove it');
 
-export const secondsBetween = (least: number, most: number) =>
-  z.number().refine((value) => value >= least && value <= most, `must be a number of seconds from ${least} to ${most}`);
+export const secondsBetween = (min: number, max: number) =>
+  z.number().refine((value) => value >= min && value <= max, `must be a number of seconds from ${min} to ${max}`);
 
 export const timeoutKeys = { timeout_seconds: secondsBetween(0.1, 60).optional() };
 
-/** The keys of every output that posts to a server of the user. */
+/** The config keys shared by all outputs that post to a user's server. */
 export const receiverKeys = {
-  username: given.optional(),
-  password_file: given.optional(),
-  bearer_token_file: given.optional(),
-  ca_file: given.optional(),
+  username: nonEmptyString.optional(),
+  password_file: nonEmptyString.optional(),
+  bearer_token_file: nonEmptyString.optional(),
+  ca_file: nonEmptyString.optional(),
   ...timeoutKeys,
 };
 
-/** How the daemon proves who it is to a receiver, and which CA it trusts. */
-type Receiver = {
+type ReceiverAuth = {
   readonly [key in 'username' | 'password_file' | 'bearer_token_file' | 'ca_file']?: string | undefined;
 };
 
-/** The schema of an http or https URL without a user name. Its errors do not repeat the URL, which may hold a secret. */
+/** Errors omit the URL, which can contain a secret. */
 export const receiverUrl = z.string().check((context) => {
   const url = URL.canParse(context.value) ? new URL(context.value) : undefined;
-  const wrong = (message: string) => context.issues.push({ code: 'custom', message, input: undefined });
-  if (url === undefined || !/^https?:$/.test(url.protocol)) wrong('is not an http or https URL: use http://HOST:PORT');
+  const addIssue = (message: string) => context.issues.push({ code: 'custom', message, input: undefined });
+  if (url === undefined || !/^https?:$/.test(url.protocol))
+    addIssue('is not an http or https URL: use http://HOST:PORT');
   else if (url.username !== '' || url.password !== '')
-    wrong('contains a user name or password: use username and password_file, or bearer_token_file');
+    addIssue('contains a user name or password: use username and password_file, or bearer_token_file');
 });
 
-/** Whether a receiver's keys name one identity at most, and what is wrong if not. */
-export const oneIdentity = (receiver: Receiver): boolean =>
+export const oneIdentity = (receiver: ReceiverAuth): boolean =>
   (receiver.username === undefined) === (receiver.password_file === undefined) &&
   (receiver.username === undefined || receiver.bearer_token_file === undefined);
 export const oneIdentityMessage = 'needs username and password_file together, or bearer_token_file, or neither';
 
-/** Throws a UsageError when a file of a receiver cannot be used; `key` is its key under `serve:`. */
-export function checkReceiver(key: string, receiver: Receiver): void {
+/** Throws a UsageError if a credential file is unusable. `key` is the output's key under `serve:`. */
+export function checkReceiver(key: string, receiver: ReceiverAuth): void {
   for (const name of ['password_file', 'bearer_token_file', 'ca_file'] as const) {
     const path = receiver[name];
     if (path === undefined) continue;
@@ -56,26 +57,26 @@ export function checkReceiver(key: string, receiver: Receiver): void {
 
 /** Posts JSON to a receiver once. The files are read each time, because they are renewed in place. */
 export async function postTo(
-  receiver: Receiver,
+  receiver: ReceiverAuth,
   url: URL,
-  content: { readonly body: string; readonly alsoGood?: readonly number[] | undefined },
+  content: { readonly body: string; readonly okStatuses?: readonly number[] | undefined },
   agent: string,
   signal: AbortSignal,
 ): Promise<AttemptResult> {
   try {
     const ca = receiver.ca_file === undefined ? undefined : readTrusted({ path: receiver.ca_file });
-    const { header, secrets } = identity(receiver);
+    const { header, secrets } = readCredentials(receiver);
     const headers = { 'user-agent': agent, ...(header !== undefined && { authorization: header }) };
     const result = await post({ url, ...content, headers, ca: ca?.pem, secrets }, signal);
-    const mayLackCa = result.kind === 'later' && ca?.leftOut !== undefined;
-    return mayLackCa ? { ...result, why: clean(`${result.why}; ${ca.leftOut}`) } : result;
+    const hasSkippedCa = result.kind === 'later' && ca?.leftOut !== undefined;
+    return hasSkippedCa ? { ...result, why: clean(`${result.why}; ${ca.leftOut}`) } : result;
   } catch (error) {
-    // A file that is just being replaced: the next attempt reads it again.
+    // The file could be in the middle of a rotation. The next attempt reads it again.
     return { kind: 'later', why: clean(errorMessage(error)) };
   }
 }
 
-function identity({ username, password_file, bearer_token_file }: Receiver) {
+function readCredentials({ username, password_file, bearer_token_file }: ReceiverAuth) {
   if (bearer_token_file !== undefined) {
     const token = readSecret({ path: bearer_token_file }, 'token');
     return { header: `Bearer ${token}`, secrets: [token] };
@@ -86,61 +87,82 @@ function identity({ username, password_file, bearer_token_file }: Receiver) {
   return { header: `Basic ${basic}`, secrets: [password, basic] };
 }
 
-type Post = {
+type PostRequest = {
   readonly url: URL;
   /** JSON. */
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** PEM of the only authorities to trust; the system's without it. */
+  /** The trusted CAs as PEM. Defaults to the system's. */
   readonly ca?: string | undefined;
-  /** Tokens and passwords, which no text about the answer may repeat. */
+  /** Tokens and passwords to redact from error messages. */
   readonly secrets?: readonly string[] | undefined;
   /** Statuses that count as success besides the 2xx. */
-  readonly alsoGood?: readonly number[] | undefined;
+  readonly okStatuses?: readonly number[] | undefined;
 };
 
-const answerBytes = 16 * 1024;
-const quotedCharacters = 200;
+const maxBodyBytes = 16 * 1024;
+const maxExcerptLength = 200;
 
 /** Posts JSON once; the signal is its only time limit. */
-export async function post({ url, body, headers, ca, secrets = [], alsoGood = [] }: Post, signal: AbortSignal) {
+export async function post(
+  { url, body, headers, ca, secrets = [], okStatuses = [] }: PostRequest,
+  signal: AbortSignal,
+) {
   // The path and query of a webhook are as secret as a token.
   const hidden = [...secrets, `${url.pathname}${url.search}`, url.pathname, url.search].filter(
     (text) => text.length > 1,
   );
-  const say = (text: string) => `${url.host}: ${quote(text, hidden)}`;
-  const all = { ...headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const sent = requestOnce({ method: 'POST', url, headers: all, body, ca, bodyBytes: answerBytes, signal });
+  const describe = (text: string) => `${url.host}: ${toExcerpt(text, hidden)}`;
+  const allHeaders = { ...headers, 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
+  const reply = requestOnce({ method: 'POST', url, headers: allHeaders, body, ca, bodyBytes: maxBodyBytes, signal });
   try {
-    return resultOf(await sent, alsoGood, say);
+    return classifyResponse(await reply, okStatuses, describe);
   } catch (error) {
-    const why = signal.aborted ? 'timed out' : failureText(error as Error);
-    return { kind: 'later', why: say(why) } as const;
+    const why = signal.aborted ? 'timed out' : describeFailure(error as Error);
+    return { kind: 'later', why: describe(why) } as const;
   }
 }
 
-function resultOf(
+function classifyResponse(
   { status, headers, body }: HttpAnswer,
-  alsoGood: readonly number[],
-  say: (text: string) => string,
+  okStatuses: readonly number[],
+  describe: (text: string) => string,
 ): AttemptResult {
-  if ((status >= 200 && status < 300) || alsoGood.includes(status)) return { kind: 'sent' };
-  const why = say(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
-  const later = status === 408 || status === 429 || status >= 500;
-  if (!later) return { kind: 'refused', why };
+  if ((status >= 200 && status < 300) || okStatuses.includes(status)) return { kind: 'sent' };
+  const why = describe(`returned ${status}${body.trim() === '' ? '' : `: ${body}`}`);
+  const isRetryable = status === 408 || status === 429 || status >= 500;
+  if (!isRetryable) return { kind: 'refused', why };
   return { kind: 'later', why, afterMs: retryAfterMs(headers['retry-after'], Date.now()) };
 }
 
-function failureText(error: Error): string {
+function describeFailure(error: Error): string {
   const first = error instanceof AggregateError ? error.errors[0] : error;
   return first instanceof Error && first.message !== '' ? first.message : error.name;
 }
 
-/** Foreign text without the secrets, on one line and not too long. */
-function quote(text: string, hidden: readonly string[]): string {
-  const open = hidden
+function toExcerpt(text: string, hidden: readonly string[]): string {
+  const redacted = hidden
     .toSorted((a, b) => b.length - a.length)
     .reduce((rest, secret) => rest.replaceAll(secret, '***'), text);
-  const line = clean(open.trim().replace(/\s+/g, ' '));
-  return line.length > quotedCharacters ? `${line.slice(0, quotedCharacters)}...` : line;
+  const line = clean(redacted.trim().replace(/\s+/g, ' '));
+  return line.length > maxExcerptLength ? `${line.slice(0, maxExcerptLength)}...` : line;
+}
+
+export const safeText = (text: string): string => withoutSecrets(clean(text));
+
+export const sentenceOf = (notification: AlertNotice, node: string): string =>
+  safeText(String(entryOf(notification, node).fields.message));
+
+/** Truncates to a UTF-8 length without splitting a character. */
+export function upToBytes(text: string, maxBytes: number): string {
+  if (Buffer.byteLength(text) <= maxBytes) return text;
+  const ellipsis = '...';
+  let end = 0;
+  let used = ellipsis.length;
+  for (const character of text) {
+    used += Buffer.byteLength(character);
+    if (used > maxBytes) break;
+    end += character.length;
+  }
+  return `${text.slice(0, end)}${ellipsis}`;
 }

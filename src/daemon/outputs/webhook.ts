@@ -11,7 +11,7 @@ export const webhookSchema = z
 
 export type WebhookConfig = z.infer<typeof webhookSchema>;
 
-/** Posts each notice on its own, as the JSON object of its log line; the format of the lines on stdout does not matter. */
+/** Posts each notification as a JSON log line, regardless of the configured log format. */
 export function openWebhook(config: WebhookConfig, { node, version }: OutputContext): Output {
   checkReceiver('webhook', config);
   const url = new URL(config.url);
@@ -23,7 +23,7 @@ export function openWebhook(config: WebhookConfig, { node, version }: OutputCont
   return {
     ...delivery,
     id: 'webhook',
-    take: (notices) =>
-      delivery.take(notices.map((notice) => messageOf(notice, logLine(entryOf(notice, node), 'json').trimEnd()))),
+    take: (notifications) =>
+      delivery.take(notifications.map((item) => messageOf(item, logLine(entryOf(item, node), 'json').trimEnd()))),
   };
 }

@@ -11,28 +11,27 @@ export function hostNames(): ReadonlySet<string> {
   return new Set([hostname(), ...addresses].map((name) => name.toLowerCase()));
 }
 
-/** Id of the member that answered at one of `endpoints` on this host; undefined when none did. */
+/** Returns the id of the member that responded at a local endpoint, if any. */
 export function localMemberId(
   sample: ClusterSample,
   endpoints: readonly string[],
-  here: ReadonlySet<string>,
+  localNames: ReadonlySet<string>,
 ): string | undefined {
   for (const endpoint of endpoints.map((text) => URL.parse(text))) {
-    if (endpoint === null || !isHere(endpoint.hostname, here)) continue;
-    // The answer may have come from another address of this host, at the same port.
-    const isThere = (asked: URL | null) =>
-      asked !== null && isHere(asked.hostname, here) && asked.port === endpoint.port;
-    const answering = sample.members.filter(answered);
+    if (endpoint === null || !isHere(endpoint.hostname, localNames)) continue;
+    // The response can come from another address of this host, on the same port.
+    const isSamePort = (url: URL | null) =>
+      url !== null && isHere(url.hostname, localNames) && url.port === endpoint.port;
+    const responding = sample.members.filter(answered);
     const owner =
-      answering.find((member) => URL.parse(member.endpoint)?.origin === endpoint.origin) ??
-      answering.find((member) => isThere(URL.parse(member.endpoint)));
+      responding.find((member) => URL.parse(member.endpoint)?.origin === endpoint.origin) ??
+      responding.find((member) => isSamePort(URL.parse(member.endpoint)));
     if (owner) return owner.id;
   }
   return undefined;
 }
 
-/** Whether the host of a URL is this host. */
-export function isHere(host: string, here: ReadonlySet<string>): boolean {
+export function isHere(host: string, localNames: ReadonlySet<string>): boolean {
   const name = withoutBrackets(host).toLowerCase();
-  return isLoopback(name) || here.has(name);
+  return isLoopback(name) || localNames.has(name);
 }

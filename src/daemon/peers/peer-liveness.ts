@@ -1,62 +1,168 @@
+import { isLoopback } from '../../model/basics/loopback.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
-import { askAgainMs, askDaemon, type DaemonPort, failuresToSilence, isOurs } from './ask-daemon.ts';
-import { type NamedDaemonsOptions, watchNamedDaemons } from './named-daemons.ts';
+import { addressesOf as lookUp } from '../../system/host-addresses.ts';
+import { requestOnce } from '../../system/http-request.ts';
+import { errorMessage } from '../../text/errors.ts';
+import { hostPort, withoutBrackets } from '../../text/host.ts';
+import { memberHeader, serverName, silentHeader } from '../http/page.ts';
+import type { ListenAddress } from '../state/settings.ts';
+import { isHere } from './local-member.ts';
 
 export type PeerLiveness = ReturnType<typeof watchPeerLiveness>;
 
 type PeerLivenessOptions = DaemonPort &
   Pick<NamedDaemonsOptions, 'everyMs' | 'addressesOf'> & {
-    /** A DNS name that leads to all daemons, for a cluster whose member list cannot be read. */
+    /** A DNS name for all daemons, used if the member list cannot be read. */
     readonly name: () => string | undefined;
   };
 
-type Known = { answers?: boolean | undefined; failures: number; askedMono: number };
+type PeerState = { answers?: boolean | undefined; failures: number; askedMono: number };
 
-/** Whether the daemons on the hosts of the other members run: each is asked for `/livez`, on the port that this daemon listens on. */
+/** Probes `/livez` on the other members' hosts, at this daemon's own port. */
 export function watchPeerLiveness(options: PeerLivenessOptions) {
   const { everyMs = askAgainMs } = options;
-  const known = new Map<string, Known>();
-  const asked = new Set<string>();
-  const named = watchNamedDaemons(options);
-  let byName = false;
+  const peers = new Map<string, PeerState>();
+  const inFlight = new Set<string>();
+  const dnsPeers = watchNamedDaemons(options);
+  let usesDns = false;
 
-  async function askOne(id: string, host: string): Promise<void> {
-    const before = known.get(id);
-    const answers = (await askDaemon(host, options)) !== undefined;
-    const failures = answers ? 0 : (before?.failures ?? 0) + 1;
-    const silent = before?.answers !== true || failures >= failuresToSilence;
-    known.set(id, { answers: answers || !silent, failures, askedMono: performance.now() });
-    asked.delete(id);
+  async function probePeer(id: string, host: string): Promise<void> {
+    const previous = peers.get(id);
+    const responded = (await askDaemon(host, options)) !== undefined;
+    const failures = responded ? 0 : (previous?.failures ?? 0) + 1;
+    const isDown = previous?.answers !== true || failures >= failuresToSilence;
+    peers.set(id, { answers: responded || !isDown, failures, askedMono: performance.now() });
+    inFlight.delete(id);
   }
 
   return {
-    /** Starts to ask those that are due; returns at once. */
+    /** Starts the probes that are due in the background. */
     ask(view: ClusterView, localId: string | undefined): void {
       const name = options.name();
-      byName = view.clusterId === undefined && name !== undefined;
-      if (view.clusterId === undefined && name !== undefined) named.ask(name);
+      usesDns = view.clusterId === undefined && name !== undefined;
+      if (view.clusterId === undefined && name !== undefined) dnsPeers.ask(name);
       const others = view.members.filter(({ id, role }) => id !== localId && role !== 'unstarted');
-      for (const id of known.keys()) if (!others.some((other) => other.id === id)) known.delete(id);
+      for (const id of peers.keys()) if (!others.some((other) => other.id === id)) peers.delete(id);
       for (const member of others) {
-        const host = hostOf(member);
-        const last = known.get(member.id)?.askedMono ?? Number.NEGATIVE_INFINITY;
-        if (host === undefined || asked.has(member.id) || performance.now() - last < everyMs) continue;
+        const host = getMemberHost(member);
+        const last = peers.get(member.id)?.askedMono ?? Number.NEGATIVE_INFINITY;
+        if (host === undefined || inFlight.has(member.id) || performance.now() - last < everyMs) continue;
         if (isOurs(host, options)) {
-          known.set(member.id, { answers: false, failures: 0, askedMono: performance.now() });
+          peers.set(member.id, { answers: false, failures: 0, askedMono: performance.now() });
           continue;
         }
-        asked.add(member.id);
-        void askOne(member.id, host);
+        inFlight.add(member.id);
+        void probePeer(member.id, host);
       }
     },
-    /** Undefined where a daemon was not asked yet, or its host is not known. */
-    answers: (id: string) => known.get(id)?.answers ?? (byName ? named.answers(id) : undefined),
-    /** Why the daemons cannot be found, in one sentence. */
-    problem: () => (byName ? named.problem() : undefined),
+    /** Returns undefined if the daemon has not been probed yet or its host is unknown. */
+    answers: (id: string) => peers.get(id)?.answers ?? (usesDns ? dnsPeers.answers(id) : undefined),
+    problem: () => (usesDns ? dnsPeers.problem() : undefined),
   };
 }
 
-/** The host of a member. Peer URLs come first: other members use them, so they never name a loopback address. */
-function hostOf({ sample }: MemberView): string | undefined {
+/** Prefers peer URLs, which are never loopback addresses because other members use them. */
+function getMemberHost({ sample }: MemberView): string | undefined {
   return [...sample.peerUrls, ...sample.clientUrls].map((url) => URL.parse(url)?.hostname).find(Boolean);
+}
+
+export type NamedDaemonsOptions = DaemonPort & {
+  readonly everyMs?: number | undefined;
+  readonly addressesOf?: ((name: string) => Promise<readonly string[]>) | undefined;
+};
+
+/** No etcd cluster is larger, so more addresses indicate a wrong name. */
+const maxHosts = 16;
+
+/** Probes the daemons behind a DNS name, such as a headless Service. Keeps the last addresses if DNS fails. */
+export function watchNamedDaemons(options: NamedDaemonsOptions) {
+  const { everyMs = askAgainMs, addressesOf = lookUpAddresses } = options;
+  /** Consecutive failures of each daemon that has responded before, by member id. */
+  const failures = new Map<string, number>();
+  let hosts: readonly string[] = [];
+  let probedMono = Number.NEGATIVE_INFINITY;
+  let resolving = false;
+  let problem: string | undefined;
+
+  async function resolve(name: string): Promise<void> {
+    try {
+      hosts = (await addressesOf(name)).slice(0, maxHosts);
+      problem = undefined;
+    } catch (error) {
+      problem = `serve.peers: ${name} resolves to no hosts (${errorMessage(error)}), so each daemon reports cluster alerts`;
+    }
+    resolving = false;
+  }
+
+  async function probeAll(): Promise<void> {
+    const others = hosts.filter((host) => !isOurs(host, options));
+    const responses = await Promise.all(others.map((host) => askDaemon(host, options)));
+    const ids = new Set(responses.flatMap((response) => response?.memberId ?? []));
+    for (const [id, failed] of failures) {
+      if (ids.has(id)) continue;
+      if (failed + 1 >= failuresToSilence) failures.delete(id);
+      else failures.set(id, failed + 1);
+    }
+    for (const id of ids) failures.set(id, 0);
+  }
+
+  return {
+    /** Starts the probes in the background if they are due. */
+    ask(name: string) {
+      if (performance.now() - probedMono < everyMs) return;
+      probedMono = performance.now();
+      if (hosts.length > 0) void probeAll();
+      // A lookup can hang.
+      if (resolving) return;
+      resolving = true;
+      const isFirst = hosts.length === 0;
+      void resolve(name).then(() => (isFirst ? probeAll() : undefined));
+    },
+    answers: (memberId: string) => failures.has(memberId),
+    problem: () => (hosts.length === 0 ? problem : undefined),
+  };
+}
+
+const lookUpAddresses = async (name: string): Promise<readonly string[]> =>
+  (await lookUp(name)).map(({ address }) => address);
+
+/** All daemons of a cluster are assumed to use the same port and TLS setting. */
+export type DaemonPort = {
+  readonly listen: ListenAddress;
+  readonly secure: boolean;
+  /** The names and addresses of this host. */
+  readonly here: ReadonlySet<string>;
+  readonly timeoutMs?: number | undefined;
+};
+
+/** A peer counts as down after this many failures in a row. One failure would cause premature takeovers. */
+export const failuresToSilence = 2;
+export const askAgainMs = 4000;
+
+/** Whether this daemon itself listens on that host, so that no peer can. */
+export function isOurs(host: string, { listen, here }: DaemonPort): boolean {
+  const name = withoutBrackets(host).toLowerCase();
+  if (listen.host === '::' || listen.host === '0.0.0.0') return isHere(name, here);
+  return name === listen.host || (isLoopback(name) && listen.host === 'localhost');
+}
+
+/** Returns the peer's member id, if known. Returns undefined if the peer is absent, stalled or unable to log. */
+export async function askDaemon(
+  host: string,
+  { listen, secure, timeoutMs = 1000 }: DaemonPort,
+): Promise<{ readonly memberId: string | undefined } | undefined> {
+  try {
+    const { status, headers } = await requestOnce({
+      method: 'GET',
+      url: new URL(`${secure ? 'https' : 'http'}://${hostPort(withoutBrackets(host), listen.port)}/livez`),
+      // The certificate need not name the member's address, and nothing in the response has to be trusted.
+      checkCertificate: false,
+      bodyBytes: 0,
+      signal: AbortSignal.timeout(timeoutMs),
+    });
+    if (status !== 200 || headers.server !== serverName || headers[silentHeader] !== undefined) return undefined;
+    return { memberId: [headers[memberHeader]].flat()[0] };
+  } catch {
+    return undefined;
+  }
 }

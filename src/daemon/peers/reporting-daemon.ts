@@ -2,31 +2,31 @@ import { seriesOf } from '../../model/sample/metric-set.ts';
 import type { Alert } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 
-/** What this daemon knows of itself and of the daemons on the hosts of the other members. */
-type KnownDaemons = {
+type DaemonTopology = {
   readonly scope: 'local' | 'cluster';
-  /** Id of the member on this host; undefined while it is not known. */
+  /** The id of the member on this host, if known. */
   readonly localId: string | undefined;
-  /** Whether the daemon on the host of a member answers; undefined where it cannot be asked, or was not yet. */
+  /** Whether the daemon on a member's host responds. Undefined if it has not been or cannot be probed. */
   readonly daemonAnswers: (memberId: string) => boolean | undefined;
 };
 
 /**
- * Tells which alerts this daemon reports, where one runs on the host of every member. Each daemon reports the alerts of its own member and
- * of the files on its host. One daemon reports the others: those of the cluster, and those of members whose own daemon does not answer. It
- * is the daemon of the lowest member id among the members that are reachable and whose daemon may answer; a member that only the network
- * connections of the local one show counts if its daemon is known to answer. In doubt (no local member known, no other member reachable,
- * scope cluster) this daemon reports everything: two notices are better than none.
+ * Selects the alerts that this daemon reports when every member has a daemon. Each one reports its own member and its
+ * host's files. One elected daemon also reports the cluster, and members whose daemon is unresponsive.
+ * The lowest id wins among reachable members whose daemon is not known to be down. A member that is known only from the
+ * local member's peer connections takes part only if its daemon responds.
+ * With cluster scope, no local member or no reachable peer, this daemon reports everything, because a duplicate
+ * notification is better than none.
  */
 export function reportedHere(
   view: ClusterView,
-  { scope, localId, daemonAnswers }: KnownDaemons,
+  { scope, localId, daemonAnswers }: DaemonTopology,
 ): (alert: Alert) => boolean {
   if (scope === 'cluster' || localId === undefined) return () => true;
-  const mayAnswer = (id: string) => id === localId || daemonAnswers(id) !== false;
-  const reachable = view.members.filter(({ id, access }) => access !== 'down' && mayAnswer(id));
-  const connected = connectedIds(view, localId).filter((id) => daemonAnswers(id) === true);
-  const lowest = [...reachable.map(({ id }) => id), ...connected].sort(byId)[0];
+  const canReport = (id: string) => id === localId || daemonAnswers(id) !== false;
+  const reachable = view.members.filter(({ id, access }) => access !== 'down' && canReport(id));
+  const connected = listConnectedIds(view, localId).filter((id) => daemonAnswers(id) === true);
+  const lowest = [...reachable.map(({ id }) => id), ...connected].sort(compareIds)[0];
   const reportsCluster = lowest === undefined || lowest === localId;
   const isMember = (subject: string) => view.members.some(({ id }) => id === subject);
   return ({ subject, finding: { subjectType } }) => {
@@ -35,13 +35,13 @@ export function reportedHere(
   };
 }
 
-/** The members that the local one is connected to. Only needed, and only given, where nothing but its metrics can be read. */
-function connectedIds(view: ClusterView, localId: string): readonly string[] {
+/** Lists the local member's active peers. Returns none unless its metrics are the only data available. */
+function listConnectedIds(view: ClusterView, localId: string): readonly string[] {
   const page = view.members.find(({ id }) => id === localId)?.sample.metrics;
   if (view.clusterId !== undefined || !page) return [];
   const peers = seriesOf(page.set, 'etcd_network_active_peers');
   return peers.flatMap(({ labels, value }) => (value > 0 && labels.Remote ? [labels.Remote] : []));
 }
 
-/** Ids are hex without leading zeros: the shorter is the lower. */
-const byId = (a: string, b: string): number => a.length - b.length || (a < b ? -1 : 1);
+/** Ids are hex without leading zeros, so a shorter id is lower. */
+const compareIds = (a: string, b: string): number => a.length - b.length || (a < b ? -1 : 1);

@@ -1,7 +1,7 @@
 import type { RulesOption } from '../../model/basics/rules-option.ts';
 
-/** The formats of a log line, and its levels, lowest first. */
 export const logFormats = ['json', 'logfmt', 'text'] as const;
+/** In ascending order of severity. */
 export const logLevels = ['debug', 'info', 'warn', 'error'] as const;
 
 export type LogFormat = (typeof logFormats)[number];
@@ -10,7 +10,6 @@ export type LogLevel = (typeof logLevels)[number];
 /** Where to listen; the host '::' means every IPv4 and IPv6 address of the machine. */
 export type ListenAddress = { readonly host: string; readonly port: number };
 
-/** Where `etcdoc serve` listens unless told otherwise. */
 export const defaultDaemonPort = 8080;
 
 /** The settings of the daemon, without the connection, the thresholds and the outputs. */
@@ -21,11 +20,10 @@ export type ServeSettings = {
   /** The time over which rates and percentiles are computed. */
   readonly windowSeconds: number;
   readonly logFormat: LogFormat;
-  /** Lines below it are not printed. */
   readonly logLevel: LogLevel;
   readonly repeatSeconds: number;
   readonly heartbeatSeconds: number;
-  /** Until its host has run for so long, a daemon that etcd has not answered yet raises no alert. */
+  /** Until the host has been up this long, the daemon raises no alerts unless etcd has responded. */
   readonly bootWaitSeconds: number;
   readonly rules: RulesOption;
   /** Seconds between full reports on stdout; undefined for none. */
@@ -34,10 +32,10 @@ export type ServeSettings = {
   readonly tlsCertFile: string | undefined;
   readonly tlsKeyFile: string | undefined;
   readonly tokenFile: string | undefined;
-  /** Where these three were given, for errors. */
+  /** The sources of the three paths above, for error messages. */
   readonly certFrom?: string | undefined;
   readonly keyFrom?: string | undefined;
   readonly tokenFrom?: string | undefined;
-  /** A DNS name that leads to the hosts of all daemons. */
+  /** A DNS name that resolves to the hosts of all daemons. */
   readonly peers: string | undefined;
 };
