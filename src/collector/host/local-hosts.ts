@@ -114,7 +114,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
       run.here = undefined;
       return undefined;
     }
-    const processMetrics = current && {
+    const etcdStats = current && {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
       ...(run.inspected?.files && { startFiles: run.inspected.files }),
       ...processNumbers(host.polled, current, {
@@ -122,12 +122,7 @@ export function createLocalHosts(connection: Pick<ConnectionHere, 'hostRoot' | '
         swapUsedBytes: machine.swapUsedBytes,
       }),
     };
-    return {
-      ...machine,
-      ...processMetrics,
-      ...run.space?.get(),
-      ...(run.disk && deviceNumbers(host.polled, run.disk)),
-    };
+    return { ...machine, ...etcdStats, ...run.space?.get(), ...(run.disk && deviceNumbers(host.polled, run.disk)) };
   };
 
   const addRunningHosts = async (sample: ClusterSample): Promise<ClusterSample> => {

@@ -50,12 +50,9 @@ function readSwappedPages(host: HostFiles): number | undefined {
 function readNetwork(host: HostFiles, devices: readonly string[]) {
   // With a host root, etcdoc can be in a different network namespace than the host.
   const table = host.text(`/proc/${host.root === '/' ? 'self' : 1}/net/dev`) ?? '';
-  const interfaces = [...table.matchAll(/^ *([^\s:]+): *(.*)$/gm)].map(([, name = '', counts = '']) => ({
-    name,
-    counts,
-  }));
-  const hardware = interfaces.filter(({ name }) => devices.includes(name));
-  const counted = hardware.length > 0 ? hardware : interfaces.filter(({ name }) => name !== 'lo');
+  const links = [...table.matchAll(/^ *([^\s:]+): *(.*)$/gm)].map(([, name = '', counts = '']) => ({ name, counts }));
+  const hardware = links.filter(({ name }) => devices.includes(name));
+  const counted = hardware.length > 0 ? hardware : links.filter(({ name }) => name !== 'lo');
   const rows = counted.map(({ counts }) => counts.split(/ +/));
   const sumColumn = (index: number) => sumOf(rows.map((row) => countOf(row[index])));
   return { receivedBytes: sumColumn(0), sentBytes: sumColumn(8) };

@@ -23,15 +23,7 @@ export function isCut(page: Buffer): boolean {
  * parsing, from their HELP or TYPE line to the next one.
  */
 export function* findSeries(page: Buffer, families: ReadonlySet<string>): Generator<SeriesLine, void> {
-  const line: SeriesLine = {
-    family: '',
-    start: 0,
-    nameEnd: 0,
-    keyEnd: 0,
-    valueStart: 0,
-    end: 0,
-    cut: false,
-  };
+  const line: SeriesLine = { family: '', start: 0, nameEnd: 0, keyEnd: 0, valueStart: 0, end: 0, cut: false };
   let lastDeclared = '';
   let offset = 0;
   while (offset < page.length) {

@@ -51,15 +51,8 @@ export async function searchOn(
   if (isSame && last.next !== undefined) return readNextPage(read, prefix, last);
   if (isSame && now - last.begunAt < (count === last.count ? backoff.mostMs : last.pauseMs)) return last;
   const pauseMs = isSame ? Math.min(2 * last.pauseMs, backoff.mostMs) : backoff.leastMs;
-  let search: AddressSearch = {
-    hosts,
-    count,
-    begunAt: now,
-    pauseMs,
-    next: allNodes(prefix).key,
-    pages: 0,
-    matches: [],
-  };
+  const next = allNodes(prefix).key;
+  let search: AddressSearch = { hosts, count, begunAt: now, pauseMs, next, pages: 0, matches: [] };
   if (count > mostNodes) return { ...search, next: undefined, problem: tooManyNodes };
   const deadline = performance.now() + initialBudget.ms;
   do search = await readNextPage(read, prefix, search);

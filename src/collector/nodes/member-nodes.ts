@@ -26,19 +26,19 @@ export function createMemberNodes(addWrites: AddWrites, options: NodeOptions = {
   let current:
     | { readonly clusterId: string | undefined; readonly add: ReturnType<typeof createClusterNodes> }
     | undefined;
-  let isRequested = false;
+  let isForced = false;
   return {
     add: (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
       const { clusterId } = sample;
       if (current === undefined || current.clusterId !== clusterId)
         current = { clusterId, add: createClusterNodes(addWrites, options) };
-      const added = current.add(sample, readers, isRequested);
-      isRequested = false;
+      const added = current.add(sample, readers, isForced);
+      isForced = false;
       return added;
     },
     /** Requests up-to-date nodes for the next sample. */
     readNext: (): void => {
-      isRequested = true;
+      isForced = true;
     },
   };
 }
@@ -97,10 +97,10 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     return { ...member, node: isDeepStrictEqual(node, previous) ? previous : node };
   };
 
-  return async (polled: ClusterSample, readers: NodeReaders, isRequested: boolean): Promise<ClusterSample> => {
+  return async (polled: ClusterSample, readers: NodeReaders, isForced: boolean): Promise<ClusterSample> => {
     const listener = walTracker.listen(new Map(polled.members.flatMap(listNodeStates)));
     const sample = await addWrites(polled, listener);
-    const due = schedule.due(sample, listener.news, reads.last(), isRequested);
+    const due = schedule.due(sample, listener.news, reads.last(), isForced);
     if (due !== undefined) await reads.read(sample, readers, due.whole, due.waitMs);
     await updatePods(sample, readers);
     const members = sample.members.map(addNode);

@@ -61,13 +61,8 @@ export function createNodeReads() {
     const isRefused = isDenied(error) && last?.prefix === undefined;
     const pauseMs = isRefused ? afterRefusalMs : Math.min((2 ** (count - 1) - 1) * 1000, maxBackoffMs);
     const text = isRefused ? 'this user is not allowed to read nodes' : `nodes cannot be read: ${errorMessage(error)}`;
-    failure = {
-      count,
-      memberId,
-      againAt: mono + pauseMs,
-      text: shorten(text),
-      mayPass: !isRefused && count < maxFailures / 2,
-    };
+    const isTransient = !isRefused && count < maxFailures / 2;
+    failure = { count, memberId, againAt: mono + pauseMs, text: shorten(text), mayPass: isTransient };
   };
 
   const detectRestore = (sample: ClusterSample) => {

@@ -111,10 +111,8 @@ function decodeNode(value: Uint8Array): StoredNode {
   const state = nodeStateOf(value);
   if (state !== undefined) return { state };
   const isEncrypted = envelopeOf(value).encoding === 'encrypted';
-  return {
-    isEncrypted,
-    problem: isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in an unknown format',
-  };
+  const problem = isEncrypted ? 'its node is encrypted in etcd' : 'its node is stored in an unknown format';
+  return { isEncrypted, problem };
 }
 
 async function readLease(request: NodeRequest, key: Uint8Array, cached: StoredLease | undefined): Promise<StoredLease> {

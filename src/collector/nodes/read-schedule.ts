@@ -43,23 +43,18 @@ export function createReadSchedule() {
       barrier = { mono, index: writes?.index ?? 0 };
   };
 
-  const shouldRefresh = (sample: ClusterSample, last: LastRead, isFull: boolean, isRequested: boolean): boolean => {
+  const shouldRefresh = (sample: ClusterSample, last: LastRead, isFull: boolean, isForced: boolean): boolean => {
     const hasNodes = last.prefix !== undefined;
     if (isFull && hasNodes) return true;
     const isUnchanged = isConfirmed(last) || (!isFull && isStillEmpty(sample, last));
     if (isUnchanged && last.search?.next === undefined) return false;
-    const isUrgent = hasNodes && (isRequested || sample.mono - changedAt < afterChangeMs);
+    const isUrgent = hasNodes && (isForced || sample.mono - changedAt < afterChangeMs);
     return awaitsChange || isUrgent || sample.mono - last.sample.mono >= pickIntervalMs(last);
   };
 
   return {
     /** Call once per sample. Returns undefined if no read is due. */
-    due: (
-      sample: ClusterSample,
-      wal: LogNews,
-      last: LastRead | undefined,
-      isRequested: boolean,
-    ): DueRead | undefined => {
+    due: (sample: ClusterSample, wal: LogNews, last: LastRead | undefined, isForced: boolean): DueRead | undefined => {
       const previous = fingerprint;
       fingerprint = fingerprintMembers(sample);
       const hasChanged = fingerprint !== previous;
@@ -68,8 +63,8 @@ export function createReadSchedule() {
       const isFull = last.sample.mono < changedAt;
       const hasNodes = last.prefix !== undefined;
       if (hasChanged && hasNodes) return { whole: isFull, waitMs: waitMs.urgent };
-      if (!wal.changed && !shouldRefresh(sample, last, isFull, isRequested)) return undefined;
-      return { whole: isFull, waitMs: isRequested && hasNodes ? waitMs.urgent : waitMs.usual };
+      if (!wal.changed && !shouldRefresh(sample, last, isFull, isForced)) return undefined;
+      return { whole: isFull, waitMs: isForced && hasNodes ? waitMs.urgent : waitMs.usual };
     },
   };
 }

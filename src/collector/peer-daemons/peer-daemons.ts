@@ -80,6 +80,7 @@ const maxFailures = 12;
  */
 export function createPeerHosts({ pages, urlsBeside }: Pick<PeerDaemonAccess, 'pages' | 'urlsBeside'>) {
   const peers = new Map<string, PeerState>();
+  const createPeer = (): PeerState => ({ daemon: createPeerMetrics(pages), againAt: 0, failuresLeft: 0 });
 
   /** Only returns a host on which the member itself has just responded. */
   const findUrl = (member: MemberSample): string | undefined => {
@@ -91,15 +92,7 @@ export function createPeerHosts({ pages, urlsBeside }: Pick<PeerDaemonAccess, 'p
   const fetchHost = async (member: MemberSample, clusterId: string) => {
     const url = findUrl(member);
     if (url === undefined) return;
-    const peer = getOrCreate(
-      peers,
-      member.id,
-      (): PeerState => ({
-        daemon: createPeerMetrics(pages),
-        againAt: 0,
-        failuresLeft: 0,
-      }),
-    );
+    const peer = getOrCreate(peers, member.id, createPeer);
     if (performance.now() < peer.againAt) return;
     peer.againAt = Number.POSITIVE_INFINITY;
     peer.host = await peer.daemon

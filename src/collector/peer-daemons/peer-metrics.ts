@@ -34,11 +34,7 @@ export function createPeerMetrics(pages: PageReader) {
   let clocks = { wall: Date.now(), mono: performance.now() };
   const hosts = new WeakMap<MetricsSample, HostSample>();
 
-  const fetchSample = async (
-    url: string,
-    { memberId, clusterId }: MemberIds,
-    deadlineMs: number,
-  ): Promise<MetricsSample> => {
+  const fetchSample = async (url: string, { memberId, clusterId }: MemberIds, deadlineMs: number) => {
     const { host } = new URL(url);
     const page = await pages.read(new URL(url), deadlineMs);
     // Loaded lazily, because the validator is large and most runs query no daemon.

@@ -26,9 +26,7 @@ export function createGivenMetrics(urls: readonly string[], scraper: Scraper) {
   };
   const isOnHosts = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
   return {
-    /**
-     * Scrapes the URLs whose member is unknown. A failed URL is retried after `retryMs`, or at once with `retryNow`.
-     */
+    /** Scrapes unidentified URLs. A failed one is retried after `retryMs`, or at once with `retryNow`. */
     identify: async (deadlineAt: number, retryNow: boolean) => {
       const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
       const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));

@@ -45,7 +45,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   };
   const isPolled = ({ id }: ListedMember) => expand || configured.some((endpoint) => findOwner(endpoint) === id);
   const countVoters = (id: string) => lists.get(id)?.filter(({ learner }) => !learner).length || undefined;
-  const weighCluster = (id: string): ClusterWeight => ({
+  const weigh = (id: string): ClusterWeight => ({
     endpoints: configured.filter((endpoint) => getClusterId(endpoint) === id).length,
     voters: countVoters(id),
     revision: revisions.get(id),
@@ -93,11 +93,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     decide: () => {
       const isBetter = clusterId === undefined ? isLikelier : takesPlaceOf;
       for (const id of new Set(configured.map(getClusterId)))
-        if (
-          id !== undefined &&
-          lists.has(id) &&
-          (clusterId === undefined || isBetter(weighCluster(id), weighCluster(clusterId)))
-        )
+        if (id !== undefined && lists.has(id) && (clusterId === undefined || isBetter(weigh(id), weigh(clusterId))))
           clusterId = id;
     },
     areSeveral: () => new Set(configured.flatMap((endpoint) => getClusterId(endpoint) ?? [])).size > 1,

@@ -7,7 +7,7 @@ import { isLearnerRefusal } from '../wire/grpc/rpc-error-text.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
 /** Responses are recorded in `cluster`. The deadline is in monotonic ms. */
-type ClusterQuery = {
+type Query = {
   readonly client: (endpoint: string) => EtcdClient;
   readonly cluster: KnownCluster;
   readonly deadlineAt: number;
@@ -22,11 +22,7 @@ const longGraceMs = 1_000;
  * Requests the member list from all endpoints and selects a cluster. If none responds, as on a node whose etcd has not
  * started yet, the list comes from `peers`.
  */
-export async function findCluster(
-  endpoints: readonly string[],
-  query: ClusterQuery,
-  peers?: ConfiguredPeers,
-): Promise<void> {
+export async function findCluster(endpoints: readonly string[], query: Query, peers?: ConfiguredPeers): Promise<void> {
   const { cluster } = query;
   const requests = endpoints.map((endpoint) => identify(endpoint, query));
   const allDone = Promise.all(requests);
@@ -48,7 +44,7 @@ export async function findCluster(
 }
 
 /** Returns the first member list with the local member. An old address can belong to another cluster by now. */
-function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: ClusterQuery) {
+function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: Query) {
   const isLocal = (url: string) => endpointKey(url) === endpointKey(localPeerUrl);
   const lists = endpoints.map(async (endpoint) => {
     const { from, members } = await client(endpoint).memberList(timeLeft(deadlineAt));
@@ -60,7 +56,7 @@ function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, dead
 }
 
 /** Finds out which member responds at each endpoint. */
-export async function identifyEndpoints(endpoints: readonly string[], query: ClusterQuery): Promise<void> {
+export async function identifyEndpoints(endpoints: readonly string[], query: Query): Promise<void> {
   await Promise.all(
     endpoints.map(async (endpoint) => {
       if ((await identify(endpoint, query)) && query.cluster.areSeveral()) await fetchRevision(endpoint, query);
@@ -69,10 +65,7 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Clu
 }
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */
-export async function refreshList(
-  sources: readonly EtcdClient[],
-  { cluster, deadlineAt }: ClusterQuery,
-): Promise<void> {
+export async function refreshList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
   for (const source of sources) {
     if (!hasTime(deadlineAt)) return;
     try {
@@ -86,7 +79,7 @@ export async function refreshList(
 }
 
 /** Records the member at the endpoint and its member list. Returns whether it responded. */
-async function identify(endpoint: string, query: ClusterQuery): Promise<boolean> {
+async function identify(endpoint: string, query: Query): Promise<boolean> {
   const { client, cluster, deadlineAt } = query;
   try {
     const { from, members } = await againWhenClosed(() => client(endpoint).memberList(timeLeft(deadlineAt)));
@@ -102,7 +95,7 @@ async function identify(endpoint: string, query: ClusterQuery): Promise<boolean>
 }
 
 /** A learner serves only Status, so it is the only known member until a voter returns a list. */
-async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: ClusterQuery): Promise<boolean> {
+async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }: Query): Promise<boolean> {
   try {
     const { from } = await client(endpoint).status(timeLeft(deadlineAt));
     const learner = { id: from.memberId, name: '', peerUrls: [], clientUrls: [endpoint], learner: true };
@@ -115,7 +108,7 @@ async function identifyLearner(endpoint: string, { client, cluster, deadlineAt }
 }
 
 /** On failure, the revision stays unknown. */
-async function fetchRevision(endpoint: string, { client, cluster, deadlineAt }: ClusterQuery): Promise<void> {
+async function fetchRevision(endpoint: string, { client, cluster, deadlineAt }: Query): Promise<void> {
   try {
     const { from, status } = await client(endpoint).status(timeLeft(deadlineAt));
     cluster.learnAnswer(endpoint, from, status.revision);

@@ -61,12 +61,7 @@ export function createMemberPoll(context: MemberPollContext) {
     }
   };
 
-  const expectMember = (
-    endpoint: string,
-    from: Answerer,
-    { member, clusterId }: PollRequest,
-    revision?: bigint,
-  ): void => {
+  const expectMember = (endpoint: string, from: Answerer, { member, clusterId }: PollRequest, revision?: bigint) => {
     learnAnswer(endpoint, from, revision);
     if (from.clusterId !== clusterId) {
       throw new EtcdError('cluster-mismatch', `${endpoint} belongs to another cluster (${from.clusterId})`);
@@ -126,33 +121,25 @@ export function createMemberPoll(context: MemberPollContext) {
       };
       const daemonUrls = () =>
         peerDaemons?.urlsBeside(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
-      const isReachable = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
+      const isUp = pendingStatus.then((result) => 'status' in result || result.statusError.kind === 'auth');
       const metricsRequest = {
         id: member.id,
         clusterId,
         ownUrls: directUrls,
         daemonUrls,
-        memberAnswers: isReachable,
+        memberAnswers: isUp,
         deadlineAt,
       };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
       const endpoint = preferred ?? addresses[0] ?? '';
       const learner = 'status' in result ? result.status.learner : member.learner;
-      const certNotAfter = endpoint === '' ? undefined : client(endpoint).servingCertNotAfter();
+      const servingCertNotAfter = endpoint === '' ? undefined : client(endpoint).servingCertNotAfter();
       // If another cluster serves the API, the metrics page is that cluster's too.
       const isOtherCluster =
         scraped !== undefined && 'statusError' in result && result.statusError.kind === 'cluster-mismatch';
       const metrics = isOtherCluster ? { metricsError: result.statusError } : scraped;
       const host = !isOtherCluster && scraped?.metrics && daemon?.hostWith(scraped.metrics);
-      return {
-        ...identity,
-        endpoint,
-        learner,
-        ...result,
-        ...metrics,
-        ...(host && { host }),
-        servingCertNotAfter: certNotAfter,
-      };
+      return { ...identity, endpoint, learner, ...result, ...metrics, ...(host && { host }), servingCertNotAfter };
     },
   };
 }

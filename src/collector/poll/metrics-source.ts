@@ -46,10 +46,10 @@ export function createMetricsSource(
   /** Undefined while the member is reachable. */
   let unreachableSince: number | undefined;
 
-  const readUrl = async (url: string, request: MetricsRequest, timeoutMs: number): Promise<MetricsSample> => {
-    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, timeoutMs, shape);
+  const readUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample> => {
+    if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, limitMs, shape);
     const { id: memberId, clusterId, memberAnswers } = request;
-    const sample = await daemon.read(url, { memberId, clusterId }, timeoutMs);
+    const sample = await daemon.read(url, { memberId, clusterId }, limitMs);
     // A sample from before the member became unreachable does not prove that it is running.
     if (!(await memberAnswers) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
       throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
@@ -57,13 +57,9 @@ export function createMetricsSource(
     return sample;
   };
 
-  const tryUrl = async (
-    url: string,
-    request: MetricsRequest,
-    timeoutMs: number,
-  ): Promise<MetricsSample | undefined> => {
+  const tryUrl = async (url: string, request: MetricsRequest, limitMs: number): Promise<MetricsSample | undefined> => {
     try {
-      const sample = await readUrl(url, request, timeoutMs);
+      const sample = await readUrl(url, request, limitMs);
       const owner = serverIdOf(sample.set);
       if (owner !== undefined && owner !== request.id) {
         throw new EtcdError('other', `the page belongs to member ${owner}`, { code: 'other-member' });
@@ -176,15 +172,8 @@ export function createMetricsOnly(scraper: Scraper) {
     deadlineAt: number,
   ): Promise<MemberSample> => {
     const source = getOrCreate(sources, id, () => createMetricsSource(scraper));
-    const isReachable = Promise.resolve(false);
-    const request = {
-      id,
-      clusterId: '',
-      ownUrls: () => [url],
-      daemonUrls: () => [],
-      memberAnswers: isReachable,
-      deadlineAt,
-    };
+    const isUp = Promise.resolve(false);
+    const request = { id, clusterId: '', ownUrls: () => [url], daemonUrls: () => [], memberAnswers: isUp, deadlineAt };
     const read = await source.read(request);
     const learner = read.metrics !== undefined && total(read.metrics.set, 'etcd_server_is_learner') === 1;
     return { id, name: '', endpoint: url, peerUrls: [], clientUrls: [], learner, statusError, ...read };

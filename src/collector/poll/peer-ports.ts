@@ -134,7 +134,7 @@ export function peerQuestions({ clusterId, members, endpoints }: ClusterSample):
     const run = (options: PeerPortOptions) =>
       hasTimedOut
         ? askBothPorts(endpoint, () => askPeerPort(url, options), options)
-        : probeWithFallback(url, findFallbackUrl(member, url, members), options);
+        : probeEither(url, findFallbackUrl(member, url, members), options);
     return { about: member.id, reason: hasTimedOut ? 'unresponsive' : 'partitioned', url: url.origin, ask: run };
   });
 }
@@ -162,11 +162,7 @@ function hasLost({ metrics }: MemberSample, { id }: MemberSample): boolean {
   return links.length > 0 && !links.some(({ labels, value }) => labels.Remote === id && value > 0);
 }
 
-async function probeWithFallback(
-  listed: URL,
-  other: URL | undefined,
-  options: PeerPortOptions,
-): Promise<PeerPortSample> {
+async function probeEither(listed: URL, other: URL | undefined, options: PeerPortOptions): Promise<PeerPortSample> {
   const port = await askPeerPort(listed, options);
   if (port.state === 'answers' || other === undefined) return port;
   return isOfEtcd(await askPeerPort(other, options)) ? { ...port, foundAt: other.origin } : port;

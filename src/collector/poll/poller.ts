@@ -109,10 +109,8 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
 type Round = ReturnType<typeof startRound>;
 
 /** Requests share one deadline: 90% of the interval, at least `minDeadlineMs` and at most the command timeout. */
-function startRound(
-  { connection: { commandTimeoutMs }, options, cluster, polls }: PollContext,
-  intervalSeconds: number,
-) {
+function startRound({ connection, options, cluster, polls }: PollContext, intervalSeconds: number) {
+  const { commandTimeoutMs } = connection;
   const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
   const minMs = options.leastDeadlineMs ?? usualLeastDeadlineMs;
   const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);

@@ -34,7 +34,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   const direct = new Set<string>();
   let directTriedMono = performance.now();
   /** Whether some connections of the last search failed. They could have led to other members. */
-  let wasInconclusive = false;
+  let hadFailures = false;
   let last = { missing: new Set<string>(), mono: Number.NEGATIVE_INFINITY };
 
   /** Opens a connection and identifies its member. Later calls reach that member or fail. */
@@ -50,14 +50,8 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
     }
   };
 
-  const searchEndpoint = async (
-    endpoint: string,
-    missing: readonly MemberSample[],
-    search: Search,
-  ): Promise<string[]> => {
-    const atEndpoint = search.members.filter(
-      (member) => isReachable(member) && endpointKey(member.endpoint) === endpoint,
-    );
+  const searchEndpoint = async (endpoint: string, missing: readonly MemberSample[], search: Search) => {
+    const atEndpoint = search.members.filter((member) => isUp(member) && endpointKey(member.endpoint) === endpoint);
     const targets = new Set([...missing, ...atEndpoint].map(({ id }) => id));
     const seen = new Set(atEndpoint.map(({ id }) => id));
     const found: string[] = [];
@@ -72,7 +66,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
       const attempts = Array.from({ length: batchSize }, () => connect(endpoint, search.clusterId, search.until));
       const opened = (await Promise.all(attempts)).flat();
       for (const { id } of opened) seen.add(id);
-      wasInconclusive = opened.length < batchSize;
+      hadFailures = opened.length < batchSize;
       if (seen.size > 1) shared.add(endpoint);
       for (const { id, client } of opened) pinOrClose(id, client);
       if (!shared.has(endpoint) || opened.length === 0) break;
@@ -83,14 +77,12 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
   /** Skips members that their peers have lost. A reachable member is missing if it got another member's metrics. */
   const isMissing = (member: MemberSample, members: readonly MemberSample[]): boolean => {
     if (pinned.has(member.id) || unstarted(member)) return false;
-    if (isReachable(member))
+    if (isUp(member))
       return (member.metricsError?.attempts ?? []).some(
         ({ url, code }) => url === `${member.endpoint}/metrics` && code === 'other-member',
       );
     // If others respond at their own addresses, this member will too when it is back.
-    const isListUsable = members.some(
-      (other) => isReachable(other) && !endpoints.includes(endpointKey(other.endpoint)),
-    );
+    const isListUsable = members.some((other) => isUp(other) && !endpoints.includes(endpointKey(other.endpoint)));
     return (!isListUsable || wasPinned.get(member.id) === true) && linkTo(member.id, pagesOf(members)) !== 'lost';
   };
 
@@ -117,10 +109,8 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
     wasShared: (id: string): boolean => wasPinned.get(id) === true,
     /** Unpins members that did not respond or are now directly reachable, and returns their IDs. */
     releaseUseless: (members: readonly MemberSample[]): string[] => {
-      for (const { id } of members.filter(isReachable)) wasPinned.set(id, pinned.has(id));
-      const unneeded = members.filter(
-        (member) => pinned.has(member.id) && (!isReachable(member) || direct.has(member.id)),
-      );
+      for (const { id } of members.filter(isUp)) wasPinned.set(id, pinned.has(id));
+      const unneeded = members.filter((member) => pinned.has(member.id) && (!isUp(member) || direct.has(member.id)));
       direct.clear();
       for (const { id } of unneeded) release(id);
       if (performance.now() - directTriedMono >= retryDirectMs) {
@@ -133,8 +123,7 @@ export function createSharedAddresses(endpoints: readonly string[], context: Cli
     search: async (members: readonly MemberSample[], clusterId: string | undefined): Promise<string[]> => {
       const missing = members.filter((member) => isMissing(member, members));
       const isNew = missing.some(({ id }) => !last.missing.has(id));
-      const isDue =
-        performance.now() - last.mono >= (shared.size > 0 || wasInconclusive ? pauseMs.shared : pauseMs.single);
+      const isDue = performance.now() - last.mono >= (shared.size > 0 || hadFailures ? pauseMs.shared : pauseMs.single);
       last = { ...last, missing: new Set(missing.map(({ id }) => id)) };
       if (missing.length === 0 || !(isNew || isDue)) return [];
       const search = { members, clusterId, until: performance.now() + searchMs };
@@ -166,13 +155,13 @@ type Search = {
   readonly until: number;
 };
 
-const isReachable = (member: MemberSample): boolean => member.status !== undefined || refusesStatus(member);
+const isUp = (member: MemberSample): boolean => member.status !== undefined || refusesStatus(member);
 
 /** Whether a member responds at the endpoint without being the only one to advertise it. */
 const canBeShared = (endpoint: string, members: readonly MemberSample[]): boolean =>
   members.some(
     (member) =>
-      isReachable(member) &&
+      isUp(member) &&
       endpointKey(member.endpoint) === endpoint &&
       !ownAddressesOf(member, members).map(endpointKey).includes(endpoint),
   );

@@ -44,11 +44,7 @@ export function createUnknownAddresses(context: Context) {
   const outages = new Map<string, Outage>();
 
   /** A proof that the addresses are the cause holds until the member responds. */
-  const tryToProve = async (
-    member: MemberSample,
-    members: readonly MemberSample[],
-    checkQuorum: () => Promise<boolean>,
-  ) => {
+  const runProofs = async (member: MemberSample, members: readonly MemberSample[], quorum: () => Promise<boolean>) => {
     const outage = getOrCreate(outages, member.id, (): Outage => ({}));
     outage.endedBy ??= member.statusError;
     const now = performance.now();
@@ -58,7 +54,7 @@ export function createUnknownAddresses(context: Context) {
       if (await proof) outage.isShown = true;
     };
     await Promise.all([
-      endsWithin(applyProof(checkQuorum()), readWaitMs),
+      endsWithin(applyProof(quorum()), readWaitMs),
       outage.last ?? applyProof(listMisleads(member, members, context)),
     ]);
   };
@@ -93,7 +89,7 @@ export function createUnknownAddresses(context: Context) {
     };
     const [pages] = await Promise.all([
       context.readPages ? readAnyPage(members, context.readPages) : pagesOf(members),
-      ...unreachable.map((member) => tryToProve(member, members, checkQuorumOnce)),
+      ...unreachable.map((member) => runProofs(member, members, checkQuorumOnce)),
     ]);
     return members.map((member) =>
       member.statusError && unreachable.includes(member)

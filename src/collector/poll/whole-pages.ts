@@ -34,14 +34,11 @@ export function openWholePages(connection: Connection, signal: AbortSignal) {
 
   return async (sample: ClusterSample): Promise<FullPages> => {
     const pages = await Promise.all(sample.members.map(scrapeMember));
-    const members = sample.members.map((member, index) => ({
-      ...member,
-      metrics: pages[index]?.metrics ?? member.metrics,
-    }));
+    const members = sample.members.map((member, i) => ({ ...member, metrics: pages[i]?.metrics ?? member.metrics }));
     return {
       sample: { ...sample, members },
       declared: new Map(pages.flatMap((page) => [...(page?.declared ?? [])])),
-      partly: members.flatMap(({ id, metrics }, index) => (metrics && !pages[index] ? [id] : [])),
+      partly: members.flatMap(({ id, metrics }, i) => (metrics && !pages[i] ? [id] : [])),
     };
   };
 }

@@ -172,11 +172,8 @@ export function toRecorded(
 }
 
 function toRecordedMetrics({ set, ...rest }: samples.MetricsSample, shapeId: (set: MetricSet) => number) {
-  return {
-    ...rest,
-    shape: shapeId(set),
-    values: Array.from(set.values, (value) => (Number.isNaN(value) ? null : value)),
-  };
+  const values = Array.from(set.values, (value) => (Number.isNaN(value) ? null : value));
+  return { ...rest, shape: shapeId(set), values };
 }
 
 /** `toMetricSet` looks up the keys of the shape, and throws if they do not match the values. */

@@ -22,13 +22,11 @@ export function createReplay(path: string, options: ReplayOptions = {}) {
   const waitFor = async (gapMs: number) => {
     let leftMs = Math.min(gapMs, maxGapMs);
     while (leftMs > 0 && !closed && Number.isFinite(speed)) {
-      const currentSpeed = speed;
+      const rate = speed;
       const started = performance.now();
       waiting = new AbortController();
-      await pause(currentSpeed > 0 ? leftMs / currentSpeed : idleMs, undefined, { signal: waiting.signal }).catch(
-        () => undefined,
-      );
-      leftMs -= (performance.now() - started) * currentSpeed;
+      await pause(rate > 0 ? leftMs / rate : idleMs, undefined, { signal: waiting.signal }).catch(() => undefined);
+      leftMs -= (performance.now() - started) * rate;
     }
   };
 

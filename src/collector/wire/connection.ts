@@ -9,7 +9,7 @@ export type Connection = {
   /** Where to get the member list while none of `endpoints` responds. */
   readonly peers?: ConfiguredPeers | undefined;
   readonly tls: TlsFiles;
-  /** `hint` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
+  /** `doubt` describes a likely typing mistake, and is shown if etcd rejects the credentials. */
   readonly user?: { readonly name: string; readonly password: string; readonly doubt?: string | undefined } | undefined;
   readonly dialTimeoutMs: number;
   readonly commandTimeoutMs: number;

@@ -32,12 +32,9 @@ export function memberAddressesOf(member: ListedMember, known: KnownAddresses): 
 
 /** Lists the addresses that the member list yields for this member and no other, best first. */
 export function ownAddressesOf(member: ListedMember, members: readonly ListedMember[]): string[] {
-  const listAdvertised = (entry: ListedMember) =>
-    memberAddressesOf(entry, { given: [], owners: new Map(), ids: new Set() });
-  const otherKeys = new Set(
-    members.flatMap((entry) => (entry.id === member.id ? [] : listAdvertised(entry).map(endpointKey))),
-  );
-  return listAdvertised(member).filter((url) => !otherKeys.has(endpointKey(url)));
+  const listUrls = (entry: ListedMember) => memberAddressesOf(entry, { given: [], owners: new Map(), ids: new Set() });
+  const taken = new Set(members.flatMap((entry) => (entry.id === member.id ? [] : listUrls(entry).map(endpointKey))));
+  return listUrls(member).filter((url) => !taken.has(endpointKey(url)));
 }
 
 export function hostsOf(member: ListedMember, addresses: readonly string[]): ReadonlySet<string> {

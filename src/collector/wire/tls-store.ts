@@ -30,7 +30,7 @@ export function openTlsStore(files: TlsFiles): TlsStore {
   let wasIntact = false;
   const watched = watchFiles([files.ca, files.cert, files.key], (isFirst) => {
     try {
-      const material = loadMaterial(files, isFirst ? files : {}, wasIntact);
+      const material = loadTls(files, isFirst ? files : {}, wasIntact);
       wasIntact = material.isWhole;
       return material;
     } catch (error) {
@@ -47,11 +47,7 @@ export function openTlsStore(files: TlsFiles): TlsStore {
 }
 
 /** A CA bundle that was intact is read strictly, because a broken block suggests a half-written file. */
-function loadMaterial(
-  files: TlsFiles,
-  { caFrom, certFrom, keyFrom }: Partial<TlsFiles>,
-  wasIntact: boolean,
-): TlsMaterial {
+function loadTls(files: TlsFiles, { caFrom, certFrom, keyFrom }: Partial<TlsFiles>, wasIntact: boolean): TlsMaterial {
   const [ca, cert, key] = [namedFile(files.ca, caFrom), namedFile(files.cert, certFrom), namedFile(files.key, keyFrom)];
   const trusted: Trusted | undefined = ca && (wasIntact ? readCertificates(ca) : readTrusted(ca));
   const pair = cert && key && readKeyPair(cert, key);

@@ -58,14 +58,10 @@ export async function logOwnerIn(location: DataPlace | undefined): Promise<LogOw
   if (location === undefined) return undefined;
   try {
     const directory = await logDirectoryOf(location);
-    using segment = closing(await openSegment(directory, (await listSegments(directory)).at(-1) ?? ''));
-    await segment.load();
+    using wal = closing(await openSegment(directory, (await listSegments(directory)).at(-1) ?? ''));
+    await wal.load();
     // The metadata record precedes the entries in every file.
-    for (
-      let record = segment.next(false);
-      record !== undefined && record.type !== 'entry';
-      record = segment.next(false)
-    )
+    for (let record = wal.next(false); record !== undefined && record.type !== 'entry'; record = wal.next(false))
       if (record.type === 'metadata') return readLogOwner(record.data);
     return undefined;
   } catch {

@@ -29,7 +29,7 @@ type Count = { puts: number; deletes: number; bytes: number };
 
 /** Observes the writes in the WAL. A value is valid only during the call. */
 export type LogListener = {
-  readonly onWrite: (key: string, keyInfo: KeyPlace, write: Write) => void;
+  readonly onWrite: (key: string, scope: KeyPlace, write: Write) => void;
   /** Called when some writes were not reported. */
   readonly onMissed: () => void;
 };
@@ -52,25 +52,21 @@ export function createWriteCounter(withoutNodes = false) {
     return parsed;
   };
 
-  const getRow = (
-    keyInfo: KeyPlace,
-    writer: string | undefined,
-    owner: string | undefined,
-  ): WriterTotals | undefined => {
-    const id = `${keyInfo.resource}\n${keyInfo.namespace ?? ''}\n${writer ?? ''}`;
+  const getRow = (scope: KeyPlace, writer: string | undefined, owner: string | undefined): WriterTotals | undefined => {
+    const id = `${scope.resource}\n${scope.namespace ?? ''}\n${writer ?? ''}`;
     const cached = rows.get(id);
     if (cached !== undefined || rows.size >= maxTracked.writers) return cached;
-    const row = { place: keyInfo, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() };
+    const row = { place: scope, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() };
     rows.set(id, row);
     return row;
   };
 
   const addWrite = (write: Write, user: string | undefined, listener: LogListener | undefined) => {
-    const { key, place: keyInfo } = parseCached(formatKey(write.key));
-    const { writer, owner } = findAuthor(write, keyInfo, user);
-    if (keyInfo.resource === 'nodes' && !withoutNodes) addNode(key, write);
-    listener?.onWrite(key, keyInfo, write);
-    const row = getRow(keyInfo, writer, owner);
+    const { key, place: scope } = parseCached(formatKey(write.key));
+    const { writer, owner } = findAuthor(write, scope, user);
+    if (scope.resource === 'nodes' && !withoutNodes) addNode(key, write);
+    listener?.onWrite(key, scope, write);
+    const row = getRow(scope, writer, owner);
     const count = row ?? others;
     count.bytes += write.bytes;
     if (write.kind === 'put') count.puts += 1;
@@ -131,14 +127,14 @@ function formatKey(key: Uint8Array): string {
 const weigh = ({ puts, deletes, bytes }: WriteCount) => writeWeight(puts + deletes, bytes);
 
 function toWriterSample(
-  { place: keyInfo, writer, owner, puts, deletes, bytes, keys }: WriterTotals,
+  { place: scope, writer, owner, puts, deletes, bytes, keys }: WriterTotals,
   withKeys: boolean,
 ): WriterSample {
   const heaviest = [...(withKeys ? keys : [])]
     .map(([key, count]): WrittenKey => ({ key, ...count }))
     .sort((a, b) => b.writes - a.writes || b.bytes - a.bytes)
     .slice(0, maxReported.keys);
-  const { resource, namespace } = keyInfo;
+  const { resource, namespace } = scope;
   return {
     resource,
     ...(namespace === undefined ? {} : { namespace }),

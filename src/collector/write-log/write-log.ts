@@ -20,11 +20,7 @@ const sliceMs = 5;
 const maxWaitMs = 1000;
 /** Faster reads do not count as waiting, so that a large backlog on a healthy disk is read in full. */
 const slowLoadMs = 50;
-export const withoutWrites: WritesSample = {
-  seconds: 0,
-  writers: [],
-  others: { puts: 0, deletes: 0, bytes: 0 },
-};
+export const withoutWrites: WritesSample = { seconds: 0, writers: [], others: { puts: 0, deletes: 0, bytes: 0 } };
 
 type Follower = ReturnType<typeof createLogFollower>;
 

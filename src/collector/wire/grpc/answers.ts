@@ -126,12 +126,7 @@ export const keyValue = {
 };
 
 /** A Range response with values. */
-export const keyResponse = {
-  header: message(1, header),
-  kvs: messages(2, keyValue),
-  more: bool(3),
-  count: int64(4),
-};
+export const keyResponse = { header: message(1, header), kvs: messages(2, keyValue), more: bool(3), count: int64(4) };
 
 /** `type` is 0 for a put and 1 for a delete. Values must not be retained. */
 export const watchResponse = {

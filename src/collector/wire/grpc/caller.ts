@@ -22,14 +22,14 @@ export type ClientContext = {
 };
 
 /** `seconds` excludes the time to connect. */
-type TimedResponse<T> = { readonly message: T; readonly seconds: number };
+type Timed<T> = { readonly message: T; readonly seconds: number };
 
 export type Ask = <T>(
   call: Call<T>,
   deadlineMs: number,
   signal?: AbortSignal,
   check?: ServerCheck,
-) => Promise<TimedResponse<T>>;
+) => Promise<Timed<T>>;
 
 /** Restricts a call to one server. Each new connection is identified before it is used. */
 type ServerCheck = {
@@ -74,17 +74,13 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     connection: Http2Connection,
     options: GrpcCallOptions,
   ) => {
-    const from = servers.get(connection) ?? (await identifyServer(connection, timeoutMs, options));
+    const from = servers.get(connection) ?? (await identify(connection, timeoutMs, options));
     servers.set(connection, from);
     const other = whyNot(from);
     if (other !== undefined) throw new OtherServer('other', `${url.origin} is served by ${other}`);
   };
 
-  const identifyServer = async (
-    connection: Http2Connection,
-    timeoutMs: number,
-    { headers, signal }: GrpcCallOptions,
-  ) => {
+  const identify = async (connection: Http2Connection, timeoutMs: number, { headers, signal }: GrpcCallOptions) => {
     const errors = deadlineErrors(`${url.host} did not respond within ${timeoutMs} ms`);
     const { deadline, done } = startDeadline(timeoutMs, signal, errors);
     try {
@@ -110,7 +106,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     { deadline, uncounted }: Pick<ReturnType<typeof startDeadline>, 'deadline' | 'uncounted'>,
     getToken: () => Promise<string | undefined>,
     check?: ServerCheck,
-  ): Promise<TimedResponse<T>> => {
+  ): Promise<Timed<T>> => {
     deadline.throwIfAborted();
     try {
       const connection = await untilAborted(deadline, link.connect());
@@ -142,10 +138,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   let rejectedAt: number | undefined;
 
   /** Like `attempt`, and records whether the member accepts the token. */
-  const trackAttempt = async <T>(
-    isFreshToken: boolean,
-    ...args: Parameters<typeof attempt<T>>
-  ): Promise<TimedResponse<T>> => {
+  const trackAttempt = async <T>(isFreshToken: boolean, ...args: Parameters<typeof attempt<T>>): Promise<Timed<T>> => {
     try {
       const response = await attempt(...args);
       rejectedAt = undefined;

@@ -68,13 +68,8 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       );
     },
     /** Reads the nonexistent key "health", so no value is transferred. */
-    read: async (consistency: 'serializable' | 'linearizable', deadlineMs: number, signal?: AbortSignal) => {
-      const request = {
-        key: healthKey,
-        limit: 1n,
-        serializable: consistency === 'serializable',
-        want: 'keys',
-      } as const;
+    read: async (mode: 'serializable' | 'linearizable', deadlineMs: number, signal?: AbortSignal) => {
+      const request = { key: healthKey, limit: 1n, serializable: mode === 'serializable', want: 'keys' } as const;
       const { message, seconds } = await askMember(rpcs.range(request), deadlineMs, signal);
       return { seconds, revision: message.header?.revision ?? 0n };
     },

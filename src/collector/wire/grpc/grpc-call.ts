@@ -4,7 +4,7 @@ import type { Http2Connection, Http2Link } from './http2-link.ts';
 
 export type GrpcCallOptions = { readonly headers: Readonly<Record<string, string>>; readonly signal: AbortSignal };
 
-/** `uncounted` wraps work on a streamed response. It suspends the call's deadline and restarts it afterwards. */
+/** `suspend` wraps work on a streamed response. It pauses the call's deadline and restarts it afterwards. */
 export type CallOptions = GrpcCallOptions & { readonly uncounted: Uncounted; readonly link: Http2Link };
 
 /** A call that is bound to its request, but not yet to a connection. */

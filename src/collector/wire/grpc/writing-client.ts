@@ -84,7 +84,7 @@ export const whilePinged =
     const ended = new AbortController();
     const response = call(connection, options);
     try {
-      return await Promise.race([response, rejectOnMissedPing(options.link, keepAlive, ended.signal)]);
+      return await Promise.race([response, pingUntilLost(options.link, keepAlive, ended.signal)]);
     } finally {
       ended.abort();
       // After a missed ping, the call also rejects, because its connection is dropped.
@@ -92,11 +92,7 @@ export const whilePinged =
     }
   };
 
-async function rejectOnMissedPing(
-  link: Http2Link,
-  { everyMs, timeoutMs }: KeepAlive,
-  ended: AbortSignal,
-): Promise<never> {
+async function pingUntilLost(link: Http2Link, { everyMs, timeoutMs }: KeepAlive, ended: AbortSignal): Promise<never> {
   while (true) {
     await pause(Math.max(everyMs, minKeepAliveMs), undefined, { signal: ended });
     if (await link.answersPing(timeoutMs)) continue;
