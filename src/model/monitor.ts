@@ -98,7 +98,6 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     const checksContext = { moment, levelsOf: getLevels, alerts: previousAlerts, etcdctl: commands.etcdctl, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
     const context = { moment, view: facts, findings, alerts: previousAlerts, commands };
-    const past = { events: listEventsUpTo(number), happenings: timelines.at(number)?.value };
     return {
       ...facts,
       rules,
@@ -108,7 +107,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       ...judgeFindings(context, { thresholds, hasRuleSet: rules !== undefined }),
       unmeasured,
       alerts: currentAlerts,
-      ...past,
+      events: listEventsUpTo(number),
+      happenings: timelines.at(number)?.value,
     };
   }
 
@@ -143,11 +143,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
         events = [...events, ...entries.map((entry) => ({ number, entry }))].slice(-maxEvents);
         newestFirst = events.map(({ entry }) => entry).reverse();
       }
-      const view = {
-        ...derived,
-        alerts: alerts.list,
-        events: listEventsUpTo(number),
-      };
+      const view = { ...derived, alerts: alerts.list, events: listEventsUpTo(number) };
       const happenings = updateTimeline({ moment, view, events: entries });
       timelines.record(moment, happenings);
       timelines.forgetBefore(history.oldest);

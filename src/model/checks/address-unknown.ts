@@ -37,14 +37,9 @@ export type AddressTrouble = { readonly text: string; readonly unknown: readonly
 
 export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble | undefined {
   const unknown = members.filter(({ sample }) => lacksAddress(sample));
-  const misconfigured = wronglyAdvertised(members);
-  if (misconfigured.length > 0 && unknown.every((member) => misconfigured.includes(member)))
-    return {
-      kind: 'advertised',
-      text: describeAdvertisedUrls(misconfigured, members.length),
-      members: misconfigured,
-      unknown,
-    };
+  const faulty = wronglyAdvertised(members);
+  if (faulty.length > 0 && unknown.every((member) => faulty.includes(member)))
+    return { kind: 'advertised', text: describeUrls(faulty, members.length), members: faulty, unknown };
   const shared = sharedAddressOf(members);
   if (shared !== undefined)
     return {
@@ -63,13 +58,9 @@ export function addressTroubleOf(members: readonly MemberView[]): AddressTrouble
 }
 
 /** "m1, m2 and m3 all advertise http://localhost:2379". */
-function describeAdvertisedUrls(misconfigured: readonly MemberView[], memberCount: number): string {
-  const urls = [...new Set(misconfigured.flatMap(({ sample }) => sample.clientUrls))];
-  const verb =
-    misconfigured.length === 1
-      ? 'advertises'
-      : misconfigured.length === memberCount && memberCount > 2
-        ? 'all advertise'
-        : 'advertise';
-  return `${namesOf(misconfigured)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
+function describeUrls(faulty: readonly MemberView[], memberCount: number): string {
+  const urls = [...new Set(faulty.flatMap(({ sample }) => sample.clientUrls))];
+  const isAll = faulty.length === memberCount && memberCount > 2;
+  const verb = isAll ? 'all advertise' : plural(faulty, 'advertises', 'advertise');
+  return `${namesOf(faulty)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
 }

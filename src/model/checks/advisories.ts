@@ -127,7 +127,7 @@ export const advisories: readonly Advisory[] = [
 ];
 
 /** Conditions are evaluated lazily: few advisories have any, and this runs for every member on every poll. */
-function meetsConditions({ when }: Advisory, getConditions: () => Conditions): boolean {
+function isMet({ when }: Advisory, getConditions: () => Conditions): boolean {
   if (when === undefined) return true;
   const conditions = getConditions();
   return when.every((condition) => conditions[condition] === true);
@@ -139,12 +139,9 @@ export function advisoriesFor(
   versions: readonly string[],
   getConditions: () => Conditions = () => ({}),
 ): readonly Advisory[] {
-  const matchesPeers = ({ beside }: Advisory) =>
-    !beside || versions.some((other) => compareVersions(other, beside) >= 0);
+  const hasPeer = ({ beside }: Advisory) => !beside || versions.some((other) => compareVersions(other, beside) >= 0);
   return worstFirst(
-    advisories.filter(
-      (advisory) => affects(advisory, version) && matchesPeers(advisory) && meetsConditions(advisory, getConditions),
-    ),
+    advisories.filter((entry) => affects(entry, version) && hasPeer(entry) && isMet(entry, getConditions)),
   );
 }
 

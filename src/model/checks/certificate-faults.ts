@@ -43,21 +43,19 @@ export function findLatentFaults(
     .filter(({ issuer }) => issuer === certificate.issuer);
   const usages = certificateUsages.filter((usage) => siblings.some((sibling) => sibling.usages.includes(usage)));
   const url = siblings.some(({ fitsHost }) => fitsHost) ? member.peerUrls[0] : undefined;
-  const requiredUsages = usages.filter(
-    (usage) => usage === 'serverAuth' || peers.some(({ peerTls }) => peerTls?.trustedNames),
-  );
-  return [...findFaults(certificate, url, requiredUsages, at), ...findTrustFaults(member, peers)];
+  const needed = usages.filter((usage) => usage === 'serverAuth' || peers.some(({ peerTls }) => peerTls?.trustedNames));
+  return [...findFaults(certificate, url, needed, at), ...findTrustFaults(member, peers)];
 }
 
 /** `peerUrl` is undefined if the certificate does not have to match it. */
 export function findFaults(
   certificate: PeerCertificate,
   peerUrl: string | undefined,
-  requiredUsages: PeerCertificate['usages'],
+  needed: PeerCertificate['usages'],
   at: number,
 ): CertificateFault[] {
   const { fitsHost, names, usages, notBefore, notAfter } = certificate;
-  const missingUsages = requiredUsages.filter((usage) => !usages.includes(usage));
+  const missingUsages = needed.filter((usage) => !usages.includes(usage));
   const faults: CertificateFault[] = [];
   if (at > notAfter || at < notBefore)
     faults.push({

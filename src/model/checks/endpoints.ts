@@ -27,14 +27,10 @@ export const endpointDownCheck: Check = {
     if (members.length > 0) return reportAllUnreachable(members);
     // An endpoint that rejects our credentials is reachable. access-denied reports it.
     if (endpoints.length === 0 || endpoints.some(({ error }) => error.kind === 'auth')) return [];
-    const errors = groupTlsErrors(endpoints).map(
-      (group) =>
-        `${firstFew(
-          group.map(({ endpoint }) => endpoint),
-          namedEndpoints,
-          ', ',
-        )}: ${group[0].error.text}`,
-    );
+    const errors = groupTlsErrors(endpoints).map((group) => {
+      const urls = group.map(({ endpoint }) => endpoint);
+      return `${firstFew(urls, namedEndpoints, ', ')}: ${group[0].error.text}`;
+    });
     return {
       severity: 'critical',
       text: `all endpoints are unreachable: ${firstFew(errors, namedEndpoints, '; ')}`,
@@ -164,10 +160,8 @@ export function unlistedEndpoints({ given, endpoints, clusterId }: Facts, moment
   if (given === undefined || clusterId === undefined) return [];
   const { members } = moment.sample;
   const joining = members.filter((member) => unstarted(member) && isJustAdded(moment, member.id));
-  const failed = excludeMemberEndpoints(
-    joining,
-    endpoints.filter(({ error }) => !ignoredErrorKinds.has(error.kind)),
-  );
+  const candidates = endpoints.filter(({ error }) => !ignoredErrorKinds.has(error.kind));
+  const failed = excludeMemberEndpoints(joining, candidates);
   if (failed.length > members.filter(isDown).length) return failed;
   // Each could be another address of a member that is down, unless it also failed while all were up.
   const lastAllUp = moment.last(({ sample }) => sample.members.length > 0 && !sample.members.some(isDown));

@@ -36,7 +36,7 @@ export const snapshotInFlightCheck: Check = {
       source: 'etcd sends its whole database to a member that lags too far',
     };
   },
-  unmeasured: (facts) => withoutMetrics(facts),
+  unmeasured: withoutMetrics,
 };
 
 function describeSnapshotTransfer(member: MemberView): string | undefined {

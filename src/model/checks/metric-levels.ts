@@ -44,11 +44,9 @@ export function levelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
 }
 
 function formatComparison(value: number, threshold: number | undefined, unit: Unit, below: boolean): string {
-  const [valueText, thresholdText] = [
-    formatValue(value, unit),
-    threshold === undefined ? undefined : formatValue(threshold, unit),
-  ];
-  if (thresholdText === undefined) return valueText;
+  const valueText = formatValue(value, unit);
+  if (threshold === undefined) return valueText;
+  const thresholdText = formatValue(threshold, unit);
   if (valueText === thresholdText) return `just ${below ? 'under' : 'over'} ${thresholdText}`;
   return `${valueText} ${below ? '<' : '>'} ${thresholdText}`;
 }

@@ -55,11 +55,8 @@ const weighThisCluster = ({ given, endpoints, quorum, revision }: Facts): Cluste
 /** "3 voters, revision 812". */
 export function sizeText(cluster: ClusterWeight): string {
   const { voters, revision } = cluster;
-  const data = neverWritten(cluster)
-    ? 'no key was ever written to it'
-    : revision === undefined
-      ? 'its revision is unknown'
-      : `revision ${formatInteger(revision)}`;
+  const revisionText = revision === undefined ? 'its revision is unknown' : `revision ${formatInteger(revision)}`;
+  const data = neverWritten(cluster) ? 'no key was ever written to it' : revisionText;
   return voters === undefined ? data : `${plural(voters, '# voter')}, ${data}`;
 }
 

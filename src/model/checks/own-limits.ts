@@ -10,7 +10,7 @@ import { levelCheck } from './metric-levels.ts';
 /** The built-in checks, plus one for each configured threshold on a metric that has no check. */
 export function checksWith(bounds: ChangedBounds | undefined): readonly Check[] {
   const metrics = (Object.keys(bounds ?? {}) as AnyMetricId[]).filter((metric) => hasBounds(bounds?.[metric]));
-  const ids = metrics.map(getPrimaryCheckId).filter(isLimitId);
+  const ids = metrics.map(toCheckId).filter(isLimitId);
   return ids.length === 0 ? checks : [...checks, ...ids.map(createThresholdCheck)];
 }
 
@@ -21,9 +21,7 @@ const checksById = new Map(checks.map((check) => [check.id, check]));
 
 /** The checks that a threshold on this metric affects. */
 export const checksOfMetric = (metric: AnyMetricId): readonly CheckId[] =>
-  [getPrimaryCheckId(metric), isInRegistry(metric) ? specificChecks[metric] : undefined].filter(
-    (id) => id !== undefined,
-  );
+  [toCheckId(metric), isInRegistry(metric) ? specificChecks[metric] : undefined].filter((id) => id !== undefined);
 
 export const limitRemedy = "Find the start in the metric's chart, and check what changed at that time.";
 
@@ -32,7 +30,7 @@ const configSource = 'your threshold in the config file';
 const createThresholdCheck = (id: LimitId): Check =>
   levelCheck(limitedMetric(id) as AnyMetricId, { id, remedy: limitRemedy, source: configSource });
 
-function getPrimaryCheckId(metric: AnyMetricId): CheckId {
+function toCheckId(metric: AnyMetricId): CheckId {
   const entry = isInRegistry(metric) ? registry[metric] : undefined;
   return entry?.check?.id ?? entry?.judgedBy ?? limitId(metric);
 }

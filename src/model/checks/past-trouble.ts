@@ -52,11 +52,10 @@ export function countStalls(
 export const describeStalls = ({ count, seconds }: Stalls, operation: string): string =>
   `${plural(count, `# stalled ${operation}`)} (${plural(count, '', 'the longest ')}over ${Math.floor(seconds)} s)`;
 
-export const describeUptime = ({
-  readings: {
-    uptimeSeconds: { value },
-  },
-}: MemberView): string => `since its start${value === undefined ? '' : ` ${formatDuration(Math.round(value))} ago`}`;
+export function describeUptime({ readings }: MemberView): string {
+  const { value } = readings.uptimeSeconds;
+  return `since its start${value === undefined ? '' : ` ${formatDuration(Math.round(value))} ago`}`;
+}
 
 /** The failures up to the oldest sample. Other checks have reported the later ones. */
 export function listEarlierFailures(moment: Moment, { id, sample }: MemberView): readonly string[] {

@@ -35,9 +35,9 @@ export const peerDisconnectedCheck: Check = {
   forSeconds: 5,
   clearSeconds: 10,
   ofMember: (member, context, facts) =>
-    reportClosedConnections(context.moment, member, facts) ??
-    reportMissingHeartbeats(context.moment, member, facts) ??
-    reportFailedSends(member, facts, context),
+    checkConnections(context.moment, member, facts) ??
+    checkHeartbeats(context.moment, member, facts) ??
+    checkSends(member, facts, context),
   unmeasured: (facts) => (facts.members.length < 2 ? [] : withoutMetrics(facts)),
   unknown: (_, member) => member !== undefined && !member.sample.metrics,
 };
@@ -46,7 +46,7 @@ const peerRemedy =
   'Check the peer port between the two members in both directions, then their peer certificates and logs.';
 
 /** Considers only listed peers, because a removed peer keeps its series until the member restarts. */
-function reportClosedConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
+function checkConnections(moment: Moment, member: MemberView, { members }: Facts): CheckFinding | undefined {
   if (!member.sample.metrics || wasDown(moment, member.id, timings.reconnectSeconds)) return undefined;
   const disconnected = seriesOf(member.sample.metrics.set, 'etcd_network_active_peers').flatMap(({ labels, value }) => {
     const peer = members.find(({ id, role }) => id === labels.Remote && role !== 'unstarted');
@@ -66,7 +66,7 @@ function reportClosedConnections(moment: Moment, member: MemberView, { members }
 }
 
 /** Reports peers that respond and see a leader, but whose heartbeats do not reach this member. */
-function reportMissingHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
+function checkHeartbeats(moment: Moment, member: MemberView, facts: Facts): CheckFinding | undefined {
   const peers = unheardLinks(moment, facts).flatMap(({ from, to }) => (to.id === member.id ? [from] : []));
   if (peers.length === 0) return undefined;
   return {
@@ -98,11 +98,7 @@ const isSlow = (member: MemberSample | undefined): boolean =>
   member?.statusError?.kind === 'timeout' || (member?.status?.rttSeconds ?? 0) > slowResponseSeconds;
 
 /** Reports peers that are up, but to which sends fail. */
-function reportFailedSends(
-  member: MemberView,
-  facts: Facts,
-  { moment, bounds }: CheckContext,
-): CheckFinding | undefined {
+function checkSends(member: MemberView, facts: Facts, { moment, bounds }: CheckContext): CheckFinding | undefined {
   if (!member.sample.metrics) return undefined;
   const scope = metricContextAt(moment, member.sample, windowSeconds);
   let worst = 0;

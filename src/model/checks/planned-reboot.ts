@@ -31,10 +31,8 @@ export const plannedRebootCheck: Check = {
   ofMember: (member, { bounds }, facts) => {
     const reboot = rebootOf(facts, member);
     if (reboot === undefined || isSetUpWrongly(member.sample) || hasIssue(member, 'cut-off')) return undefined;
-    const [value, threshold] = [
-      downSeconds(facts, reboot),
-      bounds.critical ?? bounds.warning ?? estimateMaxDowntime(facts),
-    ];
+    const value = downSeconds(facts, reboot);
+    const threshold = bounds.critical ?? bounds.warning ?? estimateMaxDowntime(facts);
     if (value > threshold || whyNotAlone(facts, member) !== undefined) return undefined;
     return {
       severity: 'warning',

@@ -148,7 +148,7 @@ const listUnreachableVoters = (facts: Facts) =>
 const countResponding = (facts: Facts): number =>
   facts.members.filter(({ sample }) => !isLearner(sample) && answered(sample)).length;
 
-const changeWindowSeconds = leaderChangeLimit.seconds;
+const windowSeconds = leaderChangeLimit.seconds;
 
 /** Counts leader changes in the last 15 minutes, or in the configured window for the critical threshold. */
 export const leaderChangesCheck: Check = {
@@ -160,13 +160,9 @@ export const leaderChangesCheck: Check = {
   levels: { warning: leaderChangeLimit.count },
   clearSeconds: 10,
   evaluate: (_, context) => {
-    const {
-      warning = Infinity,
-      critical = Infinity,
-      criticalWithinSeconds = changeWindowSeconds,
-    } = getChangeThresholds(context);
+    const { warning = Infinity, critical = Infinity, criticalWithinSeconds = windowSeconds } = getBounds(context);
     const isCritical = countLeaderChanges(context.moment, criticalWithinSeconds) >= Math.max(1, critical);
-    const seconds = isCritical ? criticalWithinSeconds : changeWindowSeconds;
+    const seconds = isCritical ? criticalWithinSeconds : windowSeconds;
     const threshold = isCritical ? critical : warning;
     const value = countLeaderChanges(context.moment, seconds);
     if (value < Math.max(1, threshold)) return [];
@@ -184,25 +180,25 @@ export const leaderChangesCheck: Check = {
   unmeasured: (facts, context) => {
     const withoutApi = unmeasuredWithoutApi(facts);
     if ('text' in withoutApi) return withoutApi;
-    const { warning = Infinity, critical = Infinity } = getChangeThresholds(context);
+    const { warning = Infinity, critical = Infinity } = getBounds(context);
     const historySeconds = context.moment.historySeconds();
     if (
-      historySeconds >= changeWindowSeconds ||
+      historySeconds >= windowSeconds ||
       facts.members.some((member) => hasFewerTotalChanges(member, Math.max(1, Math.min(warning, critical))))
     )
       return [];
-    return unmeasuredCluster(changeWindowSeconds - historySeconds);
+    return unmeasuredCluster(windowSeconds - historySeconds);
   },
 };
 
-const getChangeThresholds = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] => ({
+const getBounds = ({ bounds, levelsOf }: CheckContext): CheckContext['bounds'] => ({
   ...bounds,
   ...levelsOf('leaderChanges'),
 });
 
 /** A member that has run for 15 minutes and counted fewer changes in all that time needs no history. */
 const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: number): boolean =>
-  (readings.uptimeSeconds.value ?? 0) >= changeWindowSeconds &&
+  (readings.uptimeSeconds.value ?? 0) >= windowSeconds &&
   (sample.metrics === undefined ? Infinity : (total(sample.metrics.set, leaderChangeFamily) ?? Infinity)) < threshold;
 
 /** One loss is normal at startup. */

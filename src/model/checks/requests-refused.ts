@@ -79,17 +79,17 @@ type RejectionCounter = Omit<RefusalKind, 'where'> & {
   readonly family: string;
   readonly where: Where & { readonly grpc_method: readonly string[] };
   /** Returns how many of the counted calls were harmless or not rejected at all. */
-  readonly harmless?: (spans: Spans, count: number) => number;
+  readonly countHarmless?: (spans: Spans, count: number) => number;
   readonly isUnsure?: true;
 };
 
-const sumIncreases = (spans: Spans, family: string, where?: Where): number =>
+const sumSpans = (spans: Spans, family: string, where?: Where): number =>
   spans.reduce((sum, span) => sum + grownIn(span, family, where), 0);
 
 const logins = { grpc_code: 'OK', grpc_method: 'Authenticate' };
 
 /** Tokens expire, so a rejection followed by a successful login is normal. */
-const countLogins = (spans: Spans): number => sumIncreases(spans, handledCalls, logins);
+const countLogins = (spans: Spans): number => sumSpans(spans, handledCalls, logins);
 
 /** Members are polled at different instants, so their counters can differ by this ratio by chance. */
 const skewTolerance = 0.2;
@@ -97,7 +97,7 @@ const skewTolerance = 0.2;
 /** A keepalive for a missing lease gets a normal response, but the leader counts only the real renewals. */
 function countRenewals(spans: Spans, responses: number): number {
   if (spans.some((span) => span === undefined || span.pairs.some(({ restarted }) => restarted))) return responses;
-  return roundUpToTotal(sumIncreases(spans, 'etcd_debugging_lease_renewed_total'), responses);
+  return roundUpToTotal(sumSpans(spans, 'etcd_debugging_lease_renewed_total'), responses);
 }
 
 const roundUpToTotal = (harmless: number, callCount: number): number =>
@@ -119,7 +119,7 @@ function countNormalWatches(spans: Spans, ended: number): number {
   const seconds = Math.max(...spans.map((span) => span?.seconds ?? 0));
   const hasEventMetric = spans.some((span) => span?.pairs[0]?.to.shape.families.has(sentEvents));
   if (!hasEventMetric || ended * shortWatchSeconds < countOpen('to') * seconds) return ended;
-  return roundUpToTotal(sumIncreases(spans, sentEvents) + Math.max(0, countOpen('from') - countOpen('to')), ended);
+  return roundUpToTotal(sumSpans(spans, sentEvents) + Math.max(0, countOpen('from') - countOpen('to')), ended);
 }
 
 const sentEvents = 'etcd_debugging_mvcc_events_total';
@@ -128,13 +128,13 @@ const rejectionCounters: readonly RejectionCounter[] = [
   ...Object.values(refusalKinds).map((kind) => ({
     ...kind,
     family: handledCalls,
-    ...(kind === refusalKinds.tokens && { harmless: countLogins }),
+    ...(kind === refusalKinds.tokens && { countHarmless: countLogins }),
   })),
   {
     calls: 'keepalives',
     family: 'grpc_server_msg_sent_total',
     where: { grpc_method: ['LeaseKeepAlive'] },
-    harmless: countRenewals,
+    countHarmless: countRenewals,
     errors: ['leaseNotFound'],
     usual: 'in bursts',
   },
@@ -142,7 +142,7 @@ const rejectionCounters: readonly RejectionCounter[] = [
     calls: 'watches',
     family: handledCalls,
     where: { grpc_method: ['Watch'] },
-    harmless: countNormalWatches,
+    countHarmless: countNormalWatches,
     isUnsure: true,
     errors: ['compacted'],
     seldom: ['noUser', 'invalidToken', 'denied'],
@@ -171,7 +171,7 @@ export function refusedNow(facts: Facts, moment: Moment): readonly Refused[] {
   const areVotersHealthy = facts.quorum.healthy === facts.quorum.voters;
   return rejectionCounters
     .filter(({ isUnsure }) => areVotersHealthy || !isUnsure)
-    .filter((kind) => sumIncreases(recentSpans, kind.family, kind.where) >= thresholds[kind.usual].count)
+    .filter((kind) => sumSpans(recentSpans, kind.family, kind.where) >= thresholds[kind.usual].count)
     .flatMap((kind) => measureRejections(kind, members, facts, moment) ?? [])
     .toSorted((a, b) => Number(a.isUnsure) - Number(b.isUnsure) || b.count / b.seconds - a.count / a.seconds);
 }
@@ -185,7 +185,10 @@ function measureRejections(
   const getSpans = (from: Moment, to: Moment): Spans => members.map(({ id }) => pageSpanBetween(from, to, id));
   const min = thresholds[kind.usual];
   // Fast path: most clusters have keepalives and watches, but reject none.
-  if (kind.harmless && countRejections(kind, getSpans(moment.before?.since(2 * quietSeconds) ?? moment, moment)) === 0)
+  if (
+    kind.countHarmless &&
+    countRejections(kind, getSpans(moment.before?.since(2 * quietSeconds) ?? moment, moment)) === 0
+  )
     return undefined;
   const window = kind.usual === 'never' ? lookBack : { ...lookBack, pauseSeconds: quietSeconds };
   const streak = lastSpell(moment, window, (from, to) => countRejections(kind, getSpans(from, to)) > 0);
@@ -198,9 +201,7 @@ function measureRejections(
   const spansHistory = streak.isOpen && seconds >= leastWatchedSeconds && streak.to === moment;
   if (count < Math.max(min.count, min.perSecond * seconds) || !(hasLasted || spansHistory)) return undefined;
   const { family, where, calls, isUnsure = false } = kind;
-  const methods = where.grpc_method.filter(
-    (method) => sumIncreases(spans, family, { ...where, grpc_method: method }) > 0,
-  );
+  const methods = where.grpc_method.filter((method) => sumSpans(spans, family, { ...where, grpc_method: method }) > 0);
   const counts = new Map(members.map((member, index) => [member, grownIn(spans[index], family, where)]));
   const hasLargeShare = (member: MemberView) => 2 * (counts.get(member) ?? 0) >= Math.max(...counts.values());
   const rejecting = members
@@ -215,9 +216,9 @@ const maxOwnReads = 10;
 
 /** Whether these few rejected reads can all be etcdoc's own, made as a user without permissions. */
 const isOwnProbing = ({ family, where }: RejectionCounter, spans: Spans, count: number): boolean =>
-  count <= maxOwnReads && sumIncreases(spans, family, { ...where, grpc_method: 'Range' }) >= count;
+  count <= maxOwnReads && sumSpans(spans, family, { ...where, grpc_method: 'Range' }) >= count;
 
-function countRejections({ family, where, harmless }: RejectionCounter, spans: Spans): number {
-  const callCount = sumIncreases(spans, family, where);
-  return callCount === 0 ? 0 : Math.max(0, callCount - (harmless?.(spans, callCount) ?? 0));
+function countRejections({ family, where, countHarmless }: RejectionCounter, spans: Spans): number {
+  const callCount = sumSpans(spans, family, where);
+  return callCount === 0 ? 0 : Math.max(0, callCount - (countHarmless?.(spans, callCount) ?? 0));
 }

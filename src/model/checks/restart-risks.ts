@@ -50,16 +50,13 @@ export function listLatentFaults(
 ): readonly CertificateFault[] {
   if (sample.peerTls === undefined) return [];
   const time = at + aheadSeconds * 1000;
-  const find = () =>
-    findLatentFaults(
-      sample,
-      members.map((member) => member.sample),
-      time,
-    );
-  return getOrCreate(faultCache(members), `${sample.id} ${time}`, find);
+  return getOrCreate(faultCache(members), `${sample.id} ${time}`, () => {
+    const samples = members.map((member) => member.sample);
+    return findLatentFaults(sample, samples, time);
+  });
 }
 
-type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
+type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | undefined;
 
 /** Worst first. */
 const rules: readonly RiskRule[] = [
@@ -184,7 +181,7 @@ function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk |
 const listCaFiles = ({ sample }: MemberView) => sample.host?.startFiles?.caFiles ?? [];
 const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
 
-function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly RestartRisk[] {
+function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | undefined {
   const files = listCaFiles(member);
   const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
   const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
@@ -193,36 +190,38 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): readonly Resta
   const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
   const check = 'restart-risk';
   if (peerCa !== undefined && peerCa.notAfter < at)
-    return [
-      {
-        id: 'peer-ca-expired',
-        check,
-        canRejoin: allowIfPartitioned(member, 'no'),
-        text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
-        effect: 'Open peer connections keep working, but new ones fail.',
-        why: `every certificate in ${peerCa.path} has expired`,
-        remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
-      },
-    ];
+    return {
+      id: 'peer-ca-expired',
+      check,
+      canRejoin: allowIfPartitioned(member, 'no'),
+      text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
+      effect: 'Open peer connections keep working, but new ones fail.',
+      why: `every certificate in ${peerCa.path} has expired`,
+      remedy: 'Renew the CA on all members, then restart them all. Expect a short loss of quorum',
+    };
   // A CA that was renewed with the same key is harmless, but the old key is not known.
   if (peerCa?.change === 'replaced')
-    return [
-      {
-        id: 'peer-ca-replaced',
-        check,
-        canRejoin: allowIfPartitioned(member, 'unknown'),
-        text: 'its peer CA was replaced after etcd started',
-        effect,
-        why,
-        remedy:
-          'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
-      },
-    ];
-  if (changed === undefined) return [];
+    return {
+      id: 'peer-ca-replaced',
+      check,
+      canRejoin: allowIfPartitioned(member, 'unknown'),
+      text: 'its peer CA was replaced after etcd started',
+      effect,
+      why,
+      remedy:
+        'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
+    };
+  if (changed === undefined) return undefined;
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
-  return [
-    { id: 'ca-changed', check, canRejoin: 'yes', text: 'its CA file changed after etcd started', effect, why, remedy },
-  ];
+  return {
+    id: 'ca-changed',
+    check,
+    canRejoin: 'yes',
+    text: 'its CA file changed after etcd started',
+    effect,
+    why,
+    remedy,
+  };
 }
 
 const needsHost = "needs etcdoc on the member's host, with access to the etcd process";

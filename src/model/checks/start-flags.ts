@@ -83,11 +83,8 @@ export const memberDiffersCheck: Check = {
     }
     const differences = findDifferences(member, facts.members, false).filter(({ kind }) => kind !== 'version');
     if (differences.length === 0) return undefined;
-    const text = firstFew(
-      differences.map((difference) => difference.text),
-      3,
-      '; ',
-    );
+    const texts = differences.map(({ text }) => text);
+    const text = firstFew(texts, 3, '; ');
     return { severity: 'info', text, remedy: 'Check whether the difference is intended.', source };
   },
   unmeasured: withoutMetrics,

@@ -4,7 +4,7 @@ import { hostIn } from '../commands/endpoint.ts';
 import type { Levels } from '../metrics/registry.ts';
 import { exceededBound } from '../metrics/thresholds.ts';
 import type { Facts } from '../view/derive-view.ts';
-import { findPeerCertificate } from './certificate-faults.ts';
+import { findPeerCertificate, formatDay } from './certificate-faults.ts';
 import { type Check, type CheckFinding, remedies, unmeasuredMembers } from './check.ts';
 
 const daySeconds = 86_400;
@@ -66,7 +66,7 @@ function reportExpiry(
   const secondsLeft = (notAfter - at) / 1000;
   const breach = exceededBound(secondsLeft, bounds);
   if (breach === undefined) return undefined;
-  const date = new Date(notAfter).toISOString().slice(0, 10);
+  const date = formatDay(notAfter);
   return {
     ...breach,
     value: secondsLeft,

@@ -30,7 +30,7 @@ export const evenMembersCheck: Check = {
       text: hasTwo
         ? '2 voters are less reliable than 1: losing either stops all writes'
         : `${voters} voters tolerate no more failures than ${voters - 1}`,
-      remedy: remedies[voters > 7 ? 'too-many-members' : 'even-members'],
+      remedy: remedies[voters > maxVoters ? 'too-many-members' : 'even-members'],
       source: 'etcd FAQ: why an odd number of members',
     };
   },
@@ -209,7 +209,7 @@ export const sameNameCheck: Check = {
       source: 'etcd configuration: the name must be unique',
     };
   },
-  unknown: ({ members }) => members.length === 0,
+  unknown: hasNoMembers,
 };
 
 export const sharedNames = ({ members }: Facts): readonly (readonly [string, readonly MemberView[]])[] =>

@@ -61,7 +61,7 @@ export type Commands = {
   readonly addsMembers: boolean;
   readonly stopEtcd: (member: CommandPlace) => Step;
   /** Makes a host without data join through `peer`, where the distribution adds the member itself. */
-  readonly joinAnew: (hostLabel: string, peer: CommandPlace | undefined) => readonly Step[];
+  readonly joinAnew: (host: string, peer: CommandPlace | undefined) => readonly Step[];
   /** The distribution's procedure for rebuilding the cluster from one member. Undefined if etcd's tools are used. */
   readonly newCluster: (survivor: CommandPlace) => RecoverySteps | undefined;
   /** Whether etcdoc discovers the local member, and so needs no endpoint. */
@@ -103,13 +103,13 @@ export function commandsFor(
     const noProxy = proxied === '' ? '' : `NO_PROXY=${shellWord(proxied)} `;
     const variables = noProxy + asVariables([...flags, ...flagsWithPassword(connection, endpoints)]);
     return {
-      ...describeWhereToRun(first),
+      ...locateStep(first),
       command: `${askPassword(connection)}${`${variables} ${executable}`.trimStart()} ${args}`,
       short: `${executable} ${args}`,
       needsExports: true,
       ...(profile.lacksEtcdctl && { where: `with your own etcdctl (${profile.name} does not include one)` }),
       ...(connection.isNotForEtcdctl && {
-        where: `${describeWhereToRun(first).where ?? ''} ${plainCopiesHint}`.trimStart(),
+        where: `${locateStep(first).where ?? ''} ${plainCopiesHint}`.trimStart(),
       }),
     };
   }
@@ -120,7 +120,7 @@ export function commandsFor(
   }
 
   /** Defragments the leader last. If any endpoint is unknown, each voter gets a separate command. */
-  function buildManualDefrag(): readonly CommandStep[] {
+  function defragByHand(): readonly CommandStep[] {
     if (profile.own !== undefined) return voters.map((member) => buildMemberCommand(member, 'defrag'));
     const hasAllEndpoints = voters.every((member) => endpointOf(toAddressable(member)) !== undefined);
     const groups = hasAllEndpoints ? [voters] : voters.map((member) => [member]);
@@ -128,7 +128,7 @@ export function commandsFor(
   }
 
   /** etcd rejects a second compaction to the same revision. */
-  function buildManualCompact(): readonly CommandStep[] {
+  function compactByHand(): readonly CommandStep[] {
     const { revision, compactRevision = 0 } = revisions;
     if (profile.own !== undefined || revision === undefined || revision <= compactRevision) return [];
     return [etcdctl([leader], `compaction --physical ${revision}`, [longTimeout])];
@@ -147,24 +147,19 @@ export function commandsFor(
     const fitsInline = envFlags.length <= maxInlineFlagsLength;
     return {
       remark,
-      ...describeWhereToRun(target),
+      ...locateStep(target),
       command: `${asVariables(settings)} ${short}`,
       short: fitsInline ? `${short} ${envFlags}`.trimEnd() : short,
       needsExports: !fitsInline,
     };
   }
 
-  const buildActionStep = (
-    args: string,
-    action: OwnAction,
-    remark: string | undefined,
-    byHand: readonly CommandStep[],
-  ) => ({
+  const toAction = (args: string, action: OwnAction, remark: string | undefined, byHand: readonly CommandStep[]) => ({
     ...etcdoc(args, remark),
     action,
     byHand,
   });
-  const buildManualDisarm = () => [
+  const disarmByHand = () => [
     remarked(buildMemberCommand(leader, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
   ];
   const kubectl = (args: string, remark?: string): CommandStep => ({
@@ -179,17 +174,12 @@ export function commandsFor(
     etcdoc,
     etcdctl: buildMemberCommand,
     rescue: (remark) =>
-      buildActionStep('rescue nospace', { id: 'rescue' }, remark, [
-        ...buildManualCompact(),
-        ...buildManualDefrag(),
-        ...buildManualDisarm(),
-      ]),
-    disarm: (remark) => buildActionStep('disarm', { id: 'disarm' }, remark, buildManualDisarm()),
-    defrag: (remark) =>
-      buildActionStep('defrag --cluster', { id: 'defrag' }, remark, [...buildManualCompact(), ...buildManualDefrag()]),
-    compact: (remark) => buildActionStep('compact', { id: 'compact' }, remark, buildManualCompact()),
+      toAction('rescue nospace', { id: 'rescue' }, remark, [...compactByHand(), ...defragByHand(), ...disarmByHand()]),
+    disarm: (remark) => toAction('disarm', { id: 'disarm' }, remark, disarmByHand()),
+    defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, [...compactByHand(), ...defragByHand()]),
+    compact: (remark) => toAction('compact', { id: 'compact' }, remark, compactByHand()),
     moveLeader: (to, remark) =>
-      buildActionStep(`move-leader ${shellWord(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
+      toAction(`move-leader ${shellWord(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
         buildMemberCommand(leader, 'move-leader', to.id),
       ]),
     snapshot: (member) => ({
@@ -222,9 +212,9 @@ export function commandsFor(
     addsMembers: profile.addsMembers,
     stopEtcd: (member) =>
       profile.rejoin ? onHost(member, profile.rejoin.stop, 'stops its etcd') : `Stop etcd on ${member.label}`,
-    joinAnew: (hostLabel, peer) =>
-      profile.rejoin?.join(hostLabel, peer) ?? [
-        `Join ${hostLabel} to the cluster as a new node. The distribution adds the member`,
+    joinAnew: (host, peer) =>
+      profile.rejoin?.join(host, peer) ?? [
+        `Join ${host} to the cluster as a new node. The distribution adds the member`,
       ],
     newCluster: (survivor) =>
       profile.newCluster && {
@@ -250,7 +240,7 @@ const countRequestsArgs = `get --raw /metrics | grep -E '^apiserver_request_tota
 const plainCopiesHint = 'with unencrypted copies of the TLS files (see etcdoc env)';
 
 /** Without a known endpoint, etcdctl runs on the member's host. If that is ambiguous, the user fills one in. */
-function describeWhereToRun(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
+function locateStep(member: Addressed): Pick<CommandStep, 'where' | 'remark'> {
   const { endpoint } = member.sample;
   if (endpoint === endpointPlaceholder) return { remark: "replace ENDPOINT with the member's client URL" };
   const host = endpointOf(member) === undefined ? hostIn(endpoint) : undefined;

@@ -15,7 +15,7 @@ import {
 } from './new-cluster.ts';
 
 /** Common backup directories, for distributions that define none. */
-const defaultBackupDirs = [
+const backupDirs = [
   ...['/var/lib/etcd-backup', '/var/lib/etcd-backups', '/var/backups'],
   ...['/backup', '/backups', '/opt/backup'],
 ];
@@ -31,7 +31,7 @@ const getCertDirectory = (ca: string | undefined, defaultDir: string): string =>
   ca?.slice(0, ca.lastIndexOf('/')) ?? defaultDir;
 
 /** Runs etcdctl in a static pod, whose image has no shell. */
-const createPodEtcdctl =
+const execInPod =
   (kubectl: (connection: ConnectionSettings) => string, defaultDir: string, [ca, pair]: readonly [string, string]) =>
   (flags: readonly Setting[], _: CommandPlace, connection: ConnectionSettings): string => {
     const directory = getCertDirectory(connection.ca, defaultDir);
@@ -51,7 +51,7 @@ const kubeadm: Distribution = {
   certificates: { where: 'one host at a time, restarting etcd each time', command: 'kubeadm certs renew all' },
   addsMembers: true,
   bringsEtcd: true,
-  etcdctl: createPodEtcdctl(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
+  etcdctl: execInPod(() => 'kubectl', '/etc/kubernetes/pki/etcd', ['ca.crt', 'server']),
 };
 
 const createServiceProfile = (name: string, unit = 'etcd'): Distribution => ({
@@ -90,18 +90,14 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
 });
 
 /** RKE2 keeps its binaries in a directory that is not on the PATH. */
-const buildRke2Kubectl = ({ dataDir }: ConnectionSettings) =>
+const rke2Kubectl = ({ dataDir }: ConnectionSettings) =>
   `${shellWord(`${dataDir?.replace(/\/server\/db\/etcd\/?$/, '') ?? '/var/lib/rancher/rke2'}/bin/kubectl`)} --kubeconfig /etc/rancher/rke2/rke2.yaml`;
 
 /** The member is named after its node. A label that is not a valid node name never goes into a command. */
 const toNodeName = ({ label }: CommandPlace) => (/^[a-z0-9][a-z0-9.-]*$/.test(label) ? label : 'NODE');
 
 /** talosctl can move leadership away, but not to a chosen member, and it cannot compact. */
-function toTalosCommand(
-  member: CommandPlace,
-  command: EtcdctlCommand,
-  [id = '']: readonly string[],
-): string | undefined {
+function toTalos(member: CommandPlace, command: EtcdctlCommand, [id = '']: readonly string[]): string | undefined {
   if (command === 'member remove') return talosctl(member, `etcd remove-member ${shellWord(id)}`);
   if (command === 'move-leader') return talosctl(member, 'etcd forfeit-leadership');
   if (command === 'member promote' || command === 'member add' || command === 'member update') return undefined;
@@ -111,11 +107,8 @@ function toTalosCommand(
 export const distributions = {
   rke2: {
     ...createRancherProfile('RKE2', 'rke2', 'rke2-server'),
-    kubectl: buildRke2Kubectl,
-    etcdctl: createPodEtcdctl(buildRke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', [
-      'server-ca.crt',
-      'server-client',
-    ]),
+    kubectl: rke2Kubectl,
+    etcdctl: execInPod(rke2Kubectl, '/var/lib/rancher/rke2/server/tls/etcd', ['server-ca.crt', 'server-client']),
   },
   k3s: { ...createRancherProfile('K3s', 'k3s', 'k3s'), kubectl: () => 'k3s kubectl', lacksEtcdctl: true },
   kubeadm: { ...kubeadm, rejoin: kubeadmJoin },
@@ -140,7 +133,7 @@ export const distributions = {
       command: 'systemctl restart k0scontroller',
     },
     // `k0s backup` writes to the working directory.
-    backups: { directories: [...defaultBackupDirs, '/root'] },
+    backups: { directories: [...backupDirs, '/root'] },
     snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
     newCluster: k0sRecovery,
     rejoin: k0sJoin,
@@ -161,12 +154,7 @@ export const distributions = {
       command: 'oc get clusteroperator etcd',
     },
     backups: {
-      directories: [
-        '/home/core/assets/backup',
-        '/home/core/backup',
-        '/etc/kubernetes/cluster-backup',
-        ...defaultBackupDirs,
-      ],
+      directories: ['/home/core/assets/backup', '/home/core/backup', '/etc/kubernetes/cluster-backup', ...backupDirs],
       elsewhere: 'OpenShift writes them to one control-plane host, possibly another one',
     },
     snapshot: (target) => ({
@@ -223,7 +211,7 @@ export const distributions = {
     addsMembers: true,
     bringsEtcd: true,
     lacksEtcdctl: true,
-    own: toTalosCommand,
+    own: toTalos,
   },
   'k8s-snap': {
     ...createServiceProfile('Canonical Kubernetes', 'snap.k8s.etcd'),
@@ -253,4 +241,4 @@ export const distributionOf = (id: DistributionId | undefined): Distribution =>
   id === undefined ? anyHost : distributions[id];
 
 export const backupPlacesOf = (id: DistributionId | undefined): BackupPlaces =>
-  distributionOf(id).backups ?? { directories: defaultBackupDirs };
+  distributionOf(id).backups ?? { directories: backupDirs };

@@ -61,8 +61,6 @@ function parseIp(text: string): IpAddress | undefined {
   if (normalized === undefined) return undefined;
   const [head = [], tail = []] = normalized.split('::').map((half) => half.match(/[^:]+/g) ?? []);
   const groups = [...head, ...Array<string>(8 - head.length - tail.length).fill('0'), ...tail];
-  return fromParts(
-    groups.map((group) => Number.parseInt(group, 16)),
-    16,
-  );
+  const parts = groups.map((group) => Number.parseInt(group, 16));
+  return fromParts(parts, 16);
 }

@@ -130,12 +130,12 @@ function buildSummary(view: ClusterView): Message {
   const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
   if (longest?.secondsLeft !== undefined) {
     const time = formatDuration(longest.secondsLeft);
-    const message = buildMessage(
+    const { text, shorter = [] } = buildMessage(
       `Safe to take down ${formatNames(waiting)} in ${time}`,
       longest.brief,
       formatLeaderHint(waiting),
     );
-    return addShortestForm(message, `Safe to take one down in ${time}.`);
+    return { text, shorter: [...shorter, `Safe to take one down in ${time}.`] };
   }
   const safe = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
   const blocked = drains.find((drain) => !safe.includes(drain));
@@ -160,11 +160,6 @@ function buildSummary(view: ClusterView): Message {
   const { text } = buildMessage('Not safe to take a member down', blocked.brief);
   return { text, shorter: [`Not safe to drain: ${blocked.brief}.`, 'Not safe to take a member down.'] };
 }
-
-const addShortestForm = ({ text, shorter = [] }: Message, shortest: string): Message => ({
-  text,
-  shorter: [...shorter, shortest],
-});
 
 function buildMessage(answer: string, reason?: string, advice = ''): Message {
   const forms = listForms(withDetails(answer, [reason])).map((form) => `${form}.`);

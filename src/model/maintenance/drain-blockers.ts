@@ -21,6 +21,21 @@ import {
   waitForUptime,
 } from './voter-problems.ts';
 
+/** One reason why a member cannot be taken down now. */
+export type Blocker = {
+  /** Identifies the reason across polls, even if numbers in the text change. */
+  readonly id: string;
+  /** `wait`: other members have just started or are in maintenance. */
+  readonly answer: 'no' | 'wait' | 'unknown';
+  readonly reason: string;
+  /** The reason in a few words. */
+  readonly brief?: string | undefined;
+  readonly remedy: Step;
+  /** The blocker can clear without intervention, so waiting is worthwhile. */
+  readonly isTransient: boolean;
+  readonly secondsLeft?: number | undefined;
+};
+
 /**
  * The drain gate: returns everything that forbids taking a member down, most important first. It reads facts and never
  * findings, so alert settings cannot change a yes.
@@ -38,19 +53,15 @@ export function drainBlockers(facts: Facts, member: MemberView): readonly Blocke
   const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
   const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
   const rules = isDownAlready(member) ? quorumRules : [...quorumRules, ...timingRules];
-  return [...rules.flatMap((rule) => rule(context) ?? []), ...rejoin].toSorted(
-    (a, b) => rankBlocker(a) - rankBlocker(b),
-  );
+  return [...rules.flatMap((rule) => rule(context) ?? []), ...rejoin].toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
 export function describeVotersLeft(facts: Facts, member: MemberView): string {
-  const remaining = facts.members.filter(
-    (other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other),
-  );
+  const rest = facts.members.filter((other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other));
   const { voters, needed } = facts.quorum;
-  const atMost = remaining.some(isRecentlyStarted) ? 'at most ' : '';
-  return `${atMost}${plural(remaining, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
+  const atMost = rest.some(isRecentlyStarted) ? 'at most ' : '';
+  return `${atMost}${plural(rest, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
 }
 
 /** The member to drain, the other voters, and the healthy subset of those voters. */
@@ -70,7 +81,7 @@ const quorumRules: readonly DrainRule[] = [checkLock, checkVoterCount, checkPeer
 const timingRules: readonly DrainRule[] = [checkAlarms, checkClusterActivity, checkNodes, checkWriteEvidence];
 
 /** A planned reboot explains the transient problems that come with it, so it is reported before them. */
-function rankBlocker({ id, answer, isTransient }: Blocker): number {
+function rank({ id, answer, isTransient }: Blocker): number {
   if (answer === 'no') return isTransient && id !== 'lock' ? 2 : 0;
   if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
   return isTransient ? 6 : 3;
@@ -263,41 +274,14 @@ export function listRejoinCaveats(facts: Facts, member: MemberView): readonly st
   ];
 }
 
-/** One reason why a member cannot be taken down now. */
-export type Blocker = {
-  /** Identifies the reason across polls, even if numbers in the text change. */
-  readonly id: string;
-  /** `wait`: other members have just started or are in maintenance. */
-  readonly answer: 'no' | 'wait' | 'unknown';
-  readonly reason: string;
-  /** The reason in a few words. */
-  readonly brief?: string | undefined;
-  readonly remedy: Step;
-  /** The blocker can clear without intervention, so waiting is worthwhile. */
-  readonly isTransient: boolean;
-  readonly secondsLeft?: number | undefined;
-};
+function no(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
+  return { id, answer: 'no', reason, remedy, isTransient };
+}
 
-export const no = (id: string, reason: string, remedy: Step, isTransient = false): Blocker => ({
-  id,
-  answer: 'no',
-  reason,
-  remedy,
-  isTransient,
-});
+function wait(id: string, reason: string, remedy: Step): Blocker {
+  return { id, answer: 'wait', reason, remedy, isTransient: true };
+}
 
-export const wait = (id: string, reason: string, remedy: Step): Blocker => ({
-  id,
-  answer: 'wait',
-  reason,
-  remedy,
-  isTransient: true,
-});
-
-export const unknown = (id: string, reason: string, remedy: Step, isTransient = false): Blocker => ({
-  id,
-  answer: 'unknown',
-  reason,
-  remedy,
-  isTransient,
-});
+function unknown(id: string, reason: string, remedy: Step, isTransient = false): Blocker {
+  return { id, answer: 'unknown', reason, remedy, isTransient };
+}

@@ -74,11 +74,7 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Stage {
   const { podsLeft = 0, hasAllPods, evictedAt } = member.sample.node ?? {};
   const drain = canDrainOne(view, member);
   const detail = isOwnHost(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
-  if (steps.isUpgrade)
-    return {
-      headline: `${label} is being upgraded.`,
-      goOn: waitForUncordon(label),
-    };
+  if (steps.isUpgrade) return { headline: `${label} is being upgraded.`, goOn: waitForUncordon(label) };
   if (steps.drainedAt !== undefined) {
     const reboot = drain.leader
       ? `Move the leader, then reboot ${label}: ${formatMoveLeader(view)}`

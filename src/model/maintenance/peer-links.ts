@@ -24,12 +24,10 @@ export const cutOffPairs = (
       .flatMap((other) => (arePartitioned(member, other, view) ? [[member, other] as const] : [])),
   );
 
-const arePartitioned = (member: MemberView, other: MemberView, { silentPairs = [] }: Facts): boolean =>
-  hasNoConnection(member, other) ||
-  hasNoConnection(other, member) ||
-  silentPairs.some(
-    ({ from, to }) => (from === member.id && to === other.id) || (from === other.id && to === member.id),
-  );
+const arePartitioned = (a: MemberView, b: MemberView, { silentPairs = [] }: Facts): boolean =>
+  hasNoConnection(a, b) ||
+  hasNoConnection(b, a) ||
+  silentPairs.some(({ from, to }) => (from === a.id && to === b.id) || (from === b.id && to === a.id));
 
 /** Cached, because the assessment of each member examines all pairs of the others. */
 const disconnectedCache = new WeakMap<MemberView, Map<string, boolean>>();

@@ -109,11 +109,8 @@ export type Known = {
 
 /** Returns undefined if no bug applies. Bugs that depend on an unknown condition are grouped under that condition. */
 export function knownOf(version: string, conditions: Conditions): Known | undefined {
-  const categories = knownFaults(version).map(
-    ({ faults, ...category }): Harm => ({
-      ...category,
-      faults: faults.filter(({ when }) => mayHold(when, conditions)),
-    }),
+  const categories = knownFaults(version).map((category) =>
+    filterBugs(category, ({ when }) => mayHold(when, conditions)),
   );
   const possible = categories.flatMap(({ faults }) => faults);
   if (possible.length === 0) return undefined;
@@ -123,21 +120,19 @@ export function knownOf(version: string, conditions: Conditions): Known | undefi
       faults: possible.filter((bug) => findUnknownCondition(bug, conditions) === condition),
     }),
   );
-  const certain = categories.map(
-    (category): Harm => ({
-      ...category,
-      faults: category.faults.filter((bug) => findUnknownCondition(bug, conditions) === undefined),
-    }),
-  );
+  const certain = categories.map((category) => filterBugs(category, (bug) => !findUnknownCondition(bug, conditions)));
   const groups = [
     ...certain.flatMap((category) => describeCategory(category, 'it ')),
     ...conditional.flatMap((category) => describeCategory(category, '')),
   ];
   const text = groups.map((group) => capitalised(group)).join('. ');
   const count = new Set(possible.map((bug) => bug.text)).size;
-
   const summary = `${version} has ${plural(count, '# known bug')}`;
   return { text: `${summary}. ${text}`, summary, ...findFixRelease(version, possible) };
+}
+
+function filterBugs(category: Harm, predicate: (bug: Fault) => boolean): Harm {
+  return { ...category, faults: category.faults.filter(predicate) };
 }
 
 const findUnknownCondition = ({ when = [] }: Fault, conditions: Conditions): Condition | undefined =>
@@ -166,7 +161,7 @@ export type UpgradeSteps = {
   readonly from: string;
   readonly to: string;
   /** The oldest patch release that is safe to upgrade from. */
-  readonly least?: readonly [version: string, why: string] | undefined;
+  readonly least?: readonly [version: string, reason: string] | undefined;
   readonly steps: readonly UpgradeStep[];
   readonly source: string;
 };

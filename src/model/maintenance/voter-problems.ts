@@ -52,27 +52,19 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
   defragmenting: () => ({ text: 'is being defragmented', isTransient: true }),
   corrupt: () => ({ text: 'has corrupt data (alarm CORRUPT)', isTransient: false }),
   diverged: () => ({ text: 'holds different data than the other members', isTransient: false }),
-  stalled: ({
-    readings: {
-      standstillSeconds: { value = 0 },
-    },
-  }) => ({
-    text: `has stored no new entry for ${formatDuration(value)} while the others advance`,
-    isTransient: value < timings.diskStallSeconds,
-  }),
+  stalled: ({ readings }) => {
+    const { value = 0 } = readings.standstillSeconds;
+    const text = `has stored no new entry for ${formatDuration(value)} while the others advance`;
+    return { text, isTransient: value < timings.diskStallSeconds };
+  },
   'cut-off': () => ({ text: 'sees no leader', isTransient: false }),
   'no-leader': () => ({ text: 'sees no leader', isTransient: true }),
   'old-term': () => ({ text: 'does not follow the current leader yet', isTransient: true, isMinor: true }),
-  slow: ({
-    readings: {
-      walFsyncP99: { value },
-    },
-  }) => ({
-    text: `is SLOW${value === undefined ? '' : ` (fsync p99 ${formatValue(value, 'seconds')})`}`,
-    brief: 'is SLOW',
-    isTransient: true,
-    isMinor: true,
-  }),
+  slow: ({ readings }) => {
+    const { value } = readings.walFsyncP99;
+    const detail = value === undefined ? '' : ` (fsync p99 ${formatValue(value, 'seconds')})`;
+    return { text: `is SLOW${detail}`, brief: 'is SLOW', isTransient: true, isMinor: true };
+  },
   lagging: () => ({ text: 'is lagging', isTransient: true, isMinor: true }),
   // The gate blocks on a snapshot transfer anywhere in the cluster.
   'snapshot-transfer': () => undefined,
@@ -123,16 +115,13 @@ export const waitForUptime = `wait until every other voter has been up for ${for
 /** "m2, m3 started 20s to 31s ago (needs 1m00s uptime)" */
 export function recentStartsText(recent: readonly MemberView[]): string {
   const [withUptime, withoutUptime] = [recent.filter(tellsUptime), recent.filter((member) => !tellsUptime(member))];
-  return [
-    ...(withUptime.length === 0 ? [] : [`${joinLabels(withUptime)} started ${formatUptimes(withUptime)} ago`]),
-    ...(withoutUptime.length === 0
-      ? []
-      : [
-          `${joinLabels(withoutUptime)} ${plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were')} seen running for ${formatUptimes(withoutUptime)}`,
-        ]),
-  ]
-    .join(', ')
-    .concat(` (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`);
+  const parts: string[] = [];
+  if (withUptime.length > 0) parts.push(`${joinLabels(withUptime)} started ${formatUptimes(withUptime)} ago`);
+  if (withoutUptime.length > 0) {
+    const verb = plural(withoutUptime, 'reports no uptime and was', 'report no uptime and were');
+    parts.push(`${joinLabels(withoutUptime)} ${verb} seen running for ${formatUptimes(withoutUptime)}`);
+  }
+  return `${parts.join(', ')} (needs ${formatDuration(timings.minVoterUptimeSeconds)} uptime)`;
 }
 
 const joinLabels = (members: readonly MemberView[]): string => members.map(({ label }) => label).join(', ');

@@ -40,9 +40,7 @@ export function controlPlaneLines(
   if (plane === undefined) return [];
   const { components, problem } = plane;
   const lines = componentKinds.flatMap((kind) => {
-    const texts = components
-      .filter((component) => component.kind === kind)
-      .map((component) => describeComponent(component, at));
+    const texts = components.filter((item) => item.kind === kind).map((item) => describeComponent(item, at));
     if (texts.length > 0) return [[titles[kind], texts.join('; ')] as const];
     return components.length === 0 || problem !== undefined ? [] : [[titles[kind], 'no lease in etcd'] as const];
   });

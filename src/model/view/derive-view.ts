@@ -47,7 +47,7 @@ export function deriveFacts(
   const rtt = Object.fromEntries(
     contexts
       .filter(({ member }) => answered(member))
-      .map((context) => [context.member.id, readPeerRtts(context, getLevels)]),
+      .map((context) => [context.member.id, readRtt(context, getLevels)]),
   );
   const allEvidence = contexts.map((context) => collectEvidence(context, alarms, getLevels, customMetrics));
   const members = sortMembers(
@@ -112,7 +112,7 @@ function deriveFreshness(moment: Moment): Freshness {
 }
 
 /** The RTT from a member to each peer, as the member itself measures it. */
-function readPeerRtts(context: MetricContext, getLevels: LevelsOf): Readonly<Record<string, Reading>> {
+function readRtt(context: MetricContext, getLevels: LevelsOf): Readonly<Record<string, Reading>> {
   const row: Record<string, Reading> = {};
   for (const { id } of context.moment.sample.members) {
     if (id === context.member.id) continue;

@@ -66,18 +66,15 @@ export function findOutlierBaseline(
 
 /** Flags change between minor releases, so only members of the same version are compared. */
 function compareFlags({ sample, version }: MemberView, others: readonly MemberView[]): Difference[] {
-  const memberFlags = sample.flags?.tuning;
+  const tuning = sample.flags?.tuning;
   const peerFlags = others.map((other) => (other.version === version ? other.sample.flags?.tuning : undefined));
   const [first] = peerFlags;
-  if (memberFlags === undefined || first === undefined || peerFlags.includes(undefined)) return [];
-  const differing = [
-    ...memberFlags.filter((flag) => !first.includes(flag)),
-    ...first.filter((flag) => !memberFlags.includes(flag)),
-  ];
-  return [...new Set(differing.map((flag) => flag.split('=')[0]))].flatMap((name) => {
+  if (tuning === undefined || first === undefined || peerFlags.includes(undefined)) return [];
+  const diff = [...tuning.filter((flag) => !first.includes(flag)), ...first.filter((flag) => !tuning.includes(flag))];
+  return [...new Set(diff.map((flag) => flag.split('=')[0]))].flatMap((name) => {
     const read = (flags: readonly string[] = []) =>
       flags.find((flag) => flag.startsWith(`${name}=`))?.split('=')[1] ?? 'not on the command line';
     if (peerFlags.some((flags) => read(flags) !== read(first))) return [];
-    return { kind: 'setting', text: `--${name} is ${read(memberFlags)} (other members: ${read(first)})` };
+    return { kind: 'setting', text: `--${name} is ${read(tuning)} (other members: ${read(first)})` };
   });
 }

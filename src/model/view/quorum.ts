@@ -20,7 +20,7 @@ export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum
   const unknown = all.filter(lacksAddress).length + unasked;
   const changes = [moment.changes('leader').at(-1), moment.changes('quorumSeesLeader').at(-1)];
   const isSettled = changes.every((last) => last !== undefined && moment.secondsSince(last) >= timings.failoverSeconds);
-  const deriveState = (): Quorum['state'] => {
+  const getState = (): Quorum['state'] => {
     if (all.length === 0 || answered === 0) return 'unknown';
     if (healthy >= needed || (hasLeader && healthy + unknown >= needed)) return 'ok';
     if (hasLeader) return isSettled ? 'ok' : 'unknown';
@@ -28,14 +28,7 @@ export function quorumOf(moment: Moment, members: readonly MemberView[]): Quorum
     return answered < needed || isSettled ? 'lost' : 'unknown';
   };
   const canLose = Math.max(0, healthy - needed);
-  return {
-    state: deriveState(),
-    voters: all.length + unasked,
-    healthy,
-    ...(unknown > 0 && { unknown }),
-    needed,
-    canLose,
-  };
+  return { state: getState(), voters: all.length + unasked, healthy, ...(unknown > 0 && { unknown }), needed, canLose };
 }
 
 const countsTowardsQuorum = (member: MemberView): boolean =>

@@ -49,16 +49,13 @@ export const pastReboots = ({ nodeSteps = [] }: WithSteps): readonly { memberId:
     return seconds === undefined || steps.unplanned ? [] : [{ memberId: steps.memberId, seconds }];
   });
 
-type ElectionContext = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
+type Timing = Pick<ClusterView, 'at' | 'intervalSeconds' | 'nodeSteps'>;
 
 /**
  * Whether the member's latest linearizable read began during the failover of a planned reboot. That result is retained
  * until the next read.
  */
-export function readDuringElection(
-  { intervalSeconds, nodeSteps = [] }: ElectionContext,
-  { sample }: MemberView,
-): boolean {
+export function readDuringElection({ intervalSeconds, nodeSteps = [] }: Timing, { sample }: MemberView): boolean {
   const readAt = sample.linearizable?.at;
   if (readAt === undefined) return false;
   // The loss of a leader is noticed up to one interval late.
