@@ -13,7 +13,7 @@ import { keyNames } from './keys/key-names.ts';
 import { createPasteWatch } from './keys/paste.ts';
 import type { Screen } from './screen.ts';
 
-/** What of Ink the program around the tree needs: how to leave, and how to hand the terminal over. */
+/** The Ink controls that code outside the React tree needs. */
 export type InkApp = Pick<ReturnType<typeof useApp>, 'exit' | 'suspendTerminal'>;
 
 export type AppProps = {
@@ -25,17 +25,17 @@ export type AppProps = {
   readonly onRawMode?: (() => void) | undefined;
 };
 
-const watchMs = { min: 1000, max: 3_600_000 };
+const watchdogMs = { min: 1000, max: 3_600_000 };
 
-/** The whole screen: one subscription, keys where there is somebody to press them, and a watchdog for samples that do not come. */
+/** The root component. Subscribes to the screen, reads keys on a terminal, and runs a watchdog for overdue samples. */
 export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): ReactElement {
   useSyncExternalStore(screen.subscribe, screen.version);
   const { exit, suspendTerminal } = useApp();
   const { stdout } = useStdout();
   useLayoutEffect(() => onStart({ exit, suspendTerminal }), [exit, suspendTerminal, onStart]);
   useInsertionEffect(() => {
-    // A line that is too long for a moment, while the terminal shrinks, must not push the others down. Ink draws before layout
-    // effects run, and after this one.
+    // While the terminal shrinks, an overlong line must not wrap and push the others down. Ink draws after insertion
+    // effects but before layout effects.
     stdout.write(autowrapOff);
     return () => {
       stdout.write(autowrapOn);
@@ -52,10 +52,10 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
     // Each frame restarts the watchdog, so it never wakes the process while samples arrive.
     const freshMs = frame.view ? msUntilStale(frame.view, frame.facts) : 0;
     const watch = () => {
-      watchdog = setTimeout(watch, watchMs.min);
+      watchdog = setTimeout(watch, watchdogMs.min);
       screen.watch();
     };
-    let watchdog = setTimeout(watch, Math.min(Math.max(freshMs + 1, watchMs.min), watchMs.max));
+    let watchdog = setTimeout(watch, Math.min(Math.max(freshMs + 1, watchdogMs.min), watchdogMs.max));
     return () => clearTimeout(watchdog);
   }, [screen, frame]);
   return (
@@ -69,11 +69,11 @@ export function App({ screen, keys, onStart, onResize, onRawMode }: AppProps): R
 export const autowrapOff = '\u001b[?7l';
 export const autowrapOn = '\u001b[?7h';
 
-/** Mounted only on a terminal: reading keys from anything else is an error in Ink. */
+/** Mounted only on a terminal, because Ink throws when it reads keys from anything else. */
 function Keys({ screen, onRawMode }: Pick<AppProps, 'screen' | 'onRawMode'>): null {
   const { setRawMode } = useStdin();
   useInsertionEffect(() => {
-    // Whoever sees the first frame may press a key: Ctrl-C is one by then, and no signal any more.
+    // Enter raw mode before the first frame, so that Ctrl-C arrives as a key rather than a signal from then on.
     setRawMode(true);
     onRawMode?.();
     return () => setRawMode(false);

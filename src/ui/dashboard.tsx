@@ -27,8 +27,8 @@ import type { PaneId } from './state.ts';
 type FrameProps = { readonly frame: Frame };
 
 /**
- * The whole screen. Each pane is a memoized component whose props are plain data, so it renders only when that data changes. No Box has a width: after a
- * resize, Ink would keep drawing with the old one.
+ * The whole screen. Each pane is memoized and its props are plain data, so it renders only when that data changes. No
+ * Box has a width, because Ink would keep using the old one after a resize.
  */
 export function Dashboard({ frame }: FrameProps): ReactElement {
   const { layout, columns, rows } = frame;
@@ -124,7 +124,7 @@ function renderPane(pane: PaneId, context: PaneContext, { needs }: Frame): React
     case 'leaders':
       return <Leaders {...selectLeaders(context)} />;
     default: {
-      const placed = needs.charts.find((one) => one.pane === pane);
+      const placed = needs.charts.find((chart) => chart.pane === pane);
       return placed && <Chart context={context} placed={placed} />;
     }
   }

@@ -1,13 +1,15 @@
+import { wholeSummary } from '../model/actions/outcome.ts';
+import type { Ask, Question } from '../model/basics/consent.ts';
 import { errorMessage } from '../text/errors.ts';
 import { speedText } from './header/freshness.ts';
 import type { Host } from './host.ts';
 import { linesToSave } from './overlays/view.ts';
 import type { Action } from './reduce/action.ts';
 import { intervalOf } from './reduce/prompt.ts';
-import type { UiState } from './state.ts';
+import type { ActionRunState, UiState } from './state.ts';
 import { familyConfig, familyRows } from './widgets/family-list.ts';
 
-/** What effects may do to the screen itself. */
+/** The operations that effects can perform on the screen itself. */
 export type ScreenTools = {
   readonly quit: () => void;
   readonly repaint: () => void;
@@ -18,7 +20,7 @@ export type ScreenTools = {
   readonly dispatch: (action: Action) => void;
 };
 
-/** What an action asks of the world, once the reducer has been through. */
+/** Performs the side effects of an action after the reducer has run. */
 export function perform(action: Action, before: UiState, after: UiState, host: Host, tools: ScreenTools): void {
   if (host.mode === 'replay' && (before.paused === undefined) !== (after.paused === undefined))
     host.hold?.(after.paused !== undefined);
@@ -26,17 +28,19 @@ export function perform(action: Action, before: UiState, after: UiState, host: H
   else if (action.kind === 'sampleNow') host.sampleNow();
   else if (action.kind === 'interval') {
     if (host.mode === 'replay') changeSpeed(host, action.by, tools);
-    else changeInterval(next(intervals, host.intervalSeconds, action.by), host, tools);
+    else changeInterval(pickNextStep(intervals, host.intervalSeconds, action.by), host, tools);
   } else if (action.kind === 'window') host.monitor.setWindow(after.windowSeconds);
-  else if (action.kind === 'submit') submit(before, host, tools);
-  else if (action.kind === 'write') tell(host.writeSample(before.paused ?? host.monitor.newest, tools.text()), tools);
-  else if (action.kind === 'copy') tell(host.copy(configLines(after, host)?.join('\n') ?? tools.text()), tools);
-  else if (action.kind === 'record') tell(host.toggleRecording(), tools);
+  else if (action.kind === 'submit') submitPrompt(before, host, tools);
+  else if (action.kind === 'write')
+    notifyResult(host.writeSample(before.paused ?? host.monitor.newest, tools.text()), tools);
+  else if (action.kind === 'copy')
+    notifyResult(host.copy(getConfigSnippet(after, host)?.join('\n') ?? tools.text()), tools);
+  else if (action.kind === 'record') notifyResult(host.toggleRecording(), tools);
   else if (action.kind === 'report') writeReport(host, tools);
 }
 
-/** The lines for the config file that the open page shows, if it shows any. */
-function configLines(state: UiState, host: Host): readonly string[] | undefined {
+/** Returns the config snippet that the open overlay shows, if any. */
+function getConfigSnippet(state: UiState, host: Host): readonly string[] | undefined {
   if (state.overlay.kind === 'view') return linesToSave(state, host);
   if (state.overlay.kind !== 'metrics') return undefined;
   const { rows, cursor } = familyRows(host.metricPages(state.paused), state);
@@ -47,13 +51,13 @@ const intervals: readonly number[] = [0.5, 1, 2, 5, 10, 30];
 
 const speeds: readonly number[] = [0.5, 1, 2, 5, 10, 30, 60];
 
-/** The next of the usual steps; at either end it stays. */
-function next(steps: readonly number[], now: number, by: 1 | -1): number {
-  return (by > 0 ? steps.find((one) => one > now) : steps.findLast((one) => one < now)) ?? now;
+/** Returns the next step up or down, or the current value at either end. */
+function pickNextStep(steps: readonly number[], current: number, by: 1 | -1): number {
+  return (by > 0 ? steps.find((step) => step > current) : steps.findLast((step) => step < current)) ?? current;
 }
 
 function changeSpeed(host: Host, by: 1 | -1, tools: ScreenTools): void {
-  const speed = next(speeds, host.replay?.speed ?? 1, by);
+  const speed = pickNextStep(speeds, host.replay?.speed ?? 1, by);
   host.setSpeed?.(speed);
   tools.notify(`speed x${speedText(speed)}`, 'ok');
 }
@@ -63,7 +67,7 @@ function changeInterval(seconds: number, host: Host, tools: ScreenTools): void {
   tools.notify(`interval ${seconds} s`, 'ok');
 }
 
-function submit({ overlay }: UiState, host: Host, tools: ScreenTools): void {
+function submitPrompt({ overlay }: UiState, host: Host, tools: ScreenTools): void {
   if (overlay.kind !== 'prompt') return;
   const text = overlay.text.trim();
   const seconds = intervalOf(text);
@@ -77,12 +81,116 @@ function submit({ overlay }: UiState, host: Host, tools: ScreenTools): void {
 
 function writeReport(host: Host, tools: ScreenTools): void {
   tools.notify('writing the report ...', 'ok');
-  tell(host.writeReport(), tools);
+  notifyResult(host.writeReport(), tools);
 }
 
-function tell(answer: Promise<string>, tools: ScreenTools): void {
-  answer.then(
+function notifyResult(result: Promise<string>, tools: ScreenTools): void {
+  result.then(
     (text) => tools.notify(text, 'ok'),
     (error: unknown) => tools.notify(errorMessage(error), 'warning'),
   );
+}
+
+/** A diagnostic or cluster action that is running in the background or waiting for confirmation. */
+type Task = {
+  readonly agree: () => void;
+  /** An action stops after its current step, and a diagnostic after cleaning up. */
+  readonly cancel: () => void;
+};
+
+/** Starts, confirms and cancels diagnostics, actions and full metrics scrapes to match each state change. */
+export function createRuns(host: Host, tools: ScreenTools) {
+  let diagnostic: Task | undefined;
+  let action: Task | undefined;
+  let stopPages: (() => void) | undefined;
+  const syncPages = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
+    if (before.kind === after.kind) return;
+    if (before.kind === 'metrics') stopPages?.();
+    if (after.kind !== 'metrics') return;
+    const onError = (error: unknown) => tools.notify(errorMessage(error), 'warning');
+    stopPages = host.watchMetricPages(() => tools.dispatch({ kind: 'pagesRead' }), onError);
+  };
+  const syncDiagnostic = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
+    if (after.kind === 'diagnostic' && before.kind !== 'diagnostic')
+      diagnostic = startDiagnostic(after.id, host, tools);
+    if (before.kind !== 'diagnostic') return;
+    if (after.kind !== 'diagnostic') diagnostic?.cancel();
+    else if (before.question !== undefined && after.question === undefined) diagnostic?.agree();
+  };
+  const syncAction = ({ actionRun: before }: UiState, { actionRun: after }: UiState) => {
+    if (after !== undefined && after.number !== before?.number) action = startAction(after, host, tools);
+    else if (after === undefined && before?.running) action?.cancel();
+    else if (before?.question !== undefined && after?.question === undefined && after?.running) action?.agree();
+  };
+  return {
+    follow(before: UiState, after: UiState): void {
+      syncDiagnostic(before, after);
+      syncAction(before, after);
+      syncPages(before, after);
+    },
+    close(): void {
+      diagnostic?.cancel();
+      action?.cancel();
+      stopPages?.();
+    },
+  };
+}
+
+function startDiagnostic(id: string, host: Host, { dispatch, notify }: ScreenTools): Task {
+  return startTask((signal, confirm) => host.runDiagnostic(id, signal, confirm), {
+    asked: ({ text }) => dispatch({ kind: 'diagnosticQuestion', id, question: text }),
+    onEvent(event, isCanceled) {
+      if (!isCanceled) dispatch({ kind: 'diagnosticEvent', id, event });
+      // A canceled diagnostic has a result only if its cleanup left something behind.
+      else if (event.kind === 'result') notify(event.result.summary, 'warning');
+    },
+    failed: (text, isCanceled) => !isCanceled && notify(text, 'warning'),
+    ended: (isCanceled) => !isCanceled && dispatch({ kind: 'diagnosticEnd', id }),
+  });
+}
+
+function startAction({ id, member }: ActionRunState, host: Host, { dispatch, notify }: ScreenTools): Task {
+  return startTask((signal, confirm) => host.runAction(id, member, signal, confirm), {
+    asked: (question) => dispatch({ kind: 'actionQuestion', question }),
+    onEvent(event) {
+      dispatch({ kind: 'actionEvent', event });
+      if (event.kind === 'result')
+        notify(`${id}: ${wholeSummary(event.result)}`, event.result.how === 'done' ? 'ok' : 'warning');
+    },
+    failed: (text) => notify(`${id}: ${text}`, 'warning'),
+    ended: () => dispatch({ kind: 'actionEnd' }),
+  });
+}
+
+function startTask<Event>(
+  run: (signal: AbortSignal, confirm: Ask) => AsyncIterable<Event>,
+  handlers: {
+    readonly asked: (question: Question) => void;
+    readonly onEvent: (event: Event, isCanceled: boolean) => void;
+    readonly failed: (text: string, isCanceled: boolean) => void;
+    readonly ended: (isCanceled: boolean) => void;
+  },
+): Task {
+  const controller = new AbortController();
+  const { signal } = controller;
+  let answer: ((isConfirmed: boolean) => void) | undefined;
+  const confirm: Ask = (question) =>
+    new Promise((resolve) => {
+      answer = resolve;
+      if (signal.aborted) resolve(false);
+      else handlers.asked(question);
+    });
+  const consumeEvents = async () => {
+    for await (const event of run(signal, confirm)) handlers.onEvent(event, signal.aborted);
+  };
+  consumeEvents()
+    .catch((error: unknown) => handlers.failed(errorMessage(error), signal.aborted))
+    .finally(() => handlers.ended(signal.aborted));
+  return {
+    agree: () => answer?.(true),
+    cancel() {
+      controller.abort();
+      answer?.(false);
+    },
+  };
 }

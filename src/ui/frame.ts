@@ -19,12 +19,12 @@ export type Frame = ReturnType<typeof frameOf> & Pick<PaneContext, 'scrolledTo'>
 
 export function frameOf(host: Host, state: UiState, look: Look, columns: number, rows: number) {
   const { monitor } = host;
-  const number = state.paused;
-  const whole = number === undefined ? monitor.latest : monitor.viewAt(number);
-  const view = whole && host.replay?.seek?.hasPreview !== false ? withShortNames(whole) : undefined;
+  const pausedSample = state.paused;
+  const fullView = pausedSample === undefined ? monitor.latest : monitor.viewAt(pausedSample);
+  const view = fullView && host.replay?.seek?.hasPreview !== false ? withShortNames(fullView) : undefined;
   const facts: FrameFacts = {
     mode: host.mode,
-    paused: number !== undefined,
+    paused: pausedSample !== undefined,
     newestAt: monitor.latest?.at ?? 0,
     now: host.now(),
     intervalSeconds: host.intervalSeconds,
@@ -32,11 +32,11 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
     replay: host.replay,
   };
   const shown = view ?? blankView;
-  const diagnosis = diagnosisNow(shown, facts);
+  const diagnosis = diagnoseFrame(shown, facts);
   const context: PaneContext = {
     view: shown,
     diagnosis,
-    trend: (request) => monitor.trend(request, number),
+    trend: (request) => monitor.trend(request, pausedSample),
     state,
     look,
     columns,
@@ -60,8 +60,8 @@ export function frameOf(host: Host, state: UiState, look: Look, columns: number,
 /** With more members, the table scrolls. */
 const maxMemberRows = 7;
 
-/** That all was well says nothing of now when no samples come any more. */
-function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
+/** Without new samples, a healthy diagnosis becomes unknown. */
+function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = diagnosisOf(view);
   if (!isStale(view, facts)) return diagnosis;
   const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is stale.' } as const);
@@ -79,7 +79,6 @@ function diagnosisNow(view: ClusterView, facts: FrameFacts): Diagnosis {
   };
 }
 
-/** Returns the context of a pane with the given size. */
 export const createContext = ({ context, scrolledTo }: Frame, columns: number, rows: number): PaneContext => ({
   ...context,
   columns,

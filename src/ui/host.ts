@@ -6,61 +6,60 @@ import type { ColorChoice, GlyphChoice } from '../model/basics/screen-options.ts
 import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
 
-/** What the screen may ask of the program around it; the screen itself does no IO. Promises resolve to a sentence for the status line. */
+/** The screen's interface to the program, which does all its I/O. Promises resolve to a message for the status line. */
 export type Host = {
   readonly monitor: Monitor;
-  /** Calls back after each sample and each failure of the loop; returns the way to stop. */
+  /** Calls the listener after each sample and each loop failure. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
-  /** Endpoints asked, and what has happened so far, for the frame before the first sample. */
+  /** Shown until the first sample arrives. */
   readonly endpoints: readonly string[];
-  /** live: polling; replay: a recording plays. */
   readonly mode: 'live' | 'replay';
   readonly intervalSeconds: number;
-  /** The last thing that failed in the loop around the screen, in one sentence. */
+  /** The sampling loop's latest error message. */
   readonly problem?: string | undefined;
-  /** Wall ms; of the recording in a replay. */
+  /** Wall-clock time in ms. In a replay, this is the recording's time. */
   now(): number;
   setInterval(seconds: number): void;
   sampleNow(): void;
   mark(text: string): void;
-  /** Writes the sample as JSON and the screen as text beside each other. */
-  writeSample(number: number, screen: string): Promise<string>;
-  /** Writes the report of the maintenance, or else of all that is held, as HTML. */
+  /** Writes two files: the sample as JSON and the screen as text. */
+  writeSample(sampleNumber: number, screen: string): Promise<string>;
+  /** Writes an HTML report on the current maintenance, or on the whole history if there is none. */
   writeReport(): Promise<string>;
   copy(text: string): Promise<string>;
   toggleRecording(): Promise<string>;
   /** Bytes written so far, while recording. */
   readonly recording: { readonly path: string; readonly bytes: number } | undefined;
   readonly diagnostics: readonly DiagnosticEntry[];
-  /** `ask` puts the question of the diagnostic, if it has one, before it runs. */
-  runDiagnostic(id: string, signal: AbortSignal, ask: Ask): AsyncIterable<DiagnosticEvent>;
-  /** Reads all families of the metrics pages with each sample, until what it returns is called. */
-  watchMetricPages(changed: () => void, failed: (error: unknown) => void): () => void;
-  /** The families now, or at the sample of that number. */
+  /** If the diagnostic needs confirmation, it calls `confirm` before it runs. */
+  runDiagnostic(id: string, signal: AbortSignal, confirm: Ask): AsyncIterable<DiagnosticEvent>;
+  /** Scrapes all metric families with each sample until the returned function is called. */
+  watchMetricPages(onChange: () => void, onError: (error: unknown) => void): () => void;
+  /** Returns the latest metric families, or those of the paused sample. */
   metricPages(paused: number | undefined): MetricPages;
-  /** Why nothing may be done to the cluster from here, and how to allow it; undefined when it may. */
+  /** Why cluster actions are disabled and how to enable them. Undefined if they are enabled. */
   readonly whyNoActions: string | undefined;
-  /** Plans an action, asks, and runs it; the signal ends it after the step that is being done. */
-  runAction(id: ActionId, memberId: string | undefined, signal: AbortSignal, ask: Ask): AsyncIterable<ActionEvent>;
-  /** Stops the program and the terminal's raw mode until SIGCONT; undefined where job control does not exist. */
+  /** Plans, confirms and runs an action. The signal stops it after the current step. */
+  runAction(id: ActionId, memberId: string | undefined, signal: AbortSignal, confirm: Ask): AsyncIterable<ActionEvent>;
+  /** Leaves raw mode and stops the process until SIGCONT. Undefined without job control. */
   readonly suspend?: ((repaint: () => void) => void) | undefined;
-  /** Replay only: the pace as a multiple of the recording's own. */
+  /** Replay only: sets the speed as a multiple of real time. */
   setSpeed?(speed: number): void;
-  /** Replay only: stands still, or goes on at the pace asked for. */
-  hold?(still: boolean): void;
+  /** Replay only: pauses or resumes playback. */
+  hold?(isPaused: boolean): void;
   /** Replay only: the requested speed, whether the recording has ended, and the time of `--at` until it is reached. */
   readonly replay?:
     | { readonly speed: number; readonly ended: boolean; readonly seek?: SeekProgress | undefined }
     | undefined;
-  /** The config file that settings of the screen belong into, whether it has a `view:`, and what was said of colours and glyphs. */
+  /** The config file for screen settings, whether it has a `view:` section, and the color and glyph settings. */
   readonly config?:
     | { readonly file: string; readonly hasView: boolean; readonly color: ColorChoice; readonly glyphs: GlyphChoice }
     | undefined;
 };
 
-/** How far a replay has come on its way to `--at`. */
+/** The progress of a replay toward `--at`. */
 export type SeekProgress = {
-  /** Wall ms. */
+  /** Wall-clock time in ms. */
   readonly target: number;
   /** From 0 to 1. */
   readonly share: number;

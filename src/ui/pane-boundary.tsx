@@ -1,4 +1,5 @@
-import { Component, type ReactNode } from 'react';
+import { useApp } from 'ink';
+import { Component, type ReactElement, type ReactNode } from 'react';
 import { errorMessage } from '../text/errors.ts';
 import type { PaneContext } from './pane.ts';
 import { Lines } from './widgets/lines.tsx';
@@ -12,7 +13,7 @@ type PaneProps = {
 
 type PaneState = { readonly context?: PaneContext; readonly error?: string | undefined };
 
-/** Renders a pane if it has any rows. A pane that throws shows the error in its own area, and is tried again on the next frame. */
+/** Renders a pane if it has rows. A pane that throws shows the error in its area and is retried on the next frame. */
 export class Pane extends Component<PaneProps, PaneState> {
   override state: PaneState = {};
 
@@ -36,3 +37,27 @@ export class Pane extends Component<PaneProps, PaneState> {
 
 /** A boundary catches only errors of its descendants, so the props are selected here. */
 const Content = ({ context, children }: PaneProps): ReactNode => children(context);
+
+/** Exits with the error. Ink would first print a source excerpt, which in a bundle is one very long line. */
+export function ScreenBoundary({ children }: { readonly children: ReactNode }): ReactElement {
+  const { exit } = useApp();
+  return <Boundary onError={exit}>{children}</Boundary>;
+}
+
+type BoundaryProps = { readonly onError: (error: Error) => void; readonly children: ReactNode };
+
+class Boundary extends Component<BoundaryProps, { readonly broken: boolean }> {
+  override state = { broken: false };
+
+  static getDerivedStateFromError(): { readonly broken: boolean } {
+    return { broken: true };
+  }
+
+  override componentDidCatch(error: unknown): void {
+    this.props.onError(error instanceof Error ? error : new Error(String(error)));
+  }
+
+  override render(): ReactNode {
+    return this.state.broken ? null : this.props.children;
+  }
+}

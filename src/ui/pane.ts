@@ -4,26 +4,25 @@ import type { ClusterView } from '../model/view/view.ts';
 import type { PrintableText } from '../text/clean.ts';
 import type { PaneId, UiState } from './state.ts';
 
-/** The cells that a pane fills, and what the terminal can draw in them. */
 export type Area = { readonly columns: number; readonly rows: number; readonly look: Look };
 
-/** What a pane selects its props from. Overlays read it directly. */
+/** The input of a pane's `select` function. Overlays read it directly. */
 export type PaneContext = Area & {
   readonly view: ClusterView;
   readonly diagnosis: Diagnosis;
   readonly trend: (request: TrendRequest) => Trend;
   readonly state: UiState;
-  /** Wall ms now (of the recording in a replay), for ages and durations. */
+  /** Wall-clock time in ms. In a replay, this is the recording's time. */
   readonly now: number;
   /** Whether actions are allowed. Steps that etcdoc can run then show their key. */
   readonly acts?: boolean | undefined;
-  /** Reports the first row that is really shown, because the state can ask for more rows than there are. */
-  readonly scrolledTo?: ((where: PaneId | 'overlay', first: number) => void) | undefined;
+  /** Reports the first row actually shown, because the state can scroll past the end. */
+  readonly scrolledTo?: ((target: PaneId | 'overlay', first: number) => void) | undefined;
 };
 
 export const pickArea = ({ columns, rows, look }: Area): Area => ({ columns, rows, look });
 
-/** What a piece of text means. The theme decides how it looks. */
+/** The semantic role of a piece of text. The theme maps it to colors. */
 export type Tone =
   | 'plain'
   | 'bold'
@@ -57,7 +56,7 @@ export type Span = { readonly text: PrintableText; readonly tone: Tone };
 /** One row of the screen, exactly as wide as its pane. */
 export type Line = readonly Span[];
 
-/** What the terminal can draw. */
+/** The terminal's display capabilities. */
 export type Look = {
   readonly glyphs: 'ascii' | 'block';
   /** `none` keeps bold and inverse, `16` uses the terminal's own palette, and `256` uses fixed colors. */
@@ -67,3 +66,19 @@ export type Look = {
 };
 
 export type Background = 'dark' | 'light' | 'unknown';
+
+/** The digit that focuses each pane, and its name in messages. */
+export const panes: readonly { readonly id: PaneId; readonly digit: string; readonly title: string }[] = [
+  { id: 'advice', digit: '1', title: 'alerts' },
+  { id: 'members', digit: '2', title: 'members' },
+  { id: 'chart', digit: '3', title: 'main chart' },
+  { id: 'chart-2', digit: '4', title: 'second chart' },
+  { id: 'chart-3', digit: '5', title: 'third chart' },
+  { id: 'chart-4', digit: '6', title: 'fourth chart' },
+  { id: 'events', digit: '7', title: 'events' },
+  { id: 'may', digit: '8', title: 'maintenance' },
+  { id: 'leaders', digit: '9', title: 'leaders' },
+  { id: 'writers', digit: '0', title: 'writers' },
+];
+
+export const digitOf = (pane: PaneId): string => panes.find(({ id }) => id === pane)?.digit ?? '';

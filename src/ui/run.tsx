@@ -1,21 +1,19 @@
 import { render } from 'ink';
-import { App, type InkApp } from './app.tsx';
+import { App, autowrapOff, autowrapOn, type InkApp } from './app.tsx';
 import { plainText } from './dashboard.tsx';
 import type { Host } from './host.ts';
 import { backgroundQuery, createInputFilter, filterStream } from './keys/terminal-input.ts';
 import type { Look } from './pane.ts';
+import { ScreenBoundary } from './pane-boundary.tsx';
 import { createScreen } from './screen.ts';
-import { ScreenBoundary } from './screen-boundary.tsx';
 import { initialState, type UiState } from './state.ts';
-import { createSuspension } from './suspension.ts';
 
 export type RunOptions = {
   readonly look: Look;
-  /** Whether standard input is a terminal that keys come from. */
+  /** Whether to read keys from stdin, which must be a terminal. */
   readonly keys: boolean;
   readonly queriesBackground?: boolean | undefined;
   readonly alternateScreen: boolean;
-  /** Closes the screen from outside. */
   readonly signal?: AbortSignal | undefined;
   readonly state?: Partial<UiState> | undefined;
 };
@@ -25,14 +23,14 @@ const eraseScreen = '\u001b[H\u001b[2J';
 /** Only the exit waits for the terminal's reply. The first frame does not. */
 const queryTimeoutMs = 500;
 
-/** Shows the screen until a key leaves it or the signal closes it; rejects with what broke it, once the terminal is itself again. */
+/** Shows the screen until the user quits or the signal aborts. On an error, restores the terminal and then rejects. */
 export async function runScreen(host: Host, options: RunOptions): Promise<'quit' | 'closed'> {
   const { stdout } = process;
   let app: InkApp | undefined;
   let reason: 'quit' | 'closed' = 'closed';
   let query: { readonly done: Promise<void>; readonly finish: () => void } | undefined;
   // A reply that arrives after the exit would be typed into the shell.
-  const leave = () => (query ? void query.done.then(() => app?.exit()) : app?.exit());
+  const exit = () => (query ? void query.done.then(() => app?.exit()) : app?.exit());
   const queryBackground = () => {
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(() => query?.finish(), queryTimeoutMs);
@@ -53,34 +51,34 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
   const screen = createScreen(host, {
     look: options.look,
     state: { ...initialState, ...options.state },
-    ...sizeOf(stdout),
+    ...getTerminalSize(stdout),
     tools: {
       quit() {
         reason = 'quit';
-        leave();
+        exit();
       },
       repaint,
       suspend: suspension.stop,
       text: () => plainText(screen.frame()),
     },
   });
-  const brokenPipe = (error: NodeJS.ErrnoException) => {
+  const onStdoutError = (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
-    leave();
+    exit();
   };
-  stdout.on('error', brokenPipe);
-  const uncaught = (error: unknown) => {
+  stdout.on('error', onStdoutError);
+  const onUncaught = (error: unknown) => {
     if (!app) throw error;
     app.exit(error instanceof Error ? error : new Error(String(error)));
   };
-  process.on('uncaughtException', uncaught);
-  const started = (inkApp: InkApp) => {
+  process.on('uncaughtException', onUncaught);
+  const onStart = (inkApp: InkApp) => {
     app = inkApp;
-    // It may have been closed before there was anything to leave.
-    if (options.signal?.aborted) leave();
+    // The signal can abort before Ink has started.
+    if (options.signal?.aborted) exit();
   };
-  const resized = () => {
-    const { columns, rows } = sizeOf(stdout);
+  const onResize = () => {
+    const { columns, rows } = getTerminalSize(stdout);
     screen.resize(columns, rows);
     repaint();
   };
@@ -92,7 +90,7 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
   const onRawMode = options.queriesBackground ? queryBackground : undefined;
   const instance = render(
     <ScreenBoundary>
-      <App screen={screen} keys={options.keys} onStart={started} onResize={resized} onRawMode={onRawMode} />
+      <App screen={screen} keys={options.keys} onStart={onStart} onResize={onResize} onRawMode={onRawMode} />
     </ScreenBoundary>,
     {
       ...(options.keys && { stdin: filterStream(process.stdin, filter) }),
@@ -100,26 +98,67 @@ export async function runScreen(host: Host, options: RunOptions): Promise<'quit'
       incrementalRendering: true,
       interactive: true,
       exitOnCtrlC: false,
-      // A sample draws one frame at any rate; this bounds how long a key pressed right after it waits for its own.
+      // Each sample draws one frame regardless. This only bounds the latency of a key pressed right after a sample.
       maxFps: 60,
     },
   );
-  options.signal?.addEventListener('abort', leave, { once: true });
+  options.signal?.addEventListener('abort', exit, { once: true });
   try {
-    if (options.signal?.aborted) leave();
+    if (options.signal?.aborted) exit();
     await instance.waitUntilExit();
     return reason;
   } finally {
     query?.finish();
     screen.close();
-    options.signal?.removeEventListener('abort', leave);
-    stdout.off('error', brokenPipe);
-    process.off('uncaughtException', uncaught);
+    options.signal?.removeEventListener('abort', exit);
+    stdout.off('error', onStdoutError);
+    process.off('uncaughtException', onUncaught);
     suspension.close();
   }
 }
 
-/** Some terminals say 0x0 until they are asked again. */
-function sizeOf({ columns, rows }: NodeJS.WriteStream): { columns: number; rows: number } {
+/** Some terminals report 0x0 at first. */
+function getTerminalSize({ columns, rows }: NodeJS.WriteStream): { columns: number; rows: number } {
   return { columns: columns || 80, rows: rows || 24 };
+}
+
+/**
+ * Hands the terminal back to the shell until SIGCONT. Triggered by a key or by SIGTSTP (`kill -TSTP`, or Ctrl-Z before
+ * raw mode). A request that arrives while the screen is resuming waits until it has resumed.
+ */
+export function createSuspension(host: Host, getApp: () => InkApp | undefined, repaint: () => void) {
+  const suspendHost = host.suspend;
+  let isSuspending = false;
+  let queue: Promise<void> = Promise.resolve();
+
+  const listen = () => process.on('SIGTSTP', stop);
+  const unlisten = () => process.off('SIGTSTP', stop);
+  function stop(): void {
+    const inkApp = getApp();
+    if (!suspendHost || !inkApp || isSuspending) return;
+    isSuspending = true;
+    queue = queue.then(() => suspend(inkApp, suspendHost));
+  }
+
+  async function suspend(inkApp: InkApp, stopProcess: NonNullable<Host['suspend']>): Promise<void> {
+    process.stdout.write(autowrapOn);
+    await inkApp.suspendTerminal(
+      () =>
+        new Promise<void>((resolve) => {
+          unlisten();
+          stopProcess(() => {
+            isSuspending = false;
+            listen();
+            resolve();
+          });
+        }),
+    );
+    process.stdout.write(autowrapOff);
+    // A stopped process misses resizes, so make Node.js read the size again.
+    process.kill(process.pid, 'SIGWINCH');
+    repaint();
+  }
+
+  if (suspendHost) listen();
+  return { stop, close: unlisten };
 }

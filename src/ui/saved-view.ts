@@ -11,29 +11,29 @@ import {
 import type { Host } from './host.ts';
 import { initialState, type UiState } from './state.ts';
 
-/** The state that a screen starts with when the config file says this under `view:`. */
+/** Converts the config file's `view:` section to the initial state. */
 export function stateOfView(view: SavedView): UiState {
-  const of = <Key extends ViewKey>(key: Key): WholeView[Key] => view[key] ?? usualView[key];
-  const [sort, chart, panes] = [of('sort'), of('chart'), of('panes')];
+  const get = <Key extends ViewKey>(key: Key): WholeView[Key] => view[key] ?? usualView[key];
+  const [sort, chart, panes] = [get('sort'), get('chart'), get('panes')];
   const hidden = paneIds.filter((id) => panes[id] === false);
   return {
     ...initialState,
     focus: hidden.includes('members') ? 'events' : 'members',
     hidden,
-    sort: { column: sort === 'name' ? 'given' : sort, inverted: of('reverse') },
+    sort: { column: sort === 'name' ? 'given' : sort, inverted: get('reverse') },
     columns: Object.fromEntries(
-      Object.entries(of('columns')).flatMap(([id, shown]) => (shown === undefined ? [] : [[id, shown]])),
+      Object.entries(get('columns')).flatMap(([id, shown]) => (shown === undefined ? [] : [[id, shown]])),
     ),
-    windowSeconds: of('window'),
+    windowSeconds: get('window'),
     ...(chart !== 'auto' && { chart }),
-    autoScale: of('scale') === 'visible',
-    density: of('layout'),
-    header: of('header'),
-    ongoingOnly: of('events') === 'ongoing',
+    autoScale: get('scale') === 'visible',
+    density: get('layout'),
+    header: get('header'),
+    ongoingOnly: get('events') === 'ongoing',
   };
 }
 
-/** What `view:` has to say for a screen to start as this one is now. */
+/** Returns the `view:` settings that reproduce the current screen. */
 export function viewOf(
   state: UiState,
   { intervalSeconds, config }: Pick<Host, 'intervalSeconds' | 'config'>,
@@ -60,7 +60,7 @@ export function viewOf(
   };
 }
 
-/** What differs from the usual view, as the lines of the config file that say it; none when nothing does. */
+/** Returns config lines for only the settings that differ from the defaults. */
 export function viewLines(view: WholeView): readonly string[] {
   const lines = viewKeys.flatMap((key) => {
     const value = view[key];
@@ -71,9 +71,12 @@ export function viewLines(view: WholeView): readonly string[] {
   return lines.length === 0 ? [] : ['view:', ...lines];
 }
 
-/** All that `view:` may say, with its usual value and what it means, as comments of the config file. */
+/** Returns every `view:` setting with its default and its help, as YAML comments. */
 export function usualLines(): readonly string[] {
   const texts = viewKeys.map((key) => `${key}: ${typeof usualView[key] === 'object' ? '{}' : usualView[key]}`);
-  const longest = Math.max(...texts.map((text) => text.length));
-  return ['#view:', ...viewKeys.map((key, at) => `#  ${texts[at]?.padEnd(longest)}  # ${viewOptions[key].help}`)];
+  const maxLength = Math.max(...texts.map((text) => text.length));
+  return [
+    '#view:',
+    ...viewKeys.map((key, index) => `#  ${texts[index]?.padEnd(maxLength)}  # ${viewOptions[key].help}`),
+  ];
 }

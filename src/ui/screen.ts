@@ -17,7 +17,7 @@ import type { Action, Context } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
 import { promptOf, type UiState } from './state.ts';
 
-/** The screen without its drawing: state, keys and what they set off. Whoever draws subscribes and asks for the frame. */
+/** The screen's store: state, key handling and effects. A renderer subscribes to it and reads `frame()`. */
 export type Screen = ReturnType<typeof createScreen>;
 
 export type ScreenOptions = {
@@ -32,41 +32,41 @@ export function createScreen(host: Host, options: ScreenOptions) {
   let { state, look, columns, rows } = options;
   let version = 0;
   let paints = 0;
-  let drawn: { readonly version: number; readonly frame: Frame } | undefined;
+  let cached: { readonly version: number; readonly frame: Frame } | undefined;
   const listeners = new Set<() => void>();
-  const changed = () => {
+  const emitChange = () => {
     version += 1;
     for (const listener of listeners) listener();
   };
-  const stop = host.subscribe(changed);
+  const unsubscribe = host.subscribe(emitChange);
 
-  // What was asked for beyond the end is forgotten once the end is on screen, so that the next key moves.
-  const scrolledTo: Frame['scrolledTo'] = (where, first) => {
-    if (where === 'overlay') {
+  // Clamp the scroll position to the rows actually shown, so that the next key has a visible effect.
+  const scrolledTo: Frame['scrolledTo'] = (target, first) => {
+    if (target === 'overlay') {
       if ((state.overlayScroll ?? 0) > first) state = { ...state, overlayScroll: first };
-    } else if ((state.scroll[where] ?? 0) > first) state = { ...state, scroll: { ...state.scroll, [where]: first } };
+    } else if ((state.scroll[target] ?? 0) > first) state = { ...state, scroll: { ...state.scroll, [target]: first } };
   };
 
-  const draw = () => frameOf(host, state, look, columns, rows);
+  const build = () => frameOf(host, state, look, columns, rows);
   const frame = () => {
-    if (drawn?.version === version) return drawn.frame;
-    let next = draw();
+    if (cached?.version === version) return cached.frame;
+    let next = build();
     // Before the first sample, the layout is not known yet.
-    const visible = next.view ? panesOf(next) : [state.focus];
-    // Keys never go to a pane that is not on the screen: one that was alone on it, or that has no room any more.
+    const visible = next.view ? listFramePanes(next) : [state.focus];
+    // Move the focus off a pane that is no longer visible, as after leaving zoom or shrinking the terminal.
     const focus = [state.focus, 'members' as const].find((pane) => visible.includes(pane)) ?? visible[0] ?? 'members';
     if (focus !== state.focus) {
       state = { ...state, focus };
-      next = draw();
+      next = build();
     }
-    drawn = { version, frame: { ...next, scrolledTo } };
-    return drawn.frame;
+    cached = { version, frame: { ...next, scrolledTo } };
+    return cached.frame;
   };
   const dispatch = (action: Action) => {
     const before = state;
-    state = reduce(state, action, contextOf(frame()));
-    runs.follow(before, state);
-    changed();
+    state = reduce(state, action, toReducerContext(frame()));
+    tasks.follow(before, state);
+    emitChange();
     perform(action, before, state, host, tools);
   };
   const tools: ScreenTools = {
@@ -75,14 +75,14 @@ export function createScreen(host: Host, options: ScreenOptions) {
     notify: (text, tone) => dispatch({ kind: 'message', message: { text, tone } }),
   };
 
-  const runs = createRuns(host, tools);
+  const tasks = createRuns(host, tools);
 
   const press = (key: string) => {
-    const { message: _, ...quiet } = state;
-    state = quiet;
-    const action = actionOf(key, state, host, () => contextOf(frame()));
+    const { message: _, ...withoutMessage } = state;
+    state = withoutMessage;
+    const action = resolveKey(key, state, host, () => toReducerContext(frame()));
     if (action) dispatch(action);
-    else changed();
+    else emitChange();
   };
 
   return {
@@ -90,49 +90,49 @@ export function createScreen(host: Host, options: ScreenOptions) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    /** Another number whenever there may be something new to draw. */
+    /** Increases whenever the frame could have changed. */
     version: () => version,
     frame,
     press,
-    /** Takes pasted text: into a prompt, and never as keys. */
+    /** Pasted text goes only into a prompt, and is never treated as key presses. */
     paste(text: string) {
       if (promptOf(state)) dispatch({ kind: 'type', text: pastedLine(text) });
       else tools.notify('pasted text is ignored outside a prompt such as /', 'warning');
     },
     dispatch,
-    /** Another number whenever everything must be drawn anew. */
+    /** Increases whenever a full repaint is needed. */
     paints: () => paints,
     repaint() {
       paints += 1;
-      changed();
+      emitChange();
     },
     setBackground(background: Background) {
       if (background === look.background) return;
       look = { ...look, background };
-      changed();
+      emitChange();
     },
     resize(newColumns: number, newRows: number) {
       [columns, rows] = [newColumns, newRows];
-      changed();
+      emitChange();
     },
-    /** Draws the age of what is shown while no samples come. */
+    /** Redraws a stale view, so that its age keeps counting while no samples arrive. */
     watch() {
       const { view, facts } = frame();
-      if (view && isStale(view, { ...facts, now: host.now() })) changed();
+      if (view && isStale(view, { ...facts, now: host.now() })) emitChange();
     },
     close() {
-      runs.close();
-      stop();
+      tasks.close();
+      unsubscribe();
     },
   };
 }
 
-/** What a key means where it is pressed; a key that cannot act says why. */
-function actionOf(key: string, state: UiState, host: Host, context: () => Context): Action | undefined {
+/** Maps a key to its action in the current state. A disabled key maps to a message with the reason. */
+function resolveKey(key: string, state: UiState, host: Host, context: () => Context): Action | undefined {
   const { overlay } = state;
   if (key === 'f10') return { kind: 'quit' };
-  if (promptOf(state)) return promptAction(key);
-  if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return wordAction(key);
+  if (promptOf(state)) return resolvePromptKey(key);
+  if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return resolveConfirmKey(key);
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
   if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
   if (overlay.kind === 'metrics' && familyKeys.has(key)) return familyKeys.get(key);
@@ -140,14 +140,14 @@ function actionOf(key: string, state: UiState, host: Host, context: () => Contex
     const index = host.diagnostics.findIndex(({ id }) => diagnosticLetters.get(id) === key);
     if (index >= 0) return { kind: 'pickDiagnostic', index };
   }
-  const row = rowOf(key);
-  if (!row) return { kind: 'message', message: { text: 'unknown key; ? shows the keys', tone: 'warning' } };
-  const reason = row.whenDisabled?.(state, host, context());
-  if (reason === undefined) return typeof row.action === 'function' ? row.action(key) : row.action;
+  const binding = rowOf(key);
+  if (!binding) return { kind: 'message', message: { text: 'unknown key; ? shows the keys', tone: 'warning' } };
+  const reason = binding.whenDisabled?.(state, host, context());
+  if (reason === undefined) return typeof binding.action === 'function' ? binding.action(key) : binding.action;
   return { kind: 'message', message: { text: `${key}: ${reason}`, tone: 'warning' } };
 }
 
-function promptAction(key: string): Action | undefined {
+function resolvePromptKey(key: string): Action | undefined {
   if (key === 'esc' || key === 'ctrl-c') return { kind: 'back' };
   if (key === 'enter') return { kind: 'submit' };
   if (key === 'backspace') return { kind: 'erase' };
@@ -156,12 +156,12 @@ function promptAction(key: string): Action | undefined {
   return text === undefined ? undefined : { kind: 'type', text };
 }
 
-/** What is typed to agree to an action on the cluster. */
-function wordAction(key: string): Action | undefined {
-  const action = promptAction(key);
+/** Handles keys while the user types the word that confirms a cluster action. */
+function resolveConfirmKey(key: string): Action | undefined {
+  const action = resolvePromptKey(key);
   switch (action?.kind) {
     case 'submit':
-      return { kind: 'agree' };
+      return { kind: 'confirm' };
     case 'type':
       return { kind: 'typeWord', text: action.text };
     case 'erase':
@@ -172,11 +172,11 @@ function wordAction(key: string): Action | undefined {
   }
 }
 
-/** The panes on the screen, or under what lies over it. */
-const panesOf = ({ needs, state, columns, rows }: Frame) =>
+/** Includes panes that an overlay covers. */
+const listFramePanes = ({ needs, state, columns, rows }: Frame) =>
   visiblePanes(layoutOf(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
 
-function contextOf(frame: Frame): Context {
+function toReducerContext(frame: Frame): Context {
   const { view, state, facts, look, columns, rows, host } = frame;
   const { monitor } = host;
   return {
@@ -187,7 +187,7 @@ function contextOf(frame: Frame): Context {
     oldestAt: monitor.sampleAt(monitor.oldest)?.at ?? 0,
     newestAt: facts.newestAt,
     numberAt: monitor.numberAt,
-    visible: panesOf(frame),
+    visible: listFramePanes(frame),
     sortable: view ? sortableColumns(view, columns, state.columns, look) : ['given'],
     page: Math.max(1, rows - 4),
     metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,

@@ -7,46 +7,44 @@ import type { AnyMetricId } from '../model/metrics/own-metrics.ts';
 import type { AnyChart } from '../model/view/cause.ts';
 import type { paneIds } from '../model/view/view-options.ts';
 
-/** The panes by name; `panes.ts` holds what each of them is. The charts are places: what stands there follows the trouble. */
+/** Chart panes are slots whose content depends on the current problem. */
 export type PaneId = (typeof paneIds)[number];
 
-/** All that keys can change on the screen. Data from etcd is never in here. */
+/** Everything that keys can change. Never holds data from etcd. */
 export type UiState = {
-  /** undefined: live; a number: paused, looking at that sample of the monitor. */
+  /** The number of the sample shown while paused. Undefined while live. */
   readonly paused?: number | undefined;
   readonly focus: PaneId;
   readonly hidden: readonly PaneId[];
   readonly zoomed: boolean;
-  /** Member ids, so that a selection survives sorting and membership changes. */
+  /** A member ID, so that the selection survives sorting and membership changes. */
   readonly selected?: string | undefined;
   readonly sort: { readonly column: SortColumn; readonly inverted: boolean };
-  /** The order of those who write. */
   readonly writers: { readonly sort: WriterSort; readonly inverted: boolean };
-  /** Columns the person switched off or on; layout decides the rest by width. */
+  /** Columns that the user switched on or off. The others are shown if they fit. */
   readonly columns: Readonly<Record<string, boolean>>;
   readonly windowSeconds: number;
-  /** What the big chart shows; undefined: what shows the trouble best. */
+  /** The main chart. If undefined, it follows the current problem. */
   readonly chart?: AnyChart | undefined;
   readonly autoScale: boolean;
   readonly density: 'compact' | 'normal' | 'wide';
   readonly header: boolean;
   readonly filter: string;
-  /** First row shown per scrolling pane; of those who write, the one that is marked. */
+  /** The first visible row of each pane. For the writers pane, the selected row. */
   readonly scroll: Readonly<Partial<Record<PaneId, number>>>;
-  /** Alert keys a person has acknowledged. */
+  /** The keys of acknowledged alerts. */
   readonly acknowledged: readonly string[];
-  /** Whether the list of events leaves out what is over; the log never does. */
+  /** Hides resolved events in the events pane, but not in the event log. */
   readonly ongoingOnly: boolean;
   readonly overlay: Overlay;
-  /** The last action on the cluster, which goes on while the screen shows other things. */
+  /** The latest cluster action, which keeps running when its overlay is closed. */
   readonly actionRun?: ActionRunState | undefined;
-  /** First line shown of what an overlay holds; forgotten when it closes. */
+  /** The first visible line of the open overlay. */
   readonly overlayScroll?: number | undefined;
-  /** One line of feedback over the footer, until the next key. */
+  /** Feedback that replaces the footer until the next key. */
   readonly message?: { readonly text: string; readonly tone: 'ok' | 'warning' | 'critical' } | undefined;
 };
 
-/** The screen as it starts. */
 export const initialState: UiState = {
   focus: 'members',
   hidden: [],
@@ -65,22 +63,22 @@ export const initialState: UiState = {
   overlay: { kind: 'none' },
 };
 
-/** What the table is sorted by; 'given' is the order of the view: by name. */
+/** `given` keeps the view's own order, which is by name. */
 export type SortColumn = 'given' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;
 
-/** ★ What those who write can be sorted by; 'weight' counts writes and bytes. */
+/** `weight` combines writes and bytes. */
 export const writerSorts = ['weight', 'writes', 'bytes', 'deletes', 'writer', 'resource'] as const;
 export type WriterSort = (typeof writerSorts)[number];
 
-/** An action on the cluster; the word `Action` is that of the keys. */
-type ActionRunState = {
-  /** Tells it from the one before. */
+/** The progress of a cluster action, as opposed to a reducer's `UiAction`. */
+export type ActionRunState = {
+  /** Increases with each run. */
   readonly number: number;
   readonly id: ActionId;
-  /** The id of the member that it is about. */
+  /** The ID of the target member. */
   readonly member?: string | undefined;
   readonly planned?: ActionPlan | NoPlan | undefined;
-  /** What a person has to agree to, and what was typed so far. */
+  /** The pending confirmation. `typed` is the user's input so far. */
   readonly question?: Question | undefined;
   readonly typed: string;
   readonly progress?: string | undefined;
@@ -95,34 +93,32 @@ export type Prompt = {
   readonly text: string;
 };
 
-/** The page of all that happened. */
+/** The event log. */
 export type LogOverlay = {
   readonly kind: 'log';
-  /** The key of a row, and the ids of the happenings whose events are shown. */
+  /** The key of the selected row. `expanded` lists the rows whose children are shown. */
   readonly chosen?: string | undefined;
   readonly opened?: readonly string[] | undefined;
-  /** The page stays while its filter is typed. */
+  /** Nested here so that the overlay stays open while the user types a filter. */
   readonly prompt?: Prompt | undefined;
 };
 
-/** The page of all metrics. */
+/** The metrics browser. */
 export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
   readonly kind: 'metrics';
-  /** Its own: it filters nothing else. */
+  /** Independent of `UiState.filter`. */
   readonly filter?: string | undefined;
 };
 
-const keepsPrompt = (overlay: Overlay): overlay is LogOverlay | MetricsOverlay =>
+const canNestPrompt = (overlay: Overlay): overlay is LogOverlay | MetricsOverlay =>
   overlay.kind === 'log' || overlay.kind === 'metrics';
 
-/** The line that is being typed, if any. */
 export const promptOf = ({ overlay }: UiState): Prompt | undefined =>
-  overlay.kind === 'prompt' ? overlay : keepsPrompt(overlay) ? overlay.prompt : undefined;
+  overlay.kind === 'prompt' ? overlay : canNestPrompt(overlay) ? overlay.prompt : undefined;
 
-/** The state with another such line, or with none. */
 export const withPrompt = (state: UiState, prompt: Prompt | undefined): UiState => ({
   ...state,
-  overlay: keepsPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
+  overlay: canNestPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
 });
 
 export type Overlay =
@@ -130,7 +126,7 @@ export type Overlay =
   | { readonly kind: 'actionRun' | 'help' | 'detail' | 'advice' | 'view' }
   | LogOverlay
   | MetricsOverlay
-  /** Lists in which one row is chosen. */
+  /** Menus. */
   | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
   /** The keys of one writer. */
   | { readonly kind: 'writer'; readonly resource: string; readonly writer: string | undefined }
@@ -138,10 +134,10 @@ export type Overlay =
   | {
       readonly kind: 'diagnostic';
       readonly id: string;
-      /** Whose trouble it was opened for: the id of a member, or 'cluster'. */
+      /** The ID of the member whose problem is being diagnosed, or 'cluster'. */
       readonly subject?: string | undefined;
       readonly events: readonly DiagnosticEvent[];
       readonly running: boolean;
-      /** What a person has to agree to before it goes on. */
+      /** The pending confirmation. */
       readonly question?: string | undefined;
     };

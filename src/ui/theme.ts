@@ -106,7 +106,7 @@ const themes: Readonly<Record<'16' | '256', Readonly<Record<Background, Styles>>
       spike: 245,
       series: 31,
     }),
-    // Mid-tones stay readable on both. They suit a dark background slightly better, as that is more common.
+    // Mid-tones are readable on any background. They slightly favor a dark one, which is more common.
     unknown: createExtendedTheme({
       dim: 244,
       ok: 65,

@@ -2,7 +2,7 @@ import type { DistributionId } from '../../model/commands/distributions.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles, Unread } from './host-files.ts';
 
-/** How to reach the etcd of this host, by the file or process that describes it. The paths can be opened from here. */
+/** Connection details of a local etcd, from its config or process. Paths already include the host root. */
 export type Found = {
   /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
@@ -15,12 +15,12 @@ export type Found = {
     readonly key?: string | undefined;
   };
   readonly dataDir?: string | undefined;
-  /** Where its log is, when that is not in the data directory. */
+  /** Set only if the WAL is outside the data directory. */
   readonly walDir?: string | undefined;
   readonly certificateFiles: readonly CertificateFile[];
-  /** The certificate files that cannot be read, so that nobody knows when they expire. */
+  /** Certificate files that cannot be read, so their expiry is unknown. */
   readonly unreadFiles?: readonly CertificateFile[] | undefined;
-  /** Who runs the process that describes etcd; undefined when a file does. */
+  /** Set only if the details come from a process rather than a file. */
   readonly owner?: Owner | undefined;
 };
 
@@ -32,49 +32,48 @@ export type ConfiguredPeers = {
   readonly localPeerUrl: string;
 };
 
-/** The user who runs a process. `trusted`: root, our own user, or the user to whom root gave the data directory. */
+/** The user who runs a process. Root, our own user and the user to whom root gave the data directory are trusted. */
 export type Owner = { readonly name: string; readonly uid: number; readonly trusted: boolean };
 
-/** A file with a certificate, never a key; `what` names it for people: `client certificate`, `peer CA`. */
+/** A certificate file, never a key. `what` is its label, such as `client certificate` or `peer CA`. */
 export type CertificateFile = { readonly what: string; readonly path: string };
 
-/** What was found at a candidate. `not-etcd`: the distribution is here, but keeps its data elsewhere. */
+/** The result of probing one location. `not-etcd` means that the distribution is installed without a local etcd. */
 export type Outcome = (
   | { readonly state: 'parsed'; readonly found: Found }
   | { readonly state: 'absent'; readonly reason: string }
   | { readonly state: 'denied' | 'not-etcd' | 'unusable'; readonly reason: string }
 ) & {
-  /** The etcd that is described there, also when its certificates cannot be used. */
+  /** Set even if the server's certificates are unusable. */
   readonly server?: EtcdServer | undefined;
 };
 
-/** A place where etcd may be described, and what was found there. */
+/** A file or process that was probed for etcd's settings. */
 export type Place = {
   readonly path: string;
   readonly outcome: Outcome;
-  /** The name for people, when it says more than that of the distribution. */
+  /** A more specific display name than the distribution's own. */
   readonly distribution?: string | undefined;
-  /** Whether etcd runs on hosts of its own, where the commands of the distribution do not apply. */
+  /** Whether etcd runs on separate hosts, where the distribution's commands do not apply. */
   readonly isApart?: boolean | undefined;
 };
 export type Candidate = Place & { readonly distribution: string };
 
-/** A distribution, and where it describes how to reach its etcd. */
+/** Probes the locations where one distribution keeps its etcd settings. */
 export type Distribution = {
   readonly id: DistributionId;
   readonly look: (host: HostFiles) => readonly Place[];
 };
 
-/** What a file says of etcd, by its text. */
 export function placeAt(host: HostFiles, path: string, evaluate: (text: string) => Outcome): Place {
   const read = host.read(path);
   return { path, outcome: read.state === 'text' ? evaluate(read.text) : unread(path, read) };
 }
 
-/** Those of these places that are there; the first one when none is. */
-export function presentOf(places: readonly Place[]): readonly Place[] {
-  const present = places.filter(({ outcome }) => outcome.state !== 'absent');
-  return present.length > 0 ? present : places.slice(0, 1);
+/** Drops absent locations, but keeps the first one if all are absent. */
+export function presentOf(locations: readonly Place[]): readonly Place[] {
+  const present = locations.filter(({ outcome }) => outcome.state !== 'absent');
+  return present.length > 0 ? present : locations.slice(0, 1);
 }
 
 export const absent: Outcome = { state: 'absent', reason: 'no such file' };

@@ -1,105 +1,174 @@
 import { basename } from 'node:path';
 import { isLoopback } from '../../model/basics/loopback.ts';
 import { portOf } from '../../text/host.ts';
+import { type Outcome, unread } from './candidate.ts';
 import type { EtcdSettings } from './evaluate-settings.ts';
 import { type HostFiles, isThere } from './host-files.ts';
-import { type Mount, pathOnHost } from './mounts.ts';
 import { splitUrls } from './urls.ts';
+import { listOf, readYaml, textOf, valueAt } from './yaml-values.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
-/** What `docker run` starts, as the host sees it. */
+/** The container that `docker run` starts, as seen from the host. */
 export type ContainerRun = {
-  /** The words behind the image. */
+  /** The arguments after the image name. */
   readonly words: readonly string[];
-  /** Only what is handed into the container. */
+  /** Only the variables that are passed into the container. */
   readonly environment: Variables;
-  /** The files of `--env-file`. */
+  /** The values of `--env-file`. */
   readonly environmentFiles: readonly string[];
-  /** The path on the host; one that is not mounted begins with `container:`, and so is no path here. */
+  /** Maps a container path to the host. An unmounted path gets the prefix `container:`, so it cannot be opened. */
   readonly hostPath: (path: string) => string;
-  /** The settings with the addresses at which the ports are published. */
+  /** Rewrites the listen URLs to the addresses where their ports are published. */
   readonly published: (settings: EtcdSettings) => EtcdSettings;
 };
 
-/** ★ The programs whose `run` has the flags of Docker, and where each keeps its named volumes. */
-const runtimes: Readonly<Record<string, string>> = {
+/** Runtimes with a Docker-compatible `run` command, and the directory of their named volumes. */
+const volumeDirs: Readonly<Record<string, string>> = {
   docker: '/var/lib/docker/volumes',
   podman: '/var/lib/containers/storage/volumes',
   nerdctl: '/var/lib/nerdctl/1935db59/volumes/default',
 };
 
-/** The flags of `run` that take no value. */
-const switches =
+const booleanFlags =
   /^(?:-[ditPq]+|--(?:rm|rmi|detach|interactive|tty|init|privileged|read-only|read-only-tmpfs|replace|publish-all|quiet|sig-proxy|env-host|http-proxy|no-healthcheck|no-hosts|oom-kill-disable|disable-content-trust|tls-verify))$/;
 
-/** The container that a command line runs; undefined when it runs none. `outer` is the environment of that command. */
-export function containerRun(host: HostFiles, command: readonly string[], outer: Variables): ContainerRun | undefined {
-  const program = command.findIndex((word) => Object.hasOwn(runtimes, basename(word)));
+/** Returns undefined if the command runs no container. `hostEnv` is the environment of the command itself. */
+export function containerRun(
+  host: HostFiles,
+  command: readonly string[],
+  hostEnv: Variables,
+): ContainerRun | undefined {
+  const program = command.findIndex((arg) => Object.hasOwn(volumeDirs, basename(arg)));
   const run = program < 0 ? -1 : command.indexOf('run', program);
   if (run < 0) return undefined;
-  const { options, words } = optionsOf(command.slice(run + 1));
-  const valuesOf = (...names: readonly string[]) =>
+  const { options, words } = splitRunArgs(command.slice(run + 1));
+  const getValues = (...names: readonly string[]) =>
     options.flatMap(([name, value]) => (names.includes(name) ? value : []));
-  const environmentFiles = valuesOf('--env-file');
-  // Docker keeps the quotes of such a file.
+  const environmentFiles = getValues('--env-file');
+  // Docker does not strip quotes in an env file.
   const lines = environmentFiles.flatMap((file) => host.text(file)?.split('\n') ?? []);
-  const variables = [...lines, ...valuesOf('-e', '--env')].flatMap((line) => {
-    const [, name, value = outer[name ?? '']] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
+  const variables = [...lines, ...getValues('-e', '--env')].flatMap((line) => {
+    const [, name, value = hostEnv[name ?? '']] = /^\s*([A-Za-z_]\w*)(?:=(.*))?$/s.exec(line) ?? [];
     return name === undefined || value === undefined ? [] : [[name, value] as const];
   });
-  const volumes = runtimes[basename(command[program] ?? '')];
+  const volumes = volumeDirs[basename(command[program] ?? '')];
   const mounts = [
-    ...valuesOf('-v', '--volume').map((text) => text.split(':')),
-    ...valuesOf('--mount').map(mountOf),
+    ...getValues('-v', '--volume').map((text) => text.split(':')),
+    ...getValues('--mount').map(parseMountOption),
   ].flatMap(([source, inside]): Mount[] => {
     if (!source || !inside) return [];
     const outside = source.startsWith('/') ? source : `${volumes}/${source}/_data`;
     return [[inside, outside === source || isThere(host, outside) ? outside : `container:${inside}`]];
   });
-  const isOfHost = valuesOf('--net', '--network').includes('host');
+  const usesHostNetwork = getValues('--net', '--network').includes('host');
   return {
     words,
     environment: Object.fromEntries(variables),
     environmentFiles,
     hostPath: (path) => pathOnHost(mounts, path) ?? `container:${path}`,
-    published: (settings) => (isOfHost ? settings : withPorts(settings, valuesOf('-p', '--publish'))),
+    published: (settings) => (usesHostNetwork ? settings : mapPublishedPorts(settings, getValues('-p', '--publish'))),
   };
 }
 
-/** The flags before the image, and the words behind it. */
-function optionsOf(all: readonly string[]) {
+/** Splits the arguments of `run` at the image name. */
+function splitRunArgs(runArgs: readonly string[]) {
   const options: (readonly [name: string, value: string])[] = [];
-  let at = 0;
-  for (; all[at]?.startsWith('-'); at += 1) {
-    const word = all[at] ?? '';
-    if (switches.test(word)) continue;
-    const [, name = word, value] = /^(--[^=]*|-.)(?:=?(.+)|=)?$/s.exec(word) ?? [];
-    if (value === undefined && !word.endsWith('=')) at += 1;
-    options.push([name, value ?? (word.endsWith('=') ? '' : (all[at] ?? ''))]);
+  let index = 0;
+  for (; runArgs[index]?.startsWith('-'); index += 1) {
+    const arg = runArgs[index] ?? '';
+    if (booleanFlags.test(arg)) continue;
+    const [, name = arg, value] = /^(--[^=]*|-.)(?:=?(.+)|=)?$/s.exec(arg) ?? [];
+    if (value === undefined && !arg.endsWith('=')) index += 1;
+    options.push([name, value ?? (arg.endsWith('=') ? '' : (runArgs[index] ?? ''))]);
   }
-  return { options, words: all.slice(at + 1) };
+  return { options, words: runArgs.slice(index + 1) };
 }
 
-/** Source and target of `type=bind,source=/a,target=/b`. */
-const mountOf = (text: string): (string | undefined)[] =>
+/** Returns the source and target of `type=bind,source=/a,target=/b`. */
+const parseMountOption = (text: string): (string | undefined)[] =>
   [/(?:^|,)(?:source|src)=([^,]*)/, /(?:^|,)(?:target|destination|dst)=([^,]*)/].map((field) => field.exec(text)?.[1]);
 
-/** A URL whose port is not published is left out: then the advertised ones count. */
-function withPorts(settings: EtcdSettings, published: readonly string[]): EtcdSettings {
+/** Drops listen URLs whose port is not published, so that the advertised URLs are used instead. */
+function mapPublishedPorts(settings: EtcdSettings, published: readonly string[]): EtcdSettings {
   const ports = published.map((text) => /^(?:(.+):)?(\d+)(?:-(\d+))?:(\d+)(?:-\d+)?(?:\/tcp)?$/.exec(text) ?? []);
-  const outside = (url: URL): string[] =>
+  const toPublishedUrls = (url: URL): string[] =>
     ports.flatMap(([, address = '0.0.0.0', first, last = first, inside]) => {
       const port = Number(first) + portOf(url) - Number(inside);
       const listensOutward = /^(?:0\.0\.0\.0|\[::\])$/.test(url.hostname) || !isLoopback(url.hostname);
-      const isReached = listensOutward && port >= Number(first) && port <= Number(last);
-      return isReached ? `${url.protocol}//${address}:${port}` : [];
+      const isReachable = listensOutward && port >= Number(first) && port <= Number(last);
+      return isReachable ? `${url.protocol}//${address}:${port}` : [];
     });
   const names = ['listen-client-urls', 'listen-metrics-urls', 'listen-client-http-urls'];
-  // Without the setting the image may have one of its own, and its clients expect the usual port.
+  // The image can have its own default listen URL, so assume the standard port.
   const inside: EtcdSettings = { 'listen-client-urls': 'http://0.0.0.0:2379', ...settings };
   return {
     ...settings,
-    ...Object.fromEntries(names.map((name) => [name, splitUrls(inside[name]).flatMap(outside).join()])),
+    ...Object.fromEntries(names.map((name) => [name, splitUrls(inside[name]).flatMap(toPublishedUrls).join()])),
   };
+}
+
+/** A path in a container, and the host path that is mounted there. */
+export type Mount = readonly [inside: string, outside: string];
+
+/** Maps a container path to the host. Returns undefined if no mount covers it. */
+export function pathOnHost(mounts: readonly Mount[], path: string): string | undefined {
+  // Where mounts are nested, the container sees the innermost one.
+  const innermost = mounts
+    .map((mount) => mount.map(trimTrailingSlashes))
+    .toSorted(([a = ''], [b = '']) => b.length - a.length);
+  const [inside, outside] =
+    innermost.find(([mountPoint]) => path === mountPoint || path.startsWith(`${mountPoint}/`)) ?? [];
+  return inside === undefined ? undefined : `${outside}${path.slice(inside.length)}`;
+}
+
+const trimTrailingSlashes = (path: string): string => path.replace(/(?<!\/)\/+$/, '');
+
+type PodContainer = {
+  /** The command and its arguments. A shell script is a single argument. */
+  readonly words: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** Maps a container path to the host. An unmounted path is returned unchanged. */
+  readonly hostPath: (path: string) => string;
+};
+
+/** Evaluates the first container of a static pod that has a matching argument. `otherwise` is the error if none has. */
+export function evaluatePod(
+  host: HostFiles,
+  path: string,
+  { pattern, otherwise }: { readonly pattern: RegExp; readonly otherwise: string },
+  evaluate: (container: PodContainer) => Outcome,
+): Outcome {
+  const read = readYaml(host, path);
+  if (read.state !== 'value') return unread(path, read);
+  const container = podContainers(read.value).find(({ words }) => words.some((arg) => pattern.test(arg)));
+  return container === undefined ? { state: 'unusable', reason: `${path} ${otherwise}` } : evaluate(container);
+}
+
+export function podContainers(manifest: unknown): PodContainer[] {
+  const volumes = new Map(readPairs(valueAt(manifest, 'spec', 'volumes'), ['name'], ['hostPath', 'path']));
+  return listOf(valueAt(manifest, 'spec', 'containers')).map((container) => ({
+    words: [...listOf(valueAt(container, 'command')), ...listOf(valueAt(container, 'args'))].flatMap(
+      (arg) => textOf(arg) ?? [],
+    ),
+    environment: Object.fromEntries(readPairs(valueAt(container, 'env'), ['name'], ['value'])),
+    hostPath: createPathMapper(readPairs(valueAt(container, 'volumeMounts'), ['mountPath'], ['name']), volumes),
+  }));
+}
+
+type TextPair = readonly [string, string];
+
+/** Reads the values at two key paths from each list entry. Skips entries that lack either. */
+const readPairs = (list: unknown, firstPath: readonly string[], secondPath: readonly string[]): TextPair[] =>
+  listOf(list).flatMap((entry): TextPair[] => {
+    const [first, second] = [textOf(valueAt(entry, ...firstPath)), textOf(valueAt(entry, ...secondPath))];
+    return first === undefined || second === undefined ? [] : [[first, second]];
+  });
+
+function createPathMapper(mounts: readonly TextPair[], volumes: ReadonlyMap<string, string>): (path: string) => string {
+  const hostMounts = mounts.flatMap(([inside, volume]): Mount[] => {
+    const outside = volumes.get(volume);
+    return outside === undefined ? [] : [[inside, outside]];
+  });
+  return (path) => pathOnHost(hostMounts, path) ?? path;
 }

@@ -1,18 +1,25 @@
-import { type DistributionId, distributions as rows } from '../../model/commands/distributions.ts';
-import type { Candidate, Found } from './candidate.ts';
-import { distributions } from './distributions.ts';
+import { statSync } from 'node:fs';
+import { type DistributionId, distributions as definitions } from '../../model/commands/distributions.ts';
+import { canBlockOn } from '../../system/guarded-fs/blocking-reads.ts';
+import type { Candidate, Distribution, Found } from './candidate.ts';
+import { k0s, microshift, talos } from './distributions/embedded.ts';
+import { debian, etcdadm, kubespray, kubesprayEvents, openshift, redHat } from './distributions/environment.ts';
+import { runningProcess } from './distributions/process.ts';
+import { k3s, rke2 } from './distributions/rancher.ts';
+import { canonicalK8s, microk8s } from './distributions/snap.ts';
+import { apiserver, eksAnywhere, kind, kops, kubeadm, minikube } from './distributions/static-pods.ts';
+import { configFile, systemd } from './distributions/systemd.ts';
 import { openHost } from './host-files.ts';
 import { isUntrusted } from './process-owner.ts';
-import { isSamePlace } from './same-place.ts';
 
 export type Discovery = {
-  /** In the order in which they were looked at: up to the chosen one, or all. */
+  /** In probe order. Ends at the chosen distribution unless `all` is set. */
   readonly candidates: readonly Candidate[];
-  readonly chosen?: Chosen | undefined;
+  readonly chosen?: ChosenCandidate | undefined;
 };
 
-/** The candidate that fits, and the id of the distribution whose commands apply, if one does. */
-type Chosen = {
+/** `id` is undefined if no distribution's commands apply to this etcd. */
+type ChosenCandidate = {
   readonly id: DistributionId | undefined;
   readonly distribution: string;
   readonly path: string;
@@ -27,21 +34,21 @@ type DiscoverOptions = {
 };
 
 /**
- * Looks in files and processes for the etcd of the host whose `/` is mounted at `hostRoot`. With `all` it goes on after the first candidate
- * that fits. A process of an untrusted user counts only when nothing else fits. With `dataDir` only the one fits
- * that has its data there, with `isMeant` those for which it is true.
+ * Searches the files and processes of the host mounted at `hostRoot` for etcd. Stops at the first match unless `all` is
+ * set. `dataDir` and `filter` restrict the matches. An untrusted user's process is chosen only as a last resort.
  */
 export function discover(options: DiscoverOptions = {}): Discovery {
   const { hostRoot = '/', all = false, dataDir, isMeant = () => true } = options;
-  const fits = (found: Found) => (dataDir === undefined || isSamePlace(found.dataDir ?? '', dataDir)) && isMeant(found);
+  const isMatch = (found: Found) =>
+    (dataDir === undefined || isSamePlace(found.dataDir ?? '', dataDir)) && isMeant(found);
   const host = openHost(hostRoot);
   const candidates: Candidate[] = [];
   let chosen: Discovery['chosen'];
   let untrusted: Discovery['chosen'];
   for (const { id, look } of distributions) {
-    for (const { path, outcome, distribution = rows[id].name, isApart } of look(host)) {
+    for (const { path, outcome, distribution = definitions[id].name, isApart } of look(host)) {
       candidates.push({ distribution, path, outcome });
-      if (outcome.state !== 'parsed' || !fits(outcome.found)) continue;
+      if (outcome.state !== 'parsed' || !isMatch(outcome.found)) continue;
       const choice = { id: isApart ? undefined : id, distribution, path, found: outcome.found };
       if (isUntrusted(outcome)) untrusted ??= choice;
       else chosen ??= choice;
@@ -51,16 +58,55 @@ export function discover(options: DiscoverOptions = {}): Discovery {
   return { candidates, chosen: chosen ?? untrusted };
 }
 
-/** What a person should do when no candidate fits. */
+/** Returns advice for the user when no candidate matches. */
 export function whatToDo(candidates: readonly Candidate[]): string {
-  const first = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
-  const denied = first('denied');
+  const findFirst = (state: Candidate['outcome']['state']) => candidates.find(({ outcome }) => outcome.state === state);
+  const denied = findFirst('denied');
   if (denied?.outcome.state === 'denied')
     return `${denied.distribution} is possibly installed: ${denied.outcome.reason}: run as root`;
-  const unusable = first('unusable');
+  const unusable = findFirst('unusable');
   if (unusable?.outcome.state === 'unusable')
     return `${unusable.distribution} is configured in ${unusable.path}, but ${unusable.outcome.reason}: pass the endpoints and certificates explicitly`;
-  const other = first('not-etcd');
-  if (other?.outcome.state === 'not-etcd') return other.outcome.reason;
+  const withoutEtcd = findFirst('not-etcd');
+  if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
   return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints';
+}
+
+/** In probe order: distributions with distinctive files first, generic setups last. */
+export const distributions: readonly Distribution[] = [
+  rke2,
+  k3s,
+  minikube,
+  kind,
+  eksAnywhere,
+  kubeadm,
+  k0s,
+  kubespray,
+  kubesprayEvents,
+  etcdadm,
+  openshift,
+  microshift,
+  kops,
+  talos,
+  canonicalK8s,
+  microk8s,
+  runningProcess,
+  systemd,
+  debian,
+  redHat,
+  configFile,
+  apiserver,
+];
+
+/** Compares by path, then by inode. A path can also name the `member` subdirectory. */
+export function isSamePlace(left: string, right: string): boolean {
+  const [a, b] = [left, right].map((path) => path.replace(/\/+(member\/*)?$/, ''));
+  if (a === b) return true;
+  if (!canBlockOn(a ?? '') || !canBlockOn(b ?? '')) return false;
+  try {
+    const [first, second] = [statSync(a ?? ''), statSync(b ?? '')];
+    return first.ino === second.ino && first.dev === second.dev;
+  } catch {
+    return false;
+  }
 }

@@ -3,37 +3,34 @@ import type { DistributionId } from '../../model/commands/distributions.ts';
 import { runBlockingReads } from '../../system/guarded-fs/blocking-reads.ts';
 import { portOf } from '../../text/host.ts';
 import type { Outcome } from './candidate.ts';
+import { distributions, isSamePlace } from './discover.ts';
 import { lookAtProcesses } from './distributions/process.ts';
-import { distributions } from './distributions.ts';
 import { type EtcdServer, isAdvertised, type OwnAddress, servesAt } from './etcd-server.ts';
 import { type HostFiles, openHost } from './host-files.ts';
 import { ownAddressesOf } from './own-addresses.ts';
-import { logsOfProcess } from './process-logs.ts';
 import { isUntrusted } from './process-owner.ts';
-import { isSamePlace } from './same-place.ts';
+import { inSameNamespace } from './processes.ts';
 
-/** An etcd of this host; the paths can be opened from here. */
-type EtcdHere = {
+/** An etcd on this host. Paths already include the host root. */
+type LocalEtcd = {
   readonly dataDir?: string | undefined;
-  /** Where its log is, when that is not in the data directory. */
+  /** Set only if the WAL is outside the data directory. */
   readonly walDir?: string | undefined;
   readonly distribution?: DistributionId | undefined;
-  /** Where it listens for clients. */
   readonly clientPorts?: readonly number[] | undefined;
   readonly pid?: number | undefined;
-  /** Where it writes what it has to say; undefined where that follows from the distribution. */
+  /** The locations of the server log. Undefined if the distribution's defaults apply. */
   readonly logs?: readonly LogPlace[] | undefined;
 };
 
-/** What was found on this host of the etcd that is asked. */
 export type Search = {
-  /** Those behind the endpoints. */
-  readonly found: readonly EtcdHere[];
-  /** The others of this host, where one of them may be behind an endpoint all the same, through a proxy. */
-  readonly others?: readonly EtcdHere[] | undefined;
-  /** Why it is not known which one is meant, or that it is not here: a sentence for people. */
+  /** The local servers behind the endpoints. */
+  readonly found: readonly LocalEtcd[];
+  /** The other local servers, one of which could be behind an endpoint through a proxy. */
+  readonly others?: readonly LocalEtcd[] | undefined;
+  /** A message that explains why no single server was found. */
   readonly why?: string | undefined;
-  /** Whether it may be here all the same. */
+  /** Whether the server could still be local, although it was not identified. */
   readonly mayBeHere?: boolean | undefined;
 };
 
@@ -41,122 +38,142 @@ export type Asked = {
   /** URLs with scheme, host and port. */
   readonly endpoints: readonly string[];
   readonly hostRoot?: string | undefined;
-  /** The directories that are known already. */
+  /** Set if already known. */
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
-  /** How long the addresses of names may be looked up. */
+  /** The timeout for DNS lookups. */
   readonly timeoutMs: number;
 };
 
-/** Looks for the etcd of this host that was asked: by its data directory where that is known, else by the endpoints. It never guesses. */
-export async function searchEtcdHere(asked: Asked): Promise<Search> {
-  const urls = asked.dataDir === undefined ? asked.endpoints.map((endpoint) => new URL(endpoint)) : [];
-  const own = (await Promise.all(urls.map((url) => ownAddressesOf(url, asked.timeoutMs)))).flat();
-  return runBlockingReads(() => searchFiles(asked, urls, own));
+/** Finds the local etcd by its data directory if that is known, otherwise by its endpoints. Never guesses. */
+export async function searchEtcdHere(query: Asked): Promise<Search> {
+  const urls = query.dataDir === undefined ? query.endpoints.map((endpoint) => new URL(endpoint)) : [];
+  const localAddresses = (await Promise.all(urls.map((url) => ownAddressesOf(url, query.timeoutMs)))).flat();
+  return runBlockingReads(() => searchFiles(query, urls, localAddresses));
 }
 
 function searchFiles(
   { endpoints, hostRoot, dataDir, walDir }: Asked,
   urls: readonly URL[],
-  own: readonly OwnAddress[],
+  localAddresses: readonly OwnAddress[],
 ): Search {
   const host = openHost(hostRoot);
-  const described = describedOn(host);
-  const known = (one: Described) => hereBy(host, one, described.servers);
+  const discovered = listServers(host);
+  const describe = (entry: ServerEntry) => mergeEntries(host, entry, discovered.servers);
   if (dataDir !== undefined) {
-    const one = described.servers.find(
+    const entry = discovered.servers.find(
       ({ server }) => server.dataDir !== undefined && isSamePlace(server.dataDir, dataDir),
     );
-    const others = described.servers.length > 0 ? { logs: [] } : {};
-    return { found: [{ ...(one ? known(one) : others), dataDir, ...(walDir !== undefined && { walDir }) }] };
+    const others = discovered.servers.length > 0 ? { logs: [] } : {};
+    return { found: [{ ...(entry ? describe(entry) : others), dataDir, ...(walDir !== undefined && { walDir }) }] };
   }
-  // Any user can start an etcd that claims what it likes, but not at a port that another one has.
-  const trusted = described.servers.filter(({ isTrusted }) => isTrusted);
-  const behind = [
-    ...own.flatMap((address) => serversAt(described.servers, address)),
+  // Any user can start an etcd that advertises any URL, but cannot listen on a port that is taken.
+  const trusted = discovered.servers.filter(({ isTrusted }) => isTrusted);
+  const matches = [
+    ...localAddresses.flatMap((address) => findListeners(discovered.servers, address)),
     ...trusted.filter(({ server }) => urls.some((url) => isAdvertised(server, url))),
   ];
-  const found = eachOnce(behind).map(known);
-  const asked = endpoints.join(', ');
-  if (found.length > 1) return { found, why: severalText(found, asked), mayBeHere: true };
+  const found = dedupeServers(matches).map(describe);
+  const endpointList = endpoints.join(', ');
+  if (found.length > 1) return { found, why: formatAmbiguity(found, endpointList), mayBeHere: true };
   if (found.length === 1) return { found };
-  if (own.length === 0) return { found, why: `${asked} is not on this host: run etcdoc there, or pass --data-dir` };
-  // Where no etcd is described there is none to take for another one.
-  if (described.servers.length === 0 && described.denied === undefined) return { found };
-  const others = eachOnce(trusted).map(known);
+  if (localAddresses.length === 0)
+    return { found, why: `${endpointList} is not on this host: run etcdoc there, or pass --data-dir` };
+  // Without any local etcd, there is no ambiguity to report.
+  if (discovered.servers.length === 0 && discovered.denied === undefined) return { found };
+  const others = dedupeServers(trusted).map(describe);
   const why =
-    described.denied === undefined
-      ? `no local etcd is known to listen at ${asked}: pass its directory with --data-dir`
-      : `cannot determine which local etcd listens at ${asked}: ${described.denied}: run as root, or pass --data-dir`;
-  return { found, others, why, mayBeHere: described.denied !== undefined };
+    discovered.denied === undefined
+      ? `no local etcd is known to listen at ${endpointList}: pass its directory with --data-dir`
+      : `cannot determine which local etcd listens at ${endpointList}: ${discovered.denied}: run as root, or pass --data-dir`;
+  return { found, others, why, mayBeHere: discovered.denied !== undefined };
 }
 
-/** Where many run, the one that is asked must not be left out. */
-const mostProcesses = 1000;
+/** High enough not to miss the requested etcd on a host that runs many. */
+const maxProcesses = 1000;
 
-type Described = { readonly id: DistributionId; readonly server: EtcdServer; readonly isTrusted: boolean };
+type ServerEntry = { readonly id: DistributionId; readonly server: EtcdServer; readonly isTrusted: boolean };
 
-/** Every etcd that a file or a process of the host describes, and why one may be missing. */
-function describedOn(host: HostFiles) {
+/** Lists every etcd configured in a file or process, and the first permission error that could hide another. */
+function listServers(host: HostFiles) {
   const outcomes = distributions.flatMap(({ id, look }) =>
-    (id === 'process' ? lookAtProcesses(host, mostProcesses) : look(host)).map(({ outcome }) => ({ id, outcome })),
+    (id === 'process' ? lookAtProcesses(host, maxProcesses) : look(host)).map(({ outcome }) => ({ id, outcome })),
   );
-  const reasonOf = (outcome: Outcome) =>
+  const listDenials = (outcome: Outcome) =>
     outcome.state === 'denied' && outcome.server === undefined ? [outcome.reason] : [];
   return {
-    servers: outcomes.flatMap(({ id, outcome }): Described[] =>
+    servers: outcomes.flatMap(({ id, outcome }): ServerEntry[] =>
       outcome.server === undefined ? [] : [{ id, server: outcome.server, isTrusted: !isUntrusted(outcome) }],
     ),
-    denied: outcomes.flatMap(({ outcome }) => reasonOf(outcome))[0],
+    denied: outcomes.flatMap(({ outcome }) => listDenials(outcome))[0],
   };
 }
 
-/** Who serves clients at an address. What runs there counts before what files say, and a process of an untrusted user last. */
-function serversAt(all: readonly Described[], address: OwnAddress): readonly Described[] {
-  const there = all.flatMap((one) => {
-    const how = servesAt(one.server, address);
-    return how === undefined ? [] : [{ one, how }];
+/** Finds the servers that listen at an address. Prefers trusted processes, then config files, then untrusted ones. */
+function findListeners(entries: readonly ServerEntry[], address: OwnAddress): readonly ServerEntry[] {
+  const listeners = entries.flatMap((entry) => {
+    const match = servesAt(entry.server, address);
+    return match === undefined ? [] : [{ entry, match }];
   });
   const ranks = [
-    there.filter(({ one }) => one.server.pid !== undefined && one.isTrusted),
-    there.filter(({ one }) => one.server.pid === undefined),
-    there,
+    listeners.filter(({ entry }) => entry.server.pid !== undefined && entry.isTrusted),
+    listeners.filter(({ entry }) => entry.server.pid === undefined),
+    listeners,
   ];
-  const best = ranks.find((some) => some.length > 0) ?? [];
-  const exact = best.filter(({ how }) => how === 'itself');
-  return (exact.length > 0 ? exact : best).map(({ one }) => one);
+  const best = ranks.find((rank) => rank.length > 0) ?? [];
+  const exact = best.filter(({ match }) => match === 'exact');
+  return (exact.length > 0 ? exact : best).map(({ entry }) => entry);
 }
 
-/** Without those that describe an earlier one again. */
-function eachOnce(all: readonly Described[]): readonly Described[] {
-  const inOrder = all.toSorted(
+function dedupeServers(entries: readonly ServerEntry[]): readonly ServerEntry[] {
+  const sorted = entries.toSorted(
     (a, b) => Number(b.server.dataDir !== undefined) - Number(a.server.dataDir !== undefined),
   );
-  return inOrder.filter((one, index) => inOrder.findIndex((other) => isSameEtcd(other.server, one.server)) === index);
+  return sorted.filter((entry, index) => sorted.findIndex((other) => isSameEtcd(other.server, entry.server)) === index);
 }
 
-/** Whether both describe one etcd: by its data, or where these are not known, by a port. */
-function isSameEtcd(one: EtcdServer, other: EtcdServer): boolean {
-  if (one.dataDir !== undefined && other.dataDir !== undefined) return isSamePlace(one.dataDir, other.dataDir);
-  const ports = one.listens.map(portOf);
+/** Compares data directories, or client ports if either directory is unknown. */
+function isSameEtcd(server: EtcdServer, other: EtcdServer): boolean {
+  if (server.dataDir !== undefined && other.dataDir !== undefined) return isSamePlace(server.dataDir, other.dataDir);
+  const ports = server.listens.map(portOf);
   return other.listens.some((url) => ports.includes(portOf(url)));
 }
 
-/** What is known of it, by the process that runs it and the distribution that has installed it. */
-function hereBy(host: HostFiles, { id, server }: Described, all: readonly Described[]): EtcdHere {
-  const same = all.filter((one) => isSameEtcd(one.server, server));
-  const pid = server.pid ?? same.find((one) => one.server.pid !== undefined)?.server.pid;
-  const distribution = same.find((one) => one.id !== 'process')?.id ?? id;
-  const logFiles = same.flatMap((one) => one.server.logFiles);
+/** Merges all descriptions of one server, such as its process and its distribution's config. */
+function mergeEntries(host: HostFiles, { id, server }: ServerEntry, entries: readonly ServerEntry[]): LocalEtcd {
+  const same = entries.filter((entry) => isSameEtcd(entry.server, server));
+  const pid = server.pid ?? same.find((entry) => entry.server.pid !== undefined)?.server.pid;
+  const distribution = same.find((entry) => entry.id !== 'process')?.id ?? id;
+  const logFiles = same.flatMap((entry) => entry.server.logFiles);
   const logs =
     logFiles.length > 0 ? logFiles.map((files) => ({ files })) : pid && logsOfProcess(host, pid, distribution);
-  // The path that a file names holds also after the container has started again.
-  const ofFile = same.find((one) => one.server.pid === undefined && one.server.dataDir !== undefined)?.server;
-  const dataDir = ofFile?.dataDir ?? server.dataDir;
-  const walDir = ofFile?.walDir ?? same.find((one) => one.server.walDir !== undefined)?.server.walDir;
+  // Prefer the path from a config file, which stays valid when the container restarts.
+  const fromFile = same.find((entry) => entry.server.pid === undefined && entry.server.dataDir !== undefined)?.server;
+  const dataDir = fromFile?.dataDir ?? server.dataDir;
+  const walDir = fromFile?.walDir ?? same.find((entry) => entry.server.walDir !== undefined)?.server.walDir;
   const clientPorts = [...new Set(server.listens.map(portOf))];
   return { dataDir, walDir, distribution, clientPorts, pid, logs: logs || undefined };
 }
 
-const severalText = (found: readonly EtcdHere[], asked: string): string =>
-  `${found.length} local etcd servers are behind ${asked}: choose one with --data-dir: ${found.flatMap(({ dataDir }) => dataDir ?? []).join(' or ')}`;
+const formatAmbiguity = (found: readonly LocalEtcd[], endpointList: string): string =>
+  `${found.length} local etcd servers are behind ${endpointList}: choose one with --data-dir: ${found.flatMap(({ dataDir }) => dataDir ?? []).join(' or ')}`;
+
+/**
+ * Finds the file or journal that receives a process's log. Returns undefined if the distribution's defaults apply, and
+ * an empty list if the location is unknown.
+ */
+export function logsOfProcess(
+  host: HostFiles,
+  pid: number,
+  distribution: DistributionId,
+): readonly LogPlace[] | undefined {
+  const output = inSameNamespace(host, pid, 'mnt') ? host.link(`/proc/${pid}/fd/2`) : undefined;
+  if (output?.startsWith('/') && !output.startsWith('/dev/')) return [{ files: output }];
+  const cgroups = host.text(`/proc/${pid}/cgroup`) ?? '';
+  const isPod = /kubepods/.test(cgroups);
+  // A container's unit belongs to its runtime.
+  const isInContainer = isPod || /docker|libpod|containerd|crio/.test(cgroups);
+  const unit = /\/system\.slice\/(?:[^/\n]+\/)*([^/\n]+\.service)(?:\/|$)/m.exec(cgroups)?.[1];
+  if (unit !== undefined && !isInContainer) return [{ unit }];
+  return distribution !== 'process' || isPod ? undefined : [];
+}

@@ -3,34 +3,31 @@ import { portOf, withoutBrackets } from '../../text/host.ts';
 import type { HostFiles } from './host-files.ts';
 import { splitUrls } from './urls.ts';
 
-/** An etcd as its settings describe it, whether it runs or not. The paths can be opened from here. */
+/** An etcd server as configured, running or not. Paths already include the host root. */
 export type EtcdServer = {
-  /** Where it listens for clients, and where it tells them to find it: URLs as they were set. */
+  /** The listen and advertise client URLs, as configured. */
   readonly listens: readonly URL[];
   readonly advertises: readonly URL[];
-  /** Whether it runs in our network namespace, so that its ports are ours. */
+  /** Whether the server shares our network namespace. */
   readonly sameNetwork: boolean;
-  /** Undefined where the settings do not say it. */
   readonly dataDir?: string | undefined;
-  /** Where its log is, when that is not in the data directory. */
+  /** Set only if the WAL is outside the data directory. */
   readonly walDir?: string | undefined;
-  /** The files into which it writes what it has to say. */
   readonly logFiles: readonly string[];
-  /** The process, when that is what describes it. */
+  /** Set only if the settings come from a process. */
   readonly pid?: number | undefined;
 };
 
-/** An address and port of this machine, as somebody connects to it. */
+/** An address and port of this machine, as a client dials it. */
 export type OwnAddress = { readonly address: string; readonly port: number };
 
-/** What these settings say of the server itself; undefined when they are those of a client. */
+type ServerOptions = { readonly endpoints?: readonly string[] | undefined; readonly sameNetwork?: boolean | undefined };
+
+/** Returns undefined for empty settings, which mean that only a client's configuration was found. */
 export function serverOf(
   host: HostFiles,
   settings: Readonly<Record<string, string>>,
-  {
-    endpoints,
-    sameNetwork = true,
-  }: { readonly endpoints?: readonly string[] | undefined; readonly sameNetwork?: boolean | undefined },
+  { endpoints, sameNetwork = true }: ServerOptions,
 ): EtcdServer | undefined {
   if (Object.keys(settings).length === 0) return undefined;
   const { 'data-dir': dataDir, 'wal-dir': walDir } = settings;
@@ -45,15 +42,14 @@ export function serverOf(
   };
 }
 
-/** Whether clients that connect there reach this server, and whether by its very address: one that listens at all comes after that. */
-export function servesAt(server: EtcdServer, { address, port }: OwnAddress): 'itself' | 'all' | undefined {
+/** Returns how the server's listen URLs match an address, or undefined if they do not. */
+export function servesAt(server: EtcdServer, { address, port }: OwnAddress): 'exact' | 'wildcard' | undefined {
   if (!server.sameNetwork) return undefined;
   const hosts = server.listens.filter((url) => portOf(url) === port).map((url) => withoutBrackets(url.hostname));
-  if (hosts.some((host) => host === address || (host === 'localhost' && isLoopback(address)))) return 'itself';
-  return hosts.some((host) => host === '0.0.0.0' || host === '::') ? 'all' : undefined;
+  if (hosts.some((host) => host === address || (host === 'localhost' && isLoopback(address)))) return 'exact';
+  return hosts.some((host) => host === '0.0.0.0' || host === '::') ? 'wildcard' : undefined;
 }
 
-/** Whether this server tells its clients to find it at this very URL. */
 export const isAdvertised = ({ advertises }: EtcdServer, endpoint: URL): boolean =>
   advertises.some(
     (url) =>

@@ -7,47 +7,47 @@ import { connectableUrl, reachableUrls, splitUrls } from './urls.ts';
 import { readYaml, textsOf, valueAt } from './yaml-values.ts';
 
 type EvaluateOptions = {
-  /** Client certificates of this distribution. They are tried before those in the directory of etcd's own certificate. */
+  /** The distribution's client certificates, which are tried before those next to the server certificate. */
   readonly pairs?: readonly ClientPair[] | undefined;
   /** Endpoints and CA to use instead of those in etcd's settings. */
   readonly endpoints?: readonly string[] | undefined;
   readonly ca?: string | undefined;
-  /** Whether etcd runs in our network namespace, so that we reach it by loopback (true). */
+  /** Whether etcd shares our network namespace, so that loopback reaches it. Defaults to true. */
   readonly sameNetwork?: boolean | undefined;
 };
 
-/** How to reach an etcd with these settings from its host. Checks that the files for it exist and that we may read them. */
+/** Derives connection details from etcd's settings, and checks that the TLS files exist and are readable. */
 export function evaluateSettings(host: HostFiles, settings: EtcdSettings, options: EvaluateOptions = {}): Outcome {
   const server = serverOf(host, settings, options);
-  return { ...reachedBy(host, settings, options, server), ...(server && { server }) };
+  return { ...resolveConnection(host, settings, options, server), ...(server && { server }) };
 }
 
-function reachedBy(
+function resolveConnection(
   host: HostFiles,
   settings: EtcdSettings,
   options: EvaluateOptions,
   server: EtcdServer | undefined,
 ): Outcome {
-  const endpoints = options.endpoints ?? clientUrls(settings, options.sameNetwork ?? true);
+  const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
   const secure = endpoints.some((url) => url.startsWith('https:'));
   const ca = options.ca ?? nonEmpty(settings['trusted-ca-file']);
-  const refused = secure && ca !== undefined ? refuseFile(host, ca) : undefined;
-  if (refused !== undefined) return refused;
+  const caFailure = secure && ca !== undefined ? checkFile(host, ca) : undefined;
+  if (caFailure !== undefined) return caFailure;
   const pairs = [
     ...(options.pairs ?? []),
     ...pairsBeside(nonEmpty(settings['cert-file']), nonEmpty(settings['key-file'])),
   ];
   const choice = secure ? choosePair(host, pairs) : undefined;
   if (choice?.state === 'denied') return { state: 'denied', reason: `permission denied: ${choice.path}` };
-  // etcd asks its clients for a certificate as soon as it has a CA for them.
-  const wanted = secure && (settings['client-cert-auth'] === 'true' || ca !== undefined);
-  if (choice?.state === 'none' && wanted) return { state: 'unusable', reason: choice.reason };
+  // etcd requires client certificates whenever it has a trusted CA.
+  const needsClientCert = secure && (settings['client-cert-auth'] === 'true' || ca !== undefined);
+  if (choice?.state === 'none' && needsClientCert) return { state: 'unusable', reason: choice.reason };
   const pair = choice?.state === 'pair' ? choice.pair : undefined;
   const { sameNetwork } = options;
   const metrics = [settings['listen-metrics-urls'], settings['listen-client-http-urls']];
-  const fromHere = (path: string | undefined) => (path === undefined ? undefined : host.path(path));
-  const named: readonly Named[] = [
+  const resolvePath = (path: string | undefined) => (path === undefined ? undefined : host.path(path));
+  const labeled: readonly LabeledPath[] = [
     ['CA', secure ? ca : undefined],
     ['client certificate', pair?.cert],
     ['server certificate', settings['cert-file']],
@@ -58,65 +58,66 @@ function reachedBy(
     state: 'parsed',
     found: {
       endpoints,
-      ...configuredPeers(settings),
+      ...parsePeers(settings),
       metricsUrls: metrics.flatMap((urls) => reachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
-      tls: secure ? { ca: fromHere(ca), cert: fromHere(pair?.cert), key: fromHere(pair?.key) } : {},
+      tls: secure ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
       ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
       ...(server?.walDir !== undefined && { walDir: server.walDir }),
-      certificateFiles: certificateFiles(host, named),
-      ...unreadFiles(host, [...named, ['client pair', choice?.state === 'pair' ? choice.denied : undefined]]),
+      certificateFiles: certificateFiles(host, labeled),
+      ...listUnreadableCerts(host, [...labeled, ['client pair', choice?.state === 'pair' ? choice.denied : undefined]]),
     },
   };
 }
 
-/** The same for settings from a file that could perhaps not be read. */
+/** Like `evaluateSettings`, but passes on a failure to read the settings. */
 export function evaluateRead(host: HostFiles, read: SettingsRead, options?: EvaluateOptions): Outcome {
   return read.state === 'none' ? read.outcome : evaluateSettings(host, read.settings, options);
 }
 
-type Named = readonly [what: string, path: string | undefined];
+type LabeledPath = readonly [label: string, path: string | undefined];
 
-/** The files among these that we can read, each once. */
-export function certificateFiles(host: HostFiles, files: readonly Named[]): CertificateFile[] {
-  return filesWhere(host, files, (path) => host.check(path) === 'readable');
+export function certificateFiles(host: HostFiles, files: readonly LabeledPath[]): CertificateFile[] {
+  return filterFiles(host, files, (path) => host.check(path) === 'readable');
 }
 
-/** The files among these that we cannot read; without the property when there are none. */
-function unreadFiles(host: HostFiles, files: readonly Named[]): Pick<Found, 'unreadFiles'> {
-  const unread = filesWhere(host, files, (path) => host.check(path) !== 'readable');
-  return unread.length === 0 ? {} : { unreadFiles: unread };
+function listUnreadableCerts(host: HostFiles, files: readonly LabeledPath[]): Pick<Found, 'unreadFiles'> {
+  const unreadable = filterFiles(host, files, (path) => host.check(path) !== 'readable');
+  return unreadable.length === 0 ? {} : { unreadFiles: unreadable };
 }
 
-function filesWhere(host: HostFiles, files: readonly Named[], matches: (path: string) => boolean): CertificateFile[] {
+function filterFiles(
+  host: HostFiles,
+  files: readonly LabeledPath[],
+  matches: (path: string) => boolean,
+): CertificateFile[] {
   const byPath = new Map<string, CertificateFile>();
-  for (const [what, file] of files) {
+  for (const [label, file] of files) {
     const path = nonEmpty(file);
     if (path === undefined || !matches(path) || byPath.has(host.path(path))) continue;
-    byPath.set(host.path(path), { what, path: host.path(path) });
+    byPath.set(host.path(path), { what: label, path: host.path(path) });
   }
   return [...byPath.values()];
 }
 
-/** The outcome when this file cannot be used; undefined when it can. */
-function refuseFile(host: HostFiles, path: string): Outcome | undefined {
+/** Returns undefined if the file is usable. */
+function checkFile(host: HostFiles, path: string): Outcome | undefined {
   const read = host.read(path);
   if (read.state === 'text') return undefined;
   return read.state === 'absent' ? notThere(path) : unread(path, read);
 }
 
-/** The outcome for a file that the description of an etcd names, and that does not exist. */
-export const notThere = (what: string): Outcome => ({
+export const notThere = (label: string): Outcome => ({
   state: 'unusable',
-  reason: `${what} is configured but does not exist`,
+  reason: `${label} is configured but does not exist`,
 });
 
-function clientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
+function pickClientUrls(settings: EtcdSettings, sameNetwork: boolean): string[] {
   const listen = reachableUrls(settings['listen-client-urls'] ?? 'http://localhost:2379', sameNetwork);
   if (listen.length > 0) return listen;
   return [...new Set(splitUrls(settings['advertise-client-urls']).map(connectableUrl))];
 }
 
-function configuredPeers(settings: EtcdSettings): Pick<Found, 'peers'> {
+function parsePeers(settings: EtcdSettings): Pick<Found, 'peers'> {
   const [clientUrl] = splitUrls(settings['advertise-client-urls']);
   const entries = (settings['initial-cluster'] ?? '').split(',').flatMap((entry) => {
     const [name = '', url] = entry.split('=');
@@ -133,14 +134,14 @@ function nonEmpty(text: string | undefined): string | undefined {
   return text === '' ? undefined : text;
 }
 
-/** The settings of an etcd, by the names of its flags. */
+/** etcd's settings, keyed by flag name. */
 export type EtcdSettings = Readonly<Record<string, string>>;
 
 export type SettingsRead =
   | { readonly state: 'settings'; readonly settings: EtcdSettings }
   | { readonly state: 'none'; readonly outcome: Outcome };
 
-/** The settings from flags and environment. If these name a config file, etcd uses that file and nothing else. */
+/** Merges flags and environment. If either names a config file, etcd uses only that file. */
 export function effectiveSettings(
   host: HostFiles,
   flags: EtcdSettings,
@@ -156,10 +157,10 @@ export function effectiveSettings(
       : readEtcdConfigFile(host, hostPath(file));
   if (read.state === 'none') return read;
   const { name = 'default' } = read.settings;
-  return { state: 'settings', settings: withPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, hostPath) };
+  return { state: 'settings', settings: mapPaths({ 'data-dir': `${name}.etcd`, ...read.settings }, hostPath) };
 }
 
-/** The settings of an etcd config file, which is YAML with the names of the flags as keys. */
+/** Reads an etcd config file, which is YAML keyed by flag name. */
 export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead {
   const read = readYaml(host, path);
   if (read.state !== 'value') return { state: 'none', outcome: unread(path, read) };
@@ -170,13 +171,15 @@ export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead 
   return { state: 'settings', settings };
 }
 
-/** `ETCD_LISTEN_CLIENT_URLS` as `listen-client-urls`. */
+/** Maps `ETCD_LISTEN_CLIENT_URLS` to `listen-client-urls`. */
 function fromEnvironment(environment: Readonly<Record<string, string>>): EtcdSettings {
-  const named = Object.entries(environment).filter(([name]) => name.startsWith('ETCD_'));
-  return Object.fromEntries(named.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll('_', '-'), value]));
+  const variables = Object.entries(environment).filter(([name]) => name.startsWith('ETCD_'));
+  return Object.fromEntries(
+    variables.map(([name, value]) => [name.slice(5).toLowerCase().replaceAll('_', '-'), value]),
+  );
 }
 
-function withPaths(settings: EtcdSettings, hostPath: (path: string) => string): EtcdSettings {
+function mapPaths(settings: EtcdSettings, hostPath: (path: string) => string): EtcdSettings {
   const isPath = (name: string) => /-file$|^(data|wal)-dir$/.test(name);
   return Object.fromEntries(
     Object.entries(settings).map(([name, value]) => [name, isPath(name) && value !== '' ? hostPath(value) : value]),

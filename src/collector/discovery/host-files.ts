@@ -21,49 +21,48 @@ export type Unread =
   | { readonly state: 'unusable'; readonly reason: string };
 export type FileRead = { readonly state: 'text'; readonly text: string } | Unread;
 
-/** Reads the file system of the host. Paths are those on the host, wherever it is mounted. */
+/** Reads the host's file system. Takes paths as the host sees them, wherever its root is mounted. */
 export type HostFiles = ReturnType<typeof openHost>;
 
-const mostBytes = 1 << 20;
+const maxFileBytes = 1 << 20;
 
-/** The host whose `/` is mounted at `root`. */
+/** `root` is where the host's `/` is mounted. */
 export function openHost(root = '/') {
-  const path = (wanted: string) => (root === '/' ? wanted : pathUnder(root, wanted));
-  // What the kernel writes is taken as it is: a command line of short words would look like UTF-16.
-  const readText = (wanted: string): FileRead => {
-    if (isKernelFile(wanted)) return readBounded(path(wanted), String);
-    const file = path(wanted);
-    return canBlockOn(file) ? readBounded(file, decodeText) : hung;
+  const path = (hostPath: string) => (root === '/' ? hostPath : resolveInRoot(root, hostPath));
+  // Skip encoding detection for kernel files: a command line of short arguments would look like UTF-16.
+  const readText = (hostPath: string): FileRead => {
+    if (isKernelFile(hostPath)) return readBounded(path(hostPath), String);
+    const file = path(hostPath);
+    return canBlockOn(file) ? readBounded(file, decodeText) : hungFailure;
   };
   /** Throws for a file on a hung file system, which then counts as absent. */
-  const guardedPath = (wanted: string, file = path(wanted)) => (isKernelFile(wanted) ? file : refuseHung(file));
+  const guardedPath = (hostPath: string, file = path(hostPath)) => (isKernelFile(hostPath) ? file : throwIfHung(file));
   return {
-    /** Where the `/` of the host is mounted. */
     root,
-    /** The path by which a file of the host can be opened from here. Links are followed within the host. */
+    /** Maps a host path to one that this process can open. Symlinks are resolved within the host. */
     path,
-    /** Reads a regular file of at most 1 MiB, whatever its encoding and its line ends are. */
+    /** Reads a regular file of at most 1 MiB, in any encoding and with any line endings. */
     read: readText,
-    /** The text of such a file; undefined when it cannot be read. */
-    text: (wanted: string): string | undefined => {
-      const read = readText(wanted);
+    /** Like `read`, but returns undefined on failure. */
+    text: (hostPath: string): string | undefined => {
+      const read = readText(hostPath);
       return read.state === 'text' ? read.text : undefined;
     },
-    /** Whether we may read a file. It is not read: this is for keys. */
-    check: (wanted: string) => {
+    /** Checks read permission without opening the file, as private keys require. */
+    check: (hostPath: string) => {
       try {
-        accessSync(guardedPath(wanted), constants.R_OK);
+        accessSync(guardedPath(hostPath), constants.R_OK);
         return 'readable';
       } catch (error) {
-        return refusal(error).state === 'denied' ? 'denied' : 'absent';
+        return toReadFailure(error).state === 'denied' ? 'denied' : 'absent';
       }
     },
-    /** The names in a directory; none when it is absent or we may not read it. */
-    list: (wanted: string) => orUndefined(() => readdirSync(guardedPath(wanted))) ?? [],
-    /** Owner and mode of a file or directory; undefined when it is absent or we may not look. */
-    stat: (wanted: string): Pick<Stats, 'uid' | 'mode'> | undefined => orUndefined(() => statSync(guardedPath(wanted))),
-    /** The target of a link; undefined when it is no link or we may not read it. */
-    link: (wanted: string) => orUndefined(() => readlinkSync(guardedPath(wanted, join(root, wanted)))),
+    /** Returns an empty list if the directory is absent or unreadable. */
+    list: (hostPath: string) => orUndefined(() => readdirSync(guardedPath(hostPath))) ?? [],
+    stat: (hostPath: string): Pick<Stats, 'uid' | 'mode'> | undefined =>
+      orUndefined(() => statSync(guardedPath(hostPath))),
+    /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
+    link: (hostPath: string) => orUndefined(() => readlinkSync(guardedPath(hostPath, join(root, hostPath)))),
   };
 }
 
@@ -74,9 +73,9 @@ export function isThere(host: HostFiles, path: string): boolean {
 
 const isKernelFile = (path: string): boolean => /^\/(?:proc|sys)\/(?!\d+\/root\/)/.test(path);
 
-const hung: Unread = { state: 'unusable', reason: 'is on a file system that is not responding' };
+const hungFailure: Unread = { state: 'unusable', reason: 'is on a file system that is not responding' };
 
-function refuseHung(file: string): string {
+function throwIfHung(file: string): string {
   if (!canBlockOn(file)) throw new HungError(file);
   return file;
 }
@@ -89,25 +88,25 @@ function readBounded(file: string, decode: (bytes: Buffer) => string): FileRead 
     if (!fstatSync(handle).isFile()) return { state: 'unusable', reason: 'is not a regular file' };
     const buffer = Buffer.alloc(64 * 1024);
     const chunks: Buffer[] = [];
-    // Files in /proc have the size 0, so only reading shows how long they are.
+    // Files in /proc report a size of 0, so read until EOF.
     for (let total = 0; ; ) {
       const count = readSync(handle, buffer);
       if (count === 0) return { state: 'text', text: decode(Buffer.concat(chunks)) };
       total += count;
-      if (total > mostBytes) return { state: 'unusable', reason: 'is larger than 1 MiB' };
+      if (total > maxFileBytes) return { state: 'unusable', reason: 'is larger than 1 MiB' };
       chunks.push(Buffer.from(buffer.subarray(0, count)));
     }
   } catch (error) {
-    return refusal(error);
+    return toReadFailure(error);
   } finally {
     if (handle !== undefined) closeSync(handle);
   }
 }
 
-function refusal(error: unknown): Unread {
+function toReadFailure(error: unknown): Unread {
   const { code = 'unknown error' } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') return { state: 'denied' };
-  // ESRCH: the process ended while we looked at it.
+  // ESRCH means that the process exited during the read.
   if (['ENOENT', 'ENOTDIR', 'ESRCH', 'ENODEV'].includes(code)) return { state: 'absent' };
   return { state: 'unusable', reason: `cannot be read: ${code}` };
 }
@@ -120,32 +119,57 @@ function orUndefined<T>(read: () => T): T | undefined {
   }
 }
 
-const mostLinks = 40;
+const maxSymlinks = 40;
 
-/** The place of a host's `path` when the `/` of the host is mounted at `root`. Links, absolute ones too, are followed within `root` and never leave it. */
-function pathUnder(root: string, path: string): string {
-  const done: string[] = [];
-  const todo = partsOf(path).reverse();
+/** Resolves `path` as if chrooted to `root`. Symlinks, including absolute ones, never lead outside `root`. */
+function resolveInRoot(root: string, path: string): string {
+  const resolved: string[] = [];
+  const pending = splitPath(path).reverse();
   for (let links = 0; ; ) {
-    const part = todo.pop();
-    if (part === undefined) return join(root, ...done);
+    const part = pending.pop();
+    if (part === undefined) return join(root, ...resolved);
     if (part === '..') {
-      done.pop();
+      resolved.pop();
       continue;
     }
-    const file = join(root, ...done, part);
+    const file = join(root, ...resolved, part);
     const target = isKernelFile(path) || canBlockOn(file) ? orUndefined(() => readlinkSync(file)) : undefined;
     if (target === undefined) {
-      done.push(part);
+      resolved.push(part);
       continue;
     }
     links += 1;
-    if (links > mostLinks) return file;
-    if (target.startsWith('/')) done.length = 0;
-    todo.push(...partsOf(target).reverse());
+    if (links > maxSymlinks) return file;
+    if (target.startsWith('/')) resolved.length = 0;
+    pending.push(...splitPath(target).reverse());
   }
 }
 
-function partsOf(path: string): string[] {
+function splitPath(path: string): string[] {
   return path.split('/').filter((part) => part !== '' && part !== '.');
+}
+
+/** Expands `*`, `?` and `[...]` to sorted paths. A path without wildcards is returned even if it does not exist. */
+export function matchingFiles(host: HostFiles, pattern: string): string[] {
+  let paths = [''];
+  for (const part of pattern.split('/').slice(1)) {
+    const matcher = /[*?[]/.test(part) ? globToRegExp(part) : undefined;
+    paths = paths.flatMap((path) => {
+      const names = matcher ? host.list(path || '/').filter((name) => matcher.test(name)) : [part];
+      return names.toSorted().map((name) => `${path}/${name}`);
+    });
+  }
+  return paths;
+}
+
+/** As in a shell, dotfiles match only a pattern that starts with a dot. */
+function globToRegExp(part: string): RegExp {
+  const pieces = part.match(/\[!?\]?[^\]]*\]|[\s\S]/g) ?? [];
+  const source = pieces.map((piece) => {
+    if (piece === '*') return '.*';
+    if (piece === '?') return '.';
+    if (piece.length > 1) return piece.replace(/^\[!/, '[^').replaceAll('\\', '\\\\');
+    return piece.replace(/[\\^$.|+()[\]{}]/, '\\$&');
+  });
+  return new RegExp(`^${part.startsWith('.') ? '' : '(?!\\.)'}${source.join('')}$`, 's');
 }

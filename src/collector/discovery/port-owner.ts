@@ -4,11 +4,11 @@ import { userNameOf } from './process-owner.ts';
 import { type LocalAddress, listeningSockets } from './tcp-table.ts';
 
 /**
- * The untrusted user whose process listens at an address of this machine: while etcd is down any user can listen on its port. Undefined
- * when the listener is root, our own user or a trusted user who runs etcd, and when no listener is found.
+ * Returns the untrusted user who listens at a local address, as anyone can while etcd is down. Returns undefined if
+ * there is no listener, or if it belongs to root, our own user or a trusted user who runs etcd.
  */
-export function untrustedUserAt(at: LocalAddress, hostRoot?: string): string | undefined {
-  const others = usersAt(at).filter((uid) => uid !== 0 && uid !== process.geteuid?.());
+export function untrustedUserAt(address: LocalAddress, hostRoot?: string): string | undefined {
+  const others = listListenerUids(address).filter((uid) => uid !== 0 && uid !== process.geteuid?.());
   if (others.length === 0) return undefined;
   const host = openHost(hostRoot);
   const trusted = runningProcess.look(host).flatMap(({ outcome }) => {
@@ -19,8 +19,8 @@ export function untrustedUserAt(at: LocalAddress, hostRoot?: string): string | u
   return untrusted === undefined ? undefined : userNameOf(host, untrusted);
 }
 
-/** The users whose processes listen there, in our own network namespace. */
-function usersAt({ address, port }: LocalAddress): number[] {
+/** Covers only our own network namespace. */
+function listListenerUids({ address, port }: LocalAddress): number[] {
   const addresses = [address, '0.0.0.0', '::'];
   return ['tcp', 'tcp6']
     .flatMap((table) => [...listeningSockets(`/proc/self/net/${table}`)])

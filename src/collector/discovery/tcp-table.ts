@@ -1,31 +1,28 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { endianness } from 'node:os';
 
-/** An address and port, of this machine unless it is said. */
 export type LocalAddress = { readonly address: string; readonly port: number };
 
 export type TcpSocket = {
   readonly local: LocalAddress;
   readonly remote: LocalAddress;
-  /** One of `tcpStates`, or another. */
+  /** The kernel's hex code. `tcpStates` names the relevant ones. */
   readonly state: string;
-  /** The user who made it. */
   readonly uid: number;
   readonly inode: string;
 };
 
-/** The states that matter here, as the kernel writes them. */
 export const tcpStates = { established: '01', listening: '0A' } as const;
 
-/** The sockets of a kernel table, `/proc/PID/net/tcp` or `tcp6`, listening ones first; none when it cannot be read. */
+/** Reads `/proc/PID/net/tcp` or `tcp6`. Yields nothing if the table is unreadable. */
 export function* tcpSockets(path: string): Generator<TcpSocket> {
-  for (const line of tableLines(path)) {
+  for (const line of readTableLines(path)) {
     const [, local = '', remote = '', state = '', , , , uid, , inode = ''] = line.trim().split(/\s+/);
     yield { local: readAddress(local), remote: readAddress(remote), state, uid: Number(uid), inode };
   }
 }
 
-/** Those that listen. The kernel lists them before the connections, of which there may be thousands. */
+/** Stops early, because the kernel lists listening sockets before the connections, which can number thousands. */
 export function* listeningSockets(path: string): Generator<TcpSocket> {
   for (const socket of tcpSockets(path)) {
     if (socket.state !== tcpStates.listening) return;
@@ -35,11 +32,11 @@ export function* listeningSockets(path: string): Generator<TcpSocket> {
 
 function readAddress(text: string): LocalAddress {
   const [address = '', port = ''] = text.split(':');
-  return { address: addressOf(address), port: Number.parseInt(port, 16) };
+  return { address: decodeIp(address), port: Number.parseInt(port, 16) };
 }
 
-/** The lines of a kernel table without its header. The file is read only as far as the caller goes. */
-function* tableLines(path: string): Generator<string> {
+/** Reads lazily and skips the header line. */
+function* readTableLines(path: string): Generator<string> {
   let file: number;
   try {
     file = openSync(path, 'r');
@@ -61,16 +58,16 @@ function* tableLines(path: string): Generator<string> {
   }
 }
 
-/** The address behind the kernel's notation: hex, in groups of four bytes, each in the byte order of the machine. */
-function addressOf(hex: string): string {
+/** Decodes the kernel's notation: hex in groups of four bytes, each in host byte order. */
+function decodeIp(hex: string): string {
   const bytes = (hex.match(/.{8}/g) ?? []).flatMap((word) => {
     const group = [...Buffer.from(word, 'hex')];
     return endianness() === 'LE' ? group.reverse() : group;
   });
   const mapped = bytes.length === 16 && bytes.slice(0, 10).every((byte) => byte === 0) && bytes[10] === 255;
   if (bytes.length === 4 || mapped) return bytes.slice(-4).join('.');
-  const groups = Array.from({ length: 8 }, (_, at) =>
-    ((bytes[2 * at] ?? 0) * 256 + (bytes[2 * at + 1] ?? 0)).toString(16),
+  const groups = Array.from({ length: 8 }, (_, index) =>
+    ((bytes[2 * index] ?? 0) * 256 + (bytes[2 * index + 1] ?? 0)).toString(16),
   );
   return URL.parse(`http://[${groups.join(':')}]`)?.hostname.slice(1, -1) ?? '';
 }

@@ -1,16 +1,16 @@
 import { isLoopback } from '../../model/basics/loopback.ts';
 import { portOf } from '../../text/host.ts';
 
-/** From a comma list of listen URLs, those for connecting from the host itself: only the loopback ones, if there are any. */
+/** Picks the listen URLs to connect to from the same host: only the loopback ones, if there are any. */
 export function reachableUrls(list: string | undefined, sameNetwork = true): string[] {
   const urls = splitUrls(list);
   const hosts = sameNetwork ? urls : urls.filter((url) => !isLoopback(url.hostname));
-  const originsOf = (some: readonly URL[]) => [...new Set(some.map(connectableUrl))];
-  const loopback = originsOf(hosts.filter(({ hostname }) => isLoopback(hostname)));
-  return loopback.length > 0 ? loopback : originsOf(hosts);
+  const toOrigins = (subset: readonly URL[]) => [...new Set(subset.map(connectableUrl))];
+  const loopback = toOrigins(hosts.filter(({ hostname }) => isLoopback(hostname)));
+  return loopback.length > 0 ? loopback : toOrigins(hosts);
 }
 
-/** The http and https URLs of a comma list. */
+/** Parses a comma-separated list and keeps the http and https URLs. */
 export function splitUrls(list: string | undefined): URL[] {
   return (list ?? '').split(',').flatMap((text) => {
     const url = URL.parse(text.trim());
@@ -18,7 +18,7 @@ export function splitUrls(list: string | undefined): URL[] {
   });
 }
 
-/** `https://host:port`, always with a port. A client cannot connect to every address, so that becomes loopback. */
+/** Returns `https://host:port`, always with a port. A wildcard address becomes loopback. */
 export function connectableUrl(url: URL): string {
   const replacements: Readonly<Record<string, string>> = {
     '0.0.0.0': '127.0.0.1',
@@ -28,7 +28,7 @@ export function connectableUrl(url: URL): string {
   return `${url.protocol}//${replacements[url.hostname] ?? url.hostname}:${portOf(url)}`;
 }
 
-/** The endpoints of a comma list in the settings of a client, where the scheme and the port 2379 may be missing. */
+/** Parses a client's comma-separated endpoints, where the scheme and the port (2379) are optional. */
 export function endpointsFromList(list: string | undefined, secure: boolean): string[] {
   const texts = (list ?? '').split(',').flatMap((text) => {
     const trimmed = text.trim();

@@ -4,6 +4,6 @@ declare module 'asciichart' {
     readonly format: (value: number, row: number) => string;
     readonly symbols?: readonly string[];
   };
-  /** Without a height, a row is one step of the values. */
+  /** Without a `height` option, each row is one unit. */
   export function plot(series: readonly number[], config: PlotConfig): string;
 }

@@ -11,12 +11,12 @@ import { span } from '../widgets/row.ts';
 import { countBuckets, type TimeScale } from './time-scale.ts';
 import { heightOf, type ValueScale } from './value-scale.ts';
 
-/** The history of one member's metric, and what decides the colors of its bars. */
+/** The history of one member's metric, with the data that colors its bars. */
 export type Bars = {
   readonly trend: Trend;
   readonly levels: Levels;
   readonly breaches: readonly Breach[];
-  /** Wall ms from which failed polls are red. */
+  /** Failed polls are red from this time on (epoch ms). */
   readonly downSince: number;
 };
 
@@ -50,7 +50,7 @@ export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: n
     const columns = Math.min(time.stretch, time.columns - (values.length - 1 - bucket) * time.stretch);
     const isGap = value === undefined || failed[bucket];
     const eighths = isGap ? 0 : Math.max(1, Math.ceil(heightOf(value, scale, thresholdHeight) * rows * 8));
-    const tone = eighths > 0 || failed[bucket] ? toneOfBucket(bars, bucket, time) : 'plain';
+    const tone = eighths > 0 || failed[bucket] ? pickBucketTone(bars, bucket, time) : 'plain';
     for (let row = 0; row < rows; row++) {
       const below = (rows - 1 - row) * 8;
       const glyph =
@@ -65,7 +65,7 @@ export function drawBars(bars: Bars, time: TimeScale, scale: ValueScale, rows: n
 }
 
 /** A bar has an alert's color only if it is over the threshold and the alert fired, so colors agree with the badge. */
-function toneOfBucket({ trend, levels, breaches, downSince }: Bars, bucket: number, time: TimeScale): Tone {
+function pickBucketTone({ trend, levels, breaches, downSince }: Bars, bucket: number, time: TimeScale): Tone {
   const from = trend.startAt + bucket * time.bucketSeconds * 1000;
   const to = from + time.bucketSeconds * 1000;
   if (trend.failed[bucket]) return to > downSince ? 'critical' : 'dim';

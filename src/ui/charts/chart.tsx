@@ -10,7 +10,6 @@ import { StripChart, selectStrips } from './strip-chart.tsx';
 /** The minimum height at which writes and reads each get a chart. */
 export const rowsForReads = 11;
 
-/** Draws what a chart pane currently shows. */
 export function Chart({ context, placed }: { context: PaneContext; placed: PlacedChart }): ReactElement {
   const { view, state, rows } = context;
   const { metric, title } = chartOf(view, placed.chart);

@@ -1,15 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { plot } from 'asciichart';
 import { memo, type ReactElement } from 'react';
-import type { Unit } from '../../model/basics/format.ts';
-import type { Area, Line, Look, Span, Tone } from '../pane.ts';
-import { roundFigure } from '../widgets/figure.ts';
+import { formatBytes, formatPerSecond, formatRatio, type Unit } from '../../model/basics/format.ts';
+import { isBeyondBound } from '../../model/basics/severity.ts';
+import { type AnyMetricId, metricOf, readingOf } from '../../model/metrics/own-metrics.ts';
+import type { MemberView } from '../../model/view/view.ts';
+import { type Area, type Line, type Look, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import type { PaneId } from '../state.ts';
+import { isIdle, roundFigure, withUnit } from '../widgets/figure.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, row, span } from '../widgets/row.ts';
-import { spreadBuckets, type TimeScale } from './time-scale.ts';
-import { heightOf, linearScale } from './value-scale.ts';
-
-type Values = readonly (number | undefined)[];
+import { cell, foreign, row, span } from '../widgets/row.ts';
+import { appendDetails, type Detail, titleSpans } from '../widgets/title.ts';
+import { selectTimeScale } from './charts.ts';
+import type { MetricChart } from './strip-chart.tsx';
+import { type BucketValues, countBuckets, heightOf, linearScale, spreadBuckets, type TimeScale } from './time-scale.ts';
 
 export type LineChartProps = {
   readonly area: Area;
@@ -20,7 +24,7 @@ export type LineChartProps = {
 
 export type Series = {
   /** The values of one or more members, which are combined bucket by bucket. */
-  readonly parts: readonly Values[];
+  readonly parts: readonly BucketValues[];
   readonly combine: 'sum' | 'max';
   readonly time: TimeScale;
   readonly unit: Unit;
@@ -32,7 +36,7 @@ export type Series = {
 /** Keeps a few requests per second from filling the chart. */
 const minRateScale = 5;
 
-/** One series from zero up. The plot is redrawn only when a bucket closes, while the figures above it change with every sample. */
+/** Plots one series from zero. The plot is redrawn only when a bucket closes, and the heading with every sample. */
 export const LineChart = memo(function LineChart({ area, heading, series }: LineChartProps): ReactElement {
   return (
     <>
@@ -52,19 +56,19 @@ export function plotLines(series: Series, { rows, columns, look }: Area): Line[]
   const max = series.max ?? linearScale(values, unit === 'perSecond' ? minRateScale : 0).max;
   const maxLabel = roundFigure(max, unit === 'perSecond' ? 'count' : unit);
   const levels = spreadBuckets(roundToRows(values, max, rows, unit === 'perSecond'), time);
-  const textAt = plotLevels(levels, look);
+  const getRowText = plotLevels(levels, look);
   return Array.from({ length: rows }, (_, index) => {
     const level = rows - 1 - index;
     const label = level === 0 ? '0' : index === 0 ? maxLabel : '';
-    return row(columns, [cell(`${label} `, columns - time.columns, 'dim', 'right'), span(textAt(level), tone)]);
+    return row(columns, [cell(`${label} `, columns - time.columns, 'dim', 'right'), span(getRowText(level), tone)]);
   });
 }
 
 /**
- * A line stays on its row until the value is most of a row away, so that a steady value between two rows does not zigzag. A rate is on the base row only
- * if it is zero, because a low rate must not look like an outage.
+ * A line stays on its row until the value is most of a row away, so a steady value between two rows does not zigzag. A
+ * rate is on the base row only if it is zero, because a low rate must not look like an outage.
  */
-function roundToRows(values: Values, max: number, rows: number, isRate: boolean): Values {
+function roundToRows(values: BucketValues, max: number, rows: number, isRate: boolean): BucketValues {
   let level: number | undefined;
   return values.map((value) => {
     if (value === undefined || Number.isNaN(value)) return undefined;
@@ -75,7 +79,7 @@ function roundToRows(values: Values, max: number, rows: number, isRate: boolean)
   });
 }
 
-function combineParts({ parts, combine }: Series): Values {
+function combineParts({ parts, combine }: Series): BucketValues {
   const totals = new Array<number | undefined>(parts[0]?.length ?? 0).fill(undefined);
   for (const values of parts)
     values.forEach((value, bucket) => {
@@ -88,14 +92,14 @@ function combineParts({ parts, combine }: Series): Values {
 /** asciichart reserves these columns for its own axis. */
 const offset = 2;
 
-/** A level line, its four corners and a vertical line, after the four axis symbols that are not used. */
+/** Four unused axis symbols, then a horizontal line, four corners and a vertical line. */
 const symbols: Readonly<Record<Look['glyphs'], readonly string[]>> = {
   ascii: [..."    -`..'|"],
   block: [...'    ─╰╭╮╯│'],
 };
 
 /** asciichart has no gaps, so each gap is filled with the value after it and blanked afterwards. */
-function plotLevels(levels: Values, { glyphs }: Look): (level: number) => string {
+function plotLevels(levels: BucketValues, { glyphs }: Look): (level: number) => string {
   let next = levels.findLast((level) => level !== undefined);
   if (next === undefined) return () => '';
   const points = new Array<number>(levels.length + 1);
@@ -107,6 +111,81 @@ function plotLevels(levels: Values, { glyphs }: Look): (level: number) => string
   const top = Math.max(...points);
   return (level) => {
     const line = lines[top - level];
-    return line ? levels.map((one, column) => (one === undefined ? ' ' : line.charAt(offset + column))).join('') : '';
+    return line
+      ? levels.map((value, column) => (value === undefined ? ' ' : line.charAt(offset + column))).join('')
+      : '';
   };
+}
+
+/** `showsReads` adds the read rate to the title, for screens without a reads chart. */
+export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boolean): LineChartProps {
+  const { view, columns } = context;
+  const baseline = isIdle(context) ? undefined : view.usualWritesPerSecond;
+  const details: Detail[] = [
+    { forms: baseline === undefined ? [] : [`usually ${formatPerSecond(baseline)}`], tone: 'dim' },
+    { forms: showsReads ? [`Reads ${formatRate(view.totals.rangesPerSecond)}`] : [], tone: 'plain' },
+  ];
+  const title = [...titleSpans(context, pane, 'Writes'), span(' '), writeRateSpan(context)];
+  // Every member applies all writes.
+  const series = selectSeries(context, 'writesPerSecond', view.members);
+  return { area: pickArea(context), heading: [appendDetails(title, details, columns)], series };
+}
+
+export function selectReads(context: PaneContext): LineChartProps {
+  const title = [span('    Reads', 'bold'), span(` ${formatRate(context.view.totals.rangesPerSecond)}`)];
+  // Each member counts the reads that it served.
+  const series = { ...selectSeries(context, 'rangesPerSecond', context.view.members), combine: 'sum' as const };
+  return { area: pickArea(context), heading: [[], title], series };
+}
+
+/** The rate covers ten seconds, so it would still show writes for a while after they have stopped. */
+export function writeRateSpan(context: PaneContext): Span {
+  if (context.diagnosis.badge.word === 'NO WRITES') return span('failing', 'critical');
+  return span(isIdle(context) ? 'idle' : formatRate(context.view.totals.writesPerSecond));
+}
+
+export const formatRate = (rate: number | undefined): string => (rate === undefined ? '-' : formatPerSecond(rate));
+
+/** Shows the largest database against its quota. */
+export function selectDatabase(context: PaneContext, pane: PaneId): LineChartProps {
+  const { view, state, columns } = context;
+  const getSize = ({ readings }: MemberView) => readings.dbSizeBytes.value ?? -1;
+  const [largest] = view.members.toSorted((a, b) => getSize(b) - getSize(a));
+  const { dbSizeBytes, quotaBytes, quotaUsedRatio, dbGrowthBytesPerSecond } = largest?.readings ?? {};
+  const [size, quota, used] = [dbSizeBytes?.value, quotaBytes?.value, quotaUsedRatio?.value];
+  const level = quotaUsedRatio && isBeyondBound(quotaUsedRatio.level) ? quotaUsedRatio.level : undefined;
+  const share = quota === undefined || used === undefined ? '' : ` of ${formatBytes(quota)} (${formatRatio(used)})`;
+  const title = [
+    ...titleSpans(context, pane, 'Database size'),
+    span(size === undefined ? ' unknown' : ` ${formatBytes(size)}${share}`, level ?? 'plain'),
+  ];
+  const growth = (dbGrowthBytesPerSecond?.value ?? 0) * 3600;
+  const details: Detail[] = [{ forms: growth >= 1024 ? [`growing ${formatBytes(growth)}/h`] : [], tone: 'dim' }];
+  const series = selectSeries(context, 'dbSizeBytes', largest ? [largest] : []);
+  return {
+    area: pickArea(context),
+    heading: [appendDetails(title, details, columns)],
+    series: { ...series, max: state.autoScale ? undefined : quota, tone: level ?? 'series' },
+  };
+}
+
+/** Shows one member's metric on a linear scale. */
+export function selectMemberSeries(context: PaneContext, chart: MetricChart, member: MemberView): LineChartProps {
+  const { view, look } = context;
+  const { unit } = metricOf(view, chart.metric);
+  const { value, level } = readingOf(member, chart.metric);
+  const tone: Tone | undefined = isBeyondBound(level) ? level : undefined;
+  const title = foreign(`${chart.title} of ${member.label}`, look);
+  return {
+    area: pickArea(context),
+    heading: [[...titleSpans(context, chart.pane, title), span(` ${withUnit(value, unit)}`, tone)]],
+    series: { ...selectSeries(context, chart.metric, [member]), tone: tone ?? 'series' },
+  };
+}
+
+function selectSeries(context: PaneContext, metric: AnyMetricId, members: readonly MemberView[]): Series {
+  const time = selectTimeScale(context);
+  const request = { metric, columns: countBuckets(time), secondsPerColumn: time.bucketSeconds, isClosed: true };
+  const parts = members.map(({ id }) => context.trend({ ...request, memberId: id }).values);
+  return { parts, combine: 'max', time, unit: metricOf(context.view, metric).unit, tone: 'series' };
 }

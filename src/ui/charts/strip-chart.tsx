@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
+import { formatCount } from '../../model/basics/format.ts';
 import type { Reading } from '../../model/basics/reading.ts';
 import { isBeyondBound } from '../../model/basics/severity.ts';
 import { type AnyMetricId, metricOf, readingOf } from '../../model/metrics/own-metrics.ts';
-import { boundsOf } from '../../model/metrics/thresholds.ts';
+import { boundsOf, exceededBound } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { listMembers } from '../members/order.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
@@ -11,12 +12,10 @@ import type { PaneId } from '../state.ts';
 import { describeGap, roundFigure } from '../widgets/figure.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, foreign, row, span } from '../widgets/row.ts';
-import { appendDetails, titleSpans } from '../widgets/title.ts';
+import { appendDetails, type Detail, titleSpans } from '../widgets/title.ts';
 import { type BarSource, type Bars, drawBars, isEmpty, selectBars } from './bars.ts';
 import { selectTimeScale } from './charts.ts';
-import { describeReadings } from './strip-status.ts';
-import type { TimeScale } from './time-scale.ts';
-import { findHighest, linearScale, thresholdScale, type ValueScale } from './value-scale.ts';
+import { findHighest, linearScale, type TimeScale, thresholdScale, type ValueScale } from './time-scale.ts';
 
 export type MetricChart = { readonly pane: PaneId; readonly metric: AnyMetricId; readonly title: string };
 
@@ -42,13 +41,13 @@ export const StripChart = memo(function StripChart({ area, title, plot }: StripC
 }, isDeepStrictEqual);
 
 export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
-  return <Lines area={area} lines={stripLines(plot, area)} />;
+  return <Lines area={area} lines={drawStrips(plot, area)} />;
 }, isDeepStrictEqual);
 
-function stripLines({ strips, time, scale }: StripPlot, { columns, rows, look }: Area): Line[] {
-  const room = Math.floor(rows / Math.max(1, strips.length));
+function drawStrips({ strips, time, scale }: StripPlot, { columns, rows, look }: Area): Line[] {
+  const maxHeight = Math.floor(rows / Math.max(1, strips.length));
   // With an even height, the threshold lies between two rows.
-  const height = room < 2 ? 1 : room - (room % 2);
+  const height = maxHeight < 2 ? 1 : maxHeight - (maxHeight % 2);
   return strips.flatMap(({ label, bars, note }) =>
     drawBars(bars, time, scale, height, look).map((spans, index) => {
       const isBase = index === height - 1;
@@ -67,7 +66,7 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
   };
   const time = selectTimeScale(context);
   const strips = listMembers(view, state, rows - 1).flatMap((member) => {
-    const source = sources.find((one) => one.member === member);
+    const source = sources.find((candidate) => candidate.member === member);
     if (source === undefined) return [];
     const bars = selectBars(context, member, { metric, memberId: member.id, ...source.link, isClosed: true }, time);
     return { label: member.label, bars, note: isEmpty(bars) ? describeGap(context, source.reading) : undefined };
@@ -75,7 +74,7 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
   const peak = findHighest(strips.map(({ bars }) => findHighest(bars.trend.values))) ?? 0;
   const scale = (state.autoScale ? undefined : thresholdScale(boundsOf(view, metric))) ?? linearScale([peak]);
   const { unit } = metricOf(view, metric);
-  // A bucket is shorter than the window of the figures, so its peak is higher and names its own time.
+  // A bucket is shorter than the readings' window, so its peak is higher and is labeled with its own duration.
   const range =
     scale.threshold === undefined
       ? [`scale 0-${roundFigure(scale.max, unit)}`]
@@ -106,4 +105,41 @@ function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
     view.members.some(({ readings }) => isBeyondBound(readings.peerRttP99.level)) &&
     !sources.some(({ reading }) => isBeyondBound(reading.level));
   return sources.length === 0 || hidesProblem ? undefined : { title: `RTT from ${leader.label}`, sources };
+}
+
+/** Compares the members' readings with the threshold. If a value is over it and no alert fires, this says why. */
+export function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly Source[]): Detail {
+  const { view, look } = context;
+  const levels = boundsOf(view, metric) ?? {};
+  const format = (value: number) => roundFigure(value, metricOf(view, metric).unit);
+  const measured = sources
+    .flatMap(({ member, reading }) => (reading.value === undefined ? [] : { member, reading, value: reading.value }))
+    .toSorted((a, b) => (levels.below ? a.value - b.value : b.value - a.value));
+  const worst = measured.find(({ reading }) => isBeyondBound(reading.level)) ?? measured[0];
+  if (worst === undefined) {
+    const reasons = new Set(sources.map(({ reading }) => describeGap(context, reading)));
+    return { forms: [reasons.size === 1 ? ([...reasons][0] ?? '') : 'no data'], tone: 'dim' };
+  }
+  const { member, reading, value } = worst;
+  const name = foreign(member.label, look);
+  const threshold = levels.warning ?? levels.critical;
+  if (threshold === undefined) return { forms: [`highest ${format(value)} (${name})`], tone: 'dim' };
+  const limit = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
+  if (isBeyondBound(reading.level)) {
+    const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
+    return { forms: [breach, `${name}: ${format(value)}`], tone: reading.level };
+  }
+  if (exceededBound(value, levels)) return { forms: explainExcess(reading, name, limit), tone: 'dim' };
+  const unknown = sources.length - measured.length;
+  const bound = `now ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
+  const within = unknown === 0 ? `OK: ${bound}` : `${bound}, ${unknown} not measured`;
+  return { forms: [within], tone: 'dim' };
+}
+
+function explainExcess({ slow, observations }: Reading, name: string, limit: string): string[] {
+  if (slow === undefined || observations === undefined) return [`${name} is ${limit}, not confirmed`, 'not confirmed'];
+  // The threshold can lie inside a histogram bucket, whose observations can be on either side.
+  const share = `${slow.count} of ${formatCount(observations)} ${slow.isExact ? '' : 'confirmed '}${limit}`;
+  const rule = `(warns at ${slow.needed})`;
+  return [`OK: ${share} on ${name} ${rule}`, `OK: ${share} ${rule}`, `OK: ${slow.count} slow ${rule}`];
 }

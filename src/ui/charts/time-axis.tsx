@@ -21,10 +21,10 @@ export const TimeAxis = memo(function TimeAxis(props: TimeAxisProps): ReactEleme
 export function selectTimeAxis(context: PaneContext): TimeAxisProps {
   const { view } = context;
   const time = selectTimeScale(context);
-  const bucketOf = (at: number) => Math.floor(at / time.bucketSeconds / 1000);
+  const toBucket = (at: number) => Math.floor(at / time.bucketSeconds / 1000);
   const marks = listMarks(view).flatMap(({ at, text, tone }) => {
     // The open bucket is not drawn, so its marks wait in the last column.
-    const column = time.columns - 1 - Math.max(0, bucketOf(view.at) - 1 - bucketOf(at)) * time.stretch;
+    const column = time.columns - 1 - Math.max(0, toBucket(view.at) - 1 - toBucket(at)) * time.stretch;
     return column >= 0 && at <= view.at ? { column, text, tone } : [];
   });
   return { area: pickArea(context), time, marks };

@@ -1,16 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { listForms, type Message } from '../../model/basics/message.ts';
+import { clockTime } from '../../model/basics/clock.ts';
+import { listForms, type Message, trimPeriod } from '../../model/basics/message.ts';
+import { isGiven } from '../../model/basics/step.ts';
+import { whoMayGo } from '../../model/maintenance/can-drain.ts';
 import type { GoOn } from '../../model/maintenance/go-on.ts';
-import { whoMayGo } from '../../model/maintenance/who-may-go.ts';
+import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { sentencesOf, width, wrapText } from '../../text/width.ts';
-import { type Area, type Line, type PaneContext, pickArea, type Tone } from '../pane.ts';
+import { fit, sentencesOf, width, wrapText } from '../../text/width.ts';
+import type { Frame } from '../frame.ts';
+import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
-import { cell, foreign, row, span } from '../widgets/row.ts';
-import { goOnBadge } from './badges.ts';
-import type { FrameFacts } from './freshness.ts';
-import { selectVerdict, type Verdict, verdictLine } from './verdict-line.ts';
+import { cell, foreign, row, span, textLines, textOf, widthOf } from '../widgets/row.ts';
+import { type FrameFacts, type Freshness, selectFreshness } from './freshness.ts';
 
 type HeaderProps = {
   readonly area: Area;
@@ -27,7 +29,27 @@ type Summary = {
   readonly counterTone: Tone;
 };
 
-/** The verdict, whether to go on with a maintenance, and the impact next to the leader-change counter. */
+const combine = (texts: readonly string[], corners: readonly (Line | undefined)[]): Choice[] =>
+  corners.flatMap((corner) => (corner ? texts.map((text) => ({ text, corner })) : []));
+
+/** During a maintenance both badges are as wide as the longest word, so that nothing moves from step to step. */
+const badgeColumns = 'MAINTENANCE'.length;
+const minColumnsForPadding = 72;
+
+const padBadge = (word: string, columns: number): string =>
+  ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
+
+const proceedTones: Readonly<Record<GoOn['word'], Tone>> = {
+  GO: 'badge-ok',
+  WAIT: 'badge-warning',
+  STOP: 'badge-critical',
+};
+
+/** Draws GO, WAIT or STOP. A past moment's badge has no color, so that nobody acts on it. */
+export const goOnBadge = ({ word }: GoOn, columns: number, isPast: boolean): Span =>
+  span(padBadge(word, columns), isPast ? 'badge-unknown' : proceedTones[word]);
+
+/** The verdict, whether a maintenance can proceed, and the impact next to the leader-change counter. */
 export const Header = memo(function Header(props: HeaderProps): ReactElement {
   return <Lines area={props.area} lines={headerLines(props)} />;
 }, isDeepStrictEqual);
@@ -51,16 +73,13 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
   // A note says more than "Reads and writes work", but less than any warning that follows that sentence.
   if (note !== undefined && sentencesOf(effect).length <= 1) {
     const sentences = sentencesOf(note);
-    const shorter = sentences.slice(1).map((_, index) =>
-      sentences
-        .slice(0, -1 - index)
-        .join('')
-        .trimEnd(),
-    );
+    const shorter = sentences.slice(1).map((_, index) => joinSentences(sentences, -1 - index));
     return { message: { text: note, shorter }, tone: 'accent' };
   }
   return { message: badge.level === 'ok' && !goOn ? whoMayGo(view) : { text: effect }, tone: 'plain' };
 }
+
+const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
 
 /** The counter covers at most an hour, and names the time that it really covers. */
 function formatCounter({ leader: { changes, changesSeconds, spans } }: ClusterView): string {
@@ -81,26 +100,26 @@ export function headerLines({ area, verdict, goOn, summary }: HeaderProps): Line
   }
   if (summary === undefined) return lines;
   const { tone, counter, counterTone } = summary;
-  const room = columns - width(counter);
+  const available = columns - width(counter);
   const forms = listForms(summary.message).map((text) => foreign(text, look));
-  const [first = '', second = ''] = splitMessage(forms, room - 2, area.rows > lines.length + 1 ? columns : 0);
+  const [first = '', second = ''] = splitMessage(forms, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
-    row(columns, [cell(first, room, tone), span(counter, counterTone)]),
+    row(columns, [cell(first, available, tone), span(counter, counterTone)]),
     row(columns, [span(second, tone)]),
   ];
 }
 
 /**
- * Picks a form that fits next to the counter. If none does, the message continues on the blank line above the table, and loses whole sentences from its
- * end if it must.
+ * Picks a form that fits next to the counter. If none does, the message continues on the blank line above the table,
+ * and drops whole sentences from its end if necessary.
  */
 function splitMessage(forms: readonly string[], firstColumns: number, secondColumns: number): readonly string[] {
   const fitting = forms.find((text) => width(text) <= firstColumns);
   if (fitting !== undefined) return [fitting];
   const sentences = sentencesOf(forms.at(-1) ?? '');
   for (let count = sentences.length; count > 0; count--) {
-    const text = sentences.slice(0, count).join('').trimEnd();
+    const text = joinSentences(sentences, count);
     const [wrapped = ''] = wrapText(text, firstColumns);
     for (const first of [sentences[0]?.trimEnd() ?? '', wrapped]) {
       const second = text.slice(first.length).trimStart();
@@ -108,4 +127,145 @@ function splitMessage(forms: readonly string[], firstColumns: number, secondColu
     }
   }
   return [];
+}
+
+export type Verdict = {
+  readonly badge: Span;
+  /** The forms of the headline, longest first. */
+  readonly headlines: readonly string[];
+  /** The subject and the name of the problem. */
+  readonly short: string | undefined;
+  /** Shown if no headline fits, because truncating a sentence can change its meaning. */
+  readonly fallback: string;
+  readonly clusterId: string | undefined;
+  readonly versions: readonly string[];
+  readonly freshness: Freshness;
+};
+
+export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: FrameFacts): Verdict {
+  const { headline, brief, short } = diagnosis;
+  const { members } = view;
+  const up = members.filter(({ access }) => access !== 'down').length;
+  return {
+    badge: stateBadge(diagnosis, columns),
+    headlines: [headline, trimPeriod(headline), brief].filter(isGiven),
+    short,
+    fallback: members.length === 0 ? '' : `${up}/${members.length} up`,
+    clusterId: view.clusterId?.slice(0, 8),
+    versions: view.versions,
+    freshness: selectFreshness(view, facts),
+  };
+}
+
+/** Draws line 1: the badge, one sentence, the cluster and the time. A past moment is drawn in inverse video. */
+export function verdictLine(verdict: Verdict, { columns, look }: Area): Line {
+  const { badge, freshness } = verdict;
+  const { past } = freshness;
+  const lead = past === undefined ? [badge, span(' ')] : [span(` ${past}  ${badge.text.trim()}  `)];
+  const headlines = verdict.headlines.map((text) => foreign(text, look));
+  const [long, ...corners] = listCorners(verdict, look, columns);
+  const [named, bare] = [corners.slice(0, 2), corners.slice(2)];
+  // The cluster and the clock outrank the details of the headline, but not the headline itself.
+  const choices = [
+    ...combine(headlines.slice(0, 1), [long]),
+    ...combine(headlines.slice(0, 2), named),
+    ...combine(headlines, [...named, ...bare]),
+    ...[verdict.short, verdict.fallback, ''].flatMap((text) =>
+      text === undefined ? [] : combine([foreign(text, look)], corners),
+    ),
+  ];
+  const available = columns - widthOf(lead);
+  const fits = ({ text, corner }: Choice) =>
+    width(text) + widthOf(corner) + (text && corner.length > 0 ? 2 : 0) <= available;
+  const { text, corner } = choices.find(fits) ?? { text: '', corner: [] };
+  const spans = [...lead, span(fit(text, available - widthOf(corner)), 'bold'), ...corner];
+  return row(columns, past === undefined ? spans : [span(fit(textOf(spans), columns), 'past')]);
+}
+
+type Choice = { readonly text: string; readonly corner: readonly Span[] };
+
+/** Returns the forms of the line's right end, longest first. A screen that is not live says so in all of them. */
+function listCorners({ clusterId, versions, freshness }: Verdict, look: Area['look'], columns: number): Line[] {
+  const { past, isLive, at } = freshness;
+  const state = past === undefined ? freshness.state : [];
+  const id = clusterId === undefined ? [] : [span(foreign(clusterId, look), 'dim')];
+  const time = [span(clockTime(at))];
+  const date = columns >= 160 ? [span(`${new Date(at).toISOString().slice(0, 10)} `, 'dim')] : [];
+  const join = (...parts: readonly Line[]) =>
+    parts.flatMap((part) => (part.length > 0 ? [span('  '), ...part] : [])).slice(1);
+  const version = versions.length === 0 ? [] : [span(foreign(`etcd ${versions.join(', ')}`, look), 'dim')];
+  const named = id.length === 0 ? [] : [span('cluster ', 'dim'), ...id];
+  const normal = join(id, state, time);
+  // A running clock already shows that the screen is live.
+  const essential = isLive || past !== undefined ? time : state;
+  const long = columns >= 110 ? join(named, version, state, [...date, ...time]) : normal;
+  return [long, normal, join(id, essential), essential, ...(essential === time ? [[]] : [])];
+}
+
+export function stateBadge({ badge: { word, level }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>, columns: number): Span {
+  return span(padBadge(word, goOn ? columns : 0), stateTones[word] ?? `badge-${level}`);
+}
+
+/** These states need more distinction than their level gives. */
+const stateTones: Readonly<Partial<Record<Diagnosis['badge']['word'], Tone>>> = {
+  MAINTENANCE: 'badge-planned',
+  NOTICE: 'badge-planned',
+  DEGRADED: 'badge-caution',
+  UNHEALTHY: 'badge-critical',
+};
+
+/** For a terminal too small for the table. The first line is a complete status, and spare rows add whole sentences. */
+export function Status({ frame, rows }: { readonly frame: Frame; readonly rows: number }): ReactElement {
+  return <Lines area={{ ...pickArea(frame), rows }} lines={drawStatus(frame, rows)} />;
+}
+
+function drawStatus(frame: Frame, rows: number): Line[] {
+  const { view, diagnosis, look, columns } = frame;
+  if (!view) return [row(columns, [span(describeWait(frame))])];
+  const { goOn, headline, effect, others } = diagnosis;
+  const verdict = { ...selectVerdict(frame.context, frame.facts), badge: stateBadge(diagnosis, 0) };
+  const instructions = goOn ? listForms(goOn).map((text) => `${goOn.word}: ${text}`) : [];
+  // GO alone would not say what is safe.
+  const fallback = goOn && goOn.word !== 'GO' ? goOn.word : verdict.fallback;
+  const isPlanned = goOn && diagnosis.badge.level === 'ok';
+  const lines = [
+    verdictLine(isPlanned ? { ...verdict, headlines: instructions, short: undefined, fallback } : verdict, frame),
+  ];
+  const first = textOf(lines.flat());
+  const isShown = (text: string) => first.includes(foreign(text, look).slice(0, -1));
+  const texts = [headline, ...instructions.slice(0, 1)].filter((text) => !isShown(text));
+  for (const text of [...texts, effect, ...others.map((other) => other.headline)])
+    for (const line of wrapSentences(foreign(text, look), columns, rows - lines.length))
+      lines.push(row(columns, [span(line)]));
+  return lines;
+}
+
+/** Returns as many whole sentences as fit, because truncating a sentence can change its meaning. */
+function wrapSentences(text: string, columns: number, rows: number): string[] {
+  for (const sentences = sentencesOf(text); sentences.length > 0; sentences.pop()) {
+    const lines = wrapText(sentences.join(''), columns);
+    if (lines.length <= rows && lines.every((line) => width(line) <= columns)) return lines;
+  }
+  return [];
+}
+
+type ConnectingProps = { readonly frame: Frame; readonly maxRows: number };
+
+/** The screen before the first sample, and while a replay seeks to `--at`. */
+export function Connecting({ frame, maxRows }: ConnectingProps): ReactElement {
+  const { host, look, columns } = frame;
+  const lines = [
+    row(columns, [span('etcdoc top', 'bold'), span(`  ${describeWait(frame)}`)]),
+    row(columns, []),
+    ...host.endpoints.map((endpoint) => row(columns, [span(`  ${foreign(endpoint, look)}`)])),
+    ...textLines(foreign(host.problem, look), columns, 'critical'),
+  ];
+  return <Lines area={{ columns, rows: Math.min(maxRows, lines.length), look }} lines={lines} />;
+}
+
+export function describeWait({ host: { mode, replay, monitor } }: Frame): string {
+  if (mode === 'live') return 'connecting...';
+  const [at, target] = [monitor.latest?.at, replay?.seek?.target];
+  if (at === undefined || target === undefined) return 'reading the recording...';
+  return `seeking to ${clockTime(target)}, now at ${clockTime(at)}`;
 }

@@ -1,41 +1,89 @@
+import { getOrCreate } from '../../model/basics/get-or-create.ts';
 import { oneColumnEach } from '../../text/width.ts';
-import { restyle, type Style, styleOfBlank } from './style.ts';
 
-/** A line as the terminal has it: characters of one column each, and the style that each shows. Blanks at its end are left out. */
+/** A terminal line as single-width characters with a style each, without trailing blanks. */
 export type Cells = { readonly text: string; readonly styles: readonly Style[] };
 
 const space = 32;
-const introducer = '\u001b';
-const sequence = new RegExp(`${introducer}\\[((?:\\d+(?:;\\d+)*)?)m`);
+const esc = '\u001b';
+const sgrSequence = new RegExp(`${esc}\\[((?:\\d+(?:;\\d+)*)?)m`);
 
-/** Takes a line apart; undefined when it has other characters, or styles that are not known here. */
+/** Returns undefined if the line has a character that is not single-width, or an unsupported style. */
 export function cellsOf(line: string): Cells | undefined {
-  // The pieces are texts, with the parameters of a sequence between each two.
-  const pieces = line.split(sequence);
+  // Even indexes hold text, and odd indexes hold the parameters of an SGR sequence.
+  const pieces = line.split(sgrSequence);
   let text = '';
   for (let index = 0; index < pieces.length; index += 2) text += pieces[index];
   if (!oneColumnEach(text)) return undefined;
   const styles = new Array<Style>(text.length);
   let style: Style | undefined = '';
-  let at = 0;
+  let column = 0;
   let length = 0;
   for (let index = 0; index < pieces.length; index += 2) {
     if (index > 0) style = restyle(style, pieces[index - 1] ?? '');
     if (style === undefined) return undefined;
     const blank = styleOfBlank(style);
-    for (const end = at + (pieces[index]?.length ?? 0); at < end; at += 1) {
-      const own = text.charCodeAt(at) === space ? blank : style;
-      styles[at] = own;
-      if (own !== '' || text.charCodeAt(at) !== space) length = at + 1;
+    for (const end = column + (pieces[index]?.length ?? 0); column < end; column += 1) {
+      const cellStyle = text.charCodeAt(column) === space ? blank : style;
+      styles[column] = cellStyle;
+      if (cellStyle !== '' || text.charCodeAt(column) !== space) length = column + 1;
     }
   }
   styles.length = length;
   return { text: text.slice(0, length), styles };
 }
 
-/** Whether two cells look the same. Past its end a line is blank. */
-export function sameCell(one: Cells, at: number, other: Cells, otherAt: number): boolean {
-  const code = at < one.text.length ? one.text.charCodeAt(at) : space;
-  const otherCode = otherAt < other.text.length ? other.text.charCodeAt(otherAt) : space;
-  return code === otherCode && (one.styles[at] ?? '') === (other.styles[otherAt] ?? '');
+/** Cells past the end of a line count as blank. */
+export function sameCell(line: Cells, column: number, other: Cells, otherColumn: number): boolean {
+  const code = column < line.text.length ? line.text.charCodeAt(column) : space;
+  const otherCode = otherColumn < other.text.length ? other.text.charCodeAt(otherColumn) : space;
+  return code === otherCode && (line.styles[column] ?? '') === (other.styles[otherColumn] ?? '');
 }
+
+/** Sorted SGR parameters, so that equal styles are equal strings. The default style is ''. */
+export type Style = string;
+
+/** The SGR codes that set and reset bold, dim, inverse, foreground and background. */
+const attributes = [
+  { set: /^1$/, end: '22' },
+  { set: /^2$/, end: '22' },
+  { set: /^7$/, end: '27' },
+  { set: /^(3[0-7]|9[0-7]|38;5;\d+)$/, end: '39' },
+  { set: /^(4[0-7]|10[0-7]|48;5;\d+)$/, end: '49' },
+];
+const codes = /[34]8;5;\d+|\d+/g;
+
+/** Needs no eviction, because a screen has only about twenty styles and as many transitions. */
+const transitionCache = new Map<string, Style | undefined>();
+
+/** Applies an SGR sequence. Returns undefined for anything but 256 colors, bold, dim and inverse. */
+export function restyle(style: Style, parameters: string): Style | undefined {
+  const change = `${style} ${parameters}`;
+  if (!transitionCache.has(change)) transitionCache.set(change, applySgr(style, parameters));
+  return transitionCache.get(change);
+}
+
+function applySgr(style: Style, parameters: string): Style | undefined {
+  let active: readonly string[] = style.match(codes) ?? [];
+  for (const code of parameters.match(codes) ?? ['0']) {
+    const setBy = attributes.find((attribute) => attribute.set.test(code));
+    const ended =
+      code === '0' ? attributes : attributes.filter((attribute) => attribute === setBy || attribute.end === code);
+    if (ended.length === 0) return undefined;
+    active = active.filter((activeCode) => !ended.some((attribute) => attribute.set.test(activeCode)));
+    if (setBy) active = [...active, code];
+  }
+  return active.toSorted().join(';');
+}
+
+/** A style is invisible on a blank unless it fills the cell. */
+export function styleOfBlank(style: Style): Style {
+  return getOrCreate(blankStyleCache, style, () =>
+    style.match(codes)?.some((code) => fillingCodes.test(code)) ? style : '',
+  );
+}
+
+const blankStyleCache = new Map<Style, Style>();
+
+/** Inverse, and every background. */
+const fillingCodes = /^(7|4|10)/;

@@ -1,5 +1,4 @@
-import { type Cells, cellsOf, sameCell } from './cells.ts';
-import { createTerminalWriter, eraseRow, type TerminalWriter } from './terminal-writer.ts';
+import { type Cells, cellsOf, type Style, sameCell, styleOfBlank } from './cells.ts';
 
 const deleteCells = (count: number): string => `\u001b[${count === 1 ? '' : count}P`;
 const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : count}@`;
@@ -7,7 +6,7 @@ const insertCells = (count: number): string => `\u001b[${count === 1 ? '' : coun
 /** The line that was last parsed for each row. It is the row's previous line in the next update. */
 const parsed: { readonly line: string; readonly cells: Cells | undefined }[] = [];
 
-/** What turns one frame on a terminal into the next, both as high as the terminal: only cells that changed are written. The cursor ends in the last row. */
+/** Returns output that rewrites only the changed cells between two full-height frames. Ends in the last row. */
 export function frameUpdate(before: readonly string[], after: readonly string[]): string {
   const writer = createTerminalWriter();
   for (const [row, line] of after.entries()) {
@@ -27,24 +26,24 @@ function updateRow(writer: TerminalWriter, row: number, previous: string, line: 
     return;
   }
   const end = Math.max(shown.text.length, next.text.length);
-  for (let at = 0; at < end; at += 1) {
-    if (sameCell(shown, at, next, at)) continue;
-    if (at >= next.text.length) {
-      writer.moveTo(row, at);
+  for (let column = 0; column < end; column += 1) {
+    if (sameCell(shown, column, next, column)) continue;
+    if (column >= next.text.length) {
+      writer.moveTo(row, column);
       writer.control(eraseRow);
       return;
     }
-    const shift = findShift(shown, next, at);
-    if (shift === undefined) writer.writeCell(row, at, next);
+    const shift = findShift(shown, next, column);
+    if (shift === undefined) writer.writeCell(row, column, next);
     else {
-      writer.moveTo(row, at);
+      writer.moveTo(row, column);
       writer.control(deleteCells(shift.by));
       // Text to the right of the chart has moved too, and is pushed back.
-      if (at + shift.by + shift.length < shown.text.length) {
-        writer.moveTo(row, at + shift.length);
+      if (column + shift.by + shift.length < shown.text.length) {
+        writer.moveTo(row, column + shift.length);
         writer.control(insertCells(shift.by));
       }
-      shown = applyShift(shown, at, shift);
+      shown = applyShift(shown, column, shift);
     }
   }
 }
@@ -54,27 +53,91 @@ type Shift = { readonly by: number; readonly length: number };
 
 /** A shift takes fewer bytes than this many changed cells. */
 const minShiftedCells = 5;
-/** The widest bucket of a young chart on a very wide terminal. */
+/** The width of the widest bucket, which occurs with a short history on a very wide terminal. */
 const maxShift = 12;
 
-/** Charts scroll left by one bucket at a time. Returns the shift from this cell on that saves the most cells, if one is worth it. */
+/** Charts scroll left by one bucket at a time. Finds the shift at this cell that saves the most, if any pays off. */
 function findShift(shown: Cells, next: Cells, from: number): Shift | undefined {
   let best: Shift | undefined;
-  let mostSaved = minShiftedCells - 1;
+  let maxSaved = minShiftedCells - 1;
   for (let by = 1; by <= maxShift; by++) {
     let end = from;
     let saved = 0;
     for (; end + by < shown.text.length && end < next.text.length && sameCell(shown, end + by, next, end); end++)
       if (!sameCell(shown, end, next, end)) saved += 1;
-    if (saved > mostSaved) [best, mostSaved] = [{ by, length: end - from }, saved];
+    if (saved > maxSaved) [best, maxSaved] = [{ by, length: end - from }, saved];
   }
   return best;
 }
 
-function applyShift({ text, styles }: Cells, at: number, { by, length }: Shift): Cells {
-  const end = at + by + length;
+function applyShift({ text, styles }: Cells, column: number, { by, length }: Shift): Cells {
+  const end = column + by + length;
   return {
-    text: text.slice(0, at) + text.slice(at + by, end) + ' '.repeat(by) + text.slice(end),
-    styles: [...styles.slice(0, at), ...styles.slice(at + by, end), ...new Array(by).fill(''), ...styles.slice(end)],
+    text: text.slice(0, column) + text.slice(column + by, end) + ' '.repeat(by) + text.slice(end),
+    styles: [
+      ...styles.slice(0, column),
+      ...styles.slice(column + by, end),
+      ...new Array(by).fill(''),
+      ...styles.slice(end),
+    ],
+  };
+}
+
+/** Buffers terminal output and tracks the cursor and style. Rows and columns are zero-based. */
+export type TerminalWriter = ReturnType<typeof createTerminalWriter>;
+
+export const eraseRow = '\u001b[K';
+
+/** The typical size of a move to the right within a row. */
+const moveBytes = '\u001b[9C'.length;
+
+export function createTerminalWriter() {
+  let output = '';
+  let cursor = { row: -1, column: 0 };
+  let style: Style = '';
+  const setStyle = (next: Style) => {
+    // A leading empty parameter resets the previous style.
+    if (next !== style) output += `\u001b[${style === '' || next === '' ? next : `;${next}`}m`;
+    style = next;
+  };
+  const hasCurrentStyle = ({ text, styles }: Cells, index: number) =>
+    styles[index] === style || (text[index] === ' ' && styles[index] === styleOfBlank(style));
+  const moveTo = (row: number, column: number) => {
+    const right = column - cursor.column;
+    if (row !== cursor.row || right < 0) output += `\u001b[${row + 1}${column === 0 ? '' : `;${column + 1}`}H`;
+    else if (right > 0) output += `\u001b[${right === 1 ? '' : right}C`;
+    cursor = { row, column };
+  };
+  /** Whether rewriting the unchanged cells up to `column` takes no more bytes than moving the cursor. */
+  const isNear = (row: number, column: number, line: Cells) => {
+    if (row !== cursor.row || column - cursor.column > moveBytes) return false;
+    for (let index = cursor.column; index < column; index += 1) if (!hasCurrentStyle(line, index)) return false;
+    return Buffer.byteLength(line.text.slice(cursor.column, column)) <= moveBytes;
+  };
+  return {
+    moveTo,
+    writeCell(row: number, column: number, line: Cells) {
+      if (isNear(row, column, line)) output += line.text.slice(cursor.column, column);
+      else moveTo(row, column);
+      if (!hasCurrentStyle(line, column)) setStyle(line.styles[column] ?? '');
+      output += line.text[column] ?? ' ';
+      cursor = { row, column: column + 1 };
+    },
+    /** Replaces a whole row, whatever it contains. */
+    writeLine(row: number, line: string) {
+      moveTo(row, 0);
+      setStyle('');
+      output += `${eraseRow}${line}\u001b[m\r`;
+    },
+    /** Writes a sequence that does not move the cursor. The cells that it clears get no background. */
+    control(sequence: string) {
+      if (styleOfBlank(style) !== '') setStyle('');
+      output += sequence;
+    },
+    /** Resets the style and returns the buffered output. */
+    written() {
+      setStyle('');
+      return output;
+    },
   };
 }

@@ -7,39 +7,39 @@ type Terminal = Parameters<typeof inkLogUpdate.create>[0] & {
 };
 type Options = Parameters<typeof inkLogUpdate.create>[1];
 
-/** A frame on the terminal, and the size that the terminal had. */
-type Shown = { readonly text: string; readonly lines: readonly string[]; readonly size: string };
+/** `size` is the terminal's size when the frame was drawn. */
+type ShownFrame = { readonly text: string; readonly lines: readonly string[]; readonly size: string };
 
 /**
- * Stands in for Ink's own way to the terminal. From one frame that fills the terminal to the next, only the cells that changed are written;
- * all other frames go Ink's way, which erases the last one and writes the next.
+ * Replaces Ink's `log-update`. Between two frames that fill the terminal, it writes only the changed cells. Other
+ * frames fall back to Ink, which erases the previous frame and writes the next.
  */
 function create(terminal: Terminal, options?: Options): LogUpdate {
-  const whole = inkLogUpdate.create(terminal, { ...options, incremental: false });
-  let shown: Shown | undefined;
-  const frameOf = (text: string): Shown | undefined => {
+  const fallback = inkLogUpdate.create(terminal, { ...options, incremental: false });
+  let shown: ShownFrame | undefined;
+  const toFullFrame = (text: string): ShownFrame | undefined => {
     const lines = text.split('\n');
     return lines.length === terminal.rows ? { text, lines, size: `${terminal.columns}x${terminal.rows}` } : undefined;
   };
   const render = (text: string): boolean => {
-    const [before, after] = [shown, frameOf(text)];
+    const [before, after] = [shown, toFullFrame(text)];
     shown = after;
-    if (!before || !after || before.text === text || before.size !== after.size) return whole(text);
+    if (!before || !after || before.text === text || before.size !== after.size) return fallback(text);
     terminal.write(frameUpdate(before.lines, after.lines));
-    whole.sync(text);
+    fallback.sync(text);
     return true;
   };
-  const forgetting = (action: () => void) => () => {
+  const withInvalidation = (action: () => void) => () => {
     shown = undefined;
     action();
   };
-  return Object.assign(render, whole, {
-    clear: forgetting(whole.clear),
-    done: forgetting(whole.done),
-    reset: forgetting(whole.reset),
+  return Object.assign(render, fallback, {
+    clear: withInvalidation(fallback.clear),
+    done: withInvalidation(fallback.done),
+    reset: withInvalidation(fallback.reset),
     sync(text: string) {
-      shown = frameOf(text);
-      whole.sync(text);
+      shown = toFullFrame(text);
+      fallback.sync(text);
     },
   });
 }

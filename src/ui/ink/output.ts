@@ -1,5 +1,6 @@
-import WholeOutput from '../../../node_modules/ink/build/output.js';
-import { textBlock } from './text-block.ts';
+import InkOutput from '../../../node_modules/ink/build/output.js';
+import { oneColumnEach } from '../../text/width.ts';
+import stringWidth from './string-width.ts';
 
 type Transformer = (line: string, index: number) => string;
 type Clip = {
@@ -13,9 +14,8 @@ type Piece = { readonly x: number; readonly end: number; readonly text: string }
 type Size = { readonly width: number; readonly height: number };
 
 /**
- * Stands in for Ink's own `Output` in the bundle. Ink takes every frame apart into an object per cell and styles per character; a
- * screen whose lines lie beside each other and fit their room can be put together from whole lines. Anything else (lines that
- * overlap, are cut or hold invisible characters) goes Ink's way.
+ * Replaces Ink's `Output` in the bundle. Ink splits every frame into an object per cell, whereas this class joins whole
+ * lines. It falls back to Ink if lines overlap, are clipped horizontally or contain invisible characters.
  */
 export default class Output {
   readonly width: number;
@@ -40,36 +40,26 @@ export default class Output {
   }
 
   get(): { output: string; height: number } {
-    const rows = this.#rows();
-    return rows === undefined ? this.#whole() : { output: rows.map(joined).join('\n'), height: this.height };
+    const rows = this.#layOutRows();
+    return rows === undefined
+      ? this.#renderWithInk()
+      : { output: rows.map(joinPieces).join('\n'), height: this.height };
   }
 
-  /** The pieces of each row in order; undefined when they cannot simply be set beside each other. */
-  #rows(): Piece[][] | undefined {
+  /** Returns the pieces of each row from left to right, or undefined if the frame needs the fallback. */
+  #layOutRows(): Piece[][] | undefined {
     const rows = Array.from({ length: this.height }, (): Piece[] => []);
     const clips: Clip[] = [];
     for (const step of this.#steps) {
       if (step === undefined) clips.pop();
       else if (!('text' in step)) clips.push(step);
-      else {
-        const { x, text, transformers } = step;
-        const { lines, simple } = textBlock(text);
-        if (!simple) return undefined;
-        for (const [index, line] of lines.entries()) {
-          const y = step.y + index;
-          const end = x + line.width;
-          if (clips.some((clip) => y < (clip.y1 ?? y) || y >= (clip.y2 ?? y + 1))) continue;
-          if (x < 0 || clips.some((clip) => x < (clip.x1 ?? x) || end > (clip.x2 ?? end))) return undefined;
-          const styled = transformers.reduce((changed, transform) => transform(changed, index), line.text);
-          if (!place(rows[y], { x, end, text: styled })) return undefined;
-        }
-      }
+      else if (!placeText(rows, step, clips)) return undefined;
     }
     return rows;
   }
 
-  #whole(): { output: string; height: number } {
-    const output = new WholeOutput({ width: this.width, height: this.height });
+  #renderWithInk(): { output: string; height: number } {
+    const output = new InkOutput({ width: this.width, height: this.height });
     for (const step of this.#steps) {
       if (step === undefined) output.unclip();
       else if (!('text' in step)) output.clip(step);
@@ -79,17 +69,32 @@ export default class Output {
   }
 }
 
-/** Puts a piece in its place; false when another one is there. What is outside of the screen is nowhere. */
-function place(row: Piece[] | undefined, piece: Piece): boolean {
-  if (row === undefined) return true;
-  let at = row.length;
-  while (at > 0 && (row[at - 1]?.x ?? 0) > piece.x) at -= 1;
-  if ((row[at - 1]?.end ?? 0) > piece.x || piece.end > (row[at]?.x ?? Number.POSITIVE_INFINITY)) return false;
-  row.splice(at, 0, piece);
+/** Returns false if the text needs the fallback. */
+function placeText(rows: Piece[][], { x, y: top, text, transformers }: Write, clips: readonly Clip[]): boolean {
+  const { lines, simple } = textBlock(text);
+  if (!simple) return false;
+  for (const [index, line] of lines.entries()) {
+    const y = top + index;
+    const end = x + line.width;
+    if (clips.some((clip) => y < (clip.y1 ?? y) || y >= (clip.y2 ?? y + 1))) continue;
+    if (x < 0 || clips.some((clip) => x < (clip.x1 ?? x) || end > (clip.x2 ?? end))) return false;
+    const styled = transformers.reduce((changed, transform) => transform(changed, index), line.text);
+    if (!insertPiece(rows[y], { x, end, text: styled })) return false;
+  }
   return true;
 }
 
-function joined(row: readonly Piece[]): string {
+/** Inserts a piece in column order, or returns false if it overlaps another. Off-screen pieces are dropped. */
+function insertPiece(row: Piece[] | undefined, piece: Piece): boolean {
+  if (row === undefined) return true;
+  let index = row.length;
+  while (index > 0 && (row[index - 1]?.x ?? 0) > piece.x) index -= 1;
+  if ((row[index - 1]?.end ?? 0) > piece.x || piece.end > (row[index]?.x ?? Number.POSITIVE_INFINITY)) return false;
+  row.splice(index, 0, piece);
+  return true;
+}
+
+function joinPieces(row: readonly Piece[]): string {
   let line = '';
   let column = 0;
   for (const { x, end, text } of row) {
@@ -97,4 +102,48 @@ function joined(row: readonly Piece[]): string {
     column = end;
   }
   return line.trimEnd();
+}
+
+export type TextBlock = {
+  readonly lines: readonly { readonly text: string; readonly width: number }[];
+  /** True if every character has a width and no style spans lines. */
+  readonly simple: boolean;
+};
+
+/** Somewhat more than the number of texts on a large screen. */
+const maxCachedTexts = 200;
+let recent = new Map<string, TextBlock>();
+let earlier = new Map<string, TextBlock>();
+
+/** Most texts repeat from frame to frame, so the last two generations are cached. */
+export function textBlock(text: string): TextBlock {
+  let block = recent.get(text);
+  if (block !== undefined) return block;
+  block = earlier.get(text) ?? measure(text);
+  if (recent.size >= maxCachedTexts) {
+    earlier = recent;
+    recent = new Map();
+  }
+  recent.set(text, block);
+  return block;
+}
+
+const esc = '\u001b';
+const style = new RegExp(`${esc}\\[[\\d;]*m`, 'g');
+const styleEnd = new RegExp(`${esc}\\[(0|2[2-9]|[34]9)?m`, 'g');
+const notSimple = /(?!\n)\p{Control}|\p{Default_Ignorable_Code_Point}|\p{Mark}/u;
+
+function measure(text: string): TextBlock {
+  const visible = text.includes(esc) ? text.replace(style, '') : text;
+  const rows = visible.split('\n');
+  const isSingleWidth = rows.every(oneColumnEach);
+  const widths = rows.map(isSingleWidth ? (line) => line.length : stringWidth);
+  const lines = text.split('\n').map((line, index) => ({ text: line, width: widths[index] ?? 0 }));
+  const simple = (isSingleWidth || !notSimple.test(visible)) && (lines.length === 1 || lines.every(hasBalancedStyles));
+  return { lines, simple };
+}
+
+function hasBalancedStyles({ text }: { readonly text: string }): boolean {
+  const count = (pattern: RegExp) => text.match(pattern)?.length ?? 0;
+  return !text.includes(esc) || count(style) === 2 * count(styleEnd);
 }

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { oneColumnEach, width } from '../../text/width.ts';
 
-/** Replaces the package `string-width` in the bundle. Ink then measures text in the same way as the code that fits it to the screen. */
+/** Replaces the `string-width` package in the bundle, so that Ink measures text as etcdoc's layout code does. */
 export default function stringWidth(text: string): number {
   const visible = text.includes('\u001b') || text.includes('\u009b') ? stripVTControlCharacters(text) : text;
   return width(oneColumnEach(visible) ? visible : visible.replace(zeroWidth, ''));

@@ -1,17 +1,312 @@
+import type { DiagnosticId } from '../../model/basics/diagnostic.ts';
 import type { Host } from '../host.ts';
 import type { Action, Context } from '../reduce/action.ts';
 import type { UiState } from '../state.ts';
 
-/** One key, every consumer: what it does, what help and README say of it, and why it cannot act just now. */
+/** The single definition of a key, used for dispatch, the help and the docs. */
 export type KeyRow = {
-  /** Names as `keyNames` gives them; the first is the one that is shown. */
+  /** Names as returned by `parseKeyNames`, with the primary key first. */
   readonly keys: readonly string[];
   readonly help: string;
-  /** A function where several keys differ only in what they name. */
+  /** A function if the action depends on which of the keys was pressed. */
   readonly action: Action | ((key: string) => Action);
   readonly whenDisabled?: WhenDisabled;
 };
 
+/** Returns the reason why a key is disabled, or undefined if it is enabled. */
 export type WhenDisabled = (state: UiState, host: Host, context: Context) => string | undefined;
 
 export const noSample: WhenDisabled = (_, __, { newest }) => (newest < 0 ? 'there is no sample yet' : undefined);
+
+export const programKeys: readonly KeyRow[] = [
+  { keys: ['?', 'h', 'f1'], help: 'this help', action: { kind: 'overlay', overlay: { kind: 'help' } } },
+  { keys: ['q', 'ctrl-c', 'f10'], help: 'quit', action: { kind: 'quit' } },
+  {
+    keys: ['esc'],
+    help: 'go back: close, cancel, unzoom, clear the filter, return to live',
+    action: { kind: 'back' },
+  },
+  {
+    keys: ['D'],
+    help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
+    action: { kind: 'diagnostics' },
+    whenDisabled: (_, { mode, diagnostics }) =>
+      diagnostics.length > 0 ? undefined : mode === 'replay' ? 'not available in replay' : 'no diagnostic is available',
+  },
+  {
+    keys: ['X'],
+    help: 'run the advised action or choose one; it shows its plan and asks first (--allow-actions)',
+    action: { kind: 'act' },
+    whenDisabled: (_, { whyNoActions }) => whyNoActions,
+  },
+  { keys: ['ctrl-l'], help: 'redraw the screen', action: { kind: 'repaint' } },
+  {
+    keys: ['ctrl-z'],
+    help: 'suspend; resume with fg',
+    action: { kind: 'suspend' },
+    whenDisabled: (_, { suspend }) => (suspend ? undefined : 'job control is not available'),
+  },
+  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
+  {
+    keys: ['v'],
+    help: 'change the layout: normal, wide (larger charts), compact (no charts)',
+    action: { kind: 'density' },
+  },
+];
+
+const requireOlder: WhenDisabled = (state, host, context) =>
+  noSample(state, host, context) ??
+  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
+const requireNewer: WhenDisabled = ({ paused }, _, { newest }) =>
+  paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
+const requireLive: WhenDisabled = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
+const requireUnfinished: WhenDisabled = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
+
+export const timeKeys: readonly KeyRow[] = [
+  {
+    keys: ['space', 'p', 'Z', 'z'],
+    help: 'pause or resume the display; live polling continues',
+    action: { kind: 'pause' },
+    whenDisabled: noSample,
+  },
+  { keys: ['[', 'T'], help: 'one sample back', action: { kind: 'step', samples: -1 }, whenDisabled: requireOlder },
+  { keys: [']', 't'], help: 'one sample forward', action: { kind: 'step', samples: 1 }, whenDisabled: requireNewer },
+  { keys: ['{'], help: 'ten samples back', action: { kind: 'step', samples: -10 }, whenDisabled: requireOlder },
+  { keys: ['}'], help: 'ten samples forward', action: { kind: 'step', samples: 10 }, whenDisabled: requireNewer },
+  {
+    keys: ['b'],
+    help: 'jump to a time: 14:01, 14:01:30, -5m',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'jump', text: '' } },
+    whenDisabled: noSample,
+  },
+  {
+    keys: ['L'],
+    help: 'return to live; End does the same while paused',
+    action: { kind: 'live' },
+    whenDisabled: ({ paused }) => (paused === undefined ? 'already live' : undefined),
+  },
+  {
+    keys: ['+', '='],
+    help: 'longer interval (0.5 1 2 5 10 30 s); in replay, faster (0.5 1 2 5 10 30 60)',
+    action: { kind: 'interval', by: 1 },
+    whenDisabled: requireUnfinished,
+  },
+  {
+    keys: ['-'],
+    help: 'shorter interval; in replay, slower',
+    action: { kind: 'interval', by: -1 },
+    whenDisabled: requireUnfinished,
+  },
+  {
+    keys: ['d'],
+    help: 'type an interval in seconds',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'interval', text: '' } },
+    whenDisabled: requireLive,
+  },
+  { keys: ['r'], help: 'sample now', action: { kind: 'sampleNow' }, whenDisabled: requireLive },
+];
+
+/** Overrides while the event log is open. */
+export const logKeys: ReadonlyMap<string, Action> = new Map([
+  ['enter', { kind: 'toggleEntry' }],
+  ['b', { kind: 'jumpToEntry' }],
+  ['/', { kind: 'filterLog' }],
+]);
+
+/** Overrides while the metrics browser is open. */
+export const familyKeys: ReadonlyMap<string, Action> = new Map([
+  ['enter', { kind: 'toggleFamily' }],
+  ['/', { kind: 'filterFamilies' }],
+]);
+
+export const moveKeys: readonly KeyRow[] = [
+  { keys: ['tab', 'right'], help: 'next pane', action: { kind: 'focusNext' } },
+  { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
+  {
+    keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
+    help: 'focus that pane; press again to hide it',
+    action: (digit) => ({ kind: 'focusDigit', digit }),
+  },
+  { keys: ['e'], help: 'zoom the focused pane', action: { kind: 'zoom' } },
+  { keys: ['up', 'k'], help: 'up in the focused pane', action: { kind: 'move', by: 'up' } },
+  { keys: ['down', 'j'], help: 'down in the focused pane', action: { kind: 'move', by: 'down' } },
+  { keys: ['pageup'], help: 'page up', action: { kind: 'move', by: 'pageUp' } },
+  { keys: ['pagedown'], help: 'page down', action: { kind: 'move', by: 'pageDown' } },
+  { keys: ['home', 'g'], help: 'go to the top', action: { kind: 'move', by: 'top' } },
+  { keys: ['G'], help: 'go to the bottom', action: { kind: 'move', by: 'bottom' } },
+  { keys: ['end'], help: 'go to the bottom; while paused, return to live', action: { kind: 'end' } },
+];
+
+export const tableKeys: readonly KeyRow[] = [
+  {
+    keys: ['enter'],
+    help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
+    action: { kind: 'open' },
+    whenDisabled: (_, __, { view }) =>
+      view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
+  },
+  { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
+  { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
+  { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
+  { keys: ['f'], help: 'choose columns', action: { kind: 'overlay', overlay: { kind: 'columns', cursor: 0 } } },
+  {
+    keys: ['W'],
+    help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
+    action: { kind: 'zoomPane', pane: 'writers' },
+  },
+];
+
+export const chartKeys: readonly KeyRow[] = [
+  { keys: ['w'], help: 'change the window for p99 and rates: 30 s, 1 m, 5 m, 15 m', action: { kind: 'window' } },
+  {
+    keys: ['c'],
+    help: 'show the next metric in the main chart; after the last, follow the current problem',
+    action: { kind: 'chart' },
+  },
+  {
+    keys: ['M'],
+    help: "browse etcd's metrics; / filters, Enter shows series, y copies a config line",
+    action: { kind: 'overlay', overlay: { kind: 'metrics' } },
+    whenDisabled: noSample,
+  },
+  { keys: ['A'], help: 'scale charts by thresholds or by visible values', action: { kind: 'autoScale' } },
+];
+
+const requireFilter: WhenDisabled = ({ filter }) =>
+  filter === '' ? 'no filter is set; press / to set one' : undefined;
+
+export const eventKeys: readonly KeyRow[] = [
+  {
+    keys: ['m'],
+    help: 'add a mark to the events and the recording; type a name or just press Enter',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'mark', text: '' } },
+    whenDisabled: requireLive,
+  },
+  {
+    keys: ['/'],
+    help: 'filter events, and members if there are more than seven',
+    action: { kind: 'overlay', overlay: { kind: 'prompt', ask: 'filter', text: '' } },
+  },
+  { keys: ['n'], help: 'next match', action: { kind: 'match', by: 1 }, whenDisabled: requireFilter },
+  { keys: ['N'], help: 'previous match', action: { kind: 'match', by: -1 }, whenDisabled: requireFilter },
+  {
+    keys: ['a'],
+    help: 'acknowledge the active alerts',
+    action: { kind: 'acknowledge' },
+    whenDisabled: ({ acknowledged }, _, { view }) =>
+      view?.alerts.some(({ key, clearedAt }) => clearedAt === undefined && !acknowledged.includes(key))
+        ? undefined
+        : 'no alert needs acknowledging',
+  },
+  {
+    keys: ['x'],
+    help: 'hide or show resolved events; the event log keeps them',
+    action: { kind: 'ongoingOnly' },
+  },
+  {
+    keys: ['l'],
+    help: 'open the event log; Enter shows details, b jumps to that time',
+    action: { kind: 'log' },
+  },
+];
+
+export const outputKeys: readonly KeyRow[] = [
+  {
+    keys: ['y'],
+    help: "copy the screen's text to the clipboard (OSC 52) and to a file",
+    action: { kind: 'copy' },
+    whenDisabled: (state, ...rest) => (state.overlay.kind === 'view' ? undefined : noSample(state, ...rest)),
+  },
+  {
+    keys: ['o'],
+    help: 'write the sample as JSON and the screen as text',
+    action: { kind: 'write' },
+    whenDisabled: noSample,
+  },
+  {
+    keys: ['O'],
+    help: 'write an HTML report of the maintenance, or of all history',
+    action: { kind: 'report' },
+    whenDisabled: noSample,
+  },
+  {
+    keys: ['R'],
+    help: 'start or stop a recording',
+    action: { kind: 'record' },
+    whenDisabled: requireLive,
+  },
+  {
+    keys: ['V'],
+    help: 'show the current view settings as config lines; y copies them',
+    action: { kind: 'overlay', overlay: { kind: 'view' } },
+  },
+];
+
+/** In the order of the help. */
+const groups: Readonly<Record<string, readonly KeyRow[]>> = {
+  general: programKeys,
+  time: timeKeys,
+  panes: moveKeys,
+  members: tableKeys,
+  charts: chartKeys,
+  events: eventKeys,
+  output: outputKeys,
+};
+
+export const keymap = Object.entries(groups).flatMap(([group, bindings]) =>
+  bindings.map((binding) => ({ ...binding, group })),
+);
+
+const byKey: ReadonlyMap<string, KeyRow> = new Map(
+  keymap.flatMap((binding) => binding.keys.map((key) => [key, binding])),
+);
+
+export function rowOf(key: string): KeyRow | undefined {
+  return byKey.get(key);
+}
+
+/** Lists the keys for the help and the docs. */
+export function keyRows(): readonly { keys: string; help: string; group: string }[] {
+  return keymap.map(({ keys, help, group }) => ({ keys: keys.map(shownKey).join(' '), help, group }));
+}
+
+const displayNames: Readonly<Record<string, string>> = {
+  space: 'Space',
+  enter: 'Enter',
+  esc: 'Esc',
+  tab: 'Tab',
+  'shift-tab': 'Shift-Tab',
+  up: 'Up',
+  down: 'Down',
+  pageup: 'PgUp',
+  pagedown: 'PgDn',
+  home: 'Home',
+  end: 'End',
+  left: 'Left',
+  right: 'Right',
+  f1: 'F1',
+  f10: 'F10',
+};
+
+/** The display name of a key: `Space`, `Ctrl-L`, `q`. */
+export function shownKey(key: string): string {
+  return displayNames[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
+}
+
+/** The letter that runs each diagnostic after `D`. These must not shadow the keys that move, copy or quit. */
+const letters: Readonly<Record<Exclude<DiagnosticId, 'object'>, string>> = {
+  health: 'h',
+  writers: 'w',
+  keyspace: 's',
+  logs: 'l',
+  clients: 'c',
+  disk: 'd',
+  backup: 'b',
+  fsync: 'f',
+  perf: 'p',
+  network: 'n',
+  hashkv: 'v',
+  'defrag-plan': 'r',
+};
+
+export const diagnosticLetters: ReadonlyMap<string, string> = new Map(Object.entries(letters));

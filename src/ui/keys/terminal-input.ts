@@ -1,3 +1,4 @@
+import type { Key } from 'ink';
 import type { Background } from '../pane.ts';
 
 export type InputHandlers = {
@@ -9,8 +10,9 @@ export type InputHandlers = {
 };
 
 /**
- * Asks for the background color (OSC 11), and then for the device attributes. Nearly every terminal answers the second query, so its reply shows that
- * no other will follow. The query is never passed through tmux, because the outer terminal would answer into whichever pane is active.
+ * Queries the background color (OSC 11) and then the device attributes. Nearly every terminal answers the second query,
+ * so that reply marks the end. The query is never passed through tmux, because the outer terminal would answer into
+ * whichever pane is active.
  */
 export const backgroundQuery = '\u001b]11;?\u001b\\\u001b[c';
 
@@ -26,7 +28,7 @@ const functionKeys: Readonly<Record<string, string>> = {
   [`${esc}[21~`]: 'f10',
 };
 
-/** Returns a function that removes the terminal's replies from each chunk of input, however late they come. Ink would read them as keys. */
+/** The filter strips the terminal's replies from the input, however late they come. Ink would read them as keys. */
 export function createInputFilter({ onBackground, onKey, onQueryDone }: InputHandlers): (chunk: string) => string {
   let pending = '';
   return (chunk) => {
@@ -69,4 +71,93 @@ function parseBackground(color: string): Background | undefined {
     (digits) => Number.parseInt(digits, 16) / (16 ** digits.length - 1),
   );
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue > 0.5 ? 'light' : 'dark';
+}
+
+/** One chunk of input can hold several keys, as with fast typing ("jjk") or a paste. */
+export function keyNames(input: string, key: Key): string[] {
+  if (key.eventType === 'release') return [];
+  const named = specialKeys.find(([flag]) => key[flag]);
+  if (named) return [key.shift && named[1] === 'tab' ? 'shift-tab' : named[1]];
+  // Ink passes no text for function keys.
+  if (input === '') return ['unknown'];
+  if (key.ctrl) return [`ctrl-${input}`];
+  if (key.meta) return ['unknown'];
+  return [...input].flatMap(toKeyName);
+}
+
+const specialKeys = [
+  ['upArrow', 'up'],
+  ['downArrow', 'down'],
+  ['leftArrow', 'left'],
+  ['rightArrow', 'right'],
+  ['pageUp', 'pageup'],
+  ['pageDown', 'pagedown'],
+  ['home', 'home'],
+  ['end', 'end'],
+  ['return', 'enter'],
+  ['escape', 'esc'],
+  ['tab', 'tab'],
+  ['backspace', 'backspace'],
+  ['delete', 'backspace'],
+] as const satisfies readonly (readonly [keyof Key, string])[];
+
+function toKeyName(character: string): string[] {
+  if (character === ' ') return ['space'];
+  if (character === '\r' || character === '\n') return ['enter'];
+  if (character === '\t') return ['tab'];
+  if (/\p{C}/u.test(character)) return [];
+  return [character];
+}
+
+/** Returns undefined for a key that types no character. */
+export function typedBy(key: string): string | undefined {
+  if (key === 'space') return ' ';
+  return [...key].length === 1 ? key : undefined;
+}
+
+/** Key repeat does not produce a longer chunk, even while this process is busy. */
+const maxTypedChunkLength = 64;
+
+/** Nobody presses more keys within `pasteGapMs` or while this process is busy. A held key counts once. */
+const maxKeyPresses = 24;
+
+/** A long paste arrives in chunks, so input within this time of the last chunk belongs to it. */
+const pasteGapMs = 200;
+
+/** For terminals without bracketed paste. Detects input too fast to be typed, and whatever directly follows it. */
+export function createPasteWatch(): (input: string) => boolean {
+  let pasteTimer: NodeJS.Timeout | undefined;
+  let pressed = 0;
+  let countedFrom = Number.NEGATIVE_INFINITY;
+  let last = '';
+  const isTyped = (input: string) => {
+    const now = performance.now();
+    if (now - countedFrom > pasteGapMs) [pressed, countedFrom] = [0, now];
+    for (const character of input) {
+      if (character !== last) pressed += 1;
+      last = character;
+    }
+    return input.length <= maxTypedChunkLength && pressed <= maxKeyPresses;
+  };
+  return (input) => {
+    if (pasteTimer === undefined && isTyped(input)) return false;
+    clearTimeout(pasteTimer);
+    const timer = setTimeout(() => {
+      // Let input that arrived while the process was busy be read first.
+      setImmediate(() => {
+        if (pasteTimer === timer) pasteTimer = undefined;
+      });
+    }, pasteGapMs);
+    pasteTimer = timer;
+    return true;
+  };
+}
+
+/** Reduces a paste to one line without control characters. */
+export function pastedLine(text: string): string {
+  return text
+    .slice(0, 1000)
+    .replace(/[\r\n]+$/, '')
+    .replace(/[\r\n\t]+/g, ' ')
+    .replace(/\p{C}/gu, '');
 }

@@ -1,19 +1,22 @@
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../model/basics/format.ts';
 import { hasNoQuota, type Reading } from '../../model/basics/reading.ts';
-import { isBeyondBound } from '../../model/basics/severity.ts';
-import { severitySign } from '../../model/basics/severity-words.ts';
+import { isBeyondBound, severitySign } from '../../model/basics/severity.ts';
+import { goesOn, isDown, type NodeSteps } from '../../model/history/node-steps.ts';
+import { canDrainOne } from '../../model/maintenance/can-drain.ts';
+import type { Maintenance } from '../../model/maintenance/progress.ts';
 import { readingOf } from '../../model/metrics/own-metrics.ts';
 import type { MetricEntry, MetricId } from '../../model/metrics/registry.ts';
 import { boundsOf } from '../../model/metrics/thresholds.ts';
-import type { MemberView, Role } from '../../model/view/view.ts';
+import { isVoter } from '../../model/view/quorum.ts';
+import { downSeconds, isRebooting } from '../../model/view/reboots.ts';
+import type { ClusterView, MemberView, Role } from '../../model/view/view.ts';
 import { fit, width } from '../../text/width.ts';
 import { drawBars, isEmpty, selectBars } from '../charts/bars.ts';
-import { fitTimeScale, maxSpans, secondsPerColumn } from '../charts/time-scale.ts';
-import { linearScale, thresholdScale } from '../charts/value-scale.ts';
+import { fitTimeScale, linearScale, maxSpans, secondsPerColumn, thresholdScale } from '../charts/time-scale.ts';
 import type { Look, PaneContext, Span, Tone } from '../pane.ts';
 import { describeGap, duration, isIdle, readingFigure, withUnit } from '../widgets/figure.ts';
 import { cell, cutSpan, foreign, span } from '../widgets/row.ts';
-import { hasSparkline, type MemberColumn, optionalColumns, quotaColumns } from './columns.ts';
+import { hasSparkline, type MemberColumn, optionalColumns, quotaColumns, stepColumns } from './columns.ts';
 
 /** Units such as `/s` stay lowercase, and a metric from the config file keeps the user's spelling. */
 export const formatHeader = ({ key, header }: MemberColumn): string =>
@@ -28,8 +31,8 @@ export function sparkHead({ view }: PaneContext, column: MemberColumn, columns: 
   const seconds = columns * secondsPerColumn(fitTimeScale(view, columns, maxSpans.sparkline));
   const title = `${formatHeader(column)} p99`;
   const timed = `${title}, ${duration(Math.max(60, seconds - (seconds % 60)))}`;
-  const room = columns + column.width;
-  return fit(timed.length <= room ? timed : title, room);
+  const maxWidth = columns + column.width;
+  return fit(timed.length <= maxWidth ? timed : title, maxWidth);
 }
 
 /** Unlike the charts, a sparkline includes the open bucket, because its buckets are long. */
@@ -64,11 +67,11 @@ function selectContent(member: MemberView, column: MemberColumn, look: Look): Sp
   const mark = severitySign(reading.level);
   const isWide = column.key === 'quotaUsedRatio' && column.width === quotaColumns;
   const text = isWide ? formatDatabase(member) : formatReading(reading, column.entry, hasSparkline(column));
-  // A blank stays between a sparkline and its figure.
-  const room = column.width - Number(hasSparkline(column));
-  const short = width(text + mark) > room && !isWide ? text.replace(/\.\d+/, '') : text;
-  // The sign before the name also shows the severity, so a `!` is dropped before a digit.
-  return span(short + mark.slice(0, Math.max(1, room - width(short))), toneOf(reading));
+  // Keep a blank between a sparkline and its value.
+  const maxWidth = column.width - Number(hasSparkline(column));
+  const short = width(text + mark) > maxWidth && !isWide ? text.replace(/\.\d+/, '') : text;
+  // The marker before the name also shows the severity, so drop a `!` rather than a digit.
+  return span(short + mark.slice(0, Math.max(1, maxWidth - width(short))), pickTone(reading));
 }
 
 function formatReading(reading: Reading, { unit, column }: MetricEntry, hasUnit: boolean): string {
@@ -91,20 +94,57 @@ function formatDatabase({ readings: { dbSizeBytes, quotaBytes, quotaUsedRatio } 
   return `${size} / ${formatBytes(quotaBytes.value)} ${used.padStart(5 - severitySign(quotaUsedRatio.level).length)}`;
 }
 
-const toneOf = ({ level, value }: Reading): Tone =>
+const pickTone = ({ level, value }: Reading): Tone =>
   isBeyondBound(level) ? level : value === undefined ? 'dim' : 'plain';
 
 export function roleSpan({ role, health }: MemberView, columns: number): Span {
   if (health === 'NOLEADER') return cutSpan('no leader', columns, 'critical');
   if (health === 'DIVERGED') return cutSpan('diverged', columns, 'critical');
   if (health === 'STALLED') return cutSpan('stalled', columns, 'critical');
-  return cutSpan(roles[role], columns, role === 'leader' ? 'accent' : role === 'unknown' ? 'dim' : 'plain');
+  return cutSpan(roleLabels[role], columns, role === 'leader' ? 'accent' : role === 'unknown' ? 'dim' : 'plain');
 }
 
-const roles: Readonly<Record<Role, string>> = {
+const roleLabels: Readonly<Record<Role, string>> = {
   leader: 'leader',
   follower: 'follower',
   learner: 'learner',
   unstarted: 'new',
   unknown: '-',
 };
+
+/** Draws the maintenance progress of a member's node. The event log has the time of each step. */
+export function stepSpan(view: ClusterView, member: MemberView, maintenance: Maintenance): Span {
+  const steps = maintenance.steps.get(member.id);
+  const [text, tone] = steps ? describeSteps(view, member, steps) : describeWaiting(member, maintenance);
+  return cutSpan(text, stepColumns, tone);
+}
+
+/** Returns the answer of `check --can-drain` in a word or two. */
+export function safeSpan(view: ClusterView, member: MemberView): Span {
+  if (member.access === 'down') return span('-', 'dim');
+  const { answer, secondsLeft } = canDrainOne(view, member);
+  if (secondsLeft !== undefined) return span(`in ${formatDuration(secondsLeft)}`);
+  return span({ yes: 'yes', after: 'move leader', wait: 'not yet', no: 'no', unknown: 'unknown' }[answer]);
+}
+
+function describeWaiting(member: MemberView, { next }: Maintenance): [string, Tone] {
+  const { node, nodeProblem, isNodeEncrypted } = member.sample;
+  if (nodeProblem) return [isNodeEncrypted ? 'node encrypted' : 'node unknown', 'dim'];
+  if (node?.ready === false) return ['node not ready', 'plain'];
+  return member === next ? ['next', 'plain'] : [isVoter(member) ? 'pending' : '-', 'dim'];
+}
+
+function describeSteps(view: ClusterView, member: MemberView, steps: NodeSteps): [string, Tone] {
+  if (!goesOn(steps)) return ['done', 'dim'];
+  if (isDown(steps)) {
+    const time = `${steps.foundDown ? '>' : ''}${formatDuration(Math.round(downSeconds(view, steps)))}`;
+    return isRebooting(view, member) ? [`rebooting ${time}`, 'accent'] : [`down ${time}`, 'critical'];
+  }
+  if (steps.backAt !== undefined) return ['back, cordoned', 'accent'];
+  if (steps.isUpgrade) return ['upgrading', 'accent'];
+  if (steps.drainedAt !== undefined) return ['drained', 'accent'];
+  const { podsLeft, hasAllPods, evictedAt } = member.sample.node ?? {};
+  if (evictedAt === undefined) return ['cordoned', 'accent'];
+  if (!podsLeft) return ['draining', 'accent'];
+  return [`${podsLeft}${hasAllPods ? '' : '+'} ${podsLeft === 1 ? 'pod' : 'pods'} left`, 'accent'];
+}

@@ -12,15 +12,15 @@ export type MemberColumn = {
   readonly key: Exclude<SortColumn, 'given' | 'health' | 'role'>;
   readonly header: string;
   readonly title: string;
-  /** Where it is the column of a metric. */
+  /** Set if the column shows a metric. */
   readonly entry?: MetricEntry | undefined;
-  /** Cells, the blanks before it not counted. */
+  /** Excludes the gap before the column. */
   readonly width: number;
   /** A higher weight survives longer when the terminal narrows. */
   readonly weight: number;
 };
 
-/** How the columns of a row are shared out. */
+/** The widths of the table's columns. */
 export type TableShape = {
   readonly name: number;
   /** 0 if there is no room for it. */
@@ -32,78 +32,76 @@ export type TableShape = {
   readonly columns: readonly MemberColumn[];
 };
 
-const always = 1000;
+const pinnedWeight = 1000;
 
-/** The column of a metric; none where its entry has none. */
-function metricColumn(key: AnyMetricId, entry: MetricEntry): MemberColumn[] {
+function toMetricColumn(key: AnyMetricId, entry: MetricEntry): MemberColumn[] {
   const { column, title } = entry;
   if (!column) return [];
   const { header, weight } = column;
   return [{ key, header, title, entry, width: Math.max(column.width, width(header)), weight }];
 }
 
-/** Every column that can be switched on or off, in the order of the table: those that move least stand at the right. */
+/** The columns that can be toggled, in table order. The least volatile ones are on the right. */
 export const optionalColumns: readonly MemberColumn[] = [
-  ...metricIds.flatMap((key) => metricColumn(key, registry[key])),
+  ...metricIds.flatMap((key) => toMetricColumn(key, registry[key])),
   { key: 'version', header: 'etcd', title: 'etcd version', width: 7, weight: 50 },
   { key: 'id', header: 'id', title: 'member id', width: 8, weight: 19 },
   { key: 'age', header: 'seen', title: 'time since the last response', width: 8, weight: 17 },
 ];
 
-/** The same with those of the metrics of the config file. */
+/** Includes the columns of custom metrics. */
 export const columnsOf = (view: ClusterView | undefined): readonly MemberColumn[] => [
   ...optionalColumns,
-  ...ownMetricIds(view).flatMap((key) => metricColumn(key, metricOf(view, key))),
+  ...ownMetricIds(view).flatMap((key) => toMetricColumn(key, metricOf(view, key))),
 ];
 
 export const stepColumns = 'rebooting >1m38s'.length;
 export const safeColumns = 'SAFE TO DRAIN'.length;
 /** The width of the quota column when it also shows both sizes. */
 export const quotaColumns = '999M / 8.0G 100%!!'.length;
-const sparkFigureColumns = ' 127 ms!'.length;
+const sparkValueColumns = ' 127 ms!'.length;
 const gap = 2;
 const safeWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
-const minSparkFor = (weight: number): number => (weight >= safeWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24);
+const getMinSpark = (weight: number): number => (weight >= safeWeight ? 7 : weight >= 85 ? 12 : weight >= 60 ? 15 : 24);
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function tableShape(
   view: ClusterView,
   columns: number,
-  wanted: Readonly<Record<string, boolean>>,
+  toggles: Readonly<Record<string, boolean>>,
   look: Look,
 ): TableShape {
-  const longest = Math.max(6, ...view.members.map(({ label }) => width(foreign(label, look))));
-  const name = Math.min(longest, Math.max(10, columns >> 3));
+  const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => width(foreign(label, look))));
+  const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
   const hasStep = runningMaintenance(view) !== undefined;
-  const sized = columnsOf(view).flatMap((column) => (wanted[column.key] === false ? [] : resize(column, columns)));
+  const sized = columnsOf(view).flatMap((column) => (toggles[column.key] === false ? [] : resize(column, columns)));
   const kept = new Set<object>(sized.filter(hasSparkline));
   const sparks = kept.size;
-  let left = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkFigureColumns);
-  const role = left - 10 >= sparks * 4 ? 9 : 0;
-  if (role > 0) left -= role + 1;
+  let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
+  const role = remaining - 10 >= sparks * 4 ? 9 : 0;
+  if (role > 0) remaining -= role + 1;
   const safe = { key: 'safe', width: safeColumns, weight: safeWeight };
   const weigh = ({ key, weight }: typeof safe) =>
-    weight + (wanted[key] ? always : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
+    weight + (toggles[key] ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
   const optional = [...sized.filter((column) => !kept.has(column)), ...(hasStep ? [safe] : [])];
   for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
-    if (left - gap - column.width >= sparks * minSparkFor(weigh(column))) {
+    if (remaining - gap - column.width >= sparks * getMinSpark(weigh(column))) {
       kept.add(column);
-      left -= gap + column.width;
+      remaining -= gap + column.width;
     } else if (weigh(column) < 85) break;
   }
-  const spark = Math.max(1, Math.floor(left / Math.max(1, sparks)));
+  const spark = Math.max(1, Math.floor(remaining / Math.max(1, sparks)));
   return { name, role, spark, hasStep, hasSafe: kept.has(safe), columns: sized.filter((column) => kept.has(column)) };
 }
 
 function resize(column: MemberColumn, columns: number): MemberColumn {
   if (column.key === 'quotaUsedRatio' && columns >= 110)
     return { ...column, header: 'DB / quota', width: quotaColumns };
-  return hasSparkline(column) ? { ...column, width: sparkFigureColumns } : column;
+  return hasSparkline(column) ? { ...column, width: sparkValueColumns } : column;
 }
 
-/** What the table can be sorted by, from left to right. */
 export function sortableColumns(...table: Parameters<typeof tableShape>): readonly SortColumn[] {
   return ['given', 'health', 'role', ...tableShape(...table).columns.map(({ key }) => key)];
 }

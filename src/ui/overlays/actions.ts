@@ -9,18 +9,17 @@ import type { Line, Tone } from '../pane.ts';
 import { foreign, row, span, textLines } from '../widgets/row.ts';
 import { choice, type OverlayProps, page } from './overlay.ts';
 
-/** What can be done to the cluster; each shows its plan before it does anything. */
 export function actionsLines(props: OverlayProps): Line[] {
   const { state, columns } = props;
   const cursor = state.overlay.kind === 'actions' ? state.overlay.cursor : 0;
-  const lines = actions.map(({ id, title }, at) => choice(`${fit(id, 12)} ${title}`, at === cursor, columns));
+  const lines = actions.map(({ id, title }, index) => choice(`${fit(id, 12)} ${title}`, index === cursor, columns));
   const last = state.actionRun?.result;
   if (last !== undefined)
     lines.push(row(columns, []), ...textLines(foreign(`last: ${last.summary}`, props.look), columns, 'dim'));
   return page('Actions (each shows its plan and asks before it changes anything)', lines, 0, props);
 }
 
-/** One action on the cluster: its plan and the question, then its steps as they end, then what came of it. */
+/** Draws a cluster action's plan and confirmation prompt, then its completed steps, then its result. */
 export function actionLines(props: OverlayProps): Line[] {
   const { columns, state } = props;
   const { actionRun } = state;
@@ -28,35 +27,36 @@ export function actionLines(props: OverlayProps): Line[] {
   const { id, planned, question, typed, outcomes, progress, result, running } = actionRun;
   const lines: Line[] = [];
   if (planned === undefined) lines.push(row(columns, [span('checking the cluster ...', 'dim')]));
-  else if (!isPlan(planned)) lines.push(...noPlanLines(planned, props));
-  else if (outcomes.length === 0 && result === undefined) lines.push(...planLines(planned, props));
-  if (question !== undefined) lines.push(row(columns, []), ...questionLines(question, typed, props));
-  lines.push(...outcomes.flatMap((outcome) => outcomeLines(outcome, props)));
-  if (progress !== undefined && running && question === undefined) lines.push(...said('', progress, props, 'accent'));
+  else if (!isPlan(planned)) lines.push(...drawNoPlan(planned, props));
+  else if (outcomes.length === 0 && result === undefined) lines.push(...drawPlan(planned, props));
+  if (question !== undefined) lines.push(row(columns, []), ...drawConfirmation(question, typed, props));
+  lines.push(...outcomes.flatMap((outcome) => drawOutcome(outcome, props)));
+  if (progress !== undefined && running && question === undefined)
+    lines.push(...drawItem('', progress, props, 'accent'));
   if (result !== undefined)
-    lines.push(row(columns, []), ...said('', wholeSummary(result), props, result.how === 'done' ? 'ok' : 'critical'));
+    lines.push(
+      row(columns, []),
+      ...drawItem('', wholeSummary(result), props, result.how === 'done' ? 'ok' : 'critical'),
+    );
   const title = planned !== undefined && isPlan(planned) ? planned.title : id;
   return page(`Action: ${foreign(title, props.look)}`, lines, state.overlayScroll ?? 0, props);
 }
 
-function planLines({ steps, skipped = [], cautions }: ActionPlan, props: OverlayProps): Line[] {
+function drawPlan({ steps, skipped = [], cautions }: ActionPlan, props: OverlayProps): Line[] {
   return [
-    ...steps.flatMap((step, at) => said(steps.length === 1 ? '' : `${at + 1}.`, planStepText(step), props)),
-    ...[...skipped, ...cautions].flatMap((text) => said('-', text, props, 'dim')),
+    ...steps.flatMap((step, index) => drawItem(steps.length === 1 ? '' : `${index + 1}.`, planStepText(step), props)),
+    ...[...skipped, ...cautions].flatMap((text) => drawItem('-', text, props, 'dim')),
   ];
 }
 
-const noPlanLines = ({ kind, because, first }: NoPlan, props: OverlayProps): Line[] => [
-  ...said(
-    '',
-    kind === 'nothing' ? `There is nothing to do: ${because}.` : `Nothing was changed: ${because}.`,
-    props,
-    kind === 'nothing' ? 'ok' : 'warning',
-  ),
-  ...(first === undefined ? [] : said('', `First: ${stepText(first)}.`, props)),
+const drawNoPlan = ({ kind, because, first }: NoPlan, props: OverlayProps): Line[] => [
+  ...(kind === 'nothing'
+    ? drawItem('', `There is nothing to do: ${because}.`, props, 'ok')
+    : drawItem('', `Nothing was changed: ${because}.`, props, 'warning')),
+  ...(first === undefined ? [] : drawItem('', `First: ${stepText(first)}.`, props)),
 ];
 
-function questionLines({ text, confirm }: Question, typed: string, { columns, look }: OverlayProps): Line[] {
+function drawConfirmation({ text, confirm }: Question, typed: string, { columns, look }: OverlayProps): Line[] {
   if (confirm === undefined) return [row(columns, [span(foreign(text, look))])];
   return [
     ...textLines(foreign(`To confirm, type ${confirm.word} (${confirm.what}).`, look), columns, 'bold'),
@@ -71,18 +71,18 @@ const tones: Readonly<Record<StepOutcome['how'], Tone>> = {
   stopped: 'critical',
 };
 
-const outcomeLines = ({ how, text }: StepOutcome, props: OverlayProps): Line[] =>
-  said(how, text, props, 'plain', tones[how]);
+const drawOutcome = ({ how, text }: StepOutcome, props: OverlayProps): Line[] =>
+  drawItem(how, text, props, 'plain', tones[how]);
 
 const indent = 9;
 
-function said(
-  word: string,
+function drawItem(
+  label: string,
   text: string,
   { columns, look }: OverlayProps,
   tone: Tone = 'plain',
-  wordTone: Tone = 'dim',
+  labelTone: Tone = 'dim',
 ): Line[] {
-  const room = word === '' ? 0 : word.length <= 2 ? 3 : indent;
-  return textLines(foreign(text, look), columns, tone, [span(word.padEnd(room), wordTone)]);
+  const labelWidth = label === '' ? 0 : label.length <= 2 ? 3 : indent;
+  return textLines(foreign(text, look), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
 }

@@ -1,28 +1,38 @@
+import { width } from '../../text/width.ts';
 import type { Host } from '../host.ts';
 import type { Line, PaneContext } from '../pane.ts';
-import { block, row, span } from '../widgets/row.ts';
+import { block, cell, row, span, textLines } from '../widgets/row.ts';
 
-/** What an overlay is given: as a pane, the whole screen as its room, and the host for what is not in the view. */
+/** Overlays also get the host, for data that the view lacks. */
 export type OverlayProps = PaneContext & { readonly host: Host };
 
-/** A page longer than the screen under its title: from `first` on as many lines as there is room, the last one counts what is below. */
+/** Draws a title and the lines from `first` on. If they overflow, the last row counts the remaining lines. */
 export function page(title: string, lines: readonly Line[], first: number, props: PaneContext): Line[] {
   const { columns, rows } = props;
-  const room = Math.max(0, rows - 1);
-  const from = Math.max(0, Math.min(Number.isFinite(first) ? Math.floor(first) : 0, lines.length - room));
+  const bodyRows = Math.max(0, rows - 1);
+  const from = Math.max(0, Math.min(Number.isFinite(first) ? Math.floor(first) : 0, lines.length - bodyRows));
   props.scrolledTo?.('overlay', from);
-  const below = lines.length - from - room;
-  const shown = lines.slice(from, from + room);
-  if (below > 0 && room > 1) shown[room - 1] = row(columns, [span(`${below + 1} more lines below`, 'dim')]);
+  const below = lines.length - from - bodyRows;
+  const shown = lines.slice(from, from + bodyRows);
+  if (below > 0 && bodyRows > 1) shown[bodyRows - 1] = row(columns, [span(`${below + 1} more lines below`, 'dim')]);
   return block([row(columns, [span(title, 'bold')]), ...shown], rows, columns);
 }
 
-/** A row of a list in which the cursor stands at one. */
 export const choice = (text: string, isAtCursor: boolean, columns: number): Line =>
   row(columns, [span(`${isAtCursor ? '>' : ' '} ${text}`, isAtCursor ? 'selected' : 'plain')]);
 
-/** The same page kept on the row at `cursor`. */
+/** Like `drawPage`, but scrolls to keep the cursor visible. */
 export function pageAround(title: string, lines: readonly Line[], cursor: number, props: PaneContext): Line[] {
-  const room = Math.max(1, props.rows - 2);
-  return page(title, lines, Math.max(0, cursor - room + 1), props);
+  const bodyRows = Math.max(1, props.rows - 2);
+  return page(title, lines, Math.max(0, cursor - bodyRows + 1), props);
+}
+
+/** The value must be sanitized. An empty one is shown as `-`. */
+export type Field = readonly [name: string, value: string];
+
+export function fieldLines(fields: readonly Field[], columns: number): Line[] {
+  const labelWidth = Math.min(Math.max(21, ...fields.map(([name]) => width(name))), Math.floor(columns * 0.4));
+  return fields.flatMap(([name, value]) =>
+    textLines(value || '-', columns, 'plain', [span('  '), cell(name, labelWidth, 'dim'), span('  ')]),
+  );
 }

@@ -20,7 +20,7 @@ export function Overlay(props: OverlayProps): ReactElement | undefined {
   return kind === 'none' || kind === 'prompt' ? undefined : <Lines area={props} lines={overlays[kind](props)} />;
 }
 
-/** ★ What draws each overlay. A prompt is part of the footer. */
+/** A prompt has no entry, because the footer draws it. */
 export const overlays: Readonly<
   Record<Exclude<UiState['overlay']['kind'], 'none' | 'prompt'>, (props: OverlayProps) => readonly Line[]>
 > = {

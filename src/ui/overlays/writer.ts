@@ -6,7 +6,7 @@ import { cell, foreign, row, span } from '../widgets/row.ts';
 import { type Field, fieldLines } from './fields.ts';
 import { type OverlayProps, page } from './overlay.ts';
 
-/** One writer: what is known of it, and the keys that it writes most. */
+/** Draws one writer's statistics and its most written keys. */
 export function writerLines(props: OverlayProps): Line[] {
   const { view, state, columns, look } = props;
   const { overlay } = state;
@@ -16,12 +16,12 @@ export function writerLines(props: OverlayProps): Line[] {
     ({ resource, writer }) => resource === overlay.resource && writer === overlay.writer,
   );
   const lines = found
-    ? [...fieldLines(fieldsOf(found, props), columns), row(columns, []), ...keyLines(found, props)]
+    ? [...fieldLines(listFields(found, props), columns), row(columns, []), ...drawKeys(found, props)]
     : [row(columns, [span('no writes in this period', 'dim')])];
   return page(title, lines, state.overlayScroll ?? 0, props);
 }
 
-function fieldsOf(writer: WriterView, { look, view }: OverlayProps): Field[] {
+function listFields(writer: WriterView, { look, view }: OverlayProps): Field[] {
   const { writesPerSecond, deletesPerSecond, bytesPerSecond, nowPerSecond, share, owner, namespaces, objects } = writer;
   return [
     [
@@ -37,23 +37,23 @@ function fieldsOf(writer: WriterView, { look, view }: OverlayProps): Field[] {
   ];
 }
 
-const number = 9;
+const valueWidth = 9;
 
-function keyLines({ keys, exact }: WriterView, { columns, look }: OverlayProps): Line[] {
+function drawKeys({ keys, exact }: WriterView, { columns, look }: OverlayProps): Line[] {
   if (keys.length === 0) return [row(columns, [span('Keys are only tracked for the busiest writers.', 'dim')])];
-  const room = columns - 2 * number;
-  const least = exact ? '' : '>';
+  const keyWidth = columns - 2 * valueWidth;
+  const prefix = exact ? '' : '>';
   return [
     row(columns, [
-      cell('KEY', room, 'dim'),
-      cell('writes/s', number, 'dim', 'right'),
-      cell('B/min', number, 'dim', 'right'),
+      cell('KEY', keyWidth, 'dim'),
+      cell('writes/s', valueWidth, 'dim', 'right'),
+      cell('B/min', valueWidth, 'dim', 'right'),
     ]),
     ...keys.map(({ key, writesPerSecond, bytesPerSecond }) =>
       row(columns, [
-        cell(foreign(key, look), room),
-        cell(`${least}${formatPerSecond(writesPerSecond)}`, number, 'plain', 'right'),
-        cell(`${least}${formatBytes(bytesPerSecond * 60)}`, number, 'plain', 'right'),
+        cell(foreign(key, look), keyWidth),
+        cell(`${prefix}${formatPerSecond(writesPerSecond)}`, valueWidth, 'plain', 'right'),
+        cell(`${prefix}${formatBytes(bytesPerSecond * 60)}`, valueWidth, 'plain', 'right'),
       ]),
     ),
   ];

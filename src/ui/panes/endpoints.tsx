@@ -20,13 +20,13 @@ type EndpointsProps = {
 
 type Endpoint = { readonly url: string; readonly error: string | undefined };
 
-/** Stands in for the member table while no member is known: the same header row, and each endpoint with its error. */
+/** Replaces the member table while no member is known. Shows its header row and each endpoint's error. */
 export const Endpoints = memo(function Endpoints(props: EndpointsProps): ReactElement {
   const { area, tableColumns } = props;
   return (
     <>
       <Members area={{ ...area, rows: 1 }} columns={tableColumns} rows={[]} />
-      {area.rows > 1 && <Lines area={{ ...area, rows: area.rows - 1 }} lines={endpointsLines(props)} />}
+      {area.rows > 1 && <Lines area={{ ...area, rows: area.rows - 1 }} lines={drawEndpoints(props)} />}
     </>
   );
 }, isDeepStrictEqual);
@@ -54,14 +54,14 @@ const defaultHint =
   'Set the address with --endpoints, and TLS with --cacert, --cert and --key. `etcdoc discover` shows what runs on this host.';
 
 export const countEndpointRows = (context: PaneContext, host: Pick<Host, 'endpoints' | 'mode'>): number =>
-  endpointsLines(selectEndpoints({ ...context, rows: Number.POSITIVE_INFINITY }, host)).length;
+  drawEndpoints(selectEndpoints({ ...context, rows: Number.POSITIVE_INFINITY }, host)).length;
 
 /** Errors are shown in full while there is room, because they help more than the hint. */
-function endpointsLines({ area, endpoints, hint }: EndpointsProps): Line[] {
+function drawEndpoints({ area, endpoints, hint }: EndpointsProps): Line[] {
   let spare = area.rows - 1 - endpoints.length;
   const lines = endpoints.flatMap((endpoint) => {
     const full = wrapEndpoint(endpoint, area);
-    if (full.length - 1 > spare) return [endpointLine(endpoint, area)];
+    if (full.length - 1 > spare) return [drawEndpoint(endpoint, area)];
     spare -= full.length - 1;
     return full;
   });
@@ -71,11 +71,11 @@ function endpointsLines({ area, endpoints, hint }: EndpointsProps): Line[] {
 
 function wrapEndpoint(endpoint: Endpoint, area: Area): Line[] {
   const [url, error] = [foreign(endpoint.url, area.look), foreign(endpoint.error, area.look)];
-  if (width(`  ${url}  ${error}`) <= area.columns) return [endpointLine(endpoint, area)];
-  return [endpointLine({ url, error: '' }, area), ...textLines(error, area.columns, 'warning', [span('    ')])];
+  if (width(`  ${url}  ${error}`) <= area.columns) return [drawEndpoint(endpoint, area)];
+  return [drawEndpoint({ url, error: '' }, area), ...textLines(error, area.columns, 'warning', [span('    ')])];
 }
 
-function endpointLine({ url, error }: Endpoint, { columns, look }: Area): Line {
-  const sign = error === undefined ? signSpan('unknown', 'dim', look) : signSpan('down', 'critical', look);
-  return row(columns, [sign, span(foreign(url, look)), span(error ? `  ${foreign(error, look)}` : '', 'warning')]);
+function drawEndpoint({ url, error }: Endpoint, { columns, look }: Area): Line {
+  const marker = error === undefined ? signSpan('unknown', 'dim', look) : signSpan('down', 'critical', look);
+  return row(columns, [marker, span(foreign(url, look)), span(error ? `  ${foreign(error, look)}` : '', 'warning')]);
 }

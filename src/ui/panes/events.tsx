@@ -35,7 +35,7 @@ export function selectEvents(context: PaneContext): EventsProps {
     title: hasTitle
       ? appendDetails(titleSpans(context, 'events', 'Events'), [{ forms, tone: 'dim' }], columns)
       : undefined,
-    events: listed.slice(first, first + rows - Number(hasTitle)).map((one) => describeHappening(one, context)),
+    events: listed.slice(first, first + rows - Number(hasTitle)).map((entry) => describeHappening(entry, context)),
     emptyText: filtered ? 'nothing matches the filter' : ongoingOnly ? 'no ongoing events' : 'no events yet',
     isFocused: state.focus === 'events',
   };

@@ -13,11 +13,10 @@ type FooterProps = {
   readonly area: Area;
   readonly prompt?: Prompt;
   readonly message?: { readonly text: string; readonly tone: Tone };
-  readonly keys: readonly Mention[];
+  readonly keys: readonly KeyHint[];
 };
 
-/** A key and its label. */
-type Mention = readonly [keys: string, label: string];
+type KeyHint = readonly [keys: string, label: string];
 
 /** The last line: a prompt, a message or the keys. */
 export const Footer = memo(function Footer(props: FooterProps): ReactElement {
@@ -44,39 +43,34 @@ export function selectFooter(frame: Frame): FooterProps {
 
 export function footerLine({ area, prompt, message, keys }: FooterProps): Line {
   const { columns, look } = area;
-  if (prompt) return promptLine(prompt, area);
-  const spans = keySpans(keys, columns);
+  if (prompt) return drawPrompt(prompt, area);
+  const spans = drawHints(keys, columns);
   if (message === undefined) return row(columns, spans);
   const tail = spans.length > 0 ? [span('  '), ...spans] : [];
   return row(columns, [cell(foreign(message.text, look), columns - widthOf(tail), message.tone), ...tail]);
 }
 
-/** Returns the keys that are useful now, in the order in which they get room. */
-function listKeys({ state, host, diagnosis, view }: Frame): readonly Mention[] {
+/** Returns the keys that are useful now, most important first. */
+function listKeys({ state, host, diagnosis, view }: Frame): readonly KeyHint[] {
   const { overlay, paused, selected, focus, filter } = state;
-  if (overlay.kind !== 'none') {
-    // Every letter is part of the answer there.
-    if (overlay.kind === 'actionRun' && state.actionRun?.question !== undefined) return typing;
-    const own = overlay.kind === 'diagnostic' && overlay.question !== undefined ? agreeing : overlayKeys[overlay.kind];
-    return [...own.slice(0, 1), quit, ...own.slice(1)];
-  }
+  if (overlay.kind !== 'none') return listOverlayKeys(overlay, state.actionRun?.question !== undefined);
   if (view === undefined) return [['?', 'help'], quit];
   const available = host.diagnostics.map(({ id }) => id);
   const diagnostic = breachDiagnostic(state, view, available)?.id;
   const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selected);
-  const opens = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
+  const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
   const resume = host.mode === 'replay' ? 'resume' : 'back to live';
-  const undo = state.zoomed ? 'back' : filter !== '' ? 'clear filter' : paused === undefined ? undefined : resume;
-  const when = (condition: boolean, ...keys: readonly Mention[]) => (condition ? keys : []);
+  const escLabel = state.zoomed ? 'back' : filter !== '' ? 'clear filter' : paused === undefined ? undefined : resume;
+  const when = (condition: boolean, ...keys: readonly KeyHint[]) => (condition ? keys : []);
   return [
     ['?', 'help'],
     quit,
-    ...when(undo !== undefined, ['Esc', undo ?? '']),
+    ...when(escLabel !== undefined, ['Esc', escLabel ?? '']),
     ...when(paused !== undefined, ['[ ]', 'step'], ['b', 'jump']),
     ...when(focus === 'writers', ['Enter', 'keys'], ['s', 'sort']),
     ['D', 'diagnose'],
     ...when(host.whyNoActions === undefined, ['X', 'act']),
-    ...when(focus !== 'writers', ['Enter', opens]),
+    ...when(focus !== 'writers', ['Enter', enterLabel]),
     ['l', 'events'],
     ...when(paused === undefined, ['Space', 'pause'], ['[ ]', 'rewind']),
     ['W', 'writers'],
@@ -90,33 +84,40 @@ function listKeys({ state, host, diagnosis, view }: Frame): readonly Mention[] {
   ];
 }
 
-const quit: Mention = ['q', 'quit'];
+function listOverlayKeys(overlay: Exclude<Overlay, { kind: 'none' }>, isConfirming: boolean): readonly KeyHint[] {
+  // While the user types a confirmation, `q` is text and does not quit.
+  if (overlay.kind === 'actionRun' && isConfirming) return confirmKeys;
+  const hints = overlay.kind === 'diagnostic' && overlay.question !== undefined ? runKeys : overlayKeys[overlay.kind];
+  return hints.toSpliced(1, 0, quit);
+}
 
-const scrolling: readonly Mention[] = [
+const quit: KeyHint = ['q', 'quit'];
+
+const scrollKeys: readonly KeyHint[] = [
   ['Esc', 'back'],
   ['Up Down', 'scroll'],
   ['g G', 'top, bottom'],
 ];
 
-const agreeing: readonly Mention[] = [
+const runKeys: readonly KeyHint[] = [
   ['Enter', 'run'],
   ['Esc', 'back'],
 ];
 
-const typing: readonly Mention[] = [
+const confirmKeys: readonly KeyHint[] = [
   ['Enter', 'run'],
   ['Esc', 'cancel'],
 ];
 
 /** The keys of a list. The last one acts on the selected row. */
-function choosing(...last: Mention): readonly Mention[] {
+function listMenuKeys(...last: KeyHint): readonly KeyHint[] {
   return [['Esc', 'back'], ['Up Down', 'choose'], last];
 }
 
-const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Mention[]>> = {
-  help: scrolling,
-  detail: scrolling,
-  advice: [...scrolling, ['y', 'copy']],
+const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly KeyHint[]>> = {
+  help: scrollKeys,
+  detail: scrollKeys,
+  advice: [...scrollKeys, ['y', 'copy']],
   log: [
     ['Esc', 'back'],
     ['Enter', 'open, close'],
@@ -130,30 +131,30 @@ const overlayKeys: Readonly<Record<Exclude<Overlay['kind'], 'none'>, readonly Me
     ['/', 'filter'],
     ['y', 'copy for config'],
   ],
-  writer: scrolling,
-  columns: choosing('Space', 'on, off, by width'),
-  diagnostics: [...choosing('Enter', 'run'), ['a-z', 'run by letter']],
-  diagnostic: scrolling,
-  actions: choosing('Enter', 'show plan'),
-  actionRun: scrolling,
-  view: [['Esc', 'back'], ['y', 'copy these lines'], ...scrolling.slice(1)],
+  writer: scrollKeys,
+  columns: listMenuKeys('Space', 'on, off, by width'),
+  diagnostics: [...listMenuKeys('Enter', 'run'), ['a-z', 'run by letter']],
+  diagnostic: scrollKeys,
+  actions: listMenuKeys('Enter', 'show plan'),
+  actionRun: scrollKeys,
+  view: [['Esc', 'back'], ['y', 'copy these lines'], ...scrollKeys.slice(1)],
   prompt: [],
 };
 
-function keySpans(mentions: readonly Mention[], columns: number): Span[] {
+function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   const spans: Span[] = [];
-  let left = columns;
-  for (const [keys, label] of mentions) {
+  let remaining = columns;
+  for (const [keys, label] of hints) {
     const before = spans.length === 0 ? '' : '   ';
     const taken = width(before) + width(keys) + 1 + width(label);
-    if (taken > left) break;
-    left -= taken;
+    if (taken > remaining) break;
+    remaining -= taken;
     spans.push(span(before), span(keys, 'key'), span(` ${label}`, 'dim'));
   }
   return spans;
 }
 
-const asks: Readonly<Record<Prompt['ask'], string>> = {
+const promptLabels: Readonly<Record<Prompt['ask'], string>> = {
   mark: 'mark name (optional): ',
   filter: 'filter: ',
   family: 'filter by name or help: ',
@@ -162,19 +163,19 @@ const asks: Readonly<Record<Prompt['ask'], string>> = {
 };
 
 /** Keeps the end of the input visible. `_` is the cursor. */
-function promptLine({ ask, text }: Prompt, { look, columns }: Area): Line {
-  const question = asks[ask];
+function drawPrompt({ ask, text }: Prompt, { look, columns }: Area): Line {
+  const label = promptLabels[ask];
   const keys = '  Enter ok  Esc cancel';
-  const said = columns >= question.length + keys.length + 20 ? keys : '';
+  const hint = columns >= label.length + keys.length + 20 ? keys : '';
   const typed = [...foreign(text, look)];
-  const room = columns - question.length - 1 - said.length;
-  while (typed.length > 0 && width(typed.join('')) > room) typed.shift();
+  const inputWidth = columns - label.length - 1 - hint.length;
+  while (typed.length > 0 && width(typed.join('')) > inputWidth) typed.shift();
   const shown = typed.join('');
   return row(columns, [
-    span(question, 'bold'),
+    span(label, 'bold'),
     span(shown),
     span('_', 'accent'),
-    span(' '.repeat(Math.max(0, room - width(shown)))),
-    span(said, 'dim'),
+    span(' '.repeat(Math.max(0, inputWidth - width(shown)))),
+    span(hint, 'dim'),
   ]);
 }

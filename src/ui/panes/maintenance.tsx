@@ -26,7 +26,7 @@ export function selectMaintenance(context: PaneContext): MaintenanceProps {
   // Line 2 of the screen has the same answer, unless a note has taken its place.
   const isDue = diagnosis.notes.length > 0 && !diagnosis.goOn;
   const drain = isDue || state.zoomed ? { label: 'drain', text: whoMayGo(view).text, isDue } : undefined;
-  const items = [drain, spaceItem(view), defragItem(view)].flatMap((item) =>
+  const items = [drain, describeQuota(view), describeDefrag(view)].flatMap((item) =>
     item && (item.isDue || state.zoomed) ? [item] : [],
   );
   return { area: pickArea(context), title: titleSpans(context, 'may', 'Maintenance'), items };
@@ -46,8 +46,8 @@ export function maintenanceLines({ area: { columns, look }, title, items }: Main
   return [row(columns, title), ...lines];
 }
 
-function spaceItem({ members }: ClusterView): Item | undefined {
-  const fullest = fullestOf(members);
+function describeQuota({ members }: ClusterView): Item | undefined {
+  const fullest = findFullest(members);
   const used = fullest?.readings.quotaUsedRatio.value;
   if (fullest === undefined) return undefined;
   const { quotaBytes, dbSizeBytes, dbGrowthBytesPerSecond } = fullest.readings;
@@ -57,27 +57,26 @@ function spaceItem({ members }: ClusterView): Item | undefined {
     return { label: 'quota', text: `${formatBytes(dbSizeBytes.value)} used, no quota is set${grows}` };
   if (used === undefined) return undefined;
   const quota = quotaBytes.value;
-  const of = quota === undefined ? 'the quota' : formatBytes(quota);
-  return { label: 'quota', text: `${formatRatio(used)} of ${of} used${grows}`, isDue: used >= 0.5 };
+  const total = quota === undefined ? 'the quota' : formatBytes(quota);
+  return { label: 'quota', text: `${formatRatio(used)} of ${total} used${grows}`, isDue: used >= 0.5 };
 }
 
-function defragItem(view: ClusterView): Item | undefined {
+function describeDefrag(view: ClusterView): Item | undefined {
   const { steps } = planDefrag(view);
   const names = steps.map(({ label: name }) => name);
-  const returned = steps.reduce((sum, { returnsBytes }) => sum + returnsBytes, 0);
+  const freedBytes = steps.reduce((sum, { returnsBytes }) => sum + returnsBytes, 0);
   if (steps.length > 0)
     return {
       label: 'defrag',
-      text: `${joinNames(names)}: would free ${formatBytes(returned)}`,
+      text: `${joinNames(names)}: would free ${formatBytes(freedBytes)}`,
       isDue: true,
     };
   const shares = view.members.flatMap(({ readings }) => readings.dbInUseRatio.value ?? []);
-  const share = shares.length === 0 ? undefined : Math.min(...shares);
-  if (share === undefined) return undefined;
-  return { label: 'defrag', text: `not needed: ${formatRatio(share)} of the file is in use` };
+  if (shares.length === 0) return undefined;
+  return { label: 'defrag', text: `not needed: ${formatRatio(Math.min(...shares))} of the file is in use` };
 }
 
-function fullestOf(members: readonly MemberView[]): MemberView | undefined {
+function findFullest(members: readonly MemberView[]): MemberView | undefined {
   const used = ({ readings }: MemberView) => readings.quotaUsedRatio.value ?? -1;
   return members.toSorted((a, b) => used(b) - used(a))[0];
 }

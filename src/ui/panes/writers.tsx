@@ -26,7 +26,7 @@ type WritersProps = {
 
 type WriterRow = {
   readonly name: string;
-  /** The forms of what it writes, longest first. */
+  /** Descriptions of the written resources, longest first. */
   readonly resources: readonly string[];
   readonly share: string;
   readonly rate: string;
@@ -36,7 +36,7 @@ type WriterRow = {
 
 /** The heaviest writers. Next to other panes each writer has one row, and zoomed it has one per resource. */
 export const Writers = memo(function Writers(props: WritersProps): ReactElement {
-  return <Lines area={props.area} lines={writersLines(props)} />;
+  return <Lines area={props.area} lines={drawWriters(props)} />;
 }, isDeepStrictEqual);
 
 /** The charts of problems that writes can cause. */
@@ -50,26 +50,26 @@ export function rankWriters({ view: { writes, members }, diagnosis: { badge, cha
 
 export function selectWriters(context: PaneContext): WritersProps {
   const { view, state, columns, rows, look } = context;
-  const all = orderedWriters(view, state);
-  const note = selectNote(context, all.length);
+  const ordered = orderedWriters(view, state);
+  const note = selectNote(context, ordered.length);
   const noteRows = note?.tone === 'warning' ? textLines(foreign(note.text, look), columns).length : 0;
-  const room = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
-  const marked = markedWriter(all, state);
-  context.scrolledTo?.('writers', marked);
-  const first = Math.max(0, Math.min(marked - room + 1, all.length - room));
-  const writers = all.slice(first, first + room).map((writer, index): WriterRow => {
-    const isMarked = state.focus === 'writers' && first + index === marked;
+  const listRows = Math.max(0, rows - 1 - Number(state.zoomed) - noteRows);
+  const cursor = markedWriter(ordered, state);
+  context.scrolledTo?.('writers', cursor);
+  const first = Math.max(0, Math.min(cursor - listRows + 1, ordered.length - listRows));
+  const writers = ordered.slice(first, first + listRows).map((writer, index): WriterRow => {
+    const isSelected = state.focus === 'writers' && first + index === cursor;
     return {
       name: writer.writer ?? 'unknown',
       resources: listResources(writer, state.zoomed),
       share: formatRatio(writer.share),
       rate: formatPerSecond(writer.writesPerSecond),
       bytes: formatBytes(writer.bytesPerSecond * 60),
-      tone: isMarked ? 'selected' : hasStopped(writer) ? 'dim' : 'plain',
+      tone: isSelected ? 'selected' : hasStopped(writer) ? 'dim' : 'plain',
     };
   });
   const sort = state.zoomed && writers.length > 0 ? state.writers.sort : undefined;
-  return { area: pickArea(context), title: selectTitle(context, all.length), sort, writers, note };
+  return { area: pickArea(context), title: selectTitle(context, ordered.length), sort, writers, note };
 }
 
 /** Next to other panes, the resource is named only if it explains a load or stands in for a missing name. */
@@ -81,11 +81,8 @@ function listResources(writer: ListedWriter, isZoomed: boolean): readonly string
 function selectTitle(context: PaneContext, count: number): Span[] {
   const { view, state, columns, look } = context;
   const { writes } = view;
-  const title = titleSpans(
-    context,
-    'writers',
-    writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers',
-  );
+  const label = writes && haveAllStopped(writes.writers) ? 'Recent writers' : 'Top writers';
+  const title = titleSpans(context, 'writers', label);
   const withDetail = (...forms: readonly string[]) => appendDetails(title, [{ forms, tone: 'dim' }], columns);
   if (state.filter !== '') return withDetail(`${count} with ${foreign(state.filter, look)}`);
   if (writes === undefined || writes.seconds === 0) return title;
@@ -114,15 +111,15 @@ const hasStopped = ({ nowPerSecond, writesPerSecond }: WriterView): boolean =>
   nowPerSecond === 0 && writesPerSecond >= 1;
 
 const haveAllStopped = (writers: readonly WriterView[]): boolean =>
-  writers.some(hasStopped) && writers.every((one) => hasStopped(one) || one.writesPerSecond < 1);
+  writers.some(hasStopped) && writers.every((writer) => hasStopped(writer) || writer.writesPerSecond < 1);
 
-/** Names get their room first. What a writer writes is left out rather than cut. */
-function writersLines({ area: { columns, look }, title, sort, writers, note }: WritersProps): Line[] {
+/** Names get space first. A resource is omitted rather than truncated. */
+function drawWriters({ area: { columns, look }, title, sort, writers, note }: WritersProps): Line[] {
   const isWide = columns >= 76;
   const textColumns = columns - (isWide ? 24 : sort ? 9 : 7);
-  const longest = Math.max(6, ...writers.map(({ name }) => width(foreign(name, look))));
-  const nameColumns = Math.min(longest + 2, textColumns);
-  const figures = (share: Span, rate: Span, bytes: Span): Span[] => [
+  const maxNameWidth = Math.max(6, ...writers.map(({ name }) => width(foreign(name, look))));
+  const nameColumns = Math.min(maxNameWidth + 2, textColumns);
+  const drawValues = (share: Span, rate: Span, bytes: Span): Span[] => [
     ...(isWide ? [cell(share.text, 7, share.tone, 'right')] : []),
     cell(rate.text, isWide ? 9 : columns - textColumns, rate.tone, 'right'),
     ...(isWide ? [cell(bytes.text, 8, bytes.tone, 'right')] : []),
@@ -132,7 +129,7 @@ function writersLines({ area: { columns, look }, title, sort, writers, note }: W
   const heads = [
     head('WRITER'.padEnd(nameColumns), 'writer'),
     head('RESOURCE'.padEnd(textColumns - nameColumns).slice(0, textColumns - nameColumns), 'resource'),
-    ...figures(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
+    ...drawValues(head('SHARE'), head('WRITES/s', 'writes', 'weight', 'deletes'), head('B/min', 'bytes')),
   ];
   const lines = writers.map(({ name, resources, share, rate, bytes, tone }) => {
     const cleaned = foreign(name, look);
@@ -143,7 +140,7 @@ function writersLines({ area: { columns, look }, title, sort, writers, note }: W
     return row(columns, [
       cell(cleaned, used, tone),
       cell(resource, textColumns - used, sort ? 'plain' : 'dim'),
-      ...figures(span(share), span(rate), span(bytes)),
+      ...drawValues(span(share), span(rate), span(bytes)),
     ]);
   });
   const notes = note ? textLines(foreign(note.text, look), columns, note.tone) : [];

@@ -1,42 +1,44 @@
-import type { UiState } from '../state.ts';
+import type { ActionRunState, UiState } from '../state.ts';
 import type { Action, Context, Reducers } from './action.ts';
 
 const none = { kind: 'none' } as const;
-const longestWord = 100;
+const maxConfirmLength = 100;
 
-/** An action on the cluster: chosen, planned, agreed to by typing a word, and then seen in the footer while the screen goes on. */
+/** A cluster action is chosen, planned and confirmed by typing a word. The footer then shows its progress. */
 export const actionRunReducers: Reducers = {
   act,
   actionEvent: (state, { event }) =>
-    inRun(state, ({ outcomes }) => {
+    updateRun(state, ({ outcomes }) => {
       if (event.kind === 'planned') return { planned: event.planned };
       if (event.kind === 'progress') return { progress: event.text };
       if (event.kind === 'step') return { outcomes: [...outcomes, event.outcome] };
       return { result: event.result, progress: undefined };
     }),
-  actionQuestion: (state, { question }) => inRun(state, () => ({ question, typed: '' })),
-  actionEnd: (state) => inRun(state, () => ({ running: false, question: undefined })),
-  typeWord: (state, { text }) => inRun(state, ({ typed }) => ({ typed: (typed + text).slice(0, longestWord) })),
-  eraseWord: (state, { all }) => inRun(state, ({ typed }) => ({ typed: all ? '' : [...typed].slice(0, -1).join('') })),
-  agree(state) {
+  actionQuestion: (state, { question }) => updateRun(state, () => ({ question, typed: '' })),
+  actionEnd: (state) => updateRun(state, () => ({ running: false, question: undefined })),
+  typeWord: (state, { text }) =>
+    updateRun(state, ({ typed }) => ({ typed: (typed + text).slice(0, maxConfirmLength) })),
+  eraseWord: (state, { all }) =>
+    updateRun(state, ({ typed }) => ({ typed: all ? '' : [...typed].slice(0, -1).join('') })),
+  confirm(state) {
     const { question, typed } = state.actionRun ?? {};
     if (question === undefined) return state;
     const word = question.confirm?.word;
     if (word === undefined || typed?.trim() === word)
-      return { ...inRun(state, () => ({ question: undefined })), overlay: none };
+      return { ...updateRun(state, () => ({ question: undefined })), overlay: none };
     const message = { text: `type ${word} to confirm, or press Esc to cancel`, tone: 'warning' } as const;
-    return { ...inRun(state, () => ({ typed: '' })), message };
+    return { ...updateRun(state, () => ({ typed: '' })), message };
   },
 };
 
-type ActionRun = NonNullable<UiState['actionRun']>;
-
-function inRun(state: UiState, change: (run: ActionRun) => Partial<ActionRun>): UiState {
+function updateRun(state: UiState, change: (run: ActionRunState) => Partial<ActionRunState>): UiState {
   const { actionRun } = state;
   return actionRun === undefined ? state : { ...state, actionRun: { ...actionRun, ...change(actionRun) } };
 }
 
-/** One at a time: while one runs its key shows it. Else the action that is advised begins, or a person chooses. */
+/**
+ * Shows the running action, since only one can run. Otherwise starts the requested or advised one, or opens the menu.
+ */
 export function act(
   state: UiState,
   { wanted }: Pick<Extract<Action, { kind: 'act' }>, 'wanted'>,

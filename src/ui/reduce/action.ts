@@ -9,7 +9,7 @@ import type { PaneId, SortColumn, UiState } from '../state.ts';
 
 export type Motion = 'up' | 'down' | 'pageUp' | 'pageDown' | 'top' | 'bottom';
 
-/** All that a key can set off. The reducer answers with a new state, effects with a request to the host; most need only one of the two. */
+/** An action goes to the reducer and then to the effects. Most kinds concern only one of the two. */
 export type Action =
   | { readonly kind: 'quit' | 'suspend' | 'repaint' | 'sampleNow' | 'write' | 'copy' | 'record' | 'report' }
   | { readonly kind: 'move'; readonly by: Motion }
@@ -17,8 +17,8 @@ export type Action =
   | { readonly kind: 'open' | 'back' | 'diagnostics' | 'log' }
   | { readonly kind: 'end' }
   | { readonly kind: 'pickDiagnostic'; readonly index: number }
-  /** A pane alone on the screen, and back. */
-  | { readonly kind: 'alone'; readonly pane: PaneId }
+  /** Toggles the zoom on a specific pane. */
+  | { readonly kind: 'zoomPane'; readonly pane: PaneId }
   | { readonly kind: 'focusDigit'; readonly digit: string }
   | { readonly kind: 'pause' | 'live' }
   | { readonly kind: 'step'; readonly samples: number }
@@ -30,51 +30,50 @@ export type Action =
   | { readonly kind: 'type'; readonly text: string }
   | { readonly kind: 'erase' | 'eraseAll' | 'submit' }
   | { readonly kind: 'acknowledge' | 'ongoingOnly' }
-  | { readonly kind: 'toggleHappening' | 'jumpToHappening' | 'filterHappenings' }
+  | { readonly kind: 'toggleEntry' | 'jumpToEntry' | 'filterLog' }
   | { readonly kind: 'toggleFamily' | 'filterFamilies' | 'pagesRead' }
   | { readonly kind: 'match'; readonly by: 1 | -1 }
   | { readonly kind: 'message'; readonly message: NonNullable<UiState['message']> }
   | { readonly kind: 'diagnosticEvent'; readonly id: string; readonly event: DiagnosticEvent }
   | { readonly kind: 'diagnosticQuestion'; readonly id: string; readonly question: string }
   | { readonly kind: 'diagnosticEnd'; readonly id: string }
-  /** Begins an action on the cluster: the wanted one, the one that the advice names, or one to be chosen. */
+  /** Starts the requested or advised cluster action, or opens the menu. */
   | { readonly kind: 'act'; readonly wanted?: OwnAction | undefined }
   | { readonly kind: 'actionEvent'; readonly event: ActionEvent }
   | { readonly kind: 'actionQuestion'; readonly question: Question }
-  | { readonly kind: 'actionEnd' | 'agree' }
+  | { readonly kind: 'actionEnd' | 'confirm' }
   | { readonly kind: 'typeWord'; readonly text: string }
   | { readonly kind: 'eraseWord'; readonly all: boolean };
 
-/** What the reducer may know besides the state: the view on screen, what is held, and what there is room for. */
+/** The reducer's read-only input besides the state. */
 export type Context = {
   readonly view: ClusterView | undefined;
-  /** Whether the first lines say what is wrong. */
+  /** Whether the header reports a problem. */
   readonly trouble: boolean;
   readonly oldest: number;
   readonly newest: number;
-  /** Wall ms of the oldest sample. */
+  /** The times of the oldest and newest samples (epoch ms). A typed time is relative to the newest. */
   readonly oldestAt: number;
-  /** Wall ms of the newest sample; what a time that is typed counts from. */
   readonly newestAt: number;
-  /** The number of the last sample at or before a wall time. */
+  /** Returns the number of the last sample at or before a time. */
   readonly numberAt: (at: number) => number;
-  /** Panes on screen in the order of Tab, the member table first. */
+  /** The visible panes in Tab order. */
   readonly visible: readonly PaneId[];
-  /** What `s` goes through: the columns on screen from left to right. */
+  /** The visible columns from left to right, which `s` cycles through. */
   readonly sortable: readonly SortColumn[];
   /** Lines that PgUp and PgDn move by. */
   readonly page: number;
-  /** While the page of all metrics is open: what it lists. */
+  /** Set while the metrics browser is open. */
   readonly metricPages?: MetricPages | undefined;
-  /** Ids in the order of the diagnostics list. */
+  /** Diagnostic ids in menu order. */
   readonly diagnostics: readonly string[];
-  /** Ids in the order of the list of actions on the cluster. */
+  /** Cluster action ids in menu order. */
   readonly actions: readonly ActionId[];
-  /** What does the steps of the advice that etcdoc can do; undefined when it may not, or there are none. */
+  /** The action that carries out the current advice, if there is one. */
   readonly advised: OwnAction | undefined;
 };
 
-/** The state after each kind of action. Pure: what an action asks of the world is the business of effects. */
+/** Reducers are pure. Side effects belong in effects.ts. */
 export type Reducers = {
   readonly [Kind in Action['kind']]?: (state: UiState, action: Action & { kind: Kind }, context: Context) => UiState;
 };

@@ -1,22 +1,20 @@
+import { lastShown, timeOfDay } from '../../model/basics/clock.ts';
 import { columnsOf } from '../members/columns.ts';
 import { orderedMembers, selectedIndex } from '../members/order.ts';
-import { panes } from '../panes/panes.ts';
+import { panes } from '../pane.ts';
 import type { PaneId, UiState } from '../state.ts';
 import type { Context, Motion, Reducers } from './action.ts';
-import { chooseFamily } from './families.ts';
-import { chooseRow } from './log.ts';
-import { live } from './time.ts';
+import { chooseFamily, chooseRow } from './log.ts';
 
-/** Moving: within the focused pane or the open overlay, and between panes. */
 export const navigationReducers: Reducers = {
   move: (state, { by }, context) => move(state, by, context),
   end: (state, _, context) => (state.paused === undefined ? move(state, 'bottom', context) : live(state)),
   focusNext: (state, _, context) => focusBy(state, 1, context),
   focusPrevious: (state, _, context) => focusBy(state, -1, context),
   focusDigit: (state, { digit }, context) => focusDigit(state, digit, context),
-  alone(state, { pane }) {
-    const isAlone = state.zoomed && state.focus === pane;
-    return { ...state, overlay: { kind: 'none' }, focus: isAlone ? 'members' : pane, zoomed: !isAlone };
+  zoomPane(state, { pane }) {
+    const isZoomed = state.zoomed && state.focus === pane;
+    return { ...state, overlay: { kind: 'none' }, focus: isZoomed ? 'members' : pane, zoomed: !isZoomed };
   },
   zoom: (state) => ({ ...state, zoomed: !state.zoomed }),
   match: (state, { by }, context) =>
@@ -27,7 +25,7 @@ export const navigationReducers: Reducers = {
 
 function move(state: UiState, by: Motion, context: Context): UiState {
   const { overlay } = state;
-  const step = (at: number, count: number) => moved(at, by, count, context.page);
+  const step = (index: number, count: number) => applyMotion(index, by, count, context.page);
   if (overlay.kind === 'log') return chooseRow(state, context, step);
   if (overlay.kind === 'metrics') return chooseFamily(state, context, step);
   if ('cursor' in overlay) {
@@ -39,25 +37,32 @@ function move(state: UiState, by: Motion, context: Context): UiState {
     return { ...state, overlay: { ...overlay, cursor: step(overlay.cursor, count) } };
   }
   if (overlay.kind !== 'none' && overlay.kind !== 'prompt')
-    return { ...state, overlayScroll: step(state.overlayScroll ?? 0, longest) };
-  if (state.focus === 'members') return select(state, by, context);
-  return scrollPane(state, state.focus, step(state.scroll[state.focus] ?? 0, longest));
+    return { ...state, overlayScroll: step(state.overlayScroll ?? 0, maxScrollLines) };
+  if (state.focus === 'members') return selectMember(state, by, context);
+  return scrollPane(state, state.focus, step(state.scroll[state.focus] ?? 0, maxScrollLines));
 }
 
-/** More lines than anything that scrolls has; whoever draws clamps to what there is. */
-const longest = 5000;
+/** Longer than any scrollable content. The renderer clamps the position to the real length. */
+const maxScrollLines = 5000;
 
-function select(state: UiState, by: Motion, { view, page }: Context): UiState {
+function selectMember(state: UiState, by: Motion, { view, page }: Context): UiState {
   if (!view) return state;
   const members = orderedMembers(view, state);
-  // Nothing is marked at first: the first step down marks the first member.
-  const isMarked = members.some(({ id }) => id === state.selected);
-  const at = moved(isMarked ? selectedIndex(members, state.selected) : -1, by, members.length, page);
-  return { ...state, selected: members[at]?.id };
+  // Nothing is selected initially, so the first step down selects the first member.
+  const hasSelection = members.some(({ id }) => id === state.selected);
+  const index = applyMotion(hasSelection ? selectedIndex(members, state.selected) : -1, by, members.length, page);
+  return { ...state, selected: members[index]?.id };
 }
 
-function moved(at: number, by: Motion, count: number, page: number): number {
-  const to = { up: at - 1, down: at + 1, pageUp: at - page, pageDown: at + page, top: 0, bottom: count - 1 }[by];
+function applyMotion(index: number, by: Motion, count: number, page: number): number {
+  const to = {
+    up: index - 1,
+    down: index + 1,
+    pageUp: index - page,
+    pageDown: index + page,
+    top: 0,
+    bottom: count - 1,
+  }[by];
   return Math.max(0, Math.min(count - 1, to));
 }
 
@@ -66,16 +71,16 @@ function scrollPane(state: UiState, pane: PaneId, to: number): UiState {
 }
 
 function focusBy(state: UiState, by: 1 | -1, { visible }: Context): UiState {
-  const at = visible.indexOf(state.focus);
-  const next = visible[(at + by + visible.length) % visible.length];
+  const index = visible.indexOf(state.focus);
+  const next = visible[(index + by + visible.length) % visible.length];
   return next === undefined ? state : { ...state, focus: next };
 }
 
 function focusDigit(state: UiState, digit: string, { visible }: Context): UiState {
-  const pane = panes.find((one) => one.digit === digit);
+  const pane = panes.find((other) => other.digit === digit);
   if (!pane) return state;
   const { id, title } = pane;
-  if (state.hidden.includes(id)) return { ...state, hidden: state.hidden.filter((one) => one !== id), focus: id };
+  if (state.hidden.includes(id)) return { ...state, hidden: state.hidden.filter((other) => other !== id), focus: id };
   if (state.focus === id && !state.zoomed) {
     const message = { text: `${title} hidden; ${digit} undoes this`, tone: 'ok' } as const;
     return { ...state, hidden: [...state.hidden, id], focus: id === 'members' ? 'events' : 'members', message };
@@ -83,4 +88,26 @@ function focusDigit(state: UiState, digit: string, { visible }: Context): UiStat
   if (state.zoomed || visible.includes(id)) return { ...state, focus: id };
   const message = { text: `${title} zoomed; Esc goes back`, tone: 'ok' } as const;
   return { ...state, focus: id, zoomed: true, message };
+}
+
+/** Stepping pauses the display, and stepping past the newest sample does not resume it. */
+export const timeReducers: Reducers = {
+  pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : live(state)),
+  live,
+  step: (state, { samples }, { oldest, newest }) => ({
+    ...state,
+    paused: Math.max(oldest, Math.min(newest, (state.paused ?? newest) + samples)),
+  }),
+};
+
+export function live({ paused: _, ...state }: UiState): UiState {
+  return state;
+}
+
+/** Parses `-5m`, `14:01` or `14:01:30` (UTC, on the day of `now` or the day before) to epoch ms. */
+export function timeOf(text: string, now: number): number | undefined {
+  const relative = /^-(\d+(?:\.\d+)?)\s*([smh]?)$/.exec(text.trim());
+  if (relative) return now - Number(relative[1]) * 1000 * ({ s: 1, m: 60, h: 3600 }[relative[2] ?? ''] ?? 1);
+  const msOfDay = timeOfDay(text.trim());
+  return msOfDay === undefined ? undefined : lastShown(msOfDay, now);
 }

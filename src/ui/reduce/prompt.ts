@@ -3,32 +3,31 @@ import type { Context, Reducers } from './action.ts';
 import { withFamilies } from './families.ts';
 import { timeOf } from './time.ts';
 
-/** A line that is being typed, and what it means when it is done. */
 export const promptReducers: Reducers = {
-  type: (state, { text }) => typed(state, (before) => [...before, ...text].slice(0, longest).join('')),
-  erase: (state) => typed(state, (before) => [...before].slice(0, -1).join('')),
-  eraseAll: (state) => typed(state, () => ''),
+  type: (state, { text }) => editPrompt(state, (before) => [...before, ...text].slice(0, maxPromptLength).join('')),
+  erase: (state) => editPrompt(state, (before) => [...before].slice(0, -1).join('')),
+  eraseAll: (state) => editPrompt(state, () => ''),
   submit(state, _, context) {
     const prompt = promptOf(state);
     return prompt ? submit(withPrompt(state, undefined), prompt.ask, prompt.text.trim(), context) : state;
   },
 };
 
-function typed(state: UiState, change: (before: string) => string): UiState {
+function editPrompt(state: UiState, change: (before: string) => string): UiState {
   const prompt = promptOf(state);
   if (!prompt) return state;
   const text = change(prompt.text);
-  // A filter works while it is typed.
+  // A filter applies while it is typed.
   const filter = prompt.ask === 'filter' ? text.trim() : state.filter;
   return withPrompt({ ...state, filter }, { ...prompt, text });
 }
 
-const longest = 200;
-const shortestInterval = 0.5;
-const longestInterval = 3600;
+const maxPromptLength = 200;
+const minIntervalSeconds = 0.5;
+const maxIntervalSeconds = 3600;
 
-function submit(state: UiState, ask: Prompt['ask'], text: string, context: Context): UiState {
-  switch (ask) {
+function submit(state: UiState, purpose: Prompt['ask'], text: string, context: Context): UiState {
+  switch (purpose) {
     case 'filter':
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
     case 'family':
@@ -36,26 +35,26 @@ function submit(state: UiState, ask: Prompt['ask'], text: string, context: Conte
     case 'jump': {
       const at = timeOf(text, context.newestAt);
       if (at === undefined)
-        return refused(state, text === '' ? 'no time given' : `invalid time "${text}"; use 14:01 or -5m`);
-      // The clock on the screen has whole seconds: the sample that shows the one typed is meant.
+        return withWarning(state, text === '' ? 'no time given' : `invalid time "${text}"; use 14:01 or -5m`);
+      // The screen's clock shows whole seconds, so include samples from anywhere within the typed second.
       const withinSecond = text.startsWith('-') ? 0 : 999;
       return { ...state, paused: Math.max(context.oldest, context.numberAt(at + withinSecond)) };
     }
     case 'interval':
       if (intervalOf(text) === undefined)
-        return refused(state, `the interval must be at least ${shortestInterval} seconds`);
+        return withWarning(state, `the interval must be at least ${minIntervalSeconds} seconds`);
       return state;
     case 'mark':
       return state;
   }
 }
 
-/** Seconds that a person may ask for; undefined for anything else. */
+/** Returns seconds, or undefined if the text is invalid or out of range. */
 export function intervalOf(text: string): number | undefined {
   const seconds = Number(text.trim().replace(/s$/, ''));
-  return text.trim() !== '' && seconds >= shortestInterval && seconds <= longestInterval ? seconds : undefined;
+  return text.trim() !== '' && seconds >= minIntervalSeconds && seconds <= maxIntervalSeconds ? seconds : undefined;
 }
 
-function refused(state: UiState, text: string): UiState {
+function withWarning(state: UiState, text: string): UiState {
   return { ...state, message: { text, tone: 'warning' } };
 }

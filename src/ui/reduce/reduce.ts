@@ -28,9 +28,9 @@ const reducers: Reducers = {
   message: (state, { message }) => ({ ...state, message }),
 };
 
-/** The state after an action; some concern only the world outside. */
+/** An action without a reducer has only side effects. */
 export function reduce(state: UiState, action: Action, context: Context): UiState {
-  // The compiler does not see that the kind of the action is that of its reducer.
-  const reducer = reducers[action.kind] as ((...given: Parameters<typeof reduce>) => UiState) | undefined;
+  // TypeScript cannot correlate the action's kind with its reducer.
+  const reducer = reducers[action.kind] as ((...args: Parameters<typeof reduce>) => UiState) | undefined;
   return reducer?.(state, action, context) ?? state;
 }

@@ -1,15 +1,17 @@
 import { hasFinding } from '../../model/alerts/alerts.ts';
+import { clockTime } from '../../model/basics/clock.ts';
 import { compareSeverity } from '../../model/basics/severity.ts';
-import { causeNote } from '../../model/causes/cause-words.ts';
-import { lastedText } from '../../model/history/lasted.ts';
+import { causeNote } from '../../model/causes/causes.ts';
+import { lastedText } from '../../model/history/spell.ts';
 import type { Alert, EventEntry } from '../../model/view/finding.ts';
 import { inShortNames } from '../../model/view/short-view.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import type { PaneContext, Tone } from '../pane.ts';
+import { width, wrapText } from '../../text/width.ts';
+import type { Line, Look, PaneContext, Span, Tone } from '../pane.ts';
 import { duration, withUnit } from './figure.ts';
-import { foreign, type Sign, signOfSeverity } from './row.ts';
+import { cell, foreign, row, type Sign, signOfSeverity, signSpan, span } from './row.ts';
 
-/** What there is to say of one event or alert, cleaned; how much of it a line holds is decided when it is drawn. */
+/** The sanitized texts of one event or alert. `drawMemberEvent` picks the ones that fit. */
 export type Entry = {
   readonly at: number;
   readonly sign: Sign;
@@ -17,21 +19,20 @@ export type Entry = {
   readonly name: string;
   readonly text: string;
   readonly shorter: readonly string[];
-  /** What it comes from. */
   readonly cause: string;
-  /** "23s, still"; '' for what is no state. */
+  /** For example "23s, ongoing". Empty for a one-time event. */
   readonly lasts: string;
-  /** "worst 118 ms". */
+  /** For example "worst 118 ms". */
   readonly worst: string;
 };
 
-/** The single events of one member: alerts in force, worst first, then the log, newest first. */
+/** Lists a member's active alerts, worst first, and then its past events, newest first. Each is built lazily. */
 export function eventEntries(props: PaneContext, subject: string): readonly (() => Entry)[] {
   const { view, state, look } = props;
   const matches = matcher(state.filter, view);
-  // What is no trouble is told by the log: it happened.
+  // Info alerts appear only as past events.
   const active = new Map(
-    ongoingAlerts(view)
+    listActiveAlerts(view)
       .filter(({ severity }) => severity !== 'info')
       .map((alert) => [alert.key, alert]),
   );
@@ -39,17 +40,15 @@ export function eventEntries(props: PaneContext, subject: string): readonly (() 
     .filter(({ subject: id, subjectName, finding }) => {
       return id === subject && matches(subjectName, finding.text, causeNote(finding, view.causes));
     })
-    .map((alert) => () => alertEntry(alert, props));
+    .map((alert) => () => describeAlert(alert, props));
   if (state.ongoingOnly) return ongoing;
   const past = view.events
-    .filter((event) => !standsForActive(event, active))
+    .filter((event) => !isCoveredByAlert(event, active))
     .filter((event) => event.subject === subject && matches(event.subjectName ?? '', event.text, event.cause ?? ''))
     .map((event) => (): Entry => {
-      const { sign, tone } = kinds[event.kind];
       return {
         at: event.at,
-        sign,
-        tone,
+        ...eventStyles[event.kind],
         name: foreign(event.subjectName, look),
         text: foreign(event.text, look),
         shorter: (event.shorter ?? []).map((form) => foreign(form, look)),
@@ -61,24 +60,26 @@ export function eventEntries(props: PaneContext, subject: string): readonly (() 
   return [...ongoing, ...past];
 }
 
-/** Alerts in force: worst first, of one severity the consequences last; behind them those that only wait for their end. */
-function ongoingAlerts(view: ClusterView): readonly Alert[] {
-  const isOver = (alert: Alert) => Number(!hasFinding(alert, view));
-  const follows = (alert: Alert) => Number(isConsequence(alert, view));
+/** Sorts by severity, with symptoms last within each. Alerts that are only waiting to clear come at the end. */
+function listActiveAlerts(view: ClusterView): readonly Alert[] {
+  const resolved = (alert: Alert) => Number(!hasFinding(alert, view));
+  const symptom = (alert: Alert) => Number(isSymptom(alert, view));
   return view.alerts
     .filter(({ clearedAt }) => clearedAt === undefined)
-    .toSorted((a, b) => isOver(a) - isOver(b) || compareSeverity(a.severity, b.severity) || follows(a) - follows(b));
+    .toSorted(
+      (a, b) => resolved(a) - resolved(b) || compareSeverity(a.severity, b.severity) || symptom(a) - symptom(b),
+    );
 }
 
-/** Whether a cause accounts for it that other findings tell of. */
-function isConsequence({ check, subject }: Alert, { causes }: ClusterView): boolean {
+/** Whether the alert is explained by a cause that was inferred from other findings. */
+function isSymptom({ check, subject }: Alert, { causes }: ClusterView): boolean {
   return causes.some(
     ({ because, explains }) =>
       !because.includes(check) && explains.some((finding) => finding.check === check && finding.subject === subject),
   );
 }
 
-/** A filter is a case-blind pattern; one that is no pattern is looked for as it stands. */
+/** A filter is a case-insensitive regular expression. An invalid one is matched literally. */
 export function matcher(typed: string, view: ClusterView): (...texts: string[]) => boolean {
   if (typed === '') return () => true;
   const filter = inShortNames(typed, view);
@@ -93,41 +94,91 @@ export function matcher(typed: string, view: ClusterView): (...texts: string[]) 
   };
 }
 
-function standsForActive(event: EventEntry, active: ReadonlyMap<string, Alert>): boolean {
+function isCoveredByAlert(event: EventEntry, active: ReadonlyMap<string, Alert>): boolean {
   const alert = event.alertKey === undefined ? undefined : active.get(event.alertKey);
   return alert !== undefined && event.kind !== 'OK' && event.at >= alert.raisedAt;
 }
 
-function alertEntry(alert: Alert, { view, state, look, now }: PaneContext): Entry {
+function describeAlert(alert: Alert, { view, state, look, now }: PaneContext): Entry {
   const { severity, text, shorter = [] } = alert.finding;
-  const holds = hasFinding(alert, view);
-  const lasted = lastedText(duration(Math.round((now - alert.raisedAt) / 1000)), alert.wasFound);
-  const quiet = state.acknowledged.includes(alert.key) || !holds;
+  const isOngoing = hasFinding(alert, view);
+  const elapsed = lastedText(duration(Math.round((now - alert.raisedAt) / 1000)), alert.wasFound);
+  const isDimmed = state.acknowledged.includes(alert.key) || !isOngoing;
   return {
     at: alert.raisedAt,
     sign: signOfSeverity(severity),
-    tone: quiet || severity === 'info' ? 'dim' : severity,
+    tone: isDimmed || severity === 'info' ? 'dim' : severity,
     name: alert.subject === 'cluster' ? '' : foreign(alert.subjectName, look),
     text: foreign(text, look),
     shorter: shorter.map((form) => foreign(form, look)),
-    cause: holds ? foreign(causeNote(alert.finding, view.causes), look) : '',
-    lasts: holds ? `${lasted}, ongoing` : 'just resolved',
-    worst: worstOf(alert),
+    cause: isOngoing ? foreign(causeNote(alert.finding, view.causes), look) : '',
+    lasts: isOngoing ? `${elapsed}, ongoing` : 'just resolved',
+    worst: formatWorst(alert),
   };
 }
 
-/** How far a measured value went; nothing for alerts about a state. */
-function worstOf({ min, max, finding, severity }: Alert): string {
+/** Returns '' for an alert without a measured value. */
+function formatWorst({ min, max, finding, severity }: Alert): string {
   const { unit, threshold, value } = finding;
   if (unit === undefined || threshold === undefined || severity === 'info') return '';
   const worst = value !== undefined && value < threshold ? min : max;
   return worst === undefined || worst === value ? '' : `worst ${withUnit(worst, unit)}`;
 }
 
-const kinds = {
+const eventStyles = {
   CRIT: { sign: 'down', tone: 'dim' },
   WARN: { sign: 'attention', tone: 'dim' },
   INFO: { sign: 'none', tone: 'dim' },
-  OK: { sign: 'well', tone: 'ok' },
+  OK: { sign: 'healthy', tone: 'ok' },
   MARK: { sign: 'none', tone: 'accent' },
 } as const satisfies Readonly<Record<EventEntry['kind'], { sign: Sign; tone: Tone }>>;
+
+/** The width of `14:01:48 ▲ `. */
+const leadWidth = 11;
+
+/** From this width on, an event never takes a second line. */
+const minWideColumns = 60;
+
+/** Draws the event's text, then its duration and worst value. A narrow list can use two lines. */
+export function entryLines(entry: Entry, columns: number, look: Look): Line[] {
+  const { at, sign, tone, lasts, worst } = entry;
+  const lead: Span[] = [span(`${clockTime(at)} `, 'dim'), signSpan(sign, tone, look)];
+  const maxWidth = columns - leadWidth;
+  const texts = listTexts(entry);
+  const textTone = tone === 'dim' || sign === 'none' ? 'dim' : 'plain';
+  const tails = lasts === '' ? [''] : [[lasts, worst].filter(Boolean).join(', '), lasts];
+  for (const tail of tails) {
+    const gap = tail === '' ? 0 : 2;
+    const text = texts.find((form) => width(form) + gap + width(tail) <= maxWidth);
+    if (text !== undefined)
+      return [row(columns, [...lead, cell(text, maxWidth - width(tail), textTone), span(tail, tone)])];
+  }
+  const shortest = texts.at(-1) ?? '';
+  if (columns < minWideColumns && lasts === '') {
+    return wrapToTwoLines(shortest, maxWidth).map((text, index) =>
+      row(columns, [...(index === 0 ? lead : [span(' '.repeat(leadWidth))]), cell(text, maxWidth, textTone)]),
+    );
+  }
+  if (columns >= minWideColumns) {
+    const tail = lasts === '' ? '' : `  ${lasts}`;
+    return [row(columns, [...lead, cell(shortest, Math.max(0, maxWidth - width(tail)), textTone), span(tail, tone)])];
+  }
+  const first = texts.find((text) => width(text) <= maxWidth) ?? shortest;
+  const [second = lasts] = tails.filter((text) => width(text) <= maxWidth);
+  return [
+    row(columns, [...lead, cell(first, maxWidth, textTone)]),
+    row(columns, [span(' '.repeat(leadWidth)), span(second, tone)]),
+  ];
+}
+
+function wrapToTwoLines(text: string, columns: number): string[] {
+  const [first = '', second = '', third] = wrapText(text, columns);
+  const last = third === undefined ? second : `${wrapText(second, columns - 1)[0]}~`;
+  return last === '' ? [first] : [first, last];
+}
+
+/** Returns the forms of the text, longest first. */
+function listTexts({ name, text, shorter, cause }: Entry): readonly string[] {
+  const withName = (form: string) => `${name}${name === '' ? '' : ' '}${form}`;
+  return [...(cause === '' ? [] : [`${shorter[0] ?? text} (${cause})`]), text, ...shorter].map(withName);
+}

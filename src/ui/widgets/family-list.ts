@@ -3,13 +3,13 @@ import type { Recipe } from '../../model/metrics/recipe.ts';
 import type { Labels } from '../../model/sample/metric-set.ts';
 import type { MetricsOverlay, UiState } from '../state.ts';
 
-/** What can be chosen on the page of all metrics: a family, or a series of an open one. */
+/** A row of the metrics browser: a family, or one series of an expanded family. */
 export type FamilyRow = { readonly key: string; readonly family: Family; readonly labels?: Labels | undefined };
 
-/** The words by which that page is filtered: those being typed, else those that were. */
+/** A filter that is being typed overrides the submitted one. */
 export const familyFilter = ({ prompt, filter }: MetricsOverlay): string => prompt?.text.trim() ?? filter ?? '';
 
-/** The rows of that page, and which of them is chosen. A family is listed when its name or its help has each word of the filter. */
+/** A family is listed if its name or help contains every word of the filter. */
 export function familyRows(
   pages: MetricPages | undefined,
   { overlay }: UiState,
@@ -35,16 +35,16 @@ export const labelsText = (labels: Labels): string =>
     .map(([label, value]) => `${label}=${value}`)
     .join(' ');
 
-/** The lines of the config file that make a row a metric: a column, a chart, and a name for limits. */
+/** Returns the config lines that define the row as a custom metric, for use in columns, charts and thresholds. */
 export function familyConfig({ family, labels }: FamilyRow): readonly string[] {
   const short = family.name.replace(/^etcd_/, '');
-  return ['metrics:', `  ${short.replaceAll(':', '_').slice(-64)}: ${recipeYaml(numberOf(family, labels).recipe)}`];
+  return ['metrics:', `  ${short.replaceAll(':', '_').slice(-64)}: ${formatQuery(numberOf(family, labels).recipe)}`];
 }
 
-function recipeYaml(recipe: Recipe): string {
-  if (recipe.kind === 'ratio') return `{ ratio: [${recipeYaml(recipe.over)}, ${recipeYaml(recipe.under)}] }`;
-  if (!('where' in recipe)) return '{}';
-  const what = recipe.kind === 'quantile' ? `percentile: ${recipe.q * 100}, of` : recipe.kind;
-  const labels = Object.entries(recipe.where ?? {}).map(([label, value]) => `${label}: ${JSON.stringify(value)}`);
-  return `{ ${what}: ${recipe.family}${labels.length === 0 ? '' : `, where: { ${labels.join(', ')} }`} }`;
+function formatQuery(query: Recipe): string {
+  if (query.kind === 'ratio') return `{ ratio: [${formatQuery(query.over)}, ${formatQuery(query.under)}] }`;
+  if (!('where' in query)) return '{}';
+  const key = query.kind === 'quantile' ? `percentile: ${query.q * 100}, of` : query.kind;
+  const labels = Object.entries(query.where ?? {}).map(([label, value]) => `${label}: ${JSON.stringify(value)}`);
+  return `{ ${key}: ${query.family}${labels.length === 0 ? '' : `, where: { ${labels.join(', ')} }`} }`;
 }

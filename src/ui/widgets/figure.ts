@@ -2,16 +2,16 @@ import { formatBytes, formatCount, formatDuration, formatValue, type Unit } from
 import { hasNoQuota, type Reading, type Unknown, unknownReasons } from '../../model/basics/reading.ts';
 import type { PaneContext } from '../pane.ts';
 
-/** A number for a narrow cell, without its unit, aligned with others of its kind: seconds as ms with a tenth below 100, shares as %. */
+/** Formats a value for a narrow cell, without its unit. Seconds become ms, and ratios become percentages. */
 export function figure(value: number | undefined, unit: Unit): string {
   if (value === undefined || Number.isNaN(value)) return '-';
   if (!Number.isFinite(value)) return value > 0 ? 'inf' : '-inf';
   switch (unit) {
     case 'seconds':
-      return Math.abs(value) >= 99.95 ? formatDuration(value) : tenths(value * 1000);
+      return Math.abs(value) >= 99.95 ? formatDuration(value) : formatTenths(value * 1000);
     case 'ratio':
     case 'cores':
-      return tenths(value * 100);
+      return formatTenths(value * 100);
     case 'bytes':
     case 'bytesPerSecond':
       return formatBytes(value);
@@ -20,7 +20,7 @@ export function figure(value: number | undefined, unit: Unit): string {
   }
 }
 
-/** The same with its unit: "4.1 ms", "26%", "2.1G", "120/s". */
+/** Like `formatBare`, but with the unit: "4.1 ms", "26%", "2.1G", "120/s". */
 export function withUnit(value: number | undefined, unit: Unit): string {
   const text = figure(value, unit);
   if (unit === 'perSecond' || unit === 'bytesPerSecond') return /\d/.test(text) ? `${text}/s` : text;
@@ -28,20 +28,20 @@ export function withUnit(value: number | undefined, unit: Unit): string {
   return unit === 'seconds' ? `${text} ms` : unit === 'ratio' || unit === 'cores' ? `${text}%` : text;
 }
 
-/** A reading for a narrow cell: `...` while more history is needed, `none` without a quota, `-` where there is no number. */
+/** Returns `...` while more history is needed, `none` without a quota, and `-` for any other missing value. */
 export function readingFigure(reading: Reading | undefined, unit: Unit): string {
   if (reading?.value === undefined && reading?.unknown?.reason === 'collecting') return '...';
   if (reading !== undefined && hasNoQuota(reading)) return 'none';
   return figure(reading?.value, unit);
 }
 
-/** Why a number is missing, in a few words; undefined when the model gives no reason. */
+/** Returns a short reason why a value is missing. */
 export function unknownWords(unknown: Unknown | undefined): string | undefined {
   if (unknown?.reason === 'collecting') return unknownReasons.collecting.short(duration(unknown.secondsLeft));
   return unknown && unknownReasons[unknown.reason].short;
 }
 
-/** How long; `-` where nobody knows. */
+/** Omits a trailing zero unit (`5m`, not `5m00s`). Returns `-` if the duration is unknown. */
 export function duration(seconds: number | undefined): string {
   if (seconds === undefined || !Number.isFinite(seconds)) return '-';
   return formatDuration(Math.max(0, seconds)).replace(/(?<=[mhd])00[smh]$/, '');
@@ -63,7 +63,7 @@ export function describeGap(
   return unknown?.reason === 'no-observations' && isIdle(context) ? 'idle' : unknownWords(unknown);
 }
 
-function tenths(value: number): string {
+function formatTenths(value: number): string {
   if (Math.abs(value) >= 100_000) return formatCount(value);
   return Math.abs(value) < 99.95 ? value.toFixed(1) : value.toFixed(0);
 }

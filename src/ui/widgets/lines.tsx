@@ -7,8 +7,8 @@ import { block } from './row.ts';
 type LinesProps = { readonly area: Area; readonly lines: readonly Line[] };
 
 /**
- * Fills an area with lines. Ink lays out a blank block of that size, and the lines replace it on output. That way Ink need not parse and measure text
- * whose size is known and whose spans are already sanitized.
+ * Fills an area with lines. Ink lays out a blank block of that size, and the lines replace it on output. This spares
+ * Ink from parsing and measuring text that is already sized and sanitized.
  */
 export function Lines({ area: { rows, columns, look }, lines }: LinesProps): ReactElement | undefined {
   if (rows <= 0) return undefined;

@@ -2,79 +2,78 @@ import type { Level, Severity } from '../../model/basics/severity.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { clean, cleanAscii, joined, type PrintableText } from '../../text/clean.ts';
 import { fit, width, wrapText } from '../../text/width.ts';
-import type { Line, Look, Span, Tone } from '../pane.ts';
+import { digitOf, type Line, type Look, type PaneContext, type Span, type Tone } from '../pane.ts';
+import type { PaneId } from '../state.ts';
 
-/** Text from outside, made fit for this terminal before it is measured, cut or wrapped. */
+/** Makes external text printable on this terminal. Call it before measuring, truncating or wrapping the text. */
 export function foreign(text = '', look: Look): PrintableText {
   return look.glyphs === 'ascii' ? cleanAscii(text) : clean(text);
 }
 
-/** A run of cells: the only way to text on the screen. What was cleaned before stays as it is. */
+/** All text reaches the screen through a span, which sanitizes it. Sanitizing twice changes nothing. */
 export function span(text: string, tone: Tone = 'plain'): Span {
   return { text: clean(text), tone };
 }
 
-/** A run of exactly `columns` cells. */
+/** A span of exactly `columns` cells. */
 export function cell(text: string, columns: number, tone: Tone = 'plain', align: 'left' | 'right' = 'left'): Span {
   return span(fit(text, columns, align), tone);
 }
 
-/** A run of `columns` cells at most. */
+/** A span of at most `columns` cells. */
 export function cutSpan(text: string, columns: number, tone: Tone = 'plain'): Span {
   return span(width(text) > columns ? fit(text, columns) : text, tone);
 }
 
-/** A text in as many lines as it takes; `lead` stands before the first, and as many blanks before the others. */
+/** Wraps text with a hanging indent: `lead` precedes the first line, and blanks of the same width precede the rest. */
 export function textLines(text: string, columns: number, tone: Tone = 'plain', lead: readonly Span[] = []): Line[] {
-  const blank = lead.map((one) => cell('', width(one.text), one.tone));
-  return wrapText(text, columns - widthOf(lead)).map((line, at) =>
-    row(columns, [...(at === 0 ? lead : blank), span(line, tone)]),
+  const blank = lead.map((part) => cell('', width(part.text), part.tone));
+  return wrapText(text, columns - widthOf(lead)).map((line, index) =>
+    row(columns, [...(index === 0 ? lead : blank), span(line, tone)]),
   );
 }
 
-/** A line of exactly `columns` cells: what is too long ends in `~`, what is short is padded, neighbours of one tone are one span. */
+/** A line padded or truncated (with `~`) to exactly `columns` cells. Adjacent spans of the same tone are merged. */
 export function row(columns: number, spans: readonly Span[]): Line {
   const line: Span[] = [];
-  let left = columns;
+  let remaining = columns;
   for (const next of spans) {
-    if (left <= 0) break;
+    if (remaining <= 0) break;
     const taken = width(next.text);
-    append(line, taken <= left ? next : cell(next.text, left, next.tone));
-    left -= taken;
+    append(line, taken <= remaining ? next : cell(next.text, remaining, next.tone));
+    remaining -= taken;
   }
-  if (left > 0) append(line, span(' '.repeat(left)));
+  if (remaining > 0) append(line, span(' '.repeat(remaining)));
   return line;
 }
 
-/** The cells that spans take. */
 export function widthOf(spans: readonly Span[]): number {
   return spans.reduce((sum, { text }) => sum + width(text), 0);
 }
 
-/** What spans say. */
 export function textOf(spans: readonly Span[]): string {
-  return spans.reduce((all, { text }) => all + text, '');
+  return spans.reduce((result, { text }) => result + text, '');
 }
 
-/** Exactly `rows` lines: the surplus is dropped, the rest is blank. */
+/** Pads or truncates to exactly `rows` lines. */
 export function block(lines: readonly Line[], rows: number, columns: number): Line[] {
   const exact = lines.slice(0, Math.max(0, rows));
   while (exact.length < rows) exact.push(row(columns, []));
   return exact;
 }
 
-/** Two blocks: from `least` columns on next to each other, three blanks between them, else one below the other. `draw` is told their width. */
+/** Draws two blocks side by side, or stacked if there are fewer than `minColumns` columns. */
 export function twoBlocks(
   columns: number,
-  least: number,
-  draw: (wide: number) => readonly [left: readonly Line[], right: readonly Line[]],
+  minColumns: number,
+  draw: (blockWidth: number) => readonly [left: readonly Line[], right: readonly Line[]],
 ): Line[] {
-  if (columns < least) return draw(columns).flat();
-  const wide = Math.floor((columns - 3) / 2);
-  const [left, right] = draw(wide);
-  const high = Math.max(left.length, right.length);
-  const filled = block(right, high, wide);
-  return block(left, high, wide).map((line, index) => row(columns, [...line, span('   '), ...(filled[index] ?? [])]));
+  if (columns < minColumns) return draw(columns).flat();
+  const half = Math.floor((columns - 3) / 2);
+  const [left, right] = draw(half);
+  const height = Math.max(left.length, right.length);
+  const filled = block(right, height, half);
+  return block(left, height, half).map((line, index) => row(columns, [...line, span('   '), ...(filled[index] ?? [])]));
 }
 
 function append(line: Span[], next: Span): void {
@@ -84,11 +83,11 @@ function append(line: Span[], next: Span): void {
   else line.push(next);
 }
 
-/** States as signs that can be told apart without colour. */
-export type Sign = 'well' | 'attention' | 'down' | 'planned' | 'unknown' | 'none';
+/** A status symbol that is recognizable without color. */
+export type Sign = 'healthy' | 'attention' | 'down' | 'planned' | 'unknown' | 'none';
 
-const signs: Readonly<Record<Sign, readonly [drawn: string, ascii: string]>> = {
-  well: ['●', 'o'],
+const markerGlyphs: Readonly<Record<Sign, readonly [drawn: string, ascii: string]>> = {
+  healthy: ['●', 'o'],
   attention: ['▲', '!'],
   down: ['■', 'X'],
   planned: ['▼', 'v'],
@@ -96,20 +95,20 @@ const signs: Readonly<Record<Sign, readonly [drawn: string, ascii: string]>> = {
   none: [' ', ' '],
 };
 
-/** The sign and a blank, in the tone of its state. */
-export function signSpan(sign: Sign, tone: Tone, look: Look): Span {
-  return span(`${signs[sign][look.glyphs === 'ascii' ? 1 : 0]} `, tone);
+/** Includes a trailing blank. */
+export function signSpan(marker: Sign, tone: Tone, look: Look): Span {
+  return span(`${markerGlyphs[marker][look.glyphs === 'ascii' ? 1 : 0]} `, tone);
 }
 
-/** How a member is: what does not serve at all stands out from what needs attention. */
+/** Distinguishes a member that is not serving at all from one that needs attention. */
 export function signOfMember({ access, health, level }: MemberView, look: Look): Span {
-  const tone = toneOfLevel(level);
+  const tone = levelToTone(level);
   if (health === 'UNKNOWN' || (level === 'unknown' && access !== 'down')) return signSpan('unknown', 'dim', look);
-  if (access === 'down' || stopped.has(health)) return signSpan('down', tone, look);
-  return signSpan(level === 'ok' ? 'well' : 'attention', tone, look);
+  if (access === 'down' || notServing.has(health)) return signSpan('down', tone, look);
+  return signSpan(level === 'ok' ? 'healthy' : 'attention', tone, look);
 }
 
-const stopped: ReadonlySet<MemberView['health']> = new Set([
+const notServing: ReadonlySet<MemberView['health']> = new Set([
   'DOWN',
   'HUNG',
   'STARTING',
@@ -118,8 +117,28 @@ const stopped: ReadonlySet<MemberView['health']> = new Set([
   'DEFRAG',
 ] as const);
 
-const toneOfLevel = (level: Level): Tone => (level === 'unknown' ? 'dim' : level);
+const levelToTone = (level: Level): Tone => (level === 'unknown' ? 'dim' : level);
 
-/** The sign of an event or an alert of this severity. */
 export const signOfSeverity = (severity: Severity): Sign =>
   (({ critical: 'down', warning: 'attention', info: 'none' }) as const)[severity];
+
+/** Returns a pane's title with the digit that focuses it. The brackets keep the digit from reading as a count. */
+export function titleSpans({ state }: Pick<PaneContext, 'state'>, pane: PaneId, title: string): Span[] {
+  const key = `[${digitOf(pane)}] `;
+  return state.focus === pane ? [span(key + title, 'selected')] : [span(key, 'dim'), span(title, 'bold')];
+}
+
+/** A part of a title line. Its forms are ordered longest first. */
+export type Detail = { readonly forms: readonly string[]; readonly tone: Span['tone'] };
+
+/** Appends the longest form of each detail that fits. A detail is left out rather than cut. */
+export function appendDetails(title: readonly Span[], details: readonly Detail[], columns: number): Span[] {
+  const spans = [...title];
+  for (const { forms, tone } of details) {
+    const text = forms.find((form) => widthOf(spans) + separator.length + width(form) <= columns);
+    if (text) spans.push(span(separator), span(text, tone));
+  }
+  return spans;
+}
+
+const separator = '   ';

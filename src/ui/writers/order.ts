@@ -9,30 +9,29 @@ const minRate = 0.05;
 /** `isMerged` means that the rates include more resources than the one that is named. */
 export type ListedWriter = WriterView & { readonly isMerged?: boolean };
 
-/** Those who write, filtered and in the order that the person chose. */
 export function orderedWriters({ writes }: ClusterView, state: UiState): readonly ListedWriter[] {
   const { filter, writers, focus, zoomed } = state;
-  const wanted = filter.toLowerCase();
-  const all = filter !== '' || (zoomed && focus === 'writers');
+  const query = filter.toLowerCase();
+  const showsAll = filter !== '' || (zoomed && focus === 'writers');
   const listed = writes?.writers ?? [];
-  const matching = all
-    ? listed.filter((one) => textOf(one).includes(wanted))
-    : mergeByWriter(listed).filter((one) => one.writesPerSecond >= minRate);
-  const valueFor = !all && writers.sort === 'weight' ? steadyWeight : values[writers.sort];
-  const turn = writers.inverted ? -1 : 1;
+  const matching = showsAll
+    ? listed.filter((entry) => toSearchText(entry).includes(query))
+    : mergeByWriter(listed).filter((entry) => entry.writesPerSecond >= minRate);
+  const sortKey = !showsAll && writers.sort === 'weight' ? getStableWeight : sortKeys[writers.sort];
+  const direction = writers.inverted ? -1 : 1;
   return matching
-    .map((writer) => ({ writer, value: valueFor(writer), name: `${writer.writer} ${writer.resource}` }))
-    .sort((a, b) => turn * compare(a.value, b.value) || a.name.localeCompare(b.name))
+    .map((writer) => ({ writer, value: sortKey(writer), name: `${writer.writer} ${writer.resource}` }))
+    .sort((a, b) => direction * compare(a.value, b.value) || a.name.localeCompare(b.name))
     .map(({ writer }) => writer);
 }
 
 /** Adds up each named writer's rates under its heaviest resource. */
 function mergeByWriter(writers: readonly ListedWriter[]): readonly ListedWriter[] {
-  const groups = Map.groupBy(writers, (one) => one.writer ?? one);
+  const groups = Map.groupBy(writers, (entry) => entry.writer ?? entry);
   return [...groups.values()].flatMap(([heaviest, ...others]) => {
     if (heaviest === undefined || others.length === 0) return heaviest ?? [];
     const sum = (rate: keyof WriteRates | 'nowPerSecond' | 'share') =>
-      others.reduce((total, one) => total + one[rate], heaviest[rate]);
+      others.reduce((total, entry) => total + entry[rate], heaviest[rate]);
     return {
       ...heaviest,
       writesPerSecond: sum('writesPerSecond'),
@@ -45,33 +44,32 @@ function mergeByWriter(writers: readonly ListedWriter[]): readonly ListedWriter[
   });
 }
 
-/** The place of the cursor among them. */
 export const markedWriter = (writers: readonly WriterView[], { scroll }: UiState): number =>
   Math.min(scroll.writers ?? 0, Math.max(0, writers.length - 1));
 
-const nameOf = ({ resource, writer = '' }: WriterView) => `${resource} ${writer}`;
-const textOf = (one: WriterView) => `${nameOf(one)} ${one.namespaces.join(' ')}`.toLowerCase();
+const toSearchText = ({ resource, writer = '', namespaces }: WriterView) =>
+  `${resource} ${writer} ${namespaces.join(' ')}`.toLowerCase();
 
-/** Numbers from the highest down, names from a to z. */
+/** Sorts numbers in descending order and names alphabetically. */
 const compare = (a: number | string, b: number | string): number =>
   typeof a === 'string' ? a.localeCompare(String(b)) : Number(b) - a;
 
-/** Who writes about as much as the next one keeps the place: on a quiet cluster, nobody changes it every other second. */
-const step = Math.log(1.5);
-const coarse = (weight: number) => Math.round(Math.log(Math.max(1e-6, weight)) / step);
+/** Weights are rounded to powers of 1.5, so that similar writers do not keep swapping places. */
+const logStep = Math.log(1.5);
+const roundWeight = (weight: number) => Math.round(Math.log(Math.max(1e-6, weight)) / logStep);
 
 /** Whether the rates are well above what an idle Kubernetes writes. */
 export const isHeavy = ({ writesPerSecond, bytesPerSecond }: WriteRates): boolean =>
   writeWeight(writesPerSecond, bytesPerSecond) >= 5;
 
-/** Light writers fall into three bands and are listed by name, because their rates overtake each other all the time. */
-function steadyWeight(writer: WriterView): number {
-  if (isHeavy(writer)) return coarse(writeWeight(writer.writesPerSecond, writer.bytesPerSecond));
+/** Light writers fall into three bands and are listed by name, because their rates constantly overtake each other. */
+function getStableWeight(writer: WriterView): number {
+  if (isHeavy(writer)) return roundWeight(writeWeight(writer.writesPerSecond, writer.bytesPerSecond));
   return [0.2, 2].filter((rate) => writer.writesPerSecond >= rate).length;
 }
 
-const values: Readonly<Record<WriterSort, (one: WriterView) => number | string>> = {
-  weight: ({ writesPerSecond, bytesPerSecond }) => coarse(writeWeight(writesPerSecond, bytesPerSecond)),
+const sortKeys: Readonly<Record<WriterSort, (entry: WriterView) => number | string>> = {
+  weight: ({ writesPerSecond, bytesPerSecond }) => roundWeight(writeWeight(writesPerSecond, bytesPerSecond)),
   writes: ({ writesPerSecond }) => writesPerSecond,
   bytes: ({ bytesPerSecond }) => bytesPerSecond,
   deletes: ({ deletesPerSecond }) => deletesPerSecond,
@@ -79,7 +77,6 @@ const values: Readonly<Record<WriterSort, (one: WriterView) => number | string>>
   resource: ({ resource }) => resource,
 };
 
-/** What each order is called on the screen. */
 export const sortTitles: Readonly<Record<WriterSort, string>> = {
   weight: 'load',
   writes: 'writes',

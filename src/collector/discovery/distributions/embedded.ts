@@ -8,44 +8,44 @@ import { readUnit } from '../systemd/read-unit.ts';
 import { endpointsFromList } from '../urls.ts';
 import { listOf, readYaml, textOf, textsOf, valueAt } from '../yaml-values.ts';
 
-/** MicroShift: it starts etcd with settings that no file names, and certificates in a directory of its own. */
+/** MicroShift starts etcd with built-in settings, so only its certificates can be found. */
 export const microshift: Distribution = {
   id: 'microshift',
   look: (host) => {
     const pki = '/var/lib/microshift/certs/etcd-signer';
     const [server, peer] = [`${pki}/etcd-serving/peer`, `${pki}/etcd-peer/peer`];
     const client = `${pki}/apiserver-etcd-client/client`;
-    return [lookAtEmbedded(host, { dataDir: '/var/lib/microshift/etcd', ca: `${pki}/ca.crt`, server, peer, client })];
+    return [probeEmbedded(host, { dataDir: '/var/lib/microshift/etcd', ca: `${pki}/ca.crt`, server, peer, client })];
   },
 };
 
-/** Talos: etcd runs as a service. The URLs are in its command line, the certificates in a directory of Talos. */
+/** Talos runs etcd as a service, with the URLs on its command line and the certificates in a fixed directory. */
 export const talos: Distribution = {
   id: 'talos',
   look: (host) => {
     const pki = '/system/secrets/etcd';
     const [server, peer, client] = [`${pki}/server`, `${pki}/peer`, `${pki}/admin`];
     const files = { dataDir: '/var/lib/etcd', ca: `${pki}/ca.crt`, server, peer, client };
-    return [lookAtEmbedded(host, files, { directory: `${pki}/` })];
+    return [probeEmbedded(host, files, { directory: `${pki}/` })];
   },
 };
 
-/** Where a distribution keeps the data and the certificates of its etcd; these without the ending that certificate and key have. */
+/** `server`, `peer` and `client` are paths without the `.crt` or `.key` extension. */
 type EmbeddedFiles = {
   readonly [file in 'dataDir' | 'ca' | 'server' | 'peer' | 'client']: string;
 };
 
 /**
- * An etcd that its distribution starts with flags of its own. Those of the running process count, which names a path below `directory`; without
- * one the `flags` that are known, over those that such a distribution starts etcd with.
+ * Probes an etcd whose flags are built into its distribution. The defaults are overridden by the flags of a running
+ * etcd that uses a path under `directory`, or by `flags` if none is running.
  */
-function lookAtEmbedded(
+function probeEmbedded(
   host: HostFiles,
   { dataDir, ca, server, peer, client }: EmbeddedFiles,
   { directory, flags = {} }: { readonly directory?: string; readonly flags?: EtcdSettings } = {},
 ): Place {
-  const known = host.read(ca);
-  if (known.state !== 'text') return { path: ca, outcome: unread(ca, known) };
+  const caRead = host.read(ca);
+  if (caRead.state !== 'text') return { path: ca, outcome: unread(ca, caRead) };
   const running = directory === undefined ? undefined : trustedEtcd(host, directory);
   const settings = {
     'listen-client-urls': 'https://127.0.0.1:2379',
@@ -61,10 +61,10 @@ function lookAtEmbedded(
   return { path: running === undefined ? ca : `/proc/${running.pid}/cmdline`, outcome };
 }
 
-/** k0s: it starts etcd as a child process, with flags that follow from k0s.yaml and certificates in the data directory. */
-export const k0s: Distribution = { id: 'k0s', look: lookForK0s };
+/** k0s starts etcd as a child process, with flags derived from k0s.yaml and certificates in the data directory. */
+export const k0s: Distribution = { id: 'k0s', look: probeK0s };
 
-function lookForK0s(host: HostFiles): Place[] {
+function probeK0s(host: HostFiles): Place[] {
   const unit = readFlags(readUnit(host, 'k0scontroller.service')?.words ?? []);
   const config = unit.config ?? '/etc/k0s/k0s.yaml';
   const data = unit['data-dir'] ?? '/var/lib/k0s';
@@ -83,13 +83,13 @@ function lookForK0s(host: HostFiles): Place[] {
   const [server, peer] = [`${data}/pki/etcd/server`, `${data}/pki/etcd/peer`];
   const files = { dataDir: `${data}/etcd`, ca, server, peer, client: `${data}/pki/apiserver-etcd-client` };
   const flags = textsOf(valueAt(storage, 'etcd', 'extraArgs'));
-  return [lookAtEmbedded(host, files, { directory: `${data}/`, flags })];
+  return [probeEmbedded(host, files, { directory: `${data}/`, flags })];
 }
 
 function evaluateExternal(host: HostFiles, external: unknown): Outcome {
   const pairs = namedPair(textOf(valueAt(external, 'clientCertFile')), textOf(valueAt(external, 'clientKeyFile')));
   const ca = textOf(valueAt(external, 'caFile'));
-  const urls = listOf(valueAt(external, 'endpoints')).flatMap((one) => textOf(one) ?? []);
+  const urls = listOf(valueAt(external, 'endpoints')).flatMap((url) => textOf(url) ?? []);
   const endpoints = endpointsFromList(urls.join(','), ca !== undefined);
   return evaluateSettings(host, {}, { endpoints, ca, pairs });
 }

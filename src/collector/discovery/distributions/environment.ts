@@ -1,73 +1,76 @@
-import type { DistributionId } from '../../../model/commands/distributions.ts';
-import { type Distribution, type Outcome, placeAt } from '../candidate.ts';
-import { namedPair } from '../client-pairs.ts';
-import { readEnvironment } from '../command-line.ts';
-import { certificateFiles, effectiveSettings, evaluateRead } from '../evaluate-settings.ts';
-import type { HostFiles } from '../host-files.ts';
+import { isAbsolute, join } from 'node:path';
+import { type DistributionId, distributions as definitions } from '../../../model/commands/distributions.ts';
+import { absent, type Distribution, notEtcd, type Outcome, placeAt, presentOf, unread } from '../candidate.ts';
+import { type ClientPair, namedPair, pairAt } from '../client-pairs.ts';
+import { readEnvironment, readFlags, splitWords } from '../command-line.ts';
+import { type ContainerRun, containerRun } from '../container-run.ts';
+import {
+  certificateFiles,
+  effectiveSettings,
+  evaluateRead,
+  evaluateSettings,
+  notThere,
+  readEtcdConfigFile,
+} from '../evaluate-settings.ts';
+import { type HostFiles, isThere } from '../host-files.ts';
+import { readUnit, type SystemdUnit } from '../systemd/read-unit.ts';
 import { endpointsFromList } from '../urls.ts';
 
 /** kubespray: one environment file for both etcd and etcdctl. */
-export const kubespray = fromFiles('kubespray', ['/etc/etcd.env']);
+export const kubespray = createEnvFileProbe('kubespray', ['/etc/etcd.env']);
 
 /** kubespray's second cluster, for Kubernetes events. */
-export const kubesprayEvents = fromFiles('kubespray-events', ['/etc/etcd-events.env']);
+export const kubesprayEvents = createEnvFileProbe('kubespray-events', ['/etc/etcd-events.env']);
 
 /** etcdadm, which EKS Anywhere uses for separate etcd machines: one file for etcdctl, another for etcd. */
-export const etcdadm = fromFiles('etcdadm', ['/etc/etcd/etcdctl.env', '/etc/etcd/etcd.env']);
+export const etcdadm = createEnvFileProbe('etcdadm', ['/etc/etcd/etcdctl.env', '/etc/etcd/etcd.env']);
 
-/** The environment file of the package of Debian, and that of Red Hat. */
-export const debian = fromFiles('debian', ['/etc/default/etcd']);
-export const redHat = fromFiles('red-hat', ['/etc/etcd/etcd.conf']);
+/** The environment files of the Debian and Red Hat packages. */
+export const debian = createEnvFileProbe('debian', ['/etc/default/etcd']);
+export const redHat = createEnvFileProbe('red-hat', ['/etc/etcd/etcd.conf']);
 
-/** The first file decides whether the distribution is here. The others add variables. */
-function fromFiles(id: DistributionId, [path, ...others]: readonly [string, ...string[]]): Distribution {
-  const look = (host: HostFiles) => [
+/** The first file decides whether the distribution is installed. The others add variables. */
+function createEnvFileProbe(id: DistributionId, [path, ...others]: readonly [string, ...string[]]): Distribution {
+  const probe = (host: HostFiles) => [
     placeAt(host, path, (first) => {
       const texts = [...others.flatMap((file) => host.text(file) ?? []), first];
       return evaluateEnvironment(host, Object.assign({}, ...texts.map(readEnvironment)));
     }),
   ];
-  return { id, look };
+  return { id, look: probe };
 }
 
-/** How to reach an etcd with these variables: `ETCD_*` for etcd, and `ETCDCTL_*` for etcdctl if there are any. */
+/** Uses etcd's `ETCD_*` variables, and etcdctl's `ETCDCTL_*` variables if there are any. */
 function evaluateEnvironment(host: HostFiles, environment: Readonly<Record<string, string>>): Outcome {
-  const {
-    ETCDCTL_ENDPOINTS: list,
-    ETCDCTL_CACERT,
-    ETCDCTL_CA_FILE,
-    ETCDCTL_CERT: cert,
-    ETCDCTL_KEY: key,
-  } = environment;
-  const ca = ETCDCTL_CACERT ?? ETCDCTL_CA_FILE;
-  const endpoints = endpointsFromList(list, ca !== undefined);
+  const ca = environment.ETCDCTL_CACERT ?? environment.ETCDCTL_CA_FILE;
+  const endpoints = endpointsFromList(environment.ETCDCTL_ENDPOINTS, ca !== undefined);
   return evaluateRead(host, effectiveSettings(host, {}, environment), {
     endpoints: endpoints.length > 0 ? endpoints : undefined,
     ca,
-    pairs: namedPair(cert, key),
+    pairs: namedPair(environment.ETCDCTL_CERT, environment.ETCDCTL_KEY),
   });
 }
 
-/** OpenShift: the operator's environment file for etcdctl. Its paths are those inside the pod. */
+/** OpenShift: the operator's environment file for etcdctl, which has paths inside the pod. */
 export const openshift: Distribution = {
   id: 'openshift',
-  look: (host) => [placeAt(host, script, (text) => evaluate(host, text))],
+  look: (host) => [placeAt(host, openshiftEnvFile, (text) => evaluateOpenshift(host, text))],
 };
 
-const resources = '/etc/kubernetes/static-pod-resources/etcd-certs';
-const script = `${resources}/configmaps/etcd-scripts/etcd.env`;
-const manifest = '/etc/kubernetes/manifests/etcd-pod.yaml';
+const openshiftCertDir = '/etc/kubernetes/static-pod-resources/etcd-certs';
+const openshiftEnvFile = `${openshiftCertDir}/configmaps/etcd-scripts/etcd.env`;
+const openshiftManifest = '/etc/kubernetes/manifests/etcd-pod.yaml';
 
-function evaluate(host: HostFiles, text: string): Outcome {
+function evaluateOpenshift(host: HostFiles, text: string): Outcome {
   const variables = readEnvironment(text);
   const onHost = Object.entries(variables).map(([name, value]) => [
     name,
-    value.replace(/^\/etc\/kubernetes\/static-pod-certs(?=\/)/, resources),
+    value.replace(/^\/etc\/kubernetes\/static-pod-certs(?=\/)/, openshiftCertDir),
   ]);
   const environment = Object.fromEntries(onHost) as Record<string, string>;
   const outcome = evaluateEnvironment(host, environment);
   if (outcome.state !== 'parsed') return outcome;
-  const port = metricsPort(host);
+  const port = readMetricsPort(host);
   // etcd uses the same certificate as server, as peer and as client.
   const { ETCDCTL_CACERT: ca, ETCDCTL_CERT: cert } = environment;
   const found = {
@@ -85,6 +88,112 @@ function evaluate(host: HostFiles, text: string): Outcome {
   return { ...outcome, found };
 }
 
-/** The port in --listen-metrics-urls. The address there means every address, so it is of no use. */
-const metricsPort = (host: HostFiles): string | undefined =>
-  /--listen-metrics-urls=https:\/\/\S+?:(\d+)/.exec(host.text(manifest) ?? '')?.[1];
+/** Reads only the port from --listen-metrics-urls, because the address is a wildcard. */
+const readMetricsPort = (host: HostFiles): string | undefined =>
+  /--listen-metrics-urls=https:\/\/\S+?:(\d+)/.exec(host.text(openshiftManifest) ?? '')?.[1];
+
+/** etcd.service: its command line, environment and environment files, even if it runs a container. */
+export const systemd: Distribution = {
+  id: 'systemd',
+  look: (host) => {
+    const unit = readUnit(host, 'etcd.service');
+    if (unit === undefined) return [{ path: '/etc/systemd/system/etcd.service', outcome: absent }];
+    const container = containerRun(host, unit.words, unit.environment);
+    const path = [...unit.environmentFiles, ...(container?.environmentFiles ?? [])].findLast((file) =>
+      isThere(host, file),
+    );
+    return [{ path: path ?? unit.path, outcome: evaluateUnit(host, unit, container) }];
+  },
+};
+
+function evaluateUnit(host: HostFiles, unit: SystemdUnit, container: ContainerRun | undefined): Outcome {
+  const containerFiles = container?.environmentFiles ?? [];
+  const denied = unit.denied ?? containerFiles.find((file) => host.check(file) === 'denied');
+  if (denied !== undefined) return unread(denied, { state: 'denied' });
+  const toAbsolute = (path: string) => (isAbsolute(path) ? path : join(unit.directory, path));
+  const { words, environment } = container ?? unit;
+  const read = effectiveSettings(host, readFlags(words), environment, container?.hostPath ?? toAbsolute);
+  if (read.state === 'none') return read.outcome;
+  const missing = unit.missing ?? containerFiles.find((file) => !isThere(host, file));
+  // The file with the real address is missing, so the default address would be a guess.
+  if (missing !== undefined && !read.settings['listen-client-urls']) return notThere(`the environment file ${missing}`);
+  return evaluateSettings(host, container?.published(read.settings) ?? read.settings);
+}
+
+/** An etcd config file in a common location. */
+export const configFile: Distribution = {
+  id: 'config-file',
+  look: (host) => {
+    const paths = [
+      '/etc/etcd/etcd.conf.yml',
+      '/etc/etcd/etcd.conf.yaml',
+      '/etc/etcd/etcd.yml',
+      '/etc/etcd/etcd.yaml',
+      '/etc/etcd/conf.yml',
+    ];
+    return presentOf(paths.map((path) => ({ path, outcome: evaluateRead(host, readEtcdConfigFile(host, path)) })));
+  },
+};
+
+/** Canonical Kubernetes: a file with the arguments of etcd, one per line. */
+export const canonicalK8s = createSnapProbe({
+  id: 'k8s-snap',
+  args: '/var/snap/k8s/common/args',
+  data: '/var/snap/k8s/current',
+  common: '/var/snap/k8s/common',
+  dqlite: '/var/snap/k8s/common/args/k8s-dqlite',
+  pairs: [pairAt('/etc/kubernetes/pki/apiserver-etcd-client')],
+});
+
+/** MicroK8s uses dqlite, unless it is old or configured for etcd. */
+export const microk8s = createSnapProbe({
+  id: 'microk8s',
+  args: '/var/snap/microk8s/current/args',
+  data: '/var/snap/microk8s/current',
+  common: '/var/snap/microk8s/common',
+  dqlite: '/var/snap/microk8s/current/var/kubernetes/backend',
+  pairs: [],
+});
+
+type SnapDefinition = {
+  readonly id: DistributionId;
+  readonly args: string;
+  /** The values of SNAP_DATA and SNAP_COMMON. */
+  readonly data: string;
+  readonly common: string;
+  /** A path that exists when dqlite is used. */
+  readonly dqlite: string;
+  readonly pairs: readonly ClientPair[];
+};
+
+function createSnapProbe(snap: SnapDefinition): Distribution {
+  return {
+    id: snap.id,
+    look: (host) => {
+      const path = `${snap.args}/etcd`;
+      if (usesDqlite(host, snap))
+        return [{ path, outcome: notEtcd(`${definitions[snap.id].name} uses dqlite instead of etcd`) }];
+      return [
+        placeAt(host, path, (text) =>
+          evaluateRead(host, effectiveSettings(host, parseArgsFile(text, snap)), { pairs: snap.pairs }),
+        ),
+      ];
+    },
+  };
+}
+
+/** The API server's arguments decide, because etcd's arguments file remains after a switch to dqlite. */
+function usesDqlite(host: HostFiles, snap: SnapDefinition): boolean {
+  const servers = parseArgsFile(host.text(`${snap.args}/kube-apiserver`) ?? '', snap)['etcd-servers'];
+  if (servers !== undefined) return servers.startsWith('unix:');
+  return isThere(host, snap.dqlite) && !isThere(host, `${snap.args}/etcd`);
+}
+
+function parseArgsFile(text: string, { data, common }: SnapDefinition): Record<string, string> {
+  const args = splitWords(text.replace(/^\s*#.*$/gm, ''));
+  const variables: Readonly<Record<string, string>> = { SNAP_DATA: data, SNAP_COMMON: common };
+  const expanded = args.map((arg) =>
+    arg.replace(/\$\{?(SNAP_DATA|SNAP_COMMON)\}?/g, (_, variable: string) => variables[variable] ?? ''),
+  );
+  return readFlags(expanded);
+}

@@ -1,4 +1,4 @@
-import { distributions as rows } from '../../../model/commands/distributions.ts';
+import { distributions as definitions } from '../../../model/commands/distributions.ts';
 import { type Distribution, notEtcd, type Outcome, type Place, unread } from '../candidate.ts';
 import { namedPair, pairAt } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
@@ -9,50 +9,51 @@ import { endpointsFromList } from '../urls.ts';
 import { readYaml, textsOf } from '../yaml-values.ts';
 
 /** RKE2: etcd in a static pod, described by the config file that RKE2 writes. */
-export const rke2: Distribution = { id: 'rke2', look: (host) => look(host, 'rke2') };
+export const rke2: Distribution = { id: 'rke2', look: (host) => probeRancher(host, 'rke2') };
 
-/** K3s: the same file, but it uses etcd only when it is told to. */
-export const k3s: Distribution = { id: 'k3s', look: (host) => look(host, 'k3s') };
+/** K3s writes the same file, but uses etcd only if configured to. */
+export const k3s: Distribution = { id: 'k3s', look: (host) => probeRancher(host, 'k3s') };
 
 export type Product = 'rke2' | 'k3s';
+type Settings = Readonly<Record<string, string>>;
 
-function look(host: HostFiles, product: Product): Place[] {
-  const { name } = rows[product];
+function probeRancher(host: HostFiles, product: Product): Place[] {
+  const { name } = definitions[product];
   const { settings, denied } = installedSettings(host, product);
   const data = settings['data-dir'] ?? `/var/lib/rancher/${product}`;
   const external = settings['datastore-endpoint'];
   if (external !== undefined) {
-    const outcome = datastore(host, external, settings, name);
+    const outcome = evaluateDatastore(host, external, settings, name);
     const distribution = `${name} with external etcd`;
     return [{ path: `/etc/rancher/${product}/config.yaml`, outcome, distribution, isApart: true }];
   }
   const path = `${data}/server/db/etcd/config`;
-  const outcome = embedded(host, path, data, name);
-  // A file that we may not read could name another data directory.
+  const outcome = evaluateEmbedded(host, path, data, name);
+  // An unreadable config file could name another data directory.
   if (outcome.state === 'absent' && denied !== undefined)
     return [{ path: denied, outcome: unread(denied, { state: 'denied' }) }];
-  if (showsCertificatesAlone(host, data)) return [byCertificates(host, data)];
+  if (hasOnlyCertificates(host, data)) return [probeCertificates(host, data)];
   return [{ path, outcome }];
 }
 
-const certificatesIn = (data: string): string => `${data}/server/tls/etcd`;
-const pairsIn = (data: string) => ['client', 'server-client'].map((name) => pairAt(`${certificatesIn(data)}/${name}`));
+const getCertDir = (data: string): string => `${data}/server/tls/etcd`;
+const listPairs = (data: string) => ['client', 'server-client'].map((name) => pairAt(`${getCertDir(data)}/${name}`));
 
-/** As in a container into which that directory alone is mounted: a server itself has much more beside it. */
-const showsCertificatesAlone = (host: HostFiles, data: string): boolean =>
-  host.list(`${data}/server`).join() === 'tls' && isThere(host, certificatesIn(data));
+/** True in a container that mounts only the certificate directory. A real server has other directories next to it. */
+const hasOnlyCertificates = (host: HostFiles, data: string): boolean =>
+  host.list(`${data}/server`).join() === 'tls' && isThere(host, getCertDir(data));
 
-/** Both products let etcd listen at these addresses, whatever others it has. */
-function byCertificates(host: HostFiles, data: string): Place {
-  const path = certificatesIn(data);
+/** Both products always make etcd listen at these addresses. */
+function probeCertificates(host: HostFiles, data: string): Place {
+  const path = getCertDir(data);
   const settings = { 'listen-metrics-urls': 'http://127.0.0.1:2381' };
-  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: pairsIn(data) };
+  const options = { endpoints: ['https://127.0.0.1:2379'], ca: `${path}/server-ca.crt`, pairs: listPairs(data) };
   return { path, outcome: evaluateSettings(host, settings, options) };
 }
 
-function embedded(host: HostFiles, path: string, data: string, name: string): Outcome {
+function evaluateEmbedded(host: HostFiles, path: string, data: string, name: string): Outcome {
   const read = readEtcdConfigFile(host, path);
-  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: pairsIn(data) });
+  if (read.state === 'settings') return evaluateSettings(host, read.settings, { pairs: listPairs(data) });
   if (read.outcome.state !== 'absent') return read.outcome;
   if (isThere(host, `${data}/server/db/state.db`)) return notEtcd(`${name} uses SQLite instead of etcd`);
   if (isThere(host, `${data}/server`))
@@ -64,12 +65,7 @@ function embedded(host: HostFiles, path: string, data: string, name: string): Ou
 }
 
 /** An external datastore: etcd, or another database through kine. */
-function datastore(
-  host: HostFiles,
-  endpoint: string,
-  settings: Readonly<Record<string, string>>,
-  name: string,
-): Outcome {
+function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings, name: string): Outcome {
   if (!/^https?:/.test(endpoint)) {
     const kind = /^(\w+):/.exec(endpoint)?.[1] ?? 'another database';
     return notEtcd(`${name} uses ${kind} through kine instead of etcd`);
@@ -79,7 +75,7 @@ function datastore(
   return evaluateSettings(host, {}, { endpoints, ca: settings['datastore-cafile'], pairs });
 }
 
-/** The settings of the installation: config.yaml, then config.yaml.d in order, then environment and flags of the systemd unit. */
+/** Merges config.yaml, the sorted files of config.yaml.d, and the environment and flags of the systemd unit. */
 export function installedSettings(host: HostFiles, product: Product) {
   const directory = `/etc/rancher/${product}`;
   const extra = host.list(`${directory}/config.yaml.d`).filter((file) => /\.ya?ml$/.test(file));
@@ -93,16 +89,16 @@ export function installedSettings(host: HostFiles, product: Product) {
   }
   const unit = readUnit(host, product === 'rke2' ? 'rke2-server.service' : 'k3s.service');
   const variable = unit?.environment[`${product.toUpperCase()}_DATA_DIR`];
-  const { d: short, ...flags } = readFlags(unit?.words ?? []);
-  const moved = flags['data-dir'] ?? short ?? settings['data-dir'] ?? variable;
+  const { d: shortFlag, ...flags } = readFlags(unit?.words ?? []);
+  const dataDir = flags['data-dir'] ?? shortFlag ?? settings['data-dir'] ?? variable;
   const external = flags['datastore-endpoint'] ?? settings['datastore-endpoint'];
   return {
     denied,
     settings: {
       ...settings,
       ...flags,
-      ...(moved !== undefined && { 'data-dir': moved }),
+      ...(dataDir !== undefined && { 'data-dir': dataDir }),
       ...(external !== undefined && external !== '' && { 'datastore-endpoint': external }),
-    } as Readonly<Record<string, string>>,
+    } as Settings,
   };
 }

@@ -17,102 +17,105 @@ export const kubeadm: Distribution = {
   look: (host) => [{ path: manifest, outcome: evaluateManifest(host, manifest) }],
 };
 
-/** The same manifest, with certificates in a directory of minikube. */
-export const minikube = withMarker('minikube', '/var/lib/minikube/certs');
+/** minikube: kubeadm's manifest, with its own certificate directory. */
+export const minikube = createMarkerProbe('minikube', '/var/lib/minikube/certs');
 
-/** The same manifest, in a container that acts as the node. */
-export const kind = withMarker('kind', '/kind');
+/** kind: kubeadm's manifest, in a container that acts as the node. */
+export const kind = createMarkerProbe('kind', '/kind');
 
-/** The same on Bottlerocket, with certificates and static pods in other directories. */
-export const eksAnywhere = withMarker('eks-anywhere', '/var/lib/kubeadm/pki', '/etc/kubernetes/static-pods/etcd.yaml');
+/** EKS Anywhere on Bottlerocket: like kubeadm, with other directories for certificates and static pods. */
+export const eksAnywhere = createMarkerProbe(
+  'eks-anywhere',
+  '/var/lib/kubeadm/pki',
+  '/etc/kubernetes/static-pods/etcd.yaml',
+);
 
-function withMarker(id: DistributionId, marker: string, path = manifest): Distribution {
-  const look = (host: HostFiles) =>
+function createMarkerProbe(id: DistributionId, marker: string, path = manifest): Distribution {
+  const probe = (host: HostFiles) =>
     isThere(host, marker) ? [{ path, outcome: evaluateManifest(host, path) }] : [{ path: marker, outcome: absent }];
-  return { id, look };
+  return { id, look: probe };
 }
 
-const server = { word: /(^|\/)etcd$/, otherwise: 'has no container that starts etcd' };
+const etcdContainer = { pattern: /(^|\/)etcd$/, otherwise: 'has no container that starts etcd' };
 
 const evaluateManifest = (host: HostFiles, path: string): Outcome =>
-  evaluatePod(host, path, server, ({ words, environment, hostPath }) =>
+  evaluatePod(host, path, etcdContainer, ({ words, environment, hostPath }) =>
     evaluateRead(host, effectiveSettings(host, readFlags(words), environment, hostPath)),
   );
 
 /** kOps: etcd-manager runs several clusters, each with its own ports. The main one comes first. */
-export const kops: Distribution = { id: 'kops', look: lookForKops };
+export const kops: Distribution = { id: 'kops', look: probeKops };
 
-const directory = '/etc/kubernetes/manifests';
-const pki = '/srv/kubernetes/kube-apiserver';
+const manifestDir = '/etc/kubernetes/manifests';
+const kopsPki = '/srv/kubernetes/kube-apiserver';
 
-/** ★ The clusters of etcd-manager, with the client port of each when the manifest names none. */
-const clusters = [
+/** etcd-manager's clusters and their default client ports. */
+const kopsClusters = [
   { cluster: 'main', port: 4001 },
   { cluster: 'events', port: 4002 },
   { cluster: 'cilium', port: 4003 },
   { cluster: 'leases', port: 4004 },
 ] as const;
 
-function lookForKops(host: HostFiles): Place[] {
-  const files = host.list(directory).toSorted();
-  const found = clusters.flatMap(({ cluster, port }): Place[] => {
-    const file = files.find((name) => new RegExp(`^etcd-(manager-)?${cluster}\\b`).test(name));
+function probeKops(host: HostFiles): Place[] {
+  const files = host.list(manifestDir).toSorted();
+  const found = kopsClusters.flatMap(({ cluster, port }): Place[] => {
+    const file = files.find((fileName) => new RegExp(`^etcd-(manager-)?${cluster}\\b`).test(fileName));
     if (file === undefined) return [];
-    const path = `${directory}/${file}`;
+    const path = `${manifestDir}/${file}`;
     return [{ distribution: `kOps (${cluster})`, path, outcome: evaluateManager(host, path, port) }];
   });
-  return found.length > 0 ? found : [{ path: `${directory}/etcd-manager-main*`, outcome: absent }];
+  return found.length > 0 ? found : [{ path: `${manifestDir}/etcd-manager-main*`, outcome: absent }];
 }
 
-const manager = { word: /etcd-manager/, otherwise: 'has no container that starts etcd-manager' };
+const managerContainer = { pattern: /etcd-manager/, otherwise: 'has no container that starts etcd-manager' };
 
 const evaluateManager = (host: HostFiles, path: string, port: number): Outcome =>
-  evaluatePod(host, path, manager, ({ words, environment }) => {
-    // The whole command may be one argument of a shell.
-    const flags = readFlags(words.flatMap((word) => word.split(/\s+/)));
+  evaluatePod(host, path, managerContainer, ({ words, environment }) => {
+    // The whole command can be a single shell argument.
+    const flags = readFlags(words.flatMap((arg) => arg.split(/\s+/)));
     // Only etcd-manager resolves the names in these URLs, but its etcd listens on every address.
     const ports = splitUrls(flags['client-urls']?.replaceAll('__name__', 'localhost')).map((url) => url.port);
     const settings = { 'listen-metrics-urls': reachableUrls(environment.ETCD_LISTEN_METRICS_URLS).join(',') };
     const endpoints = [`https://127.0.0.1:${ports[0] || port}`];
     return evaluateSettings(host, settings, {
       endpoints,
-      ca: `${pki}/etcd-ca.crt`,
-      pairs: [pairAt(`${pki}/etcd-client`)],
+      ca: `${kopsPki}/etcd-ca.crt`,
+      pairs: [pairAt(`${kopsPki}/etcd-client`)],
     });
   });
 
-const name = 'kube-apiserver';
+const apiserverName = 'kube-apiserver';
 
-/** ★ Where distributions keep the manifest of the API server. */
-const manifests = [
+const apiserverManifests = [
   '/etc/kubernetes/manifests/kube-apiserver.yaml',
   '/etc/kubernetes/manifests/kube-apiserver.manifest',
   '/etc/kubernetes/manifests/kube-apiserver-pod.yaml',
   '/var/lib/rancher/rke2/agent/pod-manifests/kube-apiserver.yaml',
 ] as const;
 
-/** The API server is a client of etcd, so its flags say how to reach it, wherever etcd runs. */
+/** The API server's flags describe how to reach etcd, wherever etcd runs. */
 export const apiserver: Distribution = {
-  id: name,
+  id: apiserverName,
   look: (host) => {
-    const looked = manifests.map((path) => ({ path, outcome: evaluateClient(host, path) }));
-    const running = processesOf(host, name).map((one) => ({
-      path: `/proc/${one.pid}/cmdline`,
-      outcome: withOwner(ownerOf(host, one), evaluateFlags(fileSystemOf(host, one), one.words)),
+    const configured = apiserverManifests.map((path) => ({ path, outcome: evaluateApiserver(host, path) }));
+    const running = processesOf(host, apiserverName).map((process) => ({
+      path: `/proc/${process.pid}/cmdline`,
+      outcome: withOwner(ownerOf(host, process), evaluateFlags(fileSystemOf(host, process), process.words)),
     }));
-    return presentOf([...looked, ...running]);
+    return presentOf([...configured, ...running]);
   },
 };
 
-const evaluateClient = (host: HostFiles, path: string): Outcome =>
-  evaluatePod(host, path, { word: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ words, hostPath }) => {
-    // The whole command may be one argument of a shell.
-    const flags = words.flatMap((word) => word.split(/\s+/));
+const evaluateApiserver = (host: HostFiles, path: string): Outcome =>
+  evaluatePod(host, path, { pattern: /--etcd-servers/, otherwise: 'has no --etcd-servers' }, ({ words, hostPath }) => {
+    // The whole command can be a single shell argument.
+    const flags = words.flatMap((arg) => arg.split(/\s+/));
     return evaluateFlags(host, flags, hostPath);
   });
 
-function evaluateFlags(host: HostFiles, words: readonly string[], hostPath = (path: string) => path): Outcome {
-  const flags = readFlags(words);
+function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (path: string) => path): Outcome {
+  const flags = readFlags(args);
   const servers = flags['etcd-servers'];
   if (servers === undefined) return absent;
   if (servers.startsWith('unix:')) return notEtcd('the API server uses kine or dqlite instead of etcd');

@@ -1,77 +1,217 @@
-import { type HostFiles, isThere } from '../host-files.ts';
-import { matchingFiles } from '../matching-files.ts';
-import { commandWords } from './command-words.ts';
-import { readEnvironmentFile } from './environment-file.ts';
-import { specifiersOf, withSpecifiers } from './specifiers.ts';
-import { unitFilesOf } from './unit-files.ts';
-import { assignmentsIn } from './unit-text.ts';
-import { unitWords } from './unit-words.ts';
+import { hostname } from 'node:os';
+import { type HostFiles, isThere, matchingFiles } from '../host-files.ts';
+import { assignmentsIn, commandWords, readEnvironmentFile, unitWords } from './unit-text.ts';
 
-/** A service: the command line that it starts (variables replaced) and its environment. */
+/** A service's expanded command line and its environment. */
 export type SystemdUnit = {
   readonly path: string;
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** The directory in which the command is started. */
+  /** The working directory. */
   readonly directory: string;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];
-  /** The first environment file that the unit cannot do without and that is not there, as it is written. */
+  /** The first required environment file that does not exist, as written in the unit. */
   readonly missing?: string | undefined;
-  /** The first file that we may not read. */
+  /** The first file that we lack permission to read. */
   readonly denied?: string | undefined;
 };
 
-/** The service of this name with its drop-in files; undefined when the host has none, or when it is masked. */
-export function readUnit(host: HostFiles, asked: string): SystemdUnit | undefined {
-  const unit = unitFilesOf(host, asked);
+/** Reads a service and its drop-ins. Returns undefined if the service is absent or masked. */
+export function readUnit(host: HostFiles, requestedName: string): SystemdUnit | undefined {
+  const unit = unitFilesOf(host, requestedName);
   if (unit === undefined) return undefined;
   const { name, path, dropIns } = unit;
   const denied: string[] = [];
-  const textsOf = (paths: readonly string[]) =>
+  const readFiles = (paths: readonly string[]) =>
     paths.flatMap((file) => {
       const read = host.read(file);
       if (read.state === 'denied') denied.push(file);
       return read.state === 'text' ? [{ file, text: read.text }] : [];
     });
-  const settings = serviceSettings(textsOf([path, ...dropIns]).map(({ text }) => text));
+  const settings = parseServiceSection(readFiles([path, ...dropIns]).map(({ text }) => text));
   const specifiers = specifiersOf(host, name, path);
-  const replaced = (text: string) => withSpecifiers(text, specifiers) ?? [];
-  const valuesOf = (key: string) => settings.get(key) ?? [];
+  const expand = (text: string) => withSpecifiers(text, specifiers) ?? [];
+  const getValues = (key: string) => settings.get(key) ?? [];
 
-  const given = valuesOf('Environment')
+  const inlineVariables = getValues('Environment')
     .flatMap((value) => unitWords(value, true))
-    .flatMap(replaced)
-    .flatMap(variableIn);
-  const filesOf = (value: string) =>
-    [replaced(value.replace(/^-/, ''))].flat().flatMap((pattern) => matchingFiles(host, pattern));
-  const files = valuesOf('EnvironmentFile').flatMap(filesOf);
-  const read = textsOf(files);
-  const variables = [...given, ...read.map(({ text }) => readEnvironmentFile(text))];
+    .flatMap(expand)
+    .flatMap(parseVariable);
+  const expandFiles = (value: string) =>
+    [expand(value.replace(/^-/, ''))].flat().flatMap((pattern) => matchingFiles(host, pattern));
+  const files = getValues('EnvironmentFile').flatMap(expandFiles);
+  const read = readFiles(files);
+  const variables = [...inlineVariables, ...read.map(({ text }) => readEnvironmentFile(text))];
   const environment = Object.assign({}, ...variables) as Record<string, string>;
-  const directory = valuesOf('WorkingDirectory').flatMap(replaced).at(-1)?.replace(/^-/, '');
+  const directory = getValues('WorkingDirectory').flatMap(expand).at(-1)?.replace(/^-/, '');
   return {
     path,
-    words: commandWords(valuesOf('ExecStart').at(-1) ?? '', { replaced, environment }),
+    words: commandWords(getValues('ExecStart').at(-1) ?? '', { replaced: expand, environment }),
     environment,
     directory: directory?.startsWith('/') ? directory : '/',
     environmentFiles: read.map(({ file }) => file),
-    missing: valuesOf('EnvironmentFile').find(
-      (value) => !value.startsWith('-') && !filesOf(value).some((file) => isThere(host, file)),
+    missing: getValues('EnvironmentFile').find(
+      (value) => !value.startsWith('-') && !expandFiles(value).some((file) => isThere(host, file)),
     ),
     denied: denied[0],
   };
 }
 
-/** The values of each key in `[Service]`. An empty value removes those before it. */
-function serviceSettings(texts: readonly string[]): ReadonlyMap<string, readonly string[]> {
+/** Collects the values of each key in `[Service]`. An empty value resets the list. */
+function parseServiceSection(texts: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const settings = new Map<string, readonly string[]>();
   for (const { section, key, value } of texts.flatMap(assignmentsIn))
     if (section === 'Service') settings.set(key, value === '' ? [] : [...(settings.get(key) ?? []), value]);
   return settings;
 }
 
-function variableIn(word: string): Record<string, string>[] {
+function parseVariable(word: string): Record<string, string>[] {
   const [, name, value = ''] = /^([A-Za-z_]\w*)=([\s\S]*)$/.exec(word) ?? [];
   return name === undefined ? [] : [{ [name]: value }];
+}
+
+/** systemd's unit search path, highest priority first. */
+const unitDirs = [
+  '/etc/systemd/system.control',
+  '/run/systemd/system.control',
+  '/run/systemd/transient',
+  '/run/systemd/generator.early',
+  '/etc/systemd/system',
+  '/run/systemd/system',
+  '/run/systemd/generator',
+  '/usr/local/lib/systemd/system',
+  '/usr/lib/systemd/system',
+  '/lib/systemd/system',
+  '/run/systemd/generator.late',
+] as const;
+
+export type UnitFiles = {
+  /** The canonical name, which differs from the requested one for an alias. */
+  readonly name: string;
+  readonly path: string;
+  /** In the order in which they are applied. */
+  readonly dropIns: readonly string[];
+};
+
+/** Returns undefined if the unit is absent or masked. */
+export function unitFilesOf(host: HostFiles, requestedName: string): UnitFiles | undefined {
+  const path = findUnitPath(host, requestedName) ?? findUnitPath(host, toTemplateName(requestedName));
+  if (path === undefined || isMasked(host, path)) return undefined;
+  const name = resolveAlias(host, path) ?? requestedName;
+  const names = [...new Set([name, requestedName])];
+  const suffix = name.slice(name.lastIndexOf('.') + 1);
+  const searched = [
+    ...names.flatMap((alias) =>
+      unitDirs.flatMap((directory) => listDropInNames(alias).map((stem) => `${directory}/${stem}.d`)),
+    ),
+    ...unitDirs.map((directory) => `${directory}/${suffix}.d`),
+  ];
+  // A drop-in hides lower-priority ones of the same name, even if it is empty.
+  const byName = new Map<string, string>();
+  for (const directory of searched)
+    for (const file of host.list(directory))
+      if (file.endsWith('.conf') && !byName.has(file)) byName.set(file, `${directory}/${file}`);
+  const dropIns = [...byName].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, file]) => file);
+  return { name, path, dropIns: dropIns.filter((file) => !isMasked(host, file)) };
+}
+
+const findUnitPath = (host: HostFiles, name: string | undefined): string | undefined =>
+  unitDirs.map((directory) => `${directory}/${name}`).find((file) => host.link(file) ?? host.stat(file));
+
+/** Maps `etcd@a.service` to `etcd@.service`. */
+const toTemplateName = (name: string): string | undefined =>
+  /@./.test(name) ? name.replace(/@.*\./, '@.') : undefined;
+
+const isMasked = (host: HostFiles, path: string): boolean => host.link(path) === '/dev/null' || host.text(path) === '';
+
+/** Returns the unit that this file links to, or undefined if it is not a symlink into the search path. */
+function resolveAlias(host: HostFiles, path: string): string | undefined {
+  const [, directory, name] = /^(.*)\/([^/]+)$/.exec(host.link(path) ?? '') ?? [];
+  const isUnit =
+    directory !== undefined && (directory === '' || unitDirs.some((unitDir) => directory.endsWith(unitDir)));
+  return isUnit && !name?.includes('@.') ? name : undefined;
+}
+
+/** Lists the names whose drop-ins apply: `a-b.service`, its template if it is an instance, and `a-.service`. */
+function listDropInNames(name: string): string[] {
+  const [, prefix = '', instance = '', suffix = ''] = /^([^@]*)(@.*)?(\.\w+)$/.exec(name) ?? [];
+  const parts = prefix.split('-');
+  const shorter = parts.slice(1).map((_, index) => `${parts.slice(0, parts.length - 1 - index).join('-')}-${suffix}`);
+  return [name, ...(instance.length > 1 ? [`${prefix}@${suffix}`] : []), ...shorter];
+}
+
+/** Resolves a systemd specifier such as `%n` by its letter. Returns undefined for an unsupported one. */
+export type Specifiers = (letter: string) => string | undefined;
+
+/** The values are those of the system manager, not of a user manager. */
+export function specifiersOf(host: HostFiles, name: string, path: string): Specifiers {
+  const stem = name.replace(/\.\w+$/, '');
+  const [prefix = '', ...rest] = stem.split('@');
+  const instance = rest.join('@');
+  const last = prefix.slice(prefix.lastIndexOf('-') + 1);
+  const readHostnameFile = () => host.text('/etc/hostname')?.replace(/^\s*#.*$/gm, '');
+  const readHostname = () => (host.root === '/' ? hostname() : readHostnameFile()?.trim()) || undefined;
+  const osReleaseField = (key: string) => () =>
+    new RegExp(`^${key}=["']?(.*?)["']?$`, 'm').exec(host.text('/etc/os-release') ?? '')?.[1] ?? '';
+  const values: Readonly<Record<string, string | (() => string | undefined)>> = {
+    '%': '%',
+    n: name,
+    N: stem,
+    p: prefix,
+    P: unescapeName(prefix),
+    i: instance,
+    I: unescapeName(instance),
+    j: last,
+    J: unescapeName(last),
+    f: `/${unescapeName(instance || prefix).replace(/^\//, '')}`,
+    H: readHostname,
+    l: () => readHostname()?.split('.')[0],
+    m: () => host.text('/etc/machine-id')?.trim(),
+    v: () => host.text('/proc/sys/kernel/osrelease')?.trim(),
+    y: path,
+    Y: path.slice(0, path.lastIndexOf('/')),
+    b: () => host.text('/proc/sys/kernel/random/boot_id')?.trim().replaceAll('-', ''),
+    A: osReleaseField('IMAGE_VERSION'),
+    B: osReleaseField('BUILD_ID'),
+    M: osReleaseField('IMAGE_ID'),
+    W: osReleaseField('VARIANT_ID'),
+    o: osReleaseField('ID'),
+    w: osReleaseField('VERSION_ID'),
+    C: '/var/cache',
+    E: '/etc',
+    L: '/var/log',
+    S: '/var/lib',
+    T: '/tmp',
+    V: '/var/tmp',
+    t: '/run',
+    h: '/root',
+    u: 'root',
+    U: '0',
+    g: 'root',
+    G: '0',
+  };
+  return (letter) => {
+    const value = Object.hasOwn(values, letter) ? values[letter] : undefined;
+    return typeof value === 'function' ? value() : value;
+  };
+}
+
+/** Returns undefined if any specifier is unknown. */
+export function withSpecifiers(text: string, specifiers: Specifiers): string | undefined {
+  let isKnown = true;
+  const replaced = text.replace(/%([%A-Za-z])/g, (_, letter: string) => {
+    const value = specifiers(letter);
+    isKnown &&= value !== undefined;
+    return value ?? '';
+  });
+  return isKnown ? replaced : undefined;
+}
+
+/** In unit names, `-` encodes a slash and `\x2d` a byte. */
+function unescapeName(name: string): string {
+  const bytes = name
+    .replaceAll('-', '/')
+    .replace(/\\x([0-9a-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return Buffer.from(bytes, 'latin1').toString();
 }
