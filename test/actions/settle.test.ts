@@ -20,14 +20,14 @@ async function looksAt(...found: readonly MemberView[]) {
   return { looks, access: value };
 }
 
-test('a member that is well is looked at once', async () => {
+test('probes a healthy member once', async () => {
   expect(await looksAt(well)).toEqual({ looks: 1, access: 'full' });
 });
 
-test('one that gives its status and no metrics any more is looked at again, as it may have frozen in between', async () => {
+test('probes again if a member returns status but no more metrics, as it may have frozen in between', async () => {
   expect(await looksAt(withoutPage, downMember('m2'), well)).toEqual({ looks: 3, access: 'full' });
 });
 
-test('one that never gives metrics holds nothing up', async () => {
+test('does not wait for a member that never serves metrics', async () => {
   expect(await looksAt(withoutPage)).toEqual({ looks: 2, access: 'full' });
 });

@@ -32,7 +32,7 @@ const ask = (name: string, seconds: number, ...more: readonly string[]) =>
   ]);
 
 describe('check --can-drain', () => {
-  test('says yes, and for all when the leader has only to hand over', async () => {
+  test('allows a follower, and allows "all" when the leader only needs to transfer leadership', async () => {
     const { code, stdout } = await ask('all', well);
     expect(code).toBe(0);
     expect(stdout.match(/: YES, /g)).toHaveLength(2);
@@ -43,13 +43,13 @@ describe('check --can-drain', () => {
     expect((await ask(leader, well)).code).toBe(1);
   });
 
-  test('says no beside a member that does not answer', async () => {
+  test('refuses while another member is unresponsive', async () => {
     const { code, stdout } = await ask('all', gone);
     expect(code).toBe(1);
     expect(stdout).toMatch(/: NO, 1 healthy voter of 3 would remain, 2 needed: \S+ is unreachable/);
   });
 
-  test('lists the names when there is none such', async () => {
+  test('lists the member names for an unknown name', async () => {
     const { code, stdout, stderr } = await ask('cp-9', well);
     expect({ code, stdout, stderr }).toEqual({
       code: 2,
@@ -58,7 +58,7 @@ describe('check --can-drain', () => {
     });
   });
 
-  test('is a report for scripts too', async () => {
+  test('has machine-readable output', async () => {
     const { code, stdout } = await ask('cp-1', well, '-o', 'json');
     const report = JSON.parse(stdout);
     expect(checkReportShape(report)).toEqual([]);
@@ -69,7 +69,7 @@ describe('check --can-drain', () => {
     });
   });
 
-  test('does not know where nothing answers, and says why and what to look at first', async () => {
+  test('reports unknown with a reason and a next step when nothing responds', async () => {
     const { code, stdout } = await runProgram([
       'check',
       '--can-drain',
@@ -87,7 +87,7 @@ describe('check --can-drain', () => {
   });
 });
 
-test('check says the cause first', async () => {
+test('check prints the cause first', async () => {
   const { stdout } = await runProgram([
     'check',
     '--replay',

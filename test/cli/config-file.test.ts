@@ -22,12 +22,12 @@ async function checkWith(close: (home: string, file: string) => void) {
   return { file, ended: await runAsNobody(folder, words, { HOME: home, XDG_CONFIG_HOME: '' }) };
 }
 
-test('where nobody may look there is no config file', async () => {
+test('an inaccessible directory counts as having no config file', async () => {
   const { ended } = await checkWith((home) => chmodSync(home, 0));
   expect(ended).toMatchObject({ code: 3, stderr: '', stdout: expect.stringMatching(/^UNKNOWN/) });
 });
 
-test('one that is there and may not be read is not passed over', async () => {
+test('an unreadable config file is not silently skipped', async () => {
   const { ended, file } = await checkWith((_, config) => chmodSync(config, 0));
   expect(ended).toMatchObject({ code: 2, stderr: expect.stringContaining(`cannot read ${file}: permission denied`) });
 });

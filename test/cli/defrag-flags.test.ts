@@ -16,14 +16,14 @@ test.each([
   [['--etcd-storage-quota-bytes', '0'], /--etcd-storage-quota-bytes: invalid size "0"/],
   [['--wait-between-defrags', '10'], /--wait-between-defrags: invalid duration "10"/],
   [['--compaction=maybe'], /--compaction: invalid boolean "maybe"/],
-])('defrag %j is refused in one line, before anything is asked', async (flags, says) => {
+])('defrag %j fails with a one-line error before any request', async (flags, says) => {
   const { code, stdout, stderr } = await runProgram(['defrag', ...flags]);
   expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
   expect(stderr).toMatch(/^etcdoc: .*\n$/);
   expect(stderr).toMatch(says);
 });
 
-test('a setting is that of the flag, else of the variable of etcd-defrag, else its default', () => {
+test('flags override etcd-defrag variables, which override defaults', () => {
   const env = { ETCD_DEFRAG_MOVE_LEADER: 'true', ETCD_DEFRAG_WAIT_BETWEEN_DEFRAGS: '1m', ETCD_DEFRAG_CLUSTER: '' };
   expect(readDefragSettings({}, env)).toMatchObject({
     moveLeader: true,

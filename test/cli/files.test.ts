@@ -14,8 +14,8 @@ import { sampleOf } from '../model/samples.ts';
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-files-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-describe('a file of our own', () => {
-  test('is for its owner alone and never overwrites or follows', () => {
+describe('an output file', () => {
+  test('is owner-only and never overwrites a file or follows a symlink', () => {
     const path = join(directory, 'a.txt');
     expect(writeNew(path, 'one')).toBe(path);
     expect(statSync(path).mode & 0o777).toBe(0o600);
@@ -25,7 +25,7 @@ describe('a file of our own', () => {
     expect(writeNew(join(directory, 'b.txt'), 'x')).toBe(join(directory, 'b-2.txt'));
   });
 
-  test('is named by its time', () => {
+  test('has a timestamp in its name', () => {
     expect(outputPath(Date.UTC(2026, 10, 21, 14, 2, 11), '.txt')).toMatch(/\/etcdoc-20261121T140211Z\.txt$/);
   });
 });
@@ -63,7 +63,7 @@ describe('the clipboard', () => {
 describe('recording', () => {
   const sample = sampleOf({ seconds: 0, members: { a: {} } });
 
-  test('is switched off and says how much it wrote', () => {
+  test('reports how much it wrote when stopped', () => {
     const path = join(directory, 'r.ndjson');
     const recording = createRecordingSwitch(path);
     recording.write(sample);
@@ -73,7 +73,7 @@ describe('recording', () => {
     expect(recording.current()).toBeUndefined();
   });
 
-  test('to a file that exists is an error of usage', () => {
+  test('to an existing file is a usage error', () => {
     expect(() => createRecordingSwitch(join(directory, 'a.txt'))).toThrow('--record: cannot record to');
   });
 });
@@ -105,7 +105,7 @@ describe('the screen', () => {
     }
   });
 
-  test('has no diagnostics where there is no cluster to ask', async () => {
+  test('has no diagnostics without a live cluster', async () => {
     expect(host.diagnostics).toEqual([]);
     await expect(
       host

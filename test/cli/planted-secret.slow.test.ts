@@ -45,7 +45,7 @@ const clean = (text: string) => {
   expect(text).not.toContain(other);
 };
 
-test.each(formatIds)('no value of the cluster is in what top -b -o %s prints', async (id) => {
+test.each(formatIds)('stored values do not leak into top -b -o %s', async (id) => {
   const { stdout, stderr } = await runProgram(['top', '-b', '-n', '4', '-d', '0.5', '-o', id, ...flags()]);
   expect(stdout.length).toBeGreaterThan(50);
   expect(`${stdout}${stderr}`).not.toContain(secret);
@@ -57,15 +57,17 @@ test.each([
   ['check', '-o', 'json', '-w', '2'],
   ['diagnose', 'writers', '-o', 'json'],
   ['diagnose', 'keyspace'],
-])('nor in that of %s %s', async (...words) => clean((await runProgram([...words, ...flags()])).stdout));
+])('stored values do not leak into %s %s', async (...words) =>
+  clean((await runProgram([...words, ...flags()])).stdout),
+);
 
-test('nor in a recording', async () => {
+test('stored values do not leak into recordings', async () => {
   const file = join(directory, 'night.ndjson');
   await runProgram(['record', file, '-d', '0.5', '-n', '6', ...flags()]);
   clean(readFileSync(file, 'utf8'));
 });
 
-test('nor on the screen, nor in what it writes to files', async () => {
+test('stored values do not leak into the screen or its exported files', async () => {
   const program = await openProgram(['top', '-d', '0.5', ...flags()], {
     columns: 120,
     rows: 40,
@@ -81,7 +83,7 @@ test('nor on the screen, nor in what it writes to files', async () => {
   }
 });
 
-test('nor in the logs and pages of the daemon, and a value of a Secret not in its memory', async () => {
+test('stored values do not leak into daemon logs or pages, nor Secret values into its memory', async () => {
   const daemon = await startDaemon(['--interval', '0.5', ...flags()]);
   try {
     const page = async () => (await fetch(`${daemon.url}/metrics`)).text();

@@ -18,7 +18,7 @@ const recording = fileURLToPath(new URL('../fixtures/recordings/healthy-3.ndjson
 /** Nobody listens there. */
 const nowhere = ['--endpoints', 'http://127.0.0.1:1'];
 
-describe('wrong usage is one line and exit code 2', () => {
+describe('a usage error prints one line and exits with 2', () => {
   const config = join(directory, 'config.yaml');
   writeFileSync(config, 'etcd:\n  endpoint: a\n');
   test.each([
@@ -49,7 +49,7 @@ describe('wrong usage is one line and exit code 2', () => {
     expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
   });
 
-  test('a file that is no certificate', async () => {
+  test('a file that is not a certificate', async () => {
     const ca = join(directory, 'ca.crt');
     writeFileSync(ca, 'nonsense');
     const ended = await runProgram(['check', '--cacert', ca, ...nowhere]);
@@ -62,7 +62,7 @@ describe('wrong usage is one line and exit code 2', () => {
 });
 
 describe('without a terminal', () => {
-  test('etcdoc alone is the help text', async () => {
+  test('prints help without arguments', async () => {
     const { code, stdout, stderr } = await runProgram([]);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
     for (const word of ['top', 'check', 'diagnose', 'record', 'completion', 'Examples:'])
@@ -98,7 +98,7 @@ describe('without a terminal', () => {
     expect(lines.filter((line) => line.startsWith('at,'))).toHaveLength(1);
   });
 
-  test('diagnose lists what there is', async () => {
+  test('diagnose lists the available diagnostics', async () => {
     const { code, stdout } = await runProgram(['diagnose', '-o', 'json']);
     expect(code).toBe(0);
     expect(JSON.parse(stdout).diagnostics.map(({ id }: { id: string }) => id)).toEqual([
@@ -128,7 +128,7 @@ describe('check', () => {
     expect([code, JSON.parse(stdout).exitCode]).toEqual([0, 0]);
   });
 
-  test('of a recording does not care for certificates that are not there', async () => {
+  test('of a recording ignores missing certificates', async () => {
     const env = { ETCDCTL_CACERT: '/nope', ETCDCTL_USER: 'root' };
     expect((await runProgram(['check', '--replay', recording], { env })).code).toBe(0);
   });
@@ -151,7 +151,7 @@ describe('check', () => {
     expect(once.stdout).toMatch(/^HEALTHY/);
   });
 
-  test('--once says 1 of an etcd that is gone, also in its JSON', async () => {
+  test('--once reports code 1 when etcd is down, in JSON too', async () => {
     const gone = await listen(createServer());
     await gone.close();
     const { code, stdout } = await runProgram(['--once', '-w', '0.5', '-o', 'json', '--endpoints', gone.url]);
@@ -204,7 +204,7 @@ describe('check', () => {
     });
   });
 
-  test('tells diagnose the same', async () => {
+  test('gives diagnose the same error', async () => {
     const { code, stdout, stderr } = await runProgram(['diagnose', 'health', '--window', '0.5', ...nowhere]);
     expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
     expect(stderr).toMatch(/^etcdoc: all members are unreachable: http:\/\/127\.0\.0\.1:1: .*\n$/);
@@ -226,7 +226,7 @@ describe('check', () => {
 describe('env', () => {
   const exported = 'export ETCDCTL_ENDPOINTS=http://127.0.0.1:1;\n';
 
-  test('keeps the endpoints that were given when nobody answers, and says why', async () => {
+  test('keeps explicit endpoints when none responds, and explains why', async () => {
     const { stderr, ...ended } = await runProgram(['env', ...nowhere]);
     expect(ended).toEqual({ code: 0, stdout: exported });
     expect(stderr).toMatch(
@@ -243,12 +243,12 @@ describe('env', () => {
     );
   });
 
-  test('asks nobody with --no-expand', async () => {
+  test('sends no request with --no-expand', async () => {
     const ended = await runProgram(['env', '--no-expand', ...nowhere]);
     expect(ended).toEqual({ code: 0, stdout: exported, stderr: '' });
   });
 
-  test('gives etcdctl no endpoint that may not get the password', async () => {
+  test('omits endpoints that must not receive the password', async () => {
     const host = join(directory, 'host-of-mallory');
     const words = ['etcd', '--listen-client-urls=http://127.0.0.1:1'];
     layOutProcess(host, { pid: 7, words, uid: 4_000_002 });
@@ -271,14 +271,14 @@ describe('env', () => {
 });
 
 describe('output that is closed early', () => {
-  test('ends the program without a word', async () => {
+  test('exits silently', async () => {
     const ended = await runProgram(['top', '-b', '-d', '0.5', ...nowhere], { closeAfter: 1 });
     expect({ code: ended.code, stderr: ended.stderr }).toEqual({ code: 0, stderr: '' });
   });
 });
 
 describe('record', () => {
-  test('makes a file for its owner alone that check can read, and never overwrites one', async () => {
+  test('creates an owner-only file that check can read, and never overwrites', async () => {
     const path = join(directory, 'r.ndjson');
     expect((await runProgram(['record', path, '-n', '2', '-d', '0.5', ...nowhere])).code).toBe(3);
     expect(statSync(path).mode & 0o777).toBe(0o600);
@@ -319,7 +319,7 @@ describe('completion', () => {
   });
 });
 
-test('files that lie about where it is started set no variable and are not run', async () => {
+test('files in the working directory set no variables and are not executed', async () => {
   const cwd = join(directory, 'somebody');
   mkdirSync(cwd);
   writeFileSync(join(cwd, '.env'), 'ETCDOC_ENDPOINTS=http://127.0.0.1:7\n');
@@ -331,7 +331,7 @@ test('files that lie about where it is started set no variable and are not run',
   expect(stdout).not.toMatch(/127\.0\.0\.1:7\b|^run$/m);
 });
 
-test('the program is one file: alone in a directory, far from any node_modules, it does its work', async () => {
+test('runs as a single file without node_modules', async () => {
   const [file, ...words] = await copyProgram(join(directory, 'etcdoc.mjs'));
   const args = [...words, 'top', '-b', '-n', '1', '-o', 'line', '--replay', recording];
   const { status, stdout, stderr } = spawnSync(file, args, { cwd: directory, env: {}, encoding: 'utf8' });
@@ -351,7 +351,7 @@ async function hangUp() {
   return { ...listening, accepted: () => count };
 }
 
-test('no proxy of the environment is asked, for gRPC or for metrics, in plain or in TLS', async () => {
+test('ignores proxy variables for gRPC and metrics, with or without TLS', async () => {
   const [proxy, etcd] = [await hangUp(), await hangUp()];
   try {
     const names = ['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY', 'http_proxy', 'https_proxy', 'all_proxy', 'grpc_proxy'];

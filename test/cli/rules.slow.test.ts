@@ -41,7 +41,7 @@ describe('check --rules', () => {
     const leader = said.find(({ source }) => source === 'etcd mixin etcdNoLeader');
     expect(leader).toMatchObject({ severity: 'info', text: expect.stringContaining('of 1m00s') });
   });
-  test('no rule set finds fault with a healthy cluster', async () => {
+  test('no rule set fires on a healthy cluster', async () => {
     for (const rules of ['mixin', 'platform9', 'legacy']) {
       expect(await findings(rules, 'recordings/healthy-3')).toEqual({ code: 0, findings: [] });
     }

@@ -27,21 +27,21 @@ async function configOf(pages: readonly string[], delayMs = 0): Promise<string> 
   return config;
 }
 
-test('a window shorter than an answer takes leaves time for it all the same, in both samples', async () => {
+test('both samples wait for a response that takes longer than the window', async () => {
   const config = await configOf([pageOf('a1', true)], 600);
   const { code, stdout } = await runProgram(['check', '--config', config, '--window', '0.5', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({ from: { samples: 2 }, cluster: { reachable: 1 } });
   expect(code).toBe(0);
 });
 
-test('a page that never comes does not keep the check from ending', async () => {
+test('a hanging metrics page does not block the check', async () => {
   const config = await configOf([pageOf('a1', true)], Number.POSITIVE_INFINITY);
   const flags = ['--window', '0.5', '--command-timeout', '1s'];
   const { code, stdout } = await runProgram(['check', '--config', config, ...flags]);
   expect({ code, stdout }).toMatchObject({ code: 3, stdout: expect.stringMatching(/^UNKNOWN: /) });
 });
 
-test('a voter that sees no leader is watched until it is known that this is no election', async () => {
+test('watches a leaderless voter until an election is ruled out', async () => {
   const config = await configOf([pageOf('a1', true, true), pageOf('b2', false)]);
   const { code, stdout } = await runProgram(['check', '--config', config, '--window', '0.5', '-o', 'json']);
   expect(JSON.parse(stdout)).toMatchObject({

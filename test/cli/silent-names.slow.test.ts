@@ -15,7 +15,7 @@ const nameServer = `127.53.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1
 /** Containers may not mount: there the tests of the lookup itself must do. */
 const mayMount = spawnSync('unshare', ['--mount', 'mount', '--bind', '/etc/hosts', '/etc/hosts']).status === 0;
 
-test.runIf(mayMount)('names that DNS never answers hide no healthy localhost, and do not delay the end', async () => {
+test.runIf(mayMount)('hanging DNS lookups neither hide a healthy localhost nor delay exit', async () => {
   const dns = createSocket('udp4');
   await new Promise<void>((resolve) => dns.bind(53, nameServer, resolve));
   const header = encodeMessage([

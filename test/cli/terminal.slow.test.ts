@@ -20,7 +20,7 @@ test('a password is asked for on the terminal and never shown', async () => {
   }
 });
 
-test('the question can be declined', async () => {
+test('the prompt can be declined', async () => {
   const terminal = await openProgram(['check', ...nobody]);
   try {
     await terminal.until((screen) => screen.includes('Password for root:'), 'the prompt');
@@ -32,7 +32,7 @@ test('the question can be declined', async () => {
   }
 });
 
-test('a configuration that cannot work closes the screen and is told on the plain one', async () => {
+test('an invalid configuration closes the UI and is reported on the normal screen', async () => {
   const args = ['top', '--discovery-srv', 'etcd.invalid', '--dial-timeout', '500ms'];
   const terminal = await openProgram(args);
   try {
@@ -70,7 +70,7 @@ test('a dumb terminal gets plain text', async () => {
   }
 });
 
-test('a report stays on a terminal of 24 lines from its first word on, and a pipe gets all of it', async () => {
+test('a report fits a 24-line terminal without scrolling, and is complete in a pipe', async () => {
   const args = [
     'check',
     '--replay',

@@ -74,7 +74,7 @@ test.each(Object.entries(answers))('no sample holds the query of a metrics URL w
 describe.each([
   ['beside a member', 'is read', (): string => `${member.url}/?token=${secret}`],
   ['alone', 'all writes are rejected', (): string => ''],
-] as const)('nobody is told the query of a metrics URL, %s, whose page %s', (_, how, endpoint) => {
+] as const)('never reveals the query of a metrics URL, %s, whose page %s', (_, how, endpoint) => {
   let flags: readonly string[] = [];
   beforeAll(() => {
     answer = answers[how];
@@ -100,7 +100,7 @@ describe.each([
     expect(telltales).toEqual([]);
   });
 
-  test('in the lines and on the pages of the daemon', async () => {
+  test('in daemon logs and pages', async () => {
     const daemon = await startDaemon(['--interval', '0.5', ...flags]);
     try {
       await daemon.until('a notice', ({ msg }) => msg !== 'ETCD_START');

@@ -20,7 +20,7 @@ test('a line of the config file that has only moved is no change', () => {
 });
 
 test.each(Object.keys(old.settings).filter((key) => !key.endsWith('From')))(
-  'another %s is in force at once, or is named as needing a restart and keeps its old value',
+  'a changed %s applies immediately, or keeps its old value and is reported as needing a restart',
   (key) => {
     const fresh = withSetting(key);
     const { now, later } = changesBetween(old, fresh);

@@ -73,7 +73,7 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
     });
   }
 
-  test('wakes nobody with a read that failed in the election', () => {
+  test('does not alert on a read that failed during the election', () => {
     expect(saidUntil(180, 60)).toEqual(['heartbeat healthy', 'quiet planned-reboot a']);
   });
 
@@ -130,7 +130,7 @@ describe('a daemon', () => {
     expect(statusOf(state)).toBe('unhealthy');
   });
 
-  test('that may not see the Status calls nobody down, and the cluster neither well nor sick', () => {
+  test('that is denied Status reports no member down and cluster health as unknown', () => {
     const { take, state } = daemonBesideC({ scope: 'cluster' });
     const denied = { status: false, page: false, error: 'auth' } as const;
     const all = { a: denied, b: denied, c: denied };
@@ -174,7 +174,7 @@ describe('a daemon', () => {
     expect(take(threeAt(15, full))).toContain('raised alarm-nospace cluster');
   });
 
-  test('ends with new thresholds only the alerts that these do not raise', () => {
+  test('resolves only the alerts that new thresholds no longer raise', () => {
     const { take, reconfigure, news } = daemonBesideC({ scope: 'cluster' });
     const slow: MemberPlan = {
       status: { rttSeconds: 0.002, errors: ['memberID:1 alarm:NOSPACE'], dbSizeBytes: 1.8e9, dbInUseBytes: 1.8e9 },

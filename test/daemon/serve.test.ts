@@ -76,7 +76,7 @@ function fullPipe(): { readonly fd: number; readonly take: () => string } {
   };
 }
 
-describe('a configuration that cannot be used ends in one line and exit code 2', () => {
+describe('an invalid configuration prints one line and exits with 2', () => {
   const bad = file('bad.yaml', 'serve:\n  interval: [\n');
   const unknown = file('unknown.yaml', 'serve:\n  heartbeet: 1h\n');
   const none = file('none.key', '');
@@ -176,7 +176,7 @@ describe('the configuration', () => {
   });
 });
 
-test('a renewed certificate of the pages is taken while the daemon runs', async () => {
+test('reloads a renewed server certificate while running', async () => {
   const [one, other] = [await createAuthority('one'), await createAuthority('other')];
   const { cert, key } = writePem(directory, 'pages', await serverCertificate(one));
   const daemon = await start([...nowhere, '--tls-cert-file', cert, '--tls-key-file', key]);
@@ -197,7 +197,7 @@ test('a renewed certificate of the pages is taken while the daemon runs', async 
 });
 
 describe('stdout', () => {
-  test('that is full does not stop the daemon; the lines come when there is room', async () => {
+  test('that is full does not stop the daemon, and lines follow once it drains', async () => {
     const port = await freePort();
     const { fd, take } = fullPipe();
     const args = ['serve', ...nowhere, '--repeat', '1', '--boot-wait', '0', '--listen', `127.0.0.1:${port}`];

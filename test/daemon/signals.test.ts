@@ -33,17 +33,14 @@ describe('a signal of the daemon', () => {
     expect(calls).toEqual(['reload', 'reload']);
   });
 
-  test.each(['SIGTERM', 'SIGINT'] as const)(
-    '%s ends it at once while there is nothing to be ended in order',
-    (name) => {
-      const { calls } = told();
-      takeSignals();
-      expect(() => process.emit(name, name)).toThrow('nothing comes after');
-      expect(calls).toEqual(['exit 0']);
-    },
-  );
+  test.each(['SIGTERM', 'SIGINT'] as const)('%s exits immediately while there is nothing to shut down', (name) => {
+    const { calls } = told();
+    takeSignals();
+    expect(() => process.emit(name, name)).toThrow('nothing comes after');
+    expect(calls).toEqual(['exit 0']);
+  });
 
-  test('ends it in order; a second one ends it at once', () => {
+  test('shuts it down gracefully, and a second one exits immediately', () => {
     const { calls, handlers } = told();
     takeSignals()(handlers);
     process.emit('SIGTERM', 'SIGTERM');

@@ -41,7 +41,7 @@ describe('every diagnostic', () => {
   });
 });
 
-test('a member of which only the metrics page is known is not asked there', async () => {
+test('does not query a member known only by its metrics page', async () => {
   const [only] = view.members;
   if (only === undefined) throw new Error('no member');
   const known = { ...only, sample: { ...only.sample, endpoint: 'http://10.0.0.11:2381/metrics' } };
@@ -77,7 +77,7 @@ describe('health', () => {
     ]);
   });
 
-  test('is not known of a member that refuses our calls, and says so', async () => {
+  test('is unknown, with a reason, for a member that denies requests', async () => {
     const refused = fakeContext(view, { b: { locked: true } });
     expect((await runAll(health, refused)).result).toMatchObject({
       verdict: 'unknown',
@@ -93,7 +93,7 @@ describe('health', () => {
     expect(result).toMatchObject({ verdict: 'ok', notes: ['d is a learner and serves only serializable reads.'] });
   });
 
-  test('knows nothing when nobody answers', async () => {
+  test('is unknown when no member responds', async () => {
     const silent = { never: true };
     const { result } = await runAll(health, fakeContext(view, { a: silent, b: silent, c: silent }));
     expect(result?.verdict).toBe('unknown');
@@ -101,7 +101,7 @@ describe('health', () => {
 });
 
 describe('hashkv', () => {
-  test('asks all at the least revision', async () => {
+  test('queries all members at the lowest revision', async () => {
     const context = fakeContext(view, { b: { revision: 97n } });
     const { result } = await runAll(hashKv, context);
     expect(context.asked).toEqual([97n, 97n, 97n]);
@@ -133,7 +133,7 @@ describe('hashkv', () => {
     expect(context.asked).toHaveLength(1);
   });
 
-  test('knows nothing without a revision', async () => {
+  test('is unknown without a revision', async () => {
     const down = { error: 'refused' };
     expect((await runAll(hashKv, fakeContext(view, { a: down, b: down, c: down }))).result?.verdict).toBe('unknown');
   });
@@ -155,7 +155,7 @@ describe('network', () => {
     [0.4, undefined, 'critical'],
     [0.4, { warning: 1, critical: 2 }, 'ok'],
     [0.001, { warning: 0.0001 }, 'warning'],
-  ])('judges a round trip of %d s with the bounds %j as %s', async (seconds, levels, verdict) => {
+  ])('rates a round trip of %d s with thresholds %j as %s', async (seconds, levels, verdict) => {
     const { result } = await runAll(network, fakeContext(rtt(seconds, levels)));
     expect(result?.verdict).toBe(verdict);
     expect(result?.summary).toContain('slowest link');
@@ -180,7 +180,7 @@ describe('network', () => {
   });
 });
 
-test('defrag-plan asks nobody', async () => {
+test('defrag-plan sends no requests', async () => {
   const context = { ...fakeContext(view), client: () => expect.unreachable('a member was asked') };
   expect((await runAll(defragPlan, context)).result?.verdict).toBe('ok');
 });

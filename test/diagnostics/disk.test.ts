@@ -35,20 +35,20 @@ const conclude = (change: Partial<DiskEvidence>) =>
     ...change,
   });
 
-test('a slow disk ends with the name of who writes to it', () => {
+test('names the process writing to a slow disk', () => {
   expect(conclude({})).toMatchObject({
     verdict: 'warning',
     summary: 'a write to sda2 takes 30 ms (etcd needs less than 10 ms); backup (pid 11) writes 60M/s',
   });
 });
 
-test('who writes to another disk is not to blame', () => {
+test('does not blame writers to another disk', () => {
   const { summary, notes } = conclude({ writers: [{ ...backup, onSameDisk: false }, etcd] });
   expect(summary).toMatch(/; no other process writes much to it$/);
   expect(notes).toContainEqual(expect.stringMatching(/^No other process writes much, so the disk itself is slow/));
 });
 
-test('a log on a disk of its own is what counts, and the disk of the data is told beside it', () => {
+test('assesses a dedicated WAL disk and also reports the data disk', () => {
   const apart = { note: 'This is the disk of the WAL.', layers: [{ label: 'sdb', ...busy }] };
   const { summary, notes } = conclude({ dataDir: '/fast/wal', apart });
   expect(summary).toMatch(/^a write to sda2 takes 30 ms/);
@@ -65,7 +65,7 @@ test('a disk without writes is not called fast', () => {
   });
 });
 
-test('the bounds of the configuration count', () => {
+test('uses configured thresholds', () => {
   const view = { ...healthyView(), bounds: { walFsyncP99: { warning: 0.05 } } };
   expect(conclude({ view }).verdict).toBe('ok');
 });

@@ -12,7 +12,7 @@ function refusalsIn(...lines: readonly object[]) {
   return tally.groups();
 }
 
-test('refusals are summed up by error, user and resource, in the words that the client gets', () => {
+test('groups rejections by error, user and resource, with the client-facing message', () => {
   const denied = applied(`header:<ID:1 username:"u" auth_revision:5 > ${put}`, 'auth: permission denied');
   const login = {
     msg: 'invalid authentication was requested',

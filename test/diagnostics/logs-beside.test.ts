@@ -40,7 +40,7 @@ const killedByKernel = (seconds: number, name = 'etcd') =>
   `${ago(seconds)} cp-1 kernel: Memory cgroup out of memory: Killed process 911 (${name}) total-vm:11731748kB, anon-rss:2097152kB, file-rss:0kB`;
 const systemd = (seconds: number, text: string) => `${ago(seconds)} cp-1 systemd[1]: ${text}`;
 
-describe('how etcd has ended', () => {
+describe('the exit reason', () => {
   const id = 'a1'.repeat(32);
   const link = (container: string) =>
     write(join(root, `/var/log/containers/etcd-cp-1_kube-system_${container}-${id}.log`), '');
@@ -75,13 +75,13 @@ describe('how etcd has ended', () => {
     ['whose file is damaged', 'etcd', '{"FinishedAt":1e400,"ExitCode":1}', []],
     ['that was stopped', 'etcd', status(0, 'Completed'), [{ id: 'stopped' }]],
     ['whose host was restarted', 'etcd', status(255, 'Unknown'), [{ id: 'stopped' }]],
-  ])('a container %s is no trouble', async (_, container, text, endings) => {
+  ])('a container %s is not a problem', async (_, container, text, endings) => {
     link(container);
     write(join(root, containerd), text);
     expect(await run()).toMatchObject({ verdict: 'ok', data: { endings } });
   });
 
-  test('137 alone is not called memory; the kernel tells that', async () => {
+  test('exit code 137 is not reported as OOM without kernel evidence', async () => {
     link('etcd');
     write(join(root, containerd), status(137, 'Error'));
     expect((await run())?.summary).toMatch(/^killed once; /);
@@ -91,7 +91,7 @@ describe('how etcd has ended', () => {
     expect(result?.notes[0]).toContain('the kernel: out of memory, killed process 911 (etcd), which held 2.0G;');
   });
 
-  test('counts once however many tell of it, and each end for itself', async () => {
+  test('counts each exit once, however many sources report it', async () => {
     const failed = (seconds: number) => [
       systemd(seconds, 'etcd.service: Main process exited, code=exited, status=1/FAILURE'),
       systemd(seconds, "etcd.service: Failed with result 'exit-code'."),
@@ -107,7 +107,7 @@ describe('how etcd has ended', () => {
     expect(result?.data).toMatchObject({ endings: [{ id: 'out-of-memory', exitCode: 137, at: ago(60) }, once, once] });
   });
 
-  test('has a whole number as its code, whatever stands in the line', () => {
+  test('always has an integer exit code', () => {
     const whole = fc.constantFrom(killedByKernel(1), 'etcd.service: Main process exited, code=killed, status=9/KILL');
     const damaged = fc
       .tuple(whole, fc.nat(150), fc.string())
@@ -139,7 +139,7 @@ test('a client that hangs up was not refused', async () => {
   expect(await run([line])).toMatchObject({ verdict: 'ok' });
 });
 
-test('a read of all keys is called so, and why its client is not known is true of the release', async () => {
+test('labels a full-keyspace read and gives the version-specific reason for an unknown client', async () => {
   const request = String.raw`"prefix":"read-only range ","request":"key:\"\\000\" range_end:\"\\000\" "`;
   const result = await run([ofEtcd(`"msg":"apply request took too long","took":"200ms",${request}`, 'warn')], clients);
   expect(result?.summary).toMatch(/1 slow request in the log, most for all keys$/);

@@ -12,7 +12,7 @@ const failed = [exited('1/FAILURE'), result('exit-code')];
 const rows = async (log: Parameters<typeof diagnosed>[0]) =>
   (await diagnosed(log)).table?.rows.map(([title, count]) => `${title} ${count}`);
 
-describe('what systemd says', () => {
+describe('systemd output', () => {
   test.each([
     [
       ['A process of this unit has been killed by the OOM killer.', exited('9/KILL', 'killed'), result('oom-kill')],
@@ -31,7 +31,7 @@ describe('what systemd says', () => {
     [['Start request repeated too quickly.', result('exit-code')], 'systemd gave up'],
     [[exited('9/KILL', 'killed'), result('signal')], 'killed'],
     [failed, 'service failed'],
-  ])('%j is one end', async (texts, title) => {
+  ])('%j is one exit', async (texts, title) => {
     const { verdict, summary } = await diagnosed(etcd(0) + unit(9, texts));
     expect(verdict).toBe('critical');
     expect(summary).toMatch(new RegExp(`^${title} once; the log ends with etcd down`));
@@ -45,7 +45,7 @@ describe('what systemd says', () => {
     },
   );
 
-  test('is not believed of another program', async () => {
+  test('is not trusted from another program', async () => {
     const log = etcd(0) + by('sudo[3]', 9, `etcd.service: ${result('oom-kill')}`);
     expect((await diagnosed(log)).verdict).toBe('ok');
   });
@@ -74,13 +74,13 @@ describe('what systemd says', () => {
   });
 });
 
-describe('one end counts once', () => {
+describe('an exit counts once', () => {
   const crash = (seconds: number) =>
     etcd(seconds, said(seconds + 0.1, 'failed to open database', {}, 'panic')) +
     etcd(seconds, 'panic: failed to open database') +
     unit(seconds, [exited('2/INVALIDARGUMENT'), result('exit-code')]);
 
-  test('when etcd, Go and systemd tell of it', async () => {
+  test('when etcd, Go and systemd all report it', async () => {
     expect(await diagnosed(crash(0))).toMatchObject({
       table: { rows: [['etcd exited', '1', '2025-03-04 10:00', '2025-03-04 10:00', '-']] },
       data: { endings: [{ id: 'fatal', exitCode: 2 }], endsDown: true },
@@ -93,7 +93,7 @@ describe('one end counts once', () => {
     ).toEqual(['stopped 1']);
   });
 
-  test('when it stands in two files', async () => {
+  test('when it appears in two files', async () => {
     expect(await rows({ 'journal.txt': crash(0), syslog: crash(0) })).toEqual(['etcd exited 1']);
   });
 
@@ -102,17 +102,17 @@ describe('one end counts once', () => {
     expect(await rows(log)).toEqual(['etcd exited 2', 'systemd gave up 1']);
   });
 
-  test('among more than are kept', async () => {
+  test('when there are more exits than are retained', async () => {
     const log = Array.from({ length: 3000 }, (_, index) => crash(index * 2)).join('');
     expect(await rows(log)).toEqual(['etcd exited 3000']);
   });
 });
 
-describe('a log that ends with the end of etcd', () => {
+describe('a log that ends with etcd exiting', () => {
   const stop = (seconds: number) =>
     said(seconds, 'received signal; shutting down') + said(seconds + 1, 'closed etcd server');
 
-  test('says so, also of a stop in order', async () => {
+  test('is reported, even for a graceful shutdown', async () => {
     expect(await diagnosed(quiet(0) + stop(5))).toMatchObject({
       verdict: 'warning',
       summary: 'the log ends with etcd stopped',

@@ -39,13 +39,13 @@ describe('a bundle', () => {
     ]);
   });
 
-  test('with a file that cannot be opened is not called free of trouble', async () => {
+  test('with an unreadable file is not reported as problem-free', async () => {
     const { verdict, notes } = await diagnosed({ 'etcd.log': quiet(0), 'system.journal': 'LPKSHHRH\0\0' });
     expect(verdict).toBe('unknown');
     expect(notes[0]).toMatch(/^system\.journal: it is a systemd journal file: .*journalctl --file /);
   });
 
-  test('has the last words of etcd read, whatever their file is called', async () => {
+  test("has etcd's final output read, whatever the file name", async () => {
     const files = { 'm1.log': quiet(0), 'm2.log': 'flag provided but not defined: -x\nUsage:\n\n  etcd [flags]\n' };
     expect((await diagnosed(files)).summary).toMatch(/^unknown flag --x once on m2\.log; /);
   });
@@ -66,11 +66,11 @@ test.each([
   ],
   [picture, 'a is not a log: it is an image'],
   [Buffer.from([1, 0, 2, 3, 0, 0]), 'a is not a log: it is not a text file'],
-])('a file that is no log is told as what it is: %#', async (a, summary) => {
+])('identifies a file that is not a log: %#', async (a, summary) => {
   expect(await diagnosed({ a })).toMatchObject({ verdict: 'unknown', summary, notes: [] });
 });
 
-describe.each([logs, clients])('silence is no health for $id', (diagnostic) => {
+describe.each([logs, clients])('$id does not treat a lack of findings as healthy', (diagnostic) => {
   const cut = `${slow(1).slice(0, 50)}\n`;
 
   test('where lines were not understood', async () => {
@@ -91,7 +91,7 @@ describe.each([logs, clients])('silence is no health for $id', (diagnostic) => {
     });
   });
 
-  test('and nothing is said of a cluster that the file may not be of', async () => {
+  test('and makes no claim about a cluster that the file may not belong to', async () => {
     const { verdict, notes } = await diagnosed(quiet(0), {}, diagnostic);
     expect({ verdict, now: notes.filter((note) => note.startsWith('Now')) }).toEqual({ verdict: 'ok', now: [] });
   });
@@ -122,12 +122,12 @@ describe('--since', () => {
     });
   });
 
-  test('is exact in a file that has more in that time than is kept in memory', async () => {
+  test('is exact even if the range has more lines than fit in memory', async () => {
     const long = Array.from({ length: 100_000 }, (_, index) => slow(index)).join('');
     expect((await diagnosed(long, { since: { seconds: 95_000 } })).data).toMatchObject({ lines: 95_001 });
   });
 
-  test('loses nothing of a pipe, in whatever order it comes, and tells from when on it has counted', () => {
+  test('loses no piped lines in any order, and reports where counting began', () => {
     const large = 'x'.repeat(3_000_000);
     const isSound = (times: readonly number[], span: number) => {
       const taken: number[] = [];
@@ -162,7 +162,7 @@ describe('--since', () => {
     expect(() => since('--since')(text)).toThrow(/^--since: /),
   );
 
-  test('takes each moment as it is printed', () => {
+  test('accepts any timestamp as printed', () => {
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
     fc.assert(fc.property(date, (one) => void expect(since('')(one.toISOString())).toEqual({ at: one.getTime() })));
   });

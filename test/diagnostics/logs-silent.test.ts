@@ -46,9 +46,11 @@ test.each([
   ofSystem('etcd', quiet(0)) + killed('backup-etcd'),
   `etcd-1  | ${quiet(0)}shop-1 exited with code 137\n`,
   ofSystem('etcd', quiet(0)) + ofSystem('dockerd', `time="${at(1)}" level=fatal msg="no"`),
-])('the same of another program is no trouble: %#', async (a) => expect((await diagnosed({ a })).verdict).toBe('ok'));
+])('the same line from another program is not a problem: %#', async (a) =>
+  expect((await diagnosed({ a })).verdict).toBe('ok'),
+);
 
-test('a log that just ends is not free of trouble while its member is down', async () => {
+test('a log that stops abruptly is not problem-free while its member is down', async () => {
   const [up, down] = [memberView('a', { id: 'a1' }), { ...downMember('b'), id: 'b2' }];
   const verdictOf = async (id: string, given: object, pid?: number) => {
     const root = directoryOf({ 'etcd.log': said(0, 'compact tree index', { 'local-member-id': id }) });

@@ -46,7 +46,7 @@ describe('the log of a pod', () => {
     expect(result?.notes.at(-1)).toMatch(/^Now: /);
   });
 
-  test('counts of the last day, unless more is wanted', async () => {
+  test('covers the last day by default', async () => {
     const dayBefore = Date.now() - 30 * 3_600_000;
     write(`${pod}/0.log`, linesOf([fsync('1.3s')], dayBefore) + linesOf([fsync('1.2s')]));
     const old = write(`${pod}/0.log.20260101-000000`, linesOf([fsync('9s')], dayBefore - 1000));
@@ -61,17 +61,17 @@ describe('the log of a pod', () => {
     expect(await run({}, 'rke2')).toMatchObject({ summary: 'slow fdatasync 2 times, longest 9 s' });
   });
 
-  describe('that is longer than what is read', () => {
+  describe('that exceeds the read limit', () => {
     const filler = `${'x'.repeat(1023)}\n`.repeat(65 * 1024);
 
-    test('is not called free of trouble', async () => {
+    test('is not reported as problem-free', async () => {
       write(`${pod}/0.log`, linesOf([fsync('9s')]) + filler + linesOf(['"msg":"quiet"']));
       const result = await run({}, 'rke2');
       expect(result?.verdict).toBe('unknown');
       expect(result?.notes[0]).toMatch(/^Only the newest 64M of 65M were read\. To read all of it: .* --log-file /);
     });
 
-    test('is whole where the part that was read reaches back far enough', async () => {
+    test('is complete if the part read goes back far enough', async () => {
       write(`${pod}/0.log`, filler + linesOf(['"msg":"old"'], Date.now() - 30 * 3_600_000) + linesOf(['"msg":"new"']));
       expect((await run({}, 'rke2'))?.verdict).toBe('ok');
     });
@@ -84,13 +84,13 @@ describe('the log of a pod', () => {
     });
   });
 
-  test('without a line of etcd tells nothing', async () => {
+  test('is inconclusive without etcd lines', async () => {
     write(`${pod}/0.log`, 'hello\n');
     expect(await run()).toMatchObject({ verdict: 'unknown', summary: 'no etcd log line was found' });
   });
 });
 
-test('what is over is told, and no worse than a warning', async () => {
+test('reports past problems as warnings at most', async () => {
   const hourAgo = Date.now() - 3_600_000;
   const file = write(
     'a.log',
@@ -194,7 +194,7 @@ test('a panic that Go prints once more counts once', async () => {
   expect((await run({ files: [file] }))?.summary).toBe('data lost once; the log ends with etcd down');
 });
 
-describe('what the members say now stands beside a file', () => {
+describe('shows current member status alongside a log file', () => {
   const { clusterId } = healthyView();
   test.each([
     ['of their cluster', `,"cluster-id":"${clusterId}"`, true, true],

@@ -22,11 +22,11 @@ test.each([
   [0, ' At that time etcdoc saw: cp-1 fsync p99 93 ms > 10 ms.'],
   [18, ' At that time etcdoc saw: leader changed: cp-1 -> cp-2.'],
   [90, ''],
-])('beside a message %d s after the hour stands what was seen then', (seconds, said) =>
+])('annotates a message %d s after the hour with what was observed then', (seconds, said) =>
   expect(seenThen(view, at + seconds * 1000)).toBe(said),
 );
 
-test('nothing is said where nobody watched', () => {
+test('adds nothing for unobserved periods', () => {
   expect(seenThen(undefined, at)).toBe('');
   expect(seenThen(view, undefined)).toBe('');
 });

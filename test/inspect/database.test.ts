@@ -34,7 +34,7 @@ const database = boltBytes({ ...usualBuckets, key: keyBucket(writes) });
 const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
 
 describe('a database', () => {
-  test('tells what it holds', async () => {
+  test('reports its contents', async () => {
     expect(await read(database)).toMatchObject({
       fileBytes: database.length,
       neededBytes: database.length,
@@ -56,7 +56,7 @@ describe('a database', () => {
     });
   });
 
-  test('tells by resource and namespace what its keys take', async () => {
+  test('reports key sizes by resource and namespace', async () => {
     const { places = [], largest = [] } = (await read(database)) ?? {};
     expect(places.map(({ resource, namespace, keys, revisions }) => [resource, namespace, keys, revisions])).toEqual([
       ['pods', 'web', 1, 3],
@@ -84,7 +84,7 @@ describe('a database', () => {
     expect(JSON.stringify(await read(secret))).not.toContain('geheim');
   });
 
-  test('that holds an alarm is one to know of', async () => {
+  test('with an alarm is flagged', async () => {
     const alarm = Buffer.from([8, 1, 16, 1]);
     const found = await read(boltBytes({ ...usualBuckets, alarm: [[alarm, Buffer.alloc(0)]] }));
     expect(found?.alarms).toEqual(['NOSPACE']);
@@ -103,12 +103,12 @@ describe('a database', () => {
 });
 
 describe('a snapshot', () => {
-  test('is whole with its right checksum', async () => {
+  test('is intact if its checksum matches', async () => {
     expect((await read(snapshot))?.checksum).toBe('right');
     expect(await levelOf(snapshot)).toBe('ok');
   });
 
-  test('is damaged when one bit of a value is another', async () => {
+  test('is damaged if one bit of a value flips', async () => {
     const changed = Buffer.from(snapshot);
     const at = changed.indexOf('x'.repeat(9000)) + 4000;
     changed.writeUInt8(changed.readUInt8(at) ^ 1, at);
@@ -121,7 +121,7 @@ describe('a snapshot', () => {
   });
 });
 
-test('keys that all begin in another way are summed up together from some thousands on', async () => {
+test('aggregates keys beyond a few thousand distinct prefixes', async () => {
   const many = Array.from({ length: 20_100 }, (_, at) => ({ key: `/${at.toString(36)}/x`, value: '' }));
   const { places = [], keys } = (await read(boltBytes({ key: keyBucket(many) }, { perPage: 50 }))) ?? {};
   expect([keys, places.length]).toEqual([20_100, 20_000]);
@@ -139,7 +139,7 @@ describe('the known keys', () => {
     expect(new Set(counts)).toEqual(new Set([3]));
   });
 
-  test('are no more than they may be', () => {
+  test('are capped', () => {
     const known = createKnownKeys(2048);
     for (const key of keys) known.add(key);
     expect(known.isFull()).toBe(true);

@@ -24,4 +24,5 @@ test.each([
   expect(lockOf(file, locks)).toEqual(lock);
 });
 
-test('a system that lists no locks tells nothing', () => expect(lockOf(file, join(folder, 'nowhere'))).toBeUndefined());
+test('the result is unknown on a system that lists no locks', () =>
+  expect(lockOf(file, join(folder, 'nowhere'))).toBeUndefined());

@@ -32,7 +32,7 @@ describe('a member that can start', () => {
     ]);
   });
 
-  test('has a database behind its log', async () => {
+  test('has a database behind its WAL', async () => {
     expect((await verdict({ applied: 15 }))[1]).toBe(
       'This member can start: its database is at revision 15, and it will apply 5 more entries from its WAL.',
     );
@@ -43,7 +43,7 @@ describe('a member that can start', () => {
     expect((await verdict({ applied: 50, files, snapshots: [50] }))[0]).toBe('ok');
   });
 
-  test('begins with a snapshot where the first files of the log are deleted', async () => {
+  test('starts from a snapshot if the first WAL files are deleted', async () => {
     const files = [[{ snapshot: 10 }, ...entries(11, 20), { committed: 20 }]];
     expect((await verdict({ applied: 20, files, snapshots: [10] }))[0]).toBe('ok');
     expect(await verdict({ applied: 20, files })).toEqual([
@@ -54,7 +54,7 @@ describe('a member that can start', () => {
   });
 });
 
-describe('a log with a gap that a snapshot covers', () => {
+describe('a WAL with a gap that a snapshot covers', () => {
   const files = [[...entries(1, 10), { snapshot: 50 }, ...entries(51, 60), { committed: 60 }]];
   const shape: Shape = { applied: 60, files, storageVersion: '3.6.0' };
 
@@ -132,7 +132,7 @@ describe('a member that cannot start', () => {
   });
 });
 
-describe('a log', () => {
+describe('a WAL', () => {
   /** The log of a new member, after `change` was done to the bytes of a file of it. */
   const changed = async (file: number, change: (bytes: Buffer) => Buffer) => {
     const wal = join(dataDirectory(), 'member/wal');
@@ -179,7 +179,7 @@ describe('a log', () => {
     });
   });
 
-  test('with a changed byte names the place, and is read to its end', async () => {
+  test('with a changed byte reports the position and is read to the end', async () => {
     const found = await changed(0, (bytes) => {
       const at = bytes.indexOf('web-3');
       bytes.writeUInt8(0x58, at);
@@ -189,12 +189,12 @@ describe('a log', () => {
     expect(found.broken.first[0]).toMatchObject({ file: '0000000000000000-0000000000000000.wal', kind: 'checksum' });
   });
 
-  test('whose last record was written in part is one that etcd repairs', async () => {
+  test('with a torn last record is repairable by etcd', async () => {
     const found = await changed(1, (bytes) => withoutEnd(bytes).subarray(0, -10));
     expect(found).toMatchObject({ level: 'ok', last: 20, broken: { count: 1, first: [{ kind: 'torn' }] } });
   });
 
-  test('whose damaged length hides whole records is no such one', async () => {
+  test('whose corrupt length hides complete records is not repairable', async () => {
     const found = await changed(1, (bytes) => {
       let at = 0;
       for (let record = 0; record < 5; record += 1) at += 8 + Math.ceil(bytes.readUInt32LE(at) / 8) * 8;
@@ -214,7 +214,7 @@ describe('a log', () => {
   });
 });
 
-test('no log ends the program, whatever is in it', async () => {
+test('no WAL content crashes the process', async () => {
   const wal = join(dataDirectory(), 'member/wal');
   const path = join(wal, '0000000000000000-0000000000000000.wal');
   const whole = readFileSync(path);
@@ -247,7 +247,7 @@ describe('several directories', () => {
     expect(headline).toContain(`${positions[0]?.path} is newer, but damaged.`);
   });
 
-  test('that have only their logs tell who is ahead, and that this is not enough', async () => {
+  test('with only WALs show which is ahead, and that this is not enough', async () => {
     const logs = [upTo(9), upTo(12)].map(async (shape) => judged(join(dataDirectory(shape), 'member/wal')));
     const { headline, level, positions } = compareFiles(await Promise.all(logs));
     expect(level).toBe('warning');
@@ -271,7 +271,7 @@ describe('several directories', () => {
   });
 });
 
-test('one file of a log is read by itself, a snapshot of raft is named as what it is', async () => {
+test('reads a single WAL file and identifies a raft snapshot', async () => {
   const member = join(dataDirectory({ snapshots: [10] }), 'member');
   const file = join(member, 'wal/0000000000000001-000000000000000b.wal');
   expect(await inspect(file)).toMatchObject({ kind: 'log', log: { first: 11, last: 20, gaps: [] } });
@@ -282,7 +282,7 @@ test('one file of a log is read by itself, a snapshot of raft is named as what i
   });
 });
 
-test('a log that is elsewhere is read from there', async () => {
+test('reads a WAL from a separate directory', async () => {
   const path = dataDirectory({ applied: 20 });
   const elsewhere = join(path, 'elsewhere');
   renameSync(join(path, 'member/wal'), elsewhere);
@@ -293,6 +293,6 @@ test('a log that is elsewhere is read from there', async () => {
   expect(await Promise.all(levels)).toEqual(['unknown', 'ok']);
 });
 
-test('a directory without files of etcd is none', async () => {
+test('a directory without etcd files is not a data directory', async () => {
   expect(await inspect(folder)).toBeUndefined();
 });

@@ -48,14 +48,14 @@ const packings: Readonly<Record<string, (bytes: Buffer) => Buffer>> = {
   'gzip in tar': (bytes) => archived('tar', { 's.gz': gzipSync(bytes) }),
 };
 
-test('the snapshot that was called damaged for being compressed is whole', async () => {
+test('a compressed snapshot once misreported as damaged is intact', async () => {
   const { level, headline } = await judgedAt('test/fixtures/files/07-snapshot.db.gz');
   expect(level).toBe('ok');
   expect(headline).toMatch(/^This snapshot is intact: \d+ keys at revision \d+, checksum verified\.$/);
 });
 
 describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
-  test('tells the same as the plain file', async () => {
+  test('gives the same report as the plain file', async () => {
     const plain = await judged(snapshot);
     const value = await find('/k/7');
     const packed = await judged(pack(snapshot));
@@ -64,7 +64,7 @@ describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
     expect(await find('/k/7')).toEqual(value ?? expect.fail('the key is there'));
   });
 
-  test('is damaged when it was cut before it was packed, or after', async () => {
+  test('is damaged if truncated before or after compression', async () => {
     const bytes = pack(snapshot);
     expect((await judged(pack(snapshot.subarray(0, 20_000)))).level).toBe('critical');
     expect(
@@ -84,7 +84,7 @@ test('whichever bytes of a compressed snapshot change, it is damaged or has its 
   );
 });
 
-describe('a snapshot that is too large to be held', () => {
+describe('a snapshot too large to buffer', () => {
   const database = databaseOf(90, 100_000);
   const large = withChecksum(database);
   const judgedLarge = (bytes: Buffer) => {
@@ -93,7 +93,7 @@ describe('a snapshot that is too large to be held', () => {
   };
 
   test.each(['gzip', 'zstd', 'zip', 'tar', 'tar.gz', 'gzip in tar'])(
-    'in %s is whole, and its command unpacks it',
+    'in %s is intact, and its command decompresses it',
     async (name) => {
       const { level, inspected } = await judgedLarge(packings[name]?.(large) ?? expect.fail(name));
       expect({ level, kind: inspected.kind }).toEqual({ level: 'ok', kind: 'outline' });
@@ -108,16 +108,16 @@ describe('a snapshot that is too large to be held', () => {
     ['cut', large.subarray(0, 5e6), 'critical'],
     ['changed', Buffer.from(large).fill(0, 5e6, 5e6 + 9000), 'critical'],
     ['without a checksum', database, 'unknown'],
-  ])('is not whole when it is %s', async (_, bytes, level) => {
+  ])('is not intact when it is %s', async (_, bytes, level) => {
     expect(await judgedLarge(gzipSync(bytes))).toMatchObject({ level, inspected: { kind: 'outline' } });
   });
 
-  test('is told from the database of another program', async () => {
+  test("is distinguished from another program's database", async () => {
     const other = boltBytes({ v1: keyBucket([...'abc'].map((key) => ({ key, value: 'v'.repeat(3e6) }))) });
     expect((await judgedLarge(gzipSync(other))).headline).toContain('another program (buckets: v1)');
   });
 
-  test('is not passed over where the newest data is looked for', async () => {
+  test('is included in the search for the newest data', async () => {
     const both = [await judgedLarge(gzipSync(large)), await judged(snapshot, join(folder, 'small'))];
     expect(compareFiles(both)).toMatchObject({ level: 'unknown', headline: expect.stringContaining('is unknown') });
   });
@@ -142,7 +142,7 @@ describe('an archive', () => {
     expect((await judged(archived('tar', { 'a.db': '' }))).level).toBe('critical');
   });
 
-  test('of a data directory says that the log was not looked at', async () => {
+  test('of a data directory reports that the WAL was not inspected', async () => {
     const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
     const { headline, said } = await judged(execFileSync('tar', ['-cz', '.'], { cwd }));
     expect(headline).toBe('This database is intact: 20 keys at revision 20.');
@@ -165,7 +165,7 @@ test.each<[string, Buffer | string]>([
   ['another program (buckets: v1)', gzipSync(boltBytes({ v1: [] }))],
   ['an archive of a.txt', archived('zip', { 'a.txt': 'a' })],
   ['s.age in it cannot be opened', archived('tar', { 's.age': 'age-encryption.org/v1\n' })],
-])('what is no snapshot is named, and is not damaged: %s', async (words, bytes) => {
+])('identifies a non-snapshot without calling it damaged: %s', async (words, bytes) => {
   expect(await judged(bytes)).toMatchObject({ level: 'unknown', headline: expect.stringContaining(words) });
   await expect(find('/k/7')).rejects.toThrow(words.slice(1));
 });
@@ -175,7 +175,7 @@ test.each<[string, Buffer]>([
   ['only zeros', Buffer.alloc(9000)],
   ['corrupt or truncated header', Buffer.from(snapshot).fill('text', 0, 8192)],
   ['corrupt or truncated header', snapshot.subarray(0, 40)],
-])('what was to be a snapshot is damaged: %s', async (words, bytes) => {
+])('reports a failed snapshot as damaged: %s', async (words, bytes) => {
   for (const one of [bytes, gzipSync(bytes)])
     expect(await judged(one)).toMatchObject({ level: 'critical', headline: expect.stringContaining(words) });
 });

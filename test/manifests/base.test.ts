@@ -11,7 +11,7 @@ const { pod, container } = podOf(objects);
 const config = only<ConfigMap>(objects, 'ConfigMap').data?.['config.yaml'] ?? '';
 const version = (JSON.parse(readText('package.json')) as { version: string }).version;
 
-test('holds what a daemon needs, and nothing that needs rights', () => {
+test('contains what the daemon needs and nothing that requires permissions', () => {
   expect(objects.map(({ kind }) => kind)).toEqual(['ServiceAccount', 'ConfigMap', 'Service', 'DaemonSet']);
   expect(new Set(objects.map(({ metadata }) => metadata.namespace))).toEqual(new Set(['kube-system']));
 });
@@ -21,7 +21,7 @@ describe("Kubernetes' own types", () => {
     expect(await typeErrors(objects)).toBe('');
   });
 
-  test('refuse a field that there is not, a wrong type and a missing field', async () => {
+  test('reject unknown fields, wrong types and missing fields', async () => {
     const spoilt = (
       change: (daemonSet: { spec: { template: { spec: Record<string, unknown> }; selector?: object } }) => void,
     ) => {
@@ -42,7 +42,7 @@ describe("Kubernetes' own types", () => {
   });
 });
 
-test('the pod may nothing: no root, no capability, no token, no writing', () => {
+test('the pod is unprivileged: no root, capabilities, token or write access', () => {
   expect(pod.automountServiceAccountToken).toBe(false);
   expect(pod.securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
   expect(pod.securityContext?.runAsUser).toBeGreaterThan(0);

@@ -53,7 +53,7 @@ test('every variable of a query is one of the dashboard', () => {
   expect([...new Set(used)].sort()).toEqual([...names].sort());
 });
 
-test('no two panels have one id or lie on each other, and none reaches beyond the 24 columns', () => {
+test('panels have unique ids, do not overlap and fit in 24 columns', () => {
   const all = board.panels.flatMap((one) => ('targets' in one ? [one] : [one, ...one.panels]));
   expect(new Set(all.map(({ id }) => id)).size).toBe(all.length);
   const taken = new Set<string>();

@@ -13,11 +13,11 @@ vi.setConfig({ testTimeout: 120_000 });
 const folder = 'manifests/defrag-cronjob';
 const distributions = ['rke2', 'k3s', 'kubeadm'] as const;
 
-test('without a word more it is that of RKE2', async () => {
+test('defaults to RKE2', async () => {
   expect(await kustomize(folder)).toBe(await kustomize(`${folder}/rke2`));
 });
 
-test('it is the same for all but for the places of the certificate', async () => {
+test('variants differ only in certificate paths', async () => {
   const all = await Promise.all(distributions.map((one) => kustomize(`${folder}/${one}`)));
   expect(new Set(all).size).toBe(distributions.length);
   expect(new Set(all.map((text) => text.replaceAll(/^( *path:) .*$/gm, '$1'))).size).toBe(1);
@@ -38,7 +38,7 @@ describe.each(distributions)('defrag-cronjob/%s', (distribution) => {
     expect(own.container.volumeMounts).toEqual(daemon.container.volumeMounts?.filter((one) => !isConfig(one)));
   });
 
-  test('is as closed as the pod of with-certs, with an account of its own that has no rights', async () => {
+  test('is as restricted as the with-certs pod, with its own unprivileged service account', async () => {
     const [own, daemon] = [jobPodOf(await rendered), podOf(await withCerts)];
     expect(own.pod.securityContext).toEqual(daemon.pod.securityContext);
     expect(own.container.securityContext).toEqual(daemon.container.securityContext);

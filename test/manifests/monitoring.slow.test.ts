@@ -74,7 +74,7 @@ test('the ServiceMonitor finds the Service, its port and its namespace', () => {
   expect(spec.endpoints.map(({ port }) => port)).toEqual(service.spec?.ports?.map(({ name }) => name));
 });
 
-test('the job is none that the mixin takes for etcd', () => {
+test("the job name does not match the mixin's etcd selector", () => {
   const job = monitor().spec.endpoints[0]?.relabelings?.find(({ targetLabel }) => targetLabel === 'job');
   expect(job?.replacement).toBe('doctor');
   expect(job?.replacement).not.toMatch(/etcd/);
@@ -84,7 +84,7 @@ test.each(ruleFiles)('promtool accepts %s', async (file) => {
   expect(await checkRules(ruleObject(file).spec)).toBe('');
 });
 
-test('promtool refuses an expression that is none', async () => {
+test('promtool rejects an invalid expression', async () => {
   const spec = structuredClone(own.spec);
   Object.assign(spec.groups[0]?.rules[0] ?? {}, { expr: 'max by (etcdoc_alert_active' });
   expect(await checkRules(spec)).toContain('could not parse expression');
@@ -109,7 +109,7 @@ describe.each([
 });
 
 describe('the rules on what etcdoc exposes', () => {
-  test('are one for every check that wakes somebody, and some about etcdoc itself', () => {
+  test('cover every paging check and etcdoc itself', () => {
     const queried = ownRules.flatMap(
       ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
@@ -124,7 +124,7 @@ describe('the rules on what etcdoc exposes', () => {
     expect(unknownIn('max by (membr) (etcdoc_up)', exposed)).toEqual(['membr']);
   });
 
-  test('one alert for what three daemons say alike, with its severity; none for what has ended', async () => {
+  test('deduplicate three daemons into one alert with its severity, and skip resolved ones', async () => {
     const active = (instance: string, severity: string, values: string) => ({
       series: `etcdoc_alert_active{check="wal-fsync-p99",severity="${severity}",member="cp-3",member_id="c3",instance="${instance}",job="doctor"}`,
       values,
@@ -161,7 +161,7 @@ describe('the rules on what etcdoc exposes', () => {
     ).toBe('');
   });
 
-  test('say that nobody watches, that one daemon has gone, that one sees nothing, that an output fails', async () => {
+  test('alert when all daemons are gone, one is gone, one has no data or an output fails', async () => {
     const about = (alertname: string) => {
       const found = ownRules.find(({ alert }) => alert === alertname);
       if (found === undefined) throw new Error(`no alert ${alertname}`);

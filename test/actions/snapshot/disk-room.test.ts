@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { whyNoRoom } from '../../../src/actions/snapshot/disk-room.ts';
 
-test('on a disk of etcd room is left for etcd', async () => {
+test('reserves free space on a disk that etcd uses', async () => {
   const directory = tmpdir();
   const { bavail, bsize } = statfsSync(directory);
   const most = bavail * bsize - 128 * 2 ** 20;

@@ -40,7 +40,7 @@ async function save(sent: Partial<Sent> = {}, options: SaveOptions = {}) {
   }
 }
 
-test('what the member sent is in the file, with its checksum, and is told', async () => {
+test('saves and reports the snapshot with its checksum', async () => {
   const revision = Buffer.alloc(17);
   revision.writeBigUInt64BE(8_412_771n);
   revision[8] = 0x5f;
@@ -62,7 +62,7 @@ test('what the member sent is in the file, with its checksum, and is told', asyn
   expect(files()).toEqual(['backup.db']);
 });
 
-describe('nothing stays, and one line says why, when', () => {
+describe('leaves no file and prints a one-line error when', () => {
   const host = () => new URL(server.url).host;
   const failure = (sent: Partial<Sent>, options?: SaveOptions) =>
     save(sent, options).then(
@@ -73,7 +73,7 @@ describe('nothing stays, and one line says why, when', () => {
       },
     );
 
-  test('the checksum is that of something else, or missing', async () => {
+  test('the checksum is wrong or missing', async () => {
     const again = 'try again, or use another member';
     expect(await failure({ checksum: randomBytes(32) })).toBe(
       `the snapshot of HOST does not match its checksum: ${again}`,
@@ -93,7 +93,7 @@ describe('nothing stays, and one line says why, when', () => {
     expect(files()).toEqual([]);
   });
 
-  test('it falls silent', async () => {
+  test('the stream stalls', async () => {
     const before = (sent: number) => (sent < 2 ** 20 ? undefined : new Promise(() => undefined));
     expect(await failure({ before }, { silenceMs: 400 })).toBe(
       'HOST sent nothing for 0.4s after 1.0M of its 4.0M snapshot',
@@ -111,7 +111,7 @@ describe('nothing stays, and one line says why, when', () => {
     expect(await failure({}, { signal: stopping.signal, onProgress })).toBe('stopped');
   });
 
-  test('the disk has no room for it', async () => {
+  test('the disk has too little space', async () => {
     expect(await failure({ claimed: 2 ** 50 })).toMatch(
       /^cannot write DIR\/backup\.db: the snapshot needs 1\.0P, but DIR has \S+ free: 1\.0P short$/,
     );
@@ -127,7 +127,7 @@ describe('nothing stays, and one line says why, when', () => {
   });
 });
 
-test('a file that is there is replaced only when that is wanted, and else nobody is asked', async () => {
+test('overwrites an existing file only on request, and otherwise contacts no member', async () => {
   writeFileSync(path, 'old');
   const refused = await save().catch((error) => error);
   expect(refused).toBeInstanceOf(UsageError);
@@ -140,7 +140,7 @@ test('a file that is there is replaced only when that is wanted, and else nobody
   expect(files()).toEqual(['backup.db']);
 });
 
-describe('in a process of its own', () => {
+describe('in a separate process', () => {
   const script = new URL('run-save.ts', import.meta.url).pathname;
 
   /** Saves with these words before the command. Gives what it says, or nothing when it was killed. */
@@ -152,18 +152,18 @@ describe('in a process of its own', () => {
     return said === '' ? undefined : JSON.parse(said);
   }
 
-  test('a file that may not become so long is removed', async () => {
+  test('removes a file that exceeds the file size limit', async () => {
     const { error, left } = await run(['prlimit', `--fsize=${2 ** 21}`]);
     expect({ error, left }).toEqual({ error: `cannot write ${path}: the file would become too large`, left: [] });
   });
 
-  test.skipIf(process.getuid?.() !== 0)('a disk that others fill meanwhile has no half of it', async () => {
+  test.skipIf(process.getuid?.() !== 0)('leaves no partial file when other processes fill the disk', async () => {
     const onSmallDisk = 'mount -t tmpfs -o size=2m none "$0" && exec "$@"';
     const { error, left } = await run(['unshare', '-m', 'sh', '-c', onSmallDisk, directory], {}, { claimed: 2 ** 20 });
     expect({ error, left }).toEqual({ error: `cannot write ${path}: no space left on device`, left: [] });
   });
 
-  test('a disk that takes nothing for too long ends it', async () => {
+  test('aborts when disk writes stall', async () => {
     const slowly = ['-f', '-qq', '-o', '/dev/null', '-e', 'trace=fsync', '-e', 'inject=fsync:delay_enter=2000000'];
     const { error, left } = await run(['strace', ...slowly], { writeMs: 400 });
     expect({ error, left }).toEqual({
@@ -172,7 +172,7 @@ describe('in a process of its own', () => {
     });
   });
 
-  test('what is left when it is killed goes with the next run', async () => {
+  test('the next run cleans up after a killed one', async () => {
     const killed = join(directory, 'pid');
     const before = (sent: number) => sent > 2 ** 21 && process.kill(Number(readFileSync(killed, 'utf8')), 'SIGKILL');
     expect(await run(['sh', '-c', 'echo $$ > "$0" && exec "$@"', killed], {}, { before })).toBeUndefined();

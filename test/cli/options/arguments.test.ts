@@ -44,7 +44,7 @@ describe('the command', () => {
     [['--endpoints=http://a:2379', 'member', 'list'], 'unknown command member: use etcdoc check'],
     [['endpoint', 'status'], 'unknown command endpoint: use etcdoc check'],
     [['toString'], 'unknown command toString: see etcdoc --help'],
-  ])('%j is met with what was meant', (words, error) => {
+  ])('%j gets a suggestion', (words, error) => {
     expect(() => chooseCommand(words, true)).toThrow(error);
   });
 });
@@ -59,7 +59,7 @@ describe('a moment in the past', () => {
     expect(now).toBeGreaterThanOrEqual(before);
     expect(now).toBeLessThanOrEqual(Date.now());
   });
-  test.each(['10', '10 m', '', 'yesterday', '1795269731000', '2026-11-21T99'])('is not %j', (text) =>
+  test.each(['10', '10 m', '', 'yesterday', '1795269731000', '2026-11-21T99'])('rejects %j', (text) =>
     expect(() => since(text)).toThrow(`invalid time "${text}"`),
   );
 });
@@ -74,7 +74,7 @@ describe('durations', () => {
     ['100us', 0.1],
     ['0', 0],
   ])('%s', (text, ms) => expect(parseDuration(text)).toBeCloseTo(ms, 9));
-  test.each(['', '5', 's', '5 s', '-1s', '5sec', '1s2'])('%j is none', (text) =>
+  test.each(['', '5', 's', '5 s', '-1s', '5sec', '1s2'])('rejects %j', (text) =>
     expect(parseDuration(text)).toBeUndefined(),
   );
   test.each([
@@ -82,7 +82,7 @@ describe('durations', () => {
     ['.5', 0.5],
     ['1m', 60],
   ])('%s is seconds too', (text, value) => expect(parseSeconds(text)).toBe(value));
-  test('of more than a timer can hold are refused: it would fire at once', () => {
+  test('rejects values that would overflow a timer and fire immediately', () => {
     expect(seconds(0.5)('--window')('288h')).toBe(1_036_800);
     expect(() => seconds(0.5)('--window')('99999999')).toThrow('99999999 is too long');
   });
@@ -106,7 +106,7 @@ describe('SRV records', () => {
     expect(() => withTlsOnly({ endpoints: ['http://b:2379'] })).toThrow('the domain has no SRV record with TLS');
   });
 
-  test('that are absent or never come are said', async () => {
+  test('are reported when missing or timed out', async () => {
     await expect(endpointsFromSrv(domain, undefined, 1000, async () => [])).rejects.toThrow(
       'no etcd SRV records under example.org',
     );

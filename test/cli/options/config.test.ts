@@ -87,9 +87,9 @@ describe('a config file', () => {
 });
 
 describe('thresholds', () => {
-  test('are undefined when nothing is said', () => expect(readThresholds({}, undefined)).toBeUndefined());
+  test('are undefined unless configured', () => expect(readThresholds({}, undefined)).toBeUndefined());
 
-  test('of the Go etcdoc become critical bounds; a warning bound above them goes', () => {
+  test('from the Go etcdoc become critical thresholds and drop a higher warning threshold', () => {
     const config = parseConfig(
       'thresholds:\n  fsync_latency_seconds: 0.3\n  backend_commit_latency_seconds: 0.01\n',
       'c',
@@ -100,12 +100,12 @@ describe('thresholds', () => {
     });
   });
 
-  test('of variables win over the file', () => {
+  test('from variables override the file', () => {
     const config = parseConfig('thresholds:\n  max_db_size_bytes: 5\n', 'c');
     expect(readThresholds({ MAX_DB_SIZE_BYTES: '7' }, config)?.metrics?.dbSizeBytes).toEqual({ critical: 7 });
   });
 
-  test('of leader changes keep their five minutes, and a check of that name goes before them', () => {
+  test('for leader changes keep their five-minute window, and the check of that name overrides them', () => {
     expect(readThresholds({ MAX_LEADER_CHANGES_5M: '3' }, undefined)).toEqual({
       metrics: {},
       checks: { 'leader-changes': { critical: 3, criticalWithinSeconds: 300 } },
@@ -114,7 +114,7 @@ describe('thresholds', () => {
     expect(readThresholds({}, off)?.checks).toEqual({ 'leader-changes': false });
   });
 
-  test('of our own replace one bound and keep the other', () => {
+  test('in the native format replace one level and keep the other', () => {
     const config = parseConfig(
       'thresholds:\n  metrics:\n    peerRttP99: { warning: 0.2 }\n  checks:\n    learner: false\n',
       'c',
@@ -125,7 +125,7 @@ describe('thresholds', () => {
     });
   });
 
-  test('of a check, by its id', () => {
+  test('can be set by check id', () => {
     const config = (text: string) => parseConfig(`thresholds:\n  checks:\n    ${text}\n`, 'c');
     expect(readThresholds({}, config('fragmentation: { warning: 0.3 }'))?.checks).toEqual({
       fragmentation: { warning: 0.3 },
@@ -145,7 +145,7 @@ describe('thresholds', () => {
     });
   });
 
-  test('that are no numbers name the variable', () => {
+  test('name the variable when not numeric', () => {
     expect(lineOf(() => readThresholds({ MAX_PENDING_PROPOSALS: '1e999' }, undefined))).toBe(
       'etcdoc: MAX_PENDING_PROPOSALS: invalid number "1e999": use a number without a unit',
     );

@@ -33,7 +33,7 @@ describe('the daemon', () => {
     });
   });
 
-  test('is set by a flag before a variable before the file', () => {
+  test('prefers flags to variables, and variables to the file', () => {
     const yaml = 'serve:\n  interval: 5\n  repeat: 1m\n  heartbeat: 10m\n  scope: cluster\n';
     const env = { ETCDOC_REPEAT: '2m', ETCDOC_HEARTBEAT: '20m', ETCDOC_LOG_FORMAT: 'logfmt' };
     expect(settings({ heartbeat: '30m' }, env, yaml)).toMatchObject({
@@ -45,7 +45,7 @@ describe('the daemon', () => {
     });
   });
 
-  test('finds the others by a name', () =>
+  test('discovers peers by name', () =>
     expect(settings({}, {}, 'serve:\n  peers: etcdoc.kube-system.svc\n').peers).toBe('etcdoc.kube-system.svc'));
 
   test('has a variable and a key for each flag', () => {
@@ -60,12 +60,12 @@ describe('the daemon', () => {
     const { flag, default: value, help }: SettingRow = table[key];
     return flag?.includes(' ') && value !== undefined ? [{ key, value, help }] : [];
   });
-  test.each(withDefault)('is, where nothing is said of $key, what the help says: $value', ({ key, value, help }) => {
+  test.each(withDefault)('defaults $key to the value in the help: $value', ({ key, value, help }) => {
     expect(help).toMatch(/\(DEFAULT\)$/);
     expect(settings({ [key]: value })).toEqual(settings());
   });
 
-  test('has a default for all that needs a value', () => expect(withDefault.length).toBeGreaterThan(6));
+  test('has a default for every required setting', () => expect(withDefault.length).toBeGreaterThan(6));
 
   test.each([
     ['127.0.0.1:9090', '127.0.0.1', 9090],
@@ -92,7 +92,7 @@ describe('the daemon', () => {
     [{ tlsCertFile: 'a' }, 'etcdoc: --tls-cert-file: the certificate has no key: pass its key with --tls-key-file'],
   ])('refuses %j', (flags, line) => expect(errorOf(flags)).toBe(line));
 
-  test('names variable, key and line of what it refuses', () => {
+  test('names the variable, key and line of an invalid setting', () => {
     expect(errorOf({}, { ETCDOC_INTERVAL: 'often' })).toBe(
       'etcdoc: ETCDOC_INTERVAL: invalid duration "often": use 5, 0.5 or 1m',
     );
@@ -126,7 +126,7 @@ describe('the keys of the Go etcdoc', () => {
     });
   });
 
-  test('stand below everything of today', () => {
+  test('have lower precedence than all current settings', () => {
     const env = { DIAGNOSTIC_INTERVAL: '1h' };
     expect(settings({}, env, `${yaml}serve:\n  listen: :9\n  metrics: true\n  log_format: json\n`)).toMatchObject({
       metrics: true,
@@ -136,7 +136,7 @@ describe('the keys of the Go etcdoc', () => {
     });
   });
 
-  test('are checked as all others', () => {
+  test('are validated like other keys', () => {
     expect(errorOf({}, {}, 'observability:\n  metrics_port: 99999\n')).toContain('line 2 (observability.metrics_port)');
     expect(errorOf({}, {}, 'logging:\n  formt: json\n')).toContain('did you mean format?');
     expect(errorOf({}, {}, 'logging:\n  level: loud\n')).toContain('use debug, info, warn, error');

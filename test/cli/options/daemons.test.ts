@@ -16,14 +16,14 @@ const daemons = (flags: FlagValues<ConnectionKey>, env: Record<string, string> =
   planConnection(readSettings(connectionKeys, flags, env, yaml === '' ? undefined : parseConfig(yaml, 'c.yaml')))
     .daemons;
 
-test('the daemons are asked on their own port unless another is given, or none', () => {
+test('queries daemons on the default port unless overridden or disabled', () => {
   expect(daemons({})).toEqual({ port: 8080 });
   expect(daemons({ daemonPort: '18080' })).toEqual({ port: 18_080 });
   expect(daemons({}, { ETCDOC_DAEMON_PORT: '0' })).toBeUndefined();
   expect(daemons({}, {}, 'etcd:\n  daemon_port: 9000\n')).toEqual({ port: 9000 });
 });
 
-test('a CA and a token go with it', () => {
+test('accepts a CA and a token', () => {
   expect(daemons({ daemonCacert: token, daemonTokenFile: token })).toEqual({
     port: 8080,
     ca: token,

@@ -29,8 +29,8 @@ const plan = async (flags: FlagValues<ConnectionKey>, env: Record<string, string
   return planConnection(settings, await discoverUnlessGiven(settings));
 };
 
-describe('discovery stands below everything that is said', () => {
-  test('without endpoints it gives all there is, and says where from', async () => {
+describe('discovery has lower precedence than explicit settings', () => {
+  test('supplies all settings and their origin when no endpoints are set', async () => {
     expect(await plan({})).toMatchObject({
       endpoints: ['https://127.0.0.1:2379'],
       origin: 'discovery: kubeadm, /etc/kubernetes/manifests/etcd.yaml',
@@ -50,7 +50,7 @@ describe('discovery stands below everything that is said', () => {
     ['a flag', { endpoints: 'http://a:1' }, {}],
     ['a variable', {}, { ETCDOC_ENDPOINTS: 'http://a:1' }],
     ['a variable of etcdctl', {}, { ETCDCTL_ENDPOINTS: 'http://a:1' }],
-  ])('with endpoints from %s nothing is looked for', async (_, flags, env) => {
+  ])('is skipped with endpoints from %s', async (_, flags, env) => {
     const { endpoints, origin, metricsUrls, tls, certificateFiles } = await plan(flags, env, '/no/such/host');
     expect({ endpoints, origin, metricsUrls, certificateFiles }).toEqual({
       endpoints: ['http://a:1'],
@@ -80,7 +80,7 @@ describe('discovery stands below everything that is said', () => {
     expect(await plan({}, other)).toMatchObject({ distribution: undefined, origin: undefined, metricsUrls: [] });
   });
 
-  test('of two clusters with one certificate the exported one is found again', async () => {
+  test('finds the exported cluster when two share a certificate', async () => {
     const events = join(directory, 'kubespray');
     await layOut(events, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
     const cert = join(events, 'etc/ssl/etcd/ssl/admin-node1.pem');
@@ -92,7 +92,7 @@ describe('discovery stands below everything that is said', () => {
     expect((await planFor(2379)).dataDir).toBeUndefined();
   });
 
-  test('of two etcds the one is asked whose data directory is named', async () => {
+  test('selects between two etcd instances by data directory', async () => {
     const two = join(directory, 'kubespray-named');
     await layOut(two, hosts.find(({ tree }) => tree === 'kubespray') ?? expect.fail('no row kubespray'));
     const [events, unknown] = ['var/lib/etcd-events', 'srv/etcd'].map((path) => join(two, path));
@@ -104,7 +104,7 @@ describe('discovery stands below everything that is said', () => {
     expect(await plan({ dataDir: unknown }, {}, two)).toMatchObject({ endpoints: ['https://127.0.0.1:2379'] });
   });
 
-  test('a given pair or CA takes the place of the one that was found, the rest stays', async () => {
+  test('an explicit key pair or CA replaces only its discovered counterpart', async () => {
     const pair = await plan({ cert: given('my.crt') }, { ETCDCTL_KEY: given('my.key') });
     expect(pair).toMatchObject({
       endpoints: ['https://127.0.0.1:2379'],
@@ -122,7 +122,7 @@ describe('discovery stands below everything that is said', () => {
     expect((await plan({ metricsUrls: 'http://m:1' })).metricsUrls).toEqual(['http://m:1/metrics']);
   });
 
-  test('printed commands have the files by their whole path, found ones as the host has them, and no password', async () => {
+  test('printed commands use absolute paths, host paths for discovered files, and no password', async () => {
     const found = '/etc/kubernetes/pki/etcd';
     expect((await plan({})).reach).toMatchObject({
       ca: `${found}/ca.crt`,
@@ -135,7 +135,7 @@ describe('discovery stands below everything that is said', () => {
     expect(JSON.stringify(reach)).not.toContain('secret');
   });
 
-  test('`etcdoc env` is told what etcdoc was told by flags, and no password', async () => {
+  test('passes flags on to `etcdoc env`, except the password', async () => {
     const file = relative(process.cwd(), given('ca.crt'));
     const flags = { endpoints: 'a:1/?secret,b:2', cacert: file, user: 'root:secret', password: 'secret' };
     const { reach } = await plan({ ...flags, insecureSkipTlsVerify: true, hostRoot: undefined });
@@ -161,11 +161,11 @@ describe('discovery stands below everything that is said', () => {
     [{ ETCDCTL_USER: 'root', ETCDCTL_PASSWORD: 'secret' }, undefined],
     [{ ETCDCTL_USER: 'root' }, 'root'],
     [{ ETCDOC_USER: 'root:secret' }, 'root'],
-  ])('printed commands leave to the shell what etcdctl finds there: with %j the user is %s', async (env, user) => {
+  ])('printed commands omit what etcdctl reads from the environment: with %j the user is %s', async (env, user) => {
     expect((await plan({}, env)).reach.user).toBe(user);
   });
 
-  test('where nothing is found the default is asked, with the page that needs no certificate', async () => {
+  test('falls back to the default endpoint and the metrics page that needs no certificate', async () => {
     expect(await plan({}, {}, empty)).toMatchObject({
       endpoints: ['http://127.0.0.1:2379'],
       origin: expect.stringMatching(/^the default, because discovery found no etcd: no etcd was found on this host/),

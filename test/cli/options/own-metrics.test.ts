@@ -40,7 +40,7 @@ test.each([
   expect(refusalOf(text)).toMatch(line);
 });
 
-test('for: takes seconds and times, by check or by metric, and leaves the bounds as they are', () => {
+test('for: accepts seconds and durations, per check or metric, and leaves thresholds unchanged', () => {
   const checks = 'member-down: { for: 300 }, peer-rtt-p99: { for: 10m }';
   expect(read(`thresholds: { checks: { ${checks} }, metrics: { walFsyncP99: { for: 1m30s } } }`)).toEqual({
     metrics: {},
@@ -48,7 +48,7 @@ test('for: takes seconds and times, by check or by metric, and leaves the bounds
   });
 });
 
-test('the view may name them', () => {
+test('the view can reference custom metrics', () => {
   const text = 'metrics: { leases: { rate: a } }\nview: { chart: leases, sort: leases, columns: { leases: true } }';
   expect(parseConfig(text, 'c.yaml').view).toEqual({ chart: 'leases', sort: 'leases', columns: { leases: true } });
 });

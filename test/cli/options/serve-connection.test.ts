@@ -14,7 +14,7 @@ const daemons = async (flags: Partial<ServeFlags>) => {
   return plan.daemons;
 };
 
-test('the daemons on other hosts are asked with the settings of this one, unless flags say something else', async () => {
+test("queries peer daemons with the local daemon's settings unless flags override them", async () => {
   expect(await daemons({})).toEqual({ port: 8080 });
   expect(await daemons({ listen: '0.0.0.0:9443', tokenFile: token })).toEqual({ port: 9443, tokenFile: token });
   expect(await daemons({ listen: ':9443', tokenFile: token, daemonPort: '9000', daemonTokenFile: other })).toEqual({

@@ -42,7 +42,7 @@ describe('precedence', () => {
     expect(plan(flags, variables, text).endpoints).toEqual([endpoint]);
   });
 
-  test('an empty list in the file is no endpoint at all, where there are metrics to read', () => {
+  test('an empty list in the file means no endpoints if there are metrics to read', () => {
     const none = 'etcd:\n  endpoints: []\n';
     expect(plan({}, {}, `${none}  metrics_urls: http://127.0.0.1:2381\n`)).toMatchObject({
       endpoints: [],
@@ -126,7 +126,7 @@ describe('a connection', () => {
     expect(plan({ user: 'root' }).user).toEqual({ name: 'root', from: '--user' });
   });
 
-  test('takes SRV records unless endpoints come from a higher place', () => {
+  test('uses SRV records unless endpoints have higher precedence', () => {
     expect(plan({}, { ETCDCTL_DISCOVERY_SRV: 'example.org', ETCDCTL_ENDPOINTS: 'a:1' }).srv?.domain.value).toBe(
       'example.org',
     );
@@ -220,7 +220,7 @@ describe('errors are one line that says what, where and what to do', () => {
     }
   });
 
-  test('show escape sequences, they do not send them', () => {
+  test('print escape sequences in escaped form', () => {
     expect(lineOf(() => plan({ endpoints: 'ftp://\x1b[2J' }))).not.toContain('\x1b');
   });
 });

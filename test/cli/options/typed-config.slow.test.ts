@@ -48,7 +48,7 @@ describe('the files that were misread', () => {
   );
 });
 
-describe('a text stays as it is written', () => {
+describe('strings are preserved verbatim', () => {
   test.each([
     '0123',
     '1e10',
@@ -80,7 +80,7 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
     );
   });
 
-  test('any password without quotes is kept, doubted, or refused without being printed', () => {
+  test('an unquoted password is preserved, marked as suspect or rejected, and never printed', () => {
     const signs = fc.string({ unit: fc.constantFrom(...'*&!@#%`|>[]{}"\':,?- \\'), maxLength: 3 });
     fc.assert(
       fc.property(signs, signs, signs, (before, inside, after) => {
@@ -96,11 +96,12 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
     );
   });
 
-  test.each(['*abc', '&abc', '!abc', '@abc', '#abc', '[abc]', '{abc}', '|', 'a: bc'])('%s wants quotes', (password) =>
-    expect(refusalOf(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*put it in single quotes/),
+  test.each(['*abc', '&abc', '!abc', '@abc', '#abc', '[abc]', '{abc}', '|', 'a: bc'])(
+    '%s requires quotes',
+    (password) => expect(refusalOf(`etcd:\n  password: ${password}\n`)).toMatch(/^line 2.*put it in single quotes/),
   );
 
-  test('a comment behind a password is a comment, and is remembered for when etcd refuses it', () => {
+  test('a comment after a password is stripped, and remembered in case authentication fails', () => {
     expect(planOf('etcd:\n  user: pin\n  password: abc #def\n').user).toMatchObject({
       password: 'abc',
       doubt: expect.stringMatching(/line 3 \(etcd.password\) was possibly truncated by/),
@@ -179,7 +180,7 @@ test('the name of every flag is a key of its group', () => {
   }
 });
 
-test('settings are read from quotes, too', () => {
+test('accepts quoted values', () => {
   expect(planOf('etcd: { insecure_skip_tls_verify: "true", daemon_port: "0" }')).toMatchObject({
     tls: { insecureSkipVerify: true },
     daemons: undefined,
@@ -231,7 +232,7 @@ describe('the file', () => {
     expect(config?.where('etcd.password')).toContain('line 3');
   });
 
-  test('is refused when it is packed, or no text', async () => {
+  test('is rejected if compressed or binary', async () => {
     await expect(read(compressed('gzip', Buffer.from(text)))).rejects.toThrow('it is a gzip file: unpack it first');
     await expect(read(Buffer.from([1, 0, 0, 0, 2]))).rejects.toThrow('c.yaml: it is not a text file');
   });

@@ -27,7 +27,7 @@ test('a list may be given in several flags', () => {
   expect(flagsOf('rescue', '--without', 'a, b,', '--without', 'c').without).toEqual(['a', 'b', 'c']);
 });
 
-test('an empty flag is not given', () => {
+test('an empty flag counts as unset', () => {
   const words = ['--cacert', '', '--user= ', '--password', '', '--discovery-srv', '', '--metrics-urls', ','];
   expect(planOf(words, { ETCDCTL_USER: 'ann:pw' })).toMatchObject({
     tls: { ca: undefined },
@@ -38,13 +38,13 @@ test('an empty flag is not given', () => {
   expect(flagsOf('check', '--window', '', '--config', '')).toEqual(flagsOf('check'));
 });
 
-test('unless the command would then answer for something else, or do more', () => {
+test('an empty flag is kept if ignoring it would change or widen what the command does', () => {
   expect(flagsOf('check', '--can-drain', '', '--replay', '')).toMatchObject({ canDrain: '', replay: '' });
   expect(flagsOf('defrag', '--dry-run', '', '--defrag-rule', '')).toMatchObject({ dryRun: '', defragRule: '' });
   expect(() => planOf(['--endpoints', ' '])).toThrow('there is nothing to query');
 });
 
-test('spaces and a carriage return go, but not from a password or a key of etcd', () => {
+test('trims spaces and carriage returns, except in passwords and etcd keys', () => {
   expect(flagsOf('check', '--window', ' 1d\r', '-o', 'JSON ', '--password', ' a ')).toMatchObject({
     window: 86_400,
     output: 'json',
@@ -58,7 +58,7 @@ test('spaces and a carriage return go, but not from a password or a key of etcd'
   expect(readDefragSettings({}, { ETCD_DEFRAG_KEEPALIVE_TIME: '20s\r' }).keepaliveTime).toBe(20_000);
 });
 
-test('~/ is the home', () => {
+test('expands ~/ to the home directory', () => {
   expect(flagsOf('top', '--cacert=~/ca', '--record=~/r')).toMatchObject({
     cacert: `${homedir()}/ca`,
     record: `${homedir()}/r`,
@@ -67,7 +67,7 @@ test('~/ is the home', () => {
   expect(readSettings(daemonKeys, {}, env, undefined).tokenFile?.value).toBe('/home/ann/t');
 });
 
-test('quotes that no shell has taken away are named', () => {
+test('reports literal quotes that no shell stripped', () => {
   const keys = [...connectionKeys, ...daemonKeys].filter((key) => key !== 'user' && key !== 'password');
   for (const name of keys.flatMap(variableNames))
     expect(() => readSettings(keys, {}, { [name]: '"a"\r' }, undefined)).toThrow(
@@ -83,6 +83,6 @@ test.each([
   [{ ETCDCTL_USER: '"ann:pw"' }, 'pw"', /^ETCDCTL_USER contains quotes/],
   [{ ETCDCTL_USER: 'ann', ETCDCTL_PASSWORD: "'pw'" }, "'pw'", /^ETCDCTL_PASSWORD contains quotes/],
   [{ ETCDCTL_USER: 'ann:pw\r' }, 'pw\r', /^ETCDCTL_USER has leading or trailing whitespace/],
-])('%j may be meant, and is doubted', (env, password, doubt) =>
+])('%j is accepted but marked as suspect', (env, password, doubt) =>
   expect(planOf([], env).user).toMatchObject({ password, doubt: expect.stringMatching(doubt) }),
 );

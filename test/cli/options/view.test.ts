@@ -24,7 +24,7 @@ describe('view: in the config file', () => {
       { columns: { cpuCores: false }, panes: { leaders: false } },
     ],
     ['', undefined],
-  ])('may say %j', (text, view) => expect(parseConfig(`view:\n${text}\n`, 'c.yaml').view).toEqual(view));
+  ])('accepts %j', (text, view) => expect(parseConfig(`view:\n${text}\n`, 'c.yaml').view).toEqual(view));
 
   test.each([
     ['  interval: soon', '(view.interval): invalid duration "soon": use 5, 0.5 or 1m'],
@@ -38,10 +38,10 @@ describe('view: in the config file', () => {
     ['  columns: { cpuCore: true }', '(view.columns.cpuCore): unknown key: did you mean cpuCores?'],
     ['  panes: { leaders: hide }', '(view.panes.leaders): must be true or false'],
     ['  panes: [leaders]', '(view.panes): is not a mapping: put keys and values below it'],
-  ])('may not say %j', (text, error) => expect(errorOf(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
+  ])('rejects %j', (text, error) => expect(errorOf(text)).toBe(`etcdoc: c.yaml line 2 ${error}`));
 });
 
-describe('the file that a setting belongs into', () => {
+describe('the file that settings are saved to', () => {
   function homeWith(text?: string) {
     const home = mkdtempSync(join(tmpdir(), 'etcdoc-view-'));
     onTestFinished(() => rmSync(home, { recursive: true }));

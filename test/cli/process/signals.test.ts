@@ -53,7 +53,7 @@ test('a recording under nohup goes on when its terminal is closed', async () => 
   expect(readFileSync(file('nohup.out'), 'utf8')).toMatch(/^r\.ndjson: \d+ samples, \d+ bytes$/m);
 });
 
-test('without nohup it ends with the terminal', async () => {
+test('without nohup a recording exits when its terminal closes', async () => {
   await recordUntilTheTerminalCloses('');
   await eventually(() => !isRunning(), { what: 'its end' });
   expect(readFileSync(file('r.ndjson'), 'utf8')).toMatch(/\n$/);

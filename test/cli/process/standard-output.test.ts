@@ -34,7 +34,7 @@ async function inShell(rest: string, args: readonly string[], before = ''): Prom
 /** Reads the beginning, and the rest when the program has had time to end without it. */
 const lateReader = '| { head -c 1; sleep 1; cat; }; exit $PIPESTATUS';
 
-describe('a reader that is late', () => {
+describe('a slow reader', () => {
   test('gets the whole report of check, and the exit code is that of the verdict', async () => {
     const path = join(directory, 'many.ndjson');
     const recorder = openRecorder(path);
@@ -56,14 +56,14 @@ describe('a reader that is late', () => {
   });
 });
 
-test('a reader that has seen enough is no failure: the verdict of check stays', async () => {
+test('a reader that closes early does not change the verdict of check', async () => {
   const args = ['check', '-o', 'json', '--replay', recording];
   const whole = await runProgram(args);
   const ended = await inShell('| head -c 10; exit $PIPESTATUS', args);
   expect(ended).toEqual({ code: whole.code, stdout: whole.stdout.slice(0, 10), stderr: '' });
 });
 
-describe('output that cannot be written is one line and exit code 3', () => {
+describe('a write failure gives a one-line error and exit code 3', () => {
   test.each([
     [['check', '-o', 'json', '--replay', recording]],
     [['check', '--can-drain', 'all', '--replay', recording]],
@@ -82,7 +82,7 @@ describe('output that cannot be written is one line and exit code 3', () => {
     });
   });
 
-  test('also when the first part of it could be', async () => {
+  test('even after a partial write', async () => {
     const file = join(directory, 'cut.json');
     const ended = await inShell(`> ${file}`, ['check', '-o', 'json', '--replay', recording], 'ulimit -f 4;');
     expect(ended).toEqual({
@@ -93,14 +93,14 @@ describe('output that cannot be written is one line and exit code 3', () => {
     expect(statSync(file).size).toBe(4096);
   });
 
-  test('and stderr that cannot be written changes nothing', async () => {
+  test('an unwritable stderr changes nothing', async () => {
     const ended = await inShell('2> /dev/full', ['chek']);
     expect(ended).toEqual({ code: 2, stdout: '', stderr: '' });
   });
 });
 
-describe('the end', () => {
-  test('waits as long as the reader takes something, and not for ever', async () => {
+describe('exit', () => {
+  test('waits while the reader makes progress, but not forever', async () => {
     const waiting: (() => void)[] = [];
     const output = createPrinter(() => new Promise<undefined>((resolve) => waiting.push(() => resolve(undefined))));
     output.print('x'.repeat(3 * pipeBytes));
@@ -110,7 +110,7 @@ describe('the end', () => {
     expect(await ended).toBe('the reader has been blocked for 0.05 s');
   });
 
-  test('is at once when the reader has closed', async () => {
+  test('is immediate when the reader has closed', async () => {
     const refusal: WriteFailure = { closed: true, why: 'EPIPE' };
     const output = createPrinter(async () => refusal);
     expect(await output.print('a')).toBe(false);

@@ -16,7 +16,7 @@ test.each([
   ['logs', '--log-file', file],
   ['backup', '--backups', 'backups'],
   ['object', '/registry/a', '--file', file],
-])('the command of diagnose %s that opens a file can be pasted, and stands in the JSON once', async (...words) => {
+])('the file-opening command of diagnose %s can be pasted and appears once in the JSON', async (...words) => {
   const args = ['diagnose', ...words, '--endpoints', 'http://127.0.0.1:1'];
   const [text, json] = await Promise.all([runProgram(args, { cwd }), runProgram([...args, '-o', 'json'], { cwd })]);
   expect(text.code).toBe(3);

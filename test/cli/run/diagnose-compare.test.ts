@@ -19,7 +19,7 @@ test.each([
   ['failed.json', report([{ id: 'keyspace', data: null }]), 'FILE has no keyspace result'],
   ['begun.ndjson', header, 'FILE has no sample'],
   ['broken.ndjson', `${header}{"sample":7}\n`, 'FILE line 2: '],
-])('%s is wrong usage', async (name, content, problem) => {
+])('%s is a usage error', async (name, content, problem) => {
   const file = join(directory, name);
   writeFileSync(file, content);
   const args = ['diagnose', 'keyspace', '--compare', file, '--endpoints', 'http://127.0.0.1:1'];

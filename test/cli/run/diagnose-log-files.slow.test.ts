@@ -41,7 +41,7 @@ test.each([
   ['06-syslog-with-other-program.log', 0, /^OK logs: no problems .*: 2 lines from etcd/],
   ['07-snapshot.db.gz', 3, /^UNKNOWN logs: 07-snapshot\.db\.gz is not a log: .* etcdoc inspect 07-snapshot\.db\.gz/],
   ['09-journal-prefix-of-other-year.log', 0, text],
-])('%s ends with %i', async (file, exitCode, told) => {
+])('%s exits with %i', async (file, exitCode, told) => {
   const options = { cwd: fixtures, env: { TZ: 'Asia/Shanghai' } };
   const { code, stdout } = await runProgram(['diagnose', 'logs', '--log-file', file, ...nobody], options);
   expect(oneLine(stdout)).toMatch(told);
@@ -65,7 +65,7 @@ test.each([
   ['lgos --log-file a.log', 'unknown diagnostic lgos: '],
   ['logs --log-file a.log c.log', '--log-file: cannot read c.log: no such file'],
   ['logs --log-file=', '--log-file: the path is empty: pass a file'],
-])('diagnose %s is wrong usage', async (words, told) => {
+])('diagnose %s is a usage error', async (words, told) => {
   const cwd = directoryOf({ 'a.log': slow(0) });
   const { code, stderr } = await runProgram(['diagnose', ...words.split(' '), ...nobody], { cwd });
   expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(told) });

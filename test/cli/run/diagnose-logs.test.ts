@@ -33,7 +33,7 @@ test('a log is read from standard input while no member answers', async () => {
   expect(text).toMatch(/- Now: the state of the cluster is unknown\.\n$/);
 });
 
-test('what needs members says so beside it', async () => {
+test('diagnostics that need members report that alongside the log results', async () => {
   const file = join(directory, 'etcd.log');
   writeFileSync(file, line);
   const { stdout, stderr } = await runProgram(['diagnose', 'health', 'logs', '--log-file', file, ...nobody]);
@@ -42,7 +42,7 @@ test('what needs members says so beside it', async () => {
   expect(stdout).toContain('\nWARN logs: ');
 });
 
-test('a compressed log is read, and one that ends too early says so', async () => {
+test('reads a compressed log and reports truncation', async () => {
   const file = join(directory, 'etcd.log.gz');
   const packed = gzipSync(line.repeat(9));
   writeFileSync(file, packed);
@@ -53,7 +53,7 @@ test('a compressed log is read, and one that ends too early says so', async () =
   expect(stdout).toContain(`${file}: `);
 });
 
-test('a log file that is not there is wrong usage', async () => {
+test('a missing log file is a usage error', async () => {
   const { code, stderr } = await runProgram(['diagnose', 'logs', '--log-file', '/nonexistent/etcd.log', ...nobody]);
   expect({ code, stderr }).toEqual({
     code: 2,
@@ -72,7 +72,7 @@ function isOpening(pid: number | undefined): boolean {
   });
 }
 
-test('Ctrl-C ends it while nobody writes to the pipe that it reads', async () => {
+test('Ctrl-C interrupts reading from an idle pipe', async () => {
   const pipe = join(directory, 'pipe');
   execFileSync('mkfifo', [pipe]);
   const [file, ...words] = await programCommand('diagnose', 'logs', '--log-file', pipe, ...nobody);
@@ -84,7 +84,7 @@ test('Ctrl-C ends it while nobody writes to the pipe that it reads', async () =>
   expect(await ended).toEqual([130, null]);
 });
 
-test('a pipe is read to its end, whoever writes to it later', async () => {
+test('reads a pipe to EOF even if the writer starts later', async () => {
   const pipe = join(directory, 'later');
   execFileSync('mkfifo', [pipe]);
   const [{ stdout }] = await Promise.all([
@@ -100,12 +100,12 @@ test.each([
     ['health', '--since', '2h'],
     '--since: it applies only to diagnose logs and clients: remove it, or run logs or clients',
   ],
-])('an option that has no effect is wrong usage: %j', async (args, said) => {
+])('an option that has no effect is a usage error: %j', async (args, said) => {
   const { code, stderr } = await runProgram(['diagnose', ...args, ...nobody]);
   expect({ code, stderr }).toEqual({ code: 2, stderr: `etcdoc: ${said}\n` });
 });
 
-test('the journal is asked for the unit and the time', async () => {
+test('queries the journal by unit and time', async () => {
   const env = journalctl(
     `echo "$@" > ${directory}/asked; date +"%s.000000 cp-1 etcd[1]: wal: sync duration of 2s, expected less than 1s"`,
   );
@@ -121,7 +121,7 @@ test.each([
     'systemd-journal',
   ],
   ['has more lines than are read', 'seq 200000', 'only its newest 200,000 lines were read'],
-])('a journal that %s is not called free of trouble', async (_, script, told) => {
+])('a journal that %s is not reported as problem-free', async (_, script, told) => {
   const env = journalctl(`date +"%s.000000 cp-1 etcd[1]: mvcc: store.index: compact 5"; ${script}`);
   const { code, stdout } = await runProgram(['diagnose', 'logs', ...nobody], { env });
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toEqual({ code: 3, stdout: expect.stringContaining(told) });

@@ -99,7 +99,7 @@ describe('the report', () => {
     `);
   });
 
-  test('on several says which is the newest', async () => {
+  test('on several inputs identifies the newest', async () => {
     const { code, stdout } = await inspect('cp-2', 'cp-1', 'copied.db');
     expect(code).toBe(0);
     expect(stdout).toMatchInlineSnapshot(`
@@ -114,12 +114,12 @@ describe('the report', () => {
     `);
   });
 
-  test('is not good while one of them could not be read', async () => {
+  test('does not pass if any input is unreadable', async () => {
     expect((await inspect('copied.db', '/dev/zero')).code).toBe(3);
     expect((await inspect('copied.db', '/dev/zero', 'empty.db')).code).toBe(1);
   });
 
-  test('on a file whose program is not installed says that it was not looked into', async () => {
+  test('reports a file as not inspected if the program it needs is not installed', async () => {
     file('backup.xz', compressed('xz', database));
     const { code, stdout } = await runProgram(['inspect', 'backup.xz'], { cwd: folder, env: { PATH: folder } });
     expect(code).toBe(3);
@@ -145,14 +145,14 @@ describe('the report', () => {
   });
 });
 
-describe('what is no good file', () => {
-  test('of a database whose content cannot be read has no zeros in its place', async () => {
+describe('a bad file', () => {
+  test('with unreadable database content is not reported with zeros', async () => {
     const { stdout } = await inspect('cut.db');
     expect(stdout).toContain('its content cannot be read');
     expect(stdout).not.toMatch(/^(?:revision|alarms|hash) /m);
   });
 
-  test('that was cut gets no advice to skip its checksum', async () => {
+  test('that is truncated gets no advice to skip its checksum', async () => {
     const { stdout } = await inspect('cut.db');
     expect(stdout).toMatch(/^DAMAGED.*checksum +none\n/s);
   });
@@ -189,11 +189,11 @@ describe('what is no good file', () => {
     [['--follow', 'copied.db'], '--follow: there is no WAL in copied.db: pass a data directory or a WAL directory'],
     [['copied.db', '--wal-dir', 'cp-1'], '--wal-dir: it applies to a data directory: copied.db is not one'],
     [['--follow', 'cp-1', 'cp-2'], '--follow: only one WAL can be followed: pass one path'],
-  ])('%j is wrong usage', async (args, line) => {
+  ])('%j is a usage error', async (args, line) => {
     expect(await inspect(...args)).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line}\n` });
   });
 
-  test('that may not be read is said to whom it belongs', async () => {
+  test('without read permission is reported with its owner', async () => {
     chmodSync(join(folder, 'cp-1/member'), 0);
     const { code, stdout } = await runAsNobody(folder, ['inspect', 'cp-1']);
     chmodSync(join(folder, 'cp-1/member'), 0o700);

@@ -31,7 +31,7 @@ async function found(name: string, requests: readonly Uint8Array[], ...args: str
 const message = (...fields: Field[]) => encodeMessage(fields);
 const deleteOf = (key: string) => message([5, message([1, key])]);
 
-test('an entry that a new leader replaced is not shown, and one that it still may replace says so', async () => {
+test('hides entries that a new leader overwrote and marks those it still could', async () => {
   const replaced = { entry: 3, data: field(5, field(1, Buffer.from('/never'))) };
   const files = [[...entries(1, 2), replaced, { committed: 2 }, ...entries(3, 4, 2), { committed: 3, term: 2 }]];
   makeDataDirectory(join(folder, 'elected'), { files });
@@ -39,7 +39,7 @@ test('an entry that a new leader replaced is not shown, and one that it still ma
   expect(stdout).toMatch(/^TIME.*\n- +- +3 put .*web-0\n- +- +4 put .*web-1 \(not yet known to be committed\)\n$/);
 });
 
-test('a lock that another client failed to take may still go with its first lease', async () => {
+test('a lock that another client failed to acquire can still expire with its original lease', async () => {
   const take = (lease: number) =>
     message([6, message([1, message([3, '/lock'])], [2, message([2, message([1, '/lock'], [3, lease])])])]);
   const revoke = (lease: number) => message([9, message([1, lease])]);
@@ -55,7 +55,7 @@ test('a lock that another client failed to take may still go with its first leas
   expect(notes).toContain('Revoked leases that are older than the WAL: 1.');
 });
 
-test('the lease of the scheduler tells the time, and an object from the future does not', async () => {
+test("takes the time from the scheduler's lease, not from a future-dated object", async () => {
   const put = (key: string, value: Uint8Array) => message([4, message([1, key], [2, value])]);
   const renewed = (seconds: number) =>
     put(
@@ -69,7 +69,7 @@ test('the lease of the scheduler tells the time, and an object from the future d
   ]);
 });
 
-test('of damaged files the rest is listed, and said not to be whole', async () => {
+test('lists what is readable in damaged files and marks it incomplete', async () => {
   const path = makeDataDirectory(join(folder, 'damaged'), { applied: 200 });
   const change = (file: string, how: (bytes: Buffer) => Buffer) =>
     writeFileSync(join(path, file), how(readFileSync(join(path, file))));

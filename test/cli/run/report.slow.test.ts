@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runProgram } from '../program.ts';
 
-test('the report on an hour of a real Kubernetes tells what was done to it', async () => {
+test('reports the operations performed during an hour on a real Kubernetes cluster', async () => {
   const recording = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';
   const { stdout } = await runProgram(['report', recording, '--to', '2026-12-17T07:27:15Z', '-o', 'md']);
   for (const line of [

@@ -29,7 +29,7 @@ const maintenance: readonly ClusterSample[] = Array.from({ length: 150 }, (_, in
 });
 
 describe('etcdoc report', () => {
-  test('tells the time that is asked for, in UTC', async () => {
+  test('covers the requested time range, in UTC', async () => {
     const range = ['--from', '2026-12-22T20:07:20+01:00', '--to', '2026-12-22T19:09:00Z'];
     const { code, stdout } = await runProgram(['report', nodes, '-o', 'md', ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(code).toBe(0);
@@ -42,7 +42,7 @@ describe('etcdoc report', () => {
     [['--from', '19:04', '--to', '19:04:30'], /from 2026-12-22 19:04:0\d to 19:04:(2\d|30) UTC/],
     [['--from', '19:00', '--to', '19:05Z'], /from 2026-12-22 19:03:45 to 19:0(4:5\d|5:00) UTC/],
     [['--from', '2026-12-22T19:04:00Z', '--to', '19:05'], /from 2026-12-22 19:04:0\d to 19:0(4:5\d|5:00) UTC/],
-  ])('takes a time of day as it prints it, whatever the zone of the host: %j', async (range, wanted) => {
+  ])("parses a time of day as printed, regardless of the host's time zone: %j", async (range, wanted) => {
     const { stdout } = await runProgram(['report', nodes, ...range], { env: { TZ: 'Asia/Tokyo' } });
     expect(stdout).toMatch(wanted);
   });
@@ -78,7 +78,7 @@ test.each([
   ['has an unknown extension', ['top', '--replay', nodes, '--report', 'a.pdf']],
   ['already', ['top', '--replay', nodes, '--report', 'taken.md']],
   ['cannot read the recording', ['top', '--replay', 'missing', '--report', 'never.md']],
-])('bad input is one line: %s', async (words, args) => {
+])('bad input gives a one-line error: %s', async (words, args) => {
   writeFileSync(join(cwd, 'taken.md'), 'mine\n');
   const ended = await runProgram(args, { cwd });
   expect(ended).toEqual({ code: 2, stdout: '', stderr: expect.stringMatching(`^etcdoc: .*${words}.*\n$`) });
@@ -86,7 +86,7 @@ test.each([
 });
 
 describe('top --report', () => {
-  test('writes when top ends, for its owner alone', async () => {
+  test('writes an owner-only file when top exits', async () => {
     const { stderr } = await runProgram(['top', '-b', '--replay', nodes, '--report', 'end.html'], { cwd });
     expect(stderr).toBe('etcdoc: wrote the report end.html\n');
     expect(read('end.html')).toContain('cp-1 and cp-2 rebooted as planned');
@@ -114,7 +114,7 @@ describe('top --report', () => {
 test.each([
   ['all history', 50, '14:00:00 to 14:01:38'],
   ['the maintenance', 150, '14:01:00 to 14:04:58'],
-])('the key writes %s, and lets the screen go on meanwhile', async (_, count, time) => {
+])('the key writes %s without blocking the screen', async (_, count, time) => {
   const monitor = createMonitor({ windowSeconds: 60 });
   maintenance.slice(0, count).forEach(monitor.push);
   setImmediate(() => monitor.push(threeAt(2 * count)));

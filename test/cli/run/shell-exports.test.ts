@@ -51,13 +51,13 @@ describe('a shell that has read the exports has', () => {
     expect(inShell(flags, env)).toEqual({ ETCDCTL_ENDPOINTS: secure, ...expected });
   });
 
-  test('each value as it is, and nothing of it run', () => {
+  test('every value verbatim, with nothing executed', () => {
     const endpoint = "https://10.0.0.11:2379/';echo $(reboot) `reboot` \\";
     expect(inShell({}, {}, [endpoint])).toEqual({ ETCDCTL_ENDPOINTS: endpoint });
   });
 });
 
-test('fish gets its own words', () => {
+test('uses fish syntax for fish', () => {
   const env = { ETCDCTL_COMMAND_TIMEOUT: '30s' };
   expect(exportLines(planOf({}, env), ["https://it's\\here"], env, shells.fish)).toEqual([
     String.raw`set -gx ETCDCTL_ENDPOINTS 'https://it\'s\\here';`,
@@ -89,7 +89,7 @@ test.each<[string, Variables, readonly string[]]>([
     { https_proxy: 'proxy:3128', NO_PROXY: 'a', no_proxy: 'b' },
     ['NO_PROXY=a,10.0.0.11', 'no_proxy=b,10.0.0.11'],
   ],
-])('to NO_PROXY it adds %s', (_, env, set) => {
+])('adds %s to NO_PROXY', (_, env, set) => {
   const lines = noProxyLines([secure, 'https://127.0.0.1:2379'], env, shells.sh);
   expect(lines).toEqual(set.map((one) => `export ${one};`));
 });

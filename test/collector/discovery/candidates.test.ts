@@ -42,7 +42,7 @@ describe('a candidate that exists but cannot be used', () => {
   test.each([
     ['no YAML', 'a: b: c\n\t- x', 'is not valid YAML'],
     ['too large', `a: ${'x'.repeat(1 << 20)}`, 'is larger than 1 MiB'],
-  ])('is passed over with its reason: %s', async (_, text, reason) => {
+  ])('is skipped with a reason: %s', async (_, text, reason) => {
     await lay('kubeadm');
     write(join(root, config), text);
     expect(outcomeOf('RKE2')).toEqual({ state: 'unusable', reason: `/${config} ${reason}` });
@@ -50,7 +50,7 @@ describe('a candidate that exists but cannot be used', () => {
   });
 
   test.each(['', '# nothing', '[]', 'text', 'null', 'listen-client-urls: {a: b}', 'listen-client-urls: unix:///x'])(
-    'never ends discovery, whatever the file holds: %j',
+    'never aborts discovery, whatever the file contains: %j',
     (text) => {
       for (const path of [config, 'etc/kubernetes/manifests/etcd.yaml', 'etc/k0s/k0s.yaml', 'etc/etcd/etcd.conf.yml'])
         write(join(root, path), text);
@@ -165,7 +165,7 @@ describe('a process of another user', () => {
     layOutProcess(root, { pid, uid, words: ['etcd', `--listen-client-urls=${url}`, ...more] });
   beforeEach(() => write(join(root, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nmallory:x:1234567:1::/home/mallory:\n'));
 
-  test('comes after one of root, and after what files say', async () => {
+  test("ranks below root's processes and below files", async () => {
     etcd(70, 1_234_567, theirs);
     expect(look().chosen).toMatchObject({
       path: '/proc/70/cmdline',
@@ -239,7 +239,7 @@ test.each([
     "etcdoc: --host-root: /etc/hostname is not a directory: pass the directory where the host's / is mounted\n",
   ],
   [['discover', '-o', 'yaml'], 'etcdoc: --output: unknown value yaml: valid values are text, json\n'],
-])('wrong usage %j', async (args, stderr) => {
+])('usage error %j', async (args, stderr) => {
   expect(await runProgram(args)).toEqual({ code: 2, stdout: '', stderr });
 });
 

@@ -26,7 +26,7 @@ const flagsOf = (port: number, name: string) => [
   `--data-dir=/${name}`,
 ];
 
-describe('of several etcds on a host', () => {
+describe('with several etcd instances on a host', () => {
   beforeEach(() => {
     etcd(70, flagsOf(2379, 'one'));
     etcd(71, ['--listen-client-urls=http://0.0.0.0:3379', '--data-dir=/two', '--wal-dir=/wal/two']);
@@ -39,28 +39,28 @@ describe('of several etcds on a host', () => {
     ['http://127.0.0.1:2379,http://127.0.0.1:3379', ['/one', '/two']],
   ])('%s leads to %j', async (endpoint, expected) => expect(await found(endpoint)).toEqual(expected));
 
-  test('that which listens at every address is found at one of this host', async () => {
+  test('a wildcard listener matches any local address', async () => {
     const own = ownAddresses().find(({ family, address }) => family === 4 && !address.startsWith('127.'));
     if (own === undefined) return;
     expect(await found(`http://${own.address}:3379`)).toEqual(['/two']);
     expect(await found(`http://${own.address}:2379`)).toEqual([]);
   });
 
-  test('where more than one is meant, one line names them and the flag', async () => {
+  test('an ambiguous match gives a one-line error with the candidates and the flag', async () => {
     const { why } = await search('http://127.0.0.1:2379,http://127.0.0.1:3379');
     expect(why?.replaceAll(root, '')).toBe(
       '2 local etcd servers are behind http://127.0.0.1:2379, http://127.0.0.1:3379: choose one with --data-dir: /one or /two',
     );
   });
 
-  test('one that a person names has its log where its settings say', async () => {
+  test('an explicitly selected instance uses the WAL directory from its settings', async () => {
     const named = await search('http://127.0.0.1:2379', { dataDir: join(root, 'two') });
     expect(named.found).toMatchObject([{ dataDir: join(root, 'two'), walDir: join(root, 'wal/two'), pid: 71 }]);
     const given = await search('http://127.0.0.1:2379', { dataDir: join(root, 'two'), walDir: '/x' });
     expect(given.found).toMatchObject([{ walDir: '/x' }]);
   });
 
-  test('none is meant by an address of another host', async () => {
+  test('a remote address matches none', async () => {
     const elsewhere = await search('http://192.0.2.1:2379');
     expect(elsewhere).toEqual({
       found: [],
@@ -69,26 +69,26 @@ describe('of several etcds on a host', () => {
   });
 });
 
-test('the URL that etcd tells its clients is its own, also where this host does not have the address', async () => {
+test('matches the advertised client URL even if the address is not local', async () => {
   etcd(70, [...flagsOf(2379, 'one'), '--advertise-client-urls=https://192.0.2.7:443']);
   expect(await found('https://192.0.2.7')).toEqual(['/one']);
 });
 
-test('what runs there counts before what files say, and files where nothing runs', async () => {
+test('prefers running processes and falls back to files', async () => {
   write(join(root, 'etc/default/etcd'), 'ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379\nETCD_DATA_DIR=/of-file\n');
   expect(await found('http://127.0.0.1:2379')).toEqual(['/of-file']);
   etcd(70, flagsOf(2379, 'running'));
   expect(await found('http://127.0.0.1:2379')).toEqual(['/running']);
 });
 
-test('one etcd that a manifest and its process describe is one, with the distribution of the manifest', async () => {
+test("merges a manifest and its process into one instance with the manifest's distribution", async () => {
   await lay('kubeadm');
   etcd(70, ['--listen-client-urls=http://127.0.0.1:2379', '--data-dir=/var/lib/etcd']);
   const { found: all } = await search('https://127.0.0.1:2379');
   expect(all).toMatchObject([{ distribution: 'kubeadm', pid: 70, dataDir: join(root, 'var/lib/etcd') }]);
 });
 
-test('a config file tells the directory of the log, too', async () => {
+test('reads the WAL directory from a config file too', async () => {
   write(
     join(root, 'etc/etcd.yml'),
     'name: x\ndata-dir: /data\nwal-dir: /wal\nlisten-client-urls: http://127.0.0.1:1\n',
@@ -99,7 +99,7 @@ test('a config file tells the directory of the log, too', async () => {
   ]);
 });
 
-test('its own log is that of its unit, or the file into which it writes', async () => {
+test('locates the server log by unit or output file', async () => {
   etcd(70, flagsOf(2379, 'one'));
   const logs = async () => (await search('http://127.0.0.1:2379')).found[0]?.logs;
   expect(await logs()).toEqual([]);

@@ -18,13 +18,13 @@ const laidOut = async (row: HostRow): Promise<string> => {
   return root;
 };
 
-test('every tree of the fixtures has a row', () => {
+test('every fixture tree has a test case', () => {
   const trees = readdirSync(fileURLToPath(new URL('../../fixtures/hosts', import.meta.url)));
   expect(hosts.map(({ tree }) => tree).sort()).toEqual(trees.sort());
 });
 
 describe.each(hosts)('a host of $tree', (row) => {
-  test('is told by etcdoc discover', async () => {
+  test('is reported by etcdoc discover', async () => {
     const root = await laidOut(row);
     const { code, stdout, stderr } = await runProgram(['discover', '-o', 'json', '--host-root', root]);
     expect({ code, stderr }).toEqual({ code: row.found === undefined ? 1 : 0, stderr: '' });
@@ -60,7 +60,7 @@ describe.each(hosts)('a host of $tree', (row) => {
   test.each([
     ['while etcd is down', false],
     ['while etcd runs', true],
-  ])('is found at the same place by an ordinary user, or he is told to be root: %s', async (_, runs) => {
+  ])('gives an unprivileged user the same result or advice to run as root: %s', async (_, runs) => {
     const root = join(base, `${row.tree}-${runs}`);
     // What runs as a service of its own has its settings in its environment.
     const own = { pid: 900, words: ['/usr/bin/etcd'], environment: ['ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:1'] };

@@ -59,7 +59,7 @@ test.each([
   );
 });
 
-test('check also says what it may not read, and what it uses instead', async () => {
+test('check reports unreadable files and its fallback', async () => {
   const root = await laidOut('rke2');
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0);
   const args = ['check', '-w', '0.5', '--command-timeout', '1s', '--host-root', root];
@@ -73,7 +73,7 @@ test('check also says what it may not read, and what it uses instead', async () 
 test.each([
   ['k0s', 'var/lib/k0s/pki/etcd/server.crt', 'server certificate'],
   ['kubeadm', 'etc/kubernetes/pki/etcd/healthcheck-client.key', 'client pair'],
-])('of %s one file that may not be read, %s, is named by discover and by check', async (tree, closed, what) => {
+])('on %s, discover and check name the unreadable file %s', async (tree, closed, what) => {
   const root = await laidOut(tree);
   chmodSync(join(root, closed), 0);
   const found = runAsNobody(['discover', '--host-root', root]);
@@ -100,7 +100,7 @@ test('the environment of another user’s process cannot be read, its flags can'
   expect(stdout).toMatch(/^\* found +running process +\/proc\/71\/cmdline$/m);
 });
 
-test('an etcd with its settings in a file of Debian is found there, also while it runs as somebody else', async () => {
+test("finds etcd through Debian's settings file even when it runs as another user", async () => {
   const root = await laidOut('debian', [
     {
       pid: 70,

@@ -28,7 +28,7 @@ function hostWith({ uid, program }: { readonly uid: number; readonly program?: s
   };
 }
 
-describe('who runs etcd is trusted', () => {
+describe('trusts the owner of the etcd process', () => {
   test.each([
     ['root', 0, undefined, true],
     ['the user to whom root gave the data directory', etcdUser, '/var/lib/etcd', true],

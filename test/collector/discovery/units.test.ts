@@ -34,8 +34,8 @@ function certificates(directory: string, save: (text: string) => Buffer | string
   put(`${directory}/client.key`, save(client.key));
 }
 
-describe('what a unit names', () => {
-  test('a config file that is not there is said to be missing', () => {
+describe('files referenced by a unit', () => {
+  test('reports a missing config file', () => {
     unit('ExecStart=/usr/bin/etcd --config-file /etc/etcd/gone.yml');
     expect(advice()).toContain(`${unitFile}, but the config file /etc/etcd/gone.yml is configured but does not exist`);
   });
@@ -101,7 +101,7 @@ describe('a unit that runs a container', () => {
     expect(found()?.dataDir).toBe(join(root, 'data/etcd'));
   });
 
-  test('a directory that is not mounted, or a volume that is not found, is no directory of the host', () => {
+  test('an unmounted directory or unknown volume has no host path', () => {
     for (const mount of ['', '-v data:/var/lib/etcd']) {
       run(`--network host ${mount}`, '--data-dir /var/lib/etcd');
       expect(found()).toEqual({ endpoints: ['http://127.0.0.1:2379'], metricsUrls: [], tls: {}, certificateFiles: [] });
@@ -130,7 +130,7 @@ describe('a unit that runs a container', () => {
     expect(found()?.endpoints).toEqual([endpoint]);
   });
 
-  test('only the variables that are handed in count', () => {
+  test('uses only variables passed to the container', () => {
     put('/etc/etcd/env', listens);
     const endpointWith = (options: string) => {
       unit(

@@ -57,7 +57,7 @@ const buckets: Buckets = {
   lease: entries(9, 5000),
 };
 
-describe('a whole file', () => {
+describe('an intact file', () => {
   test.each([1024, 4096, 65_536])('gives all entries in order, with pages of %i bytes', (pageBytes) => {
     expect(read(boltBytes(buckets, { pageBytes }))).toEqual({
       found: buckets,
@@ -81,7 +81,7 @@ describe('a whole file', () => {
     expect(read(bytes)?.usedBytes).toBe(bytes.length);
   });
 
-  test('goes on with one of the two first pages', () => {
+  test('works with only one of the two meta pages', () => {
     const bytes = boltBytes(buckets);
     for (const page of [0, 1]) {
       const broken = Buffer.from(bytes);
@@ -95,19 +95,19 @@ describe('a damaged file', () => {
   const whole = boltBytes(buckets);
   const keyRoot = rootOf(whole, 'key');
 
-  test('without both first pages is no database', () => {
+  test('is not a database if both meta pages are lost', () => {
     expect(read(Buffer.concat([Buffer.alloc(8192), whole.subarray(8192)]))).toBeUndefined();
     expect(read(Buffer.alloc(0))).toBeUndefined();
     expect(read(Buffer.from('no database'))).toBeUndefined();
   });
 
-  test('that was cut gives what is left', () => {
+  test('returns the remaining entries if truncated', () => {
     const { found = {}, faults } = read(whole.subarray(0, whole.length - 3 * 4096)) ?? {};
     expect(faults?.count).toBeGreaterThan(0);
     expect(found).toEqual({});
   });
 
-  test('loses what lies on a broken page, and no more', () => {
+  test('loses only the entries on a corrupt page', () => {
     const broken = Buffer.from(whole);
     // The first leaf page that was written belongs to the first bucket with pages of its own.
     broken.fill(0xff, 2 * 4096, 3 * 4096);
@@ -117,7 +117,7 @@ describe('a damaged file', () => {
     expect(found.lease).toEqual(buckets.lease);
   });
 
-  test('whose pages lead in a circle comes to an end', () => {
+  test('terminates on a page cycle', () => {
     const broken = Buffer.from(whole);
     // The first child of the root of `key` is that root itself.
     broken.writeUInt32LE(keyRoot, keyRoot * 4096 + 16 + 8);
@@ -126,7 +126,7 @@ describe('a damaged file', () => {
     expect(found.key?.length).toBeLessThan(300);
   });
 
-  test('that claims four thousand million entries on a page is no trouble', () => {
+  test('tolerates a page that claims four billion entries', () => {
     const broken = Buffer.from(whole);
     broken.writeUInt16LE(0xffff, 2 * 4096 + 10);
     broken.writeUInt32LE(0xffffffff, 3 * 4096 + 12);
@@ -136,7 +136,7 @@ describe('a damaged file', () => {
     ]);
   });
 
-  test('whose pages reach into each other is read once', () => {
+  test('reads overlapping pages once', () => {
     const broken = Buffer.from(whole);
     broken.writeUInt32LE(5, 2 * 4096 + 12);
     expect(read(broken)?.faults).toMatchObject({ first: [{ text: 'it is referenced twice' }] });
@@ -148,7 +148,7 @@ describe('a damaged file', () => {
     ]);
   });
 
-  test('never ends a program, whatever is in it', () => {
+  test('never crashes the process', () => {
     const change = fc.record({ at: fc.nat(whole.length - 1), byte: fc.nat(255) });
     fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 40 }), fc.nat(whole.length), (changes, cut) => {

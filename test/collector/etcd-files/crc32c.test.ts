@@ -10,7 +10,7 @@ test.each([
   ['nothing', Buffer.alloc(0), 0],
 ])('the checksum of %s', (_, bytes, sum) => expect(crc32c(bytes)).toBe(sum));
 
-test('goes on from part to part, wherever they are cut', () => {
+test('is incremental across any chunk boundaries', () => {
   const bytes = Buffer.from('a text that is longer than eight bytes');
   for (let at = 0; at <= bytes.length; at += 1)
     expect(crc32c(bytes.subarray(at), crc32c(bytes.subarray(0, at)))).toBe(crc32c(bytes));

@@ -4,7 +4,7 @@ import { prefixesOf } from '../../../src/collector/etcd-files/key-place.ts';
 import { keyBytes, keyText } from '../../../src/collector/etcd-files/key-text.ts';
 import { clean } from '../../../src/text/clean.ts';
 
-test('any key is printed as a clean text that gives the same key again', () => {
+test('any key round-trips through printable text', () => {
   const pieces = fc.array(fc.constantFrom('\\', 'x', '41', 'é', 'e\u0301', '\ufeff', '\n', '\u202e', '鍵'));
   const keys = fc.oneof(
     fc.uint8Array(),
@@ -30,10 +30,10 @@ test.each([
   ['services', '/registry/services/specs/'],
   ['certificates.cert-manager.io/shop', '/registry/cert-manager.io/certificates/shop/'],
   ['constructor', '/registry/constructor/'],
-])('the word %s stands for itself and for %s', (word, prefix) => {
+])('the argument %s matches itself and %s', (word, prefix) => {
   expect(prefixesOf(word)).toEqual(expect.arrayContaining([word, prefix]));
 });
 
-test('a path stands only for itself', () => {
+test('a path matches only itself', () => {
   for (const text of ['/pods', 'pods/', '']) expect(prefixesOf(text)).toEqual([text]);
 });

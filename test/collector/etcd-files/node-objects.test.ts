@@ -23,7 +23,7 @@ test.each([
   }),
 );
 
-test('a taint counts more than the condition, and without both it is not known whether a node is ready', () => {
+test('a taint overrides the condition, and readiness is unknown without either', () => {
   const spec = { taints: [{ key: 'node.kubernetes.io/not-ready' }] };
   expect(
     nodeStateOf(json({ kind: 'Node', spec, status: { conditions: [{ type: 'Ready', status: 'True' }] } }))?.ready,
@@ -31,7 +31,7 @@ test('a taint counts more than the condition, and without both it is not known w
   expect(nodeStateOf(storedAsProtobuf({ kind: 'Node', name: 'w-01' }))).toEqual({ cordoned: false });
 });
 
-test('what is encrypted, or of another kind, is no node', () => {
+test('encrypted values and other kinds are not parsed as nodes', () => {
   for (const value of [storedEncrypted(300), fixture('lease-cp-1'), json({ kind: 'Secret' })])
     expect(nodeStateOf(value)).toBeUndefined();
 });
@@ -56,7 +56,7 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
   fc.assert(alike, runs);
 });
 
-test('a pod counts when a drain of its node takes it away', () => {
+test('counts a pod if draining its node would evict it', () => {
   expect(podStateOf(fixture('api-6b4b594df5-2tfzc-on-cp-1'), 'cp-1')).toMatchObject({ node: 'cp-1', leaves: false });
   expect(podStateOf(fixture('api-6b4b594df5-5xx6l-on-cp-2'), 'cp-1')).toBe('other');
   for (const owner of ['DaemonSet', 'Node'] as const)
@@ -69,7 +69,7 @@ test('a pod counts when a drain of its node takes it away', () => {
   expect(podStateOf(asJson, 'cp-1')).toMatchObject({ leaves: true });
 });
 
-test('no damage throws, or gives a time that a recording cannot hold', () => {
+test('corrupt input never throws or yields a time that cannot be recorded', () => {
   const whole = fc.constantFrom(
     storedNode('a', 'cordoned', { cordonedAt: 1e12 }),
     storedLease('a', 1e12),

@@ -59,7 +59,7 @@ test.each([
   expect(found && disksOf(found)).toEqual([disk]);
 });
 
-test('memory is no disk', () => {
+test('memory-backed storage has no disk', () => {
   const mount = mountAt(mounts, '/run/etcd');
   expect(mount?.type).toBe('tmpfs');
   expect(mount && deviceOf(host, mounts, mount)).toBeUndefined();

@@ -14,7 +14,7 @@ test.each<[string, string, Readonly<Record<string, string>>, string]>([
     { 'cpu/pod/cpu.cfs_quota_us': '3000\n', 'cpu/pod/cpu.cfs_period_us': '100000\n' },
     'cpu/pod',
   ],
-])('the control group whose stops count is %s', (_, groups, files, group) => {
+])('the cgroup used for throttling is %s', (_, groups, files, group) => {
   const text = (path: string) => (path === '/proc/70/cgroup' ? groups : files[path.slice(top.length + 1)]);
   expect(limitFileOf({ ...openHost('/none'), text }, 70)).toBe(`${top}/${group}/cpu.stat`);
 });

@@ -64,7 +64,7 @@ function hostWith(changes: Readonly<Record<string, string>> = {}) {
 
 const started = 1_790_000_040.12;
 
-test('the numbers are those below the host root, of the device of its log and of real interfaces', async () => {
+test('reads stats under the host root, for the WAL device and real interfaces', async () => {
   expect(await hostWith().hostOf('a', started)).toEqual({
     startFiles: { caFiles: [] },
     ...{ upSeconds: 5000.25, cpuSeconds: 100, busySeconds: 15, stolenSeconds: 11, ioWaitSeconds: 4 },
@@ -75,7 +75,7 @@ test('the numbers are those below the host root, of the device of its log and of
   });
 });
 
-test('a member behind a tunnel is not here, nor one of another host that started at the same moment', async () => {
+test('a tunneled member is not local, nor is a remote one with the same start time', async () => {
   expect(await hostWith().hostOf('a', started + 0.01, '127.0.0.1')).toBeUndefined();
   expect(await hostWith().hostOf('b', started, '127.0.0.1')).toBeUndefined();
   const k3s = { 'proc/70/stat': statOf(70, 'k3s-server', 4012), 'proc/70/cmdline': 'k3s server\0' };
@@ -83,7 +83,7 @@ test('a member behind a tunnel is not here, nor one of another host that started
   expect(await hostWith(k3s).hostOf('a', started + 1, '127.0.0.1')).toMatchObject({ etcdTurns: 400 });
 });
 
-test('another process under its id is not taken for it', async () => {
+test('is not fooled by PID reuse', async () => {
   const { root, hostOf } = hostWith();
   expect(await hostOf('a', started)).toBeDefined();
   writeFileSync(join(root, 'proc/70/stat'), statOf(70, 'etcd', 9000));
@@ -100,14 +100,14 @@ test('a new thread counts in the next sample', async () => {
   expect(await hostOf('a', started)).toMatchObject({ etcdTurns: 450 });
 });
 
-test('what a kernel does not count is unknown, not zero', async () => {
+test('counters that the kernel lacks are unknown, not zero', async () => {
   const none = { 'proc/70/task/70/schedstat': '0 0 0\n', 'proc/70/task/71/schedstat': '0 0 0\n' };
   const host = await hostWith({ ...none, 'proc/70/cgroup': '0::/../other\n', 'proc/vmstat': '' }).hostOf('a', started);
   expect(host?.cpuSeconds).toBe(100);
   expect([host?.etcdWaitSeconds, host?.etcdThrottles, host?.swappedPages]).toEqual([undefined, undefined, undefined]);
 });
 
-test('on a host that has nothing in swap, etcd has nothing there', async () => {
+test("etcd's swap usage is zero if the host's is", async () => {
   const { hostOf } = hostWith({ 'proc/meminfo': 'SwapTotal: 100 kB\nSwapFree: 100 kB\n', 'proc/70/status': '' });
   expect(await hostOf('a', started)).toMatchObject({ swapUsedBytes: 0, etcdSwappedBytes: 0 });
 });

@@ -38,7 +38,7 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
     expect(left.filter(([key, value]) => value !== 0 || !key.startsWith('grpc_server_handled_total'))).toEqual([]);
   });
 
-  test('has one series of the families of which no more is read', () => {
+  test('has exactly one series in each single-series family', () => {
     for (const [family, key] of singleSeries)
       expect(set.shape.keys.filter((one) => one.startsWith(family))).toEqual([key]);
   });
@@ -56,7 +56,7 @@ describe.each([...fixturePages])('the page of %s', (name, page) => {
     expect(set.shape.families.has('etcd_debugging_mvcc_db_compaction_last')).toBe(release >= 5);
   });
 
-  test.each([0.2, 0.5, 0.9])('cut at %f of its length is read up to there or refused', (part) => {
+  test.each([0.2, 0.5, 0.9])('truncated at %f of its length is read up to there or rejected', (part) => {
     const cut = page.slice(0, Math.floor(page.length * part));
     const read = parseMetrics(Buffer.from(cut), wantedFamilies);
     const whole = lineByLine(page);

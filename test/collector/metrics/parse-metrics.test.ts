@@ -96,7 +96,7 @@ describe('pages that are read', () => {
     });
   });
 
-  test('a family that is cut in the middle counts as absent, the ones before it stay', () => {
+  test('a truncated family counts as absent, and earlier ones are kept', () => {
     const set = parse(
       '# TYPE etcd_a gauge\netcd_a 1\n# TYPE etcd_h histogram\netcd_h_bucket{le="0.1"} 3\netcd_h_bucket{le="+In',
     );
@@ -175,7 +175,7 @@ describe('the next page of a member', () => {
     expect([...second.values]).toEqual([10, 20]);
   });
 
-  test('is refused when it has no number any more', () => {
+  test('is rejected when it has no values', () => {
     const first = parse('etcd_a 1\n');
     expect(() => parse('etcd_a NaN\n', first.shape)).toThrow('page has no values');
   });
@@ -232,7 +232,7 @@ describe('the next page of a member', () => {
     );
   });
 
-  test('say what a fresh reading says, for any pages (property)', () => {
+  test('match a fresh parse for any pages (property)', () => {
     const page = fc
       .uniqueArray(fc.tuple(fc.integer({ min: 0, max: 12 }), fc.integer({ min: 0, max: 3 })), {
         selector: ([n]) => n,
@@ -254,7 +254,7 @@ describe('the gRPC counters that stay 0', () => {
       .join('')}`;
   const where = { grpc_code: 'B' };
 
-  test('are left out but for the first of each code, so that a sum of nothing is 0 and not unknown', () => {
+  test('are dropped except the first per code, so that an empty sum is 0, not unknown', () => {
     const set = parse(handled({ A1: 0, A2: 5, A3: 0, B1: 0, B2: 0 }));
     expect(seriesOf(set, 'grpc_server_handled_total').map(({ value }) => value)).toEqual([0, 5, 0]);
     expect(total(set, 'grpc_server_handled_total', where)).toBe(0);
@@ -284,7 +284,7 @@ describe('a page of long lines', () => {
   });
 });
 
-test('digits are read as the number that they are, however many (property)', () => {
+test('parses numbers with any digit count correctly (property)', () => {
   const property = fc.property(fc.stringMatching(/^[0-9]{1,25}$/, { size: 'max' }), (digits) => {
     expect(entries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
   });

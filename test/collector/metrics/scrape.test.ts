@@ -120,13 +120,13 @@ describe('each failure is one error with a kind', () => {
     expect(await failure(url)).toEqual({ kind: 'parse', text: expect.stringContaining('HTML') });
   });
 
-  test('a gzip bomb, which is not unpacked', async () => {
+  test('a gzip bomb, which is not decompressed', async () => {
     const bomb = gzipSync(Buffer.alloc(64 * 1024 * 1024));
     const url = await serve((_, response) => response.writeHead(200, { 'content-encoding': 'gzip' }).end(bomb));
     expect(await failure(url)).toEqual({ kind: 'http', text: expect.stringContaining('compressed page (gzip)') });
   });
 
-  test('a body without end', async () => {
+  test('an endless body', async () => {
     const url = await serve((_, response) => {
       const filler = `${'# '.padEnd(65_000, 'x')}\n`;
       const more = () => {

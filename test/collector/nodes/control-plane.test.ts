@@ -52,7 +52,7 @@ describe('the leases', () => {
     return { holder: 'apiserver-x_1', renewedAt, seconds: 3600, labels };
   };
 
-  test('tell who leads and who lives', async () => {
+  test('show who is leader and who is alive', async () => {
     const { hold, at } = kubernetes();
     hold('kube-scheduler', leader(beginning - 1000));
     hold('kube-controller-manager', leader(beginning - 90_000));
@@ -79,7 +79,7 @@ describe('the leases', () => {
     expect([await lives(16), await lives(48)]).toEqual([true, false]);
   });
 
-  test('are read every 15 seconds; what cannot be read is said, and not taken for dead', async () => {
+  test('are read every 15 seconds; unreadable ones are reported, not treated as dead', async () => {
     const { put, at, state } = kubernetes('');
     put('masterleases/10.0.0.11', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
     put('leases/kube-system/kube-scheduler', Buffer.from('k8s:enc:aescbc:v1:key1:x'));
@@ -99,7 +99,7 @@ describe('nodes and members that do not match', () => {
       check === 'node-roles' ? `${severity}: ${text}` : [],
     );
 
-  test('are told, until the node is gone', async () => {
+  test('are reported until the node is gone', async () => {
     const { nodes, remove, at } = kubernetes();
     nodes('abcd', 'control-plane');
     nodes('w', 'etcd');
@@ -119,7 +119,7 @@ describe('nodes and members that do not match', () => {
     expect(await said(at(16))).toEqual(['info: no node was found for member c']);
   });
 
-  test('are not split roles, an etcd apart, or a part of the members', async () => {
+  test('exclude split roles, an external etcd and a subset of members', async () => {
     const [split, external, onWorkers, part] = [kubernetes(), kubernetes(''), kubernetes(), kubernetes('abc', false)];
     split.nodes('abc', 'etcd');
     onWorkers.nodes('abc');

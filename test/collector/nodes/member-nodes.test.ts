@@ -71,7 +71,7 @@ function watching() {
   };
 }
 
-test('a member that is behind takes no cordon back, and neither does the end of all', async () => {
+test('neither a lagging member nor the loss of all members reverts a cordon', async () => {
   const look = watching();
   expect((await look({ a: cordoned, b: ready })).cordoned).toBe(true);
   expect((await look({ b: ready })).cordoned).toBe(true);
@@ -95,7 +95,7 @@ test('a member that freezes after its Status holds up no sample, and is not aske
   expect((await watching()({ a })).problem).toMatch(/not been read yet/);
 });
 
-test('reads that keep failing become seldom, and the old cordon no longer counts', async () => {
+test('failing reads back off, and the stale cordon is dropped', async () => {
   const look = watching();
   await look({ a: cordoned });
   const looks = [];
@@ -108,7 +108,7 @@ test('reads that keep failing become seldom, and the old cordon no longer counts
 test.each([
   ['holds', cordoned, true],
   ['fails', { ...ready, revision: 6n }, false],
-] as const)('a cordon in the log that %s is read until it was applied', async (_, after, expected) => {
+] as const)('a cordon in the WAL that %s is polled until applied', async (_, after, expected) => {
   const look = watching();
   await look({ a: ready, b: ready }, { index: 5 });
   expect((await look({ a: ready, b: ready }, { index: 5, wrote: 'ready' })).calls).toBe(0);
@@ -121,7 +121,7 @@ test.each([
   ['replication is stalled, so', { index: 5 }],
   ['has skipped entries', { index: 6, missed: true }],
   ['cannot be read', undefined],
-])('etcd is asked when the log %s', async (_, log) => {
+])('queries etcd when the WAL %s', async (_, log) => {
   const look = watching();
   await look({ a: ready, b: ready }, { index: 5 });
   expect((await look({ a: cordoned, b: ready }, log)).cordoned).toBe(true);

@@ -31,7 +31,7 @@ const failure = (text: string, whose: Partial<ExpectedMember> = {}) => {
 };
 
 describe('the page', () => {
-  test('gives back what was sampled, number for number', () => {
+  test('round-trips every sampled value', () => {
     const said = readMemberPage(pageOf([daemonSample(0), daemonSample(15_000)], 21_000), expected);
     expect(said).toMatchObject({ mono: 21_000, samples: [{ mono: 0 }, { mono: 15_000, everySeconds: 15 }] });
     const metrics = said.samples[1]?.member.metrics;

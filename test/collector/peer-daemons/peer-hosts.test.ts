@@ -39,7 +39,7 @@ function beside() {
   };
 }
 
-test('the host comes from the daemon, which is asked once for each of its samples', async () => {
+test('fetches host stats once per daemon sample', async () => {
   const { samples, hostOf, state } = beside();
   samples({ host: hostAfter(0) });
   samples({ host: hostAfter(15) });
@@ -50,7 +50,7 @@ test('the host comes from the daemon, which is asked once for each of its sample
   expect(await hostOf()).toBeUndefined();
 });
 
-test('a daemon that tells of no host of its own is left alone for five minutes', async () => {
+test('skips a daemon without local host stats for five minutes', async () => {
   const { samples, hostOf, state } = beside();
   samples({ host: { ...hostAfter(0), from: 'http://10.0.0.12:8080/member' } });
   expect(await hostOf()).toBeUndefined();
@@ -61,7 +61,7 @@ test('a daemon that tells of no host of its own is left alone for five minutes',
   expect(await hostOf()).toBeDefined();
 });
 
-test('none is asked for a member that is here, silent or at loopback, and one that hangs holds no sample', async () => {
+test('skips local, unresponsive and loopback members, and a hung daemon does not block sampling', async () => {
   const { hostOf, state } = beside();
   for (const change of [{ host: hostAfter(0) }, { status: undefined }, { endpoint: 'http://127.0.0.1:2379' }])
     await hostOf(change);

@@ -146,7 +146,7 @@ describe('the samples of a daemon', () => {
   });
 });
 
-describe('where a daemon is asked, and how', () => {
+describe('peer daemon requests', () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-token-'));
   const token = join(directory, 'token');
   const closers: (() => void)[] = [];
@@ -222,7 +222,7 @@ describe('where a daemon is asked, and how', () => {
     });
   });
 
-  test('no redirect is followed with it, and no page above 4 MiB taken', async () => {
+  test('follows no redirects and rejects pages over 4 MiB', async () => {
     writeFileSync(token, 'first');
     const away = await served(302, { location: 'http://127.0.0.1:1/' });
     const far = open({ port: away.port, tokenFile: token }).pages.read(away.at, 5_000);

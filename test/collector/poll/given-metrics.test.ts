@@ -80,7 +80,7 @@ test('a notice says which given metrics URL is not used, and why', async () => {
   ]);
 });
 
-test('there is no notice for a URL that nobody gave, and for one whose member already has the error', async () => {
+test('there is no notice for an unconfigured URL, or if its member already shows the error', async () => {
   const nowhere = `http://127.0.0.1:${await freePort()}/metrics`;
   const own = await startPage('1');
   expect((await sampleOf(await startMember(), [own, nowhere], false)).notices).toBeUndefined();

@@ -40,7 +40,7 @@ test('after a run that took too long the next one waits for the start of an inte
   await reading;
 });
 
-test('a run that was asked for moves the start of the intervals', async () => {
+test('a manual run resets the schedule', async () => {
   const { starts, timer, reading } = run([10]);
   await vi.advanceTimersByTimeAsync(400);
   timer.runNow();
@@ -68,7 +68,7 @@ test('stopping ends the wait and the iteration', async () => {
   expect(starts).toEqual([0]);
 });
 
-test('a run that is wanted soon begins before its time, but not right after another one', async () => {
+test('an expedited run starts early, but not right after another', async () => {
   const { starts, timer, reading } = run([10], 2);
   await vi.advanceTimersByTimeAsync(100);
   timer.runSoon();
@@ -82,7 +82,7 @@ test('a run that is wanted soon begins before its time, but not right after anot
   await reading;
 });
 
-test('runs that are wanted soon again and again at most double the number of runs', async () => {
+test('repeated expedited runs at most double the run count', async () => {
   const { starts, timer, reading } = run([10], 2);
   for (let at = 0; at < 9_900; at += 20) {
     await vi.advanceTimersByTimeAsync(20);

@@ -40,7 +40,7 @@ test.each([
   ['it answers later than the empty one', { stray: { of: stray }, a: { of: real, afterMs: 600 } }, real],
   ['its other members are down', { stray: { of: stray }, a: undefined, b: undefined, c: { of: real } }, real],
   ['they are alike', { a: { of: real }, d: { of: { ...real, clusterId: '9', hosts: ['d', 'e', 'f'] } } }, real],
-])('the cluster that is meant is found: %s', async (_, places, { clusterId }) => {
+])('selects the intended cluster: %s', async (_, places, { clusterId }) => {
   expect(await foundAt(places)).toBe(clusterId);
 });
 

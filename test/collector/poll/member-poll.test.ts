@@ -39,7 +39,7 @@ test('a member that answered at its own address first still has its metrics on t
   expect(sample).toMatchObject({ endpoint: urls[0], metrics: { from: there } });
 });
 
-test('a member that refuses its Status is one that answers, and is known by its member list', async () => {
+test('a member that denies Status counts as reachable and is identified by its member list', async () => {
   const denied = new EtcdError('auth', 'etcdserver: permission denied', { grpcCode: 7 });
   const scraper: Scraper = {
     scrape: async (from) => {

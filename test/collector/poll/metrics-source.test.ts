@@ -93,7 +93,7 @@ test('a page that stops working while the member is up is replaced by another', 
   expect((await read()).metrics?.from).toBe('three');
 });
 
-describe('the daemon beside the member', () => {
+describe("the member's peer daemon", () => {
   const late = new EtcdError('timeout', 'late');
 
   test('is asked when no page of the member works, and then remembered', async () => {

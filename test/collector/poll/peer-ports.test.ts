@@ -55,7 +55,7 @@ function sampleWith(changes: Partial<MemberSample>, endpointOfOthers = 'http://a
   return { ...sample, mono: performance.now(), members };
 }
 
-test('the peer port of a silent member is asked once for many samples, and gets no password', async () => {
+test("probes an unresponsive member's peer port once across samples, without a password", async () => {
   const [client, peer] = [await silent(), await serve(ofEtcd, '[{"name":"c"},{"name":"a"}]')];
   const add = peerPorts();
   const next = async () => (await add(sampleWith({ endpoint: client.url, peerUrls: [peer.url] }))).members[2]?.peerPort;
@@ -78,7 +78,7 @@ test.each([
   [ofEtcd, '{"name":"a"}'],
   [ofEtcd, '[null]'],
   [ofEtcd, `[${'0,'.repeat(100_000)}0]`],
-])('what is no member list of etcd proves nothing (%#)', async (headers, body) => {
+])('ignores a response that is not an etcd member list (%#)', async (headers, body) => {
   const { url } = await serve(headers, body);
   const options = { timeoutMs: 10_000, silenceMs: 0, caFile: undefined, signal: new AbortController().signal };
   const port = await askPeerPort(new URL(url), options);

@@ -62,11 +62,11 @@ function replaced(path: string, value: unknown): unknown {
   return copy;
 }
 
-test('a sample in which everything is there can be read', async () => {
+test('reads a fully populated sample', async () => {
   expect(await read(whole)).toHaveLength(1);
 });
 
-test.each(pathsOf(whole, 'number'))('%s beyond all bounds is an error with file and line', async (path) => {
+test.each(pathsOf(whole, 'number'))('out-of-range %s is an error with file and line', async (path) => {
   for (const value of [1e300, -1e300])
     await expect(read(replaced(path, value))).rejects.toThrow(
       new RegExp(`x\\.ndjson line 3: sample\\.${path.replaceAll('.', '\\.')}: `),

@@ -151,7 +151,7 @@ describe('a recording', () => {
   const secondsOf = async (file: string) => (await all(readSamples(file))).map(({ mono }) => (mono - 5000) / 1000);
   const range = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => from + index);
 
-  test('of several files plays as one, packed or not, and each of them alone', async () => {
+  test('of several files replays together or separately, compressed or not', async () => {
     const said: string[] = [];
     const recorder = recorded(0, 10, { ...small, tell: (text) => said.push(text) });
     const names = readdirSync(directory).sort();
@@ -210,17 +210,14 @@ describe('a recording', () => {
     expect(kept).toEqual(range(130 - kept.length, 130));
   });
 
-  test.runIf(existsSync('/dev/full'))(
-    'that finds the disk full stops with a sentence, and the samples go on',
-    async () => {
-      const recorder = openRecorder(path, { maxBytes: 1 });
-      recorder.write(sampleAt(0));
-      rmSync(directory, { recursive: true });
-      recorder.write(sampleAt(1));
-      expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
-      expect(() => recorder.write(sampleAt(2))).not.toThrow();
-    },
-  );
+  test.runIf(existsSync('/dev/full'))('stops with a message on a full disk while sampling continues', async () => {
+    const recorder = openRecorder(path, { maxBytes: 1 });
+    recorder.write(sampleAt(0));
+    rmSync(directory, { recursive: true });
+    recorder.write(sampleAt(1));
+    expect(recorder.problem()).toMatch(/^recording to .* stopped: its directory does not exist/);
+    expect(() => recorder.write(sampleAt(2))).not.toThrow();
+  });
 });
 
 describe('a replay', () => {
@@ -229,12 +226,12 @@ describe('a replay', () => {
   const header = { etcdoc: 'etcdoc/recording/v1', startedAt: 1 };
   const sample = { at: 1, mono: 1, intervalSeconds: 1, members: [], endpoints: [] };
 
-  test('a last line without its end is where the writer stopped', async () => {
+  test('treats an incomplete last line as the end of the recording', async () => {
     write(header, { sample }, '{"sample":{"at":1,"mo');
     expect(await all(readSamples(path))).toEqual([sample]);
   });
 
-  test('an archive is read as it is, a cut one as far as it goes', async () => {
+  test('reads a compressed file directly, and a truncated one as far as possible', async () => {
     record(...Array.from({ length: 200 }, (_, n) => sampleAt(n)));
     const packed = gzipSync(readFileSync(path));
     writeFileSync(`${path}.gz`, packed);

@@ -7,7 +7,7 @@ function pageOf(...chunks: string[]): Buffer {
   return room.page();
 }
 
-test('a page is its chunks, whatever was in its memory before', () => {
+test("a reused buffer yields only the new page's chunks", () => {
   const long = 'x'.repeat(300_000);
   const first = pageOf('a long', ' page ', long);
   expect(first.toString()).toBe(`a long page ${long}`);
@@ -16,7 +16,7 @@ test('a page is its chunks, whatever was in its memory before', () => {
   expect(pageOf().length).toBe(0);
 });
 
-test('the memory of a page is used again only when it was given back', () => {
+test('a page buffer is reused only after release', () => {
   const kept = pageOf('kept');
   const read = pageOf('read');
   releasePage(read);

@@ -26,13 +26,13 @@ const behind = async (search: Search, clusterId: string | undefined) => {
 const [first, second] = ['c1', 'c2'];
 
 describe('the etcd that listens at the endpoint', () => {
-  test('is the one that is meant when its data are of the cluster that answers, or nobody does', async () => {
+  test('is selected if its data matches the responding cluster, or nothing responds', async () => {
     const search = { found: [place('one')] };
     expect(await behind(search, undefined)).toMatchObject({ found: ['one'] });
     expect(await behind(search, first)).toMatchObject({ found: ['one'] });
   });
 
-  test('is not when another cluster answers there', async () => {
+  test('is not selected if another cluster responds there', async () => {
     const { found, why } = await behind({ found: [place('one')] }, second);
     expect(found).toEqual([]);
     expect(why).toContain(`/one holds the data of another cluster (${first}), not of the queried one (${second})`);
@@ -49,12 +49,12 @@ describe('the etcd that listens at the endpoint', () => {
     expect(await behind({ found: [], others: all, why }, second)).toEqual({ found: [], why });
   });
 
-  test('whose log may not be read is taken as it listens', async () => {
+  test('is selected by listen address if its WAL is unreadable', async () => {
     expect(await behind({ found: [place('none')] }, first)).toMatchObject({ found: ['none'] });
   });
 });
 
-describe('who writes', () => {
+describe('write attribution', () => {
   const read = async (search: Search) => {
     const log = createLocalLog(connection(search));
     const sample = await log.read(1, first);
@@ -62,11 +62,11 @@ describe('who writes', () => {
     return sample;
   };
 
-  test('is read where the etcd that is asked is found', async () => {
+  test('is read if the queried etcd is found locally', async () => {
     expect(await read({ found: [place('one')] })).toMatchObject({ seconds: 0, memberId: expect.any(String) });
   });
 
-  test('is left out where it is on another host, and told where it may be here', async () => {
+  test('is omitted for a remote etcd, and explained if etcd may be local', async () => {
     expect(await read({ found: [], why: 'it is not here' })).toBeUndefined();
     expect(await read({ found: [], why: 'run as root', mayBeHere: true })).toMatchObject({ problem: 'run as root' });
   });

@@ -35,7 +35,7 @@ const openFiles = () =>
 const puts = ({ writers }: WritesSample) =>
   Object.fromEntries(writers.map(({ resource, puts: count }) => [resource, count]));
 
-test('begins at the end: what was written before is not told', async () => {
+test('starts at the tail and skips earlier writes', async () => {
   etcd.put(1, '/old/a/1');
   expect(await read()).toMatchObject({ seconds: 0, memberId: 'a1', index: 1, writers: [] });
   etcd.put(2, '/new/a/1');
@@ -46,7 +46,7 @@ test('begins at the end: what was written before is not told', async () => {
   expect(puts(await read())).toEqual({});
 });
 
-test('a record that is written in part is counted once, when it is whole', async () => {
+test('counts a partially written record once, when complete', async () => {
   await read();
   const record = etcd.putRecord(1, '/half/a/1', 'x'.repeat(5000));
   etcd.append(record.subarray(0, 3000));
@@ -76,7 +76,7 @@ test('entries that a new leader writes again are counted once', async () => {
   expect(puts(await read())).toEqual({ '/a/a/': 1 });
 });
 
-test('a damaged record is told with its place, and the next file is read', async () => {
+test('reports a corrupt record with its position and reads the next file', async () => {
   await read();
   const record = etcd.putRecord(1, '/a/a/1');
   record[record.length - 12] = 0xff;
@@ -93,7 +93,7 @@ test('a damaged record is told with its place, and the next file is read', async
   expect(puts(await read())).toEqual({ '/b/a/': 1 });
 });
 
-test('a log that vanishes is told, and the one that takes its place is read from its end', async () => {
+test('reports a vanished WAL and tails its replacement', async () => {
   await read();
   rmSync(join(dataDir, 'member'), { recursive: true });
   expect((await read()).problem).toBe(`there is no WAL in ${join(dataDir, 'member', 'wal')}`);
@@ -107,7 +107,7 @@ test('a log that vanishes is told, and the one that takes its place is read from
   expect(puts(await read())).toEqual({ '/new/a/': 1 });
 });
 
-test('the log of another cluster is not read', async () => {
+test("does not read another cluster's WAL", async () => {
   await read();
   etcd.put(1, '/a/a/1');
   expect(await log.read(2, 'd2')).toMatchObject({
@@ -116,7 +116,7 @@ test('the log of another cluster is not read', async () => {
   });
 });
 
-test('beyond its share of a core, entries are only counted', async () => {
+test('only counts entries once over its CPU budget', async () => {
   await read();
   for (let index = 1; index <= 800; index += 1) etcd.put(index, `/a/a/${index}`, 'x'.repeat(100));
   const { unread, writers } = await log.read(1e-9, 'c1');
@@ -124,14 +124,14 @@ test('beyond its share of a core, entries are only counted', async () => {
   expect((unread?.entries ?? 0) + (writers[0]?.puts ?? 0)).toBe(800);
 });
 
-test('a few entries are looked into also when no time is left', async () => {
+test('decodes a few entries even with no budget left', async () => {
   await read();
   for (let index = 1; index <= 40; index += 1) etcd.put(index, `/a/a/${index}`, 'x');
   const { unread, writers } = await log.read(1e-9, 'c1');
   expect([unread, writers[0]?.puts]).toEqual([undefined, 40]);
 });
 
-test('the heaviest are told apart, and nothing is lost in the rest', async () => {
+test('lists the top writers and aggregates the rest without loss', async () => {
   await read();
   const apps = [...Array(600).keys(), ...Array(8).fill(321)];
   for (const [index, app] of apps.entries()) etcd.put(index + 1, `/app-${app}/a/1`, '');
@@ -141,7 +141,7 @@ test('the heaviest are told apart, and nothing is lost in the rest', async () =>
   expect(writers.reduce((sum, one) => sum + one.puts, others.puts)).toBe(608);
 });
 
-test('the content of a Secret goes nowhere, nor does that of any other object', async () => {
+test('never exposes the content of a Secret or any other object', async () => {
   await read();
   const planted = 'hunter2-planted';
   const secret = { kind: 'Secret', name: 'db', namespace: 'default', data: { password: planted } };
@@ -169,7 +169,7 @@ test('nothing is written, and no file is left open', async () => {
   expect(readdirSync(join(dataDir, 'member', 'wal'))).toHaveLength(2);
 });
 
-test('a log that is closed is not opened again', async () => {
+test('does not reopen a closed WAL', async () => {
   await read();
   log.close();
   const open = openFiles();
@@ -178,7 +178,7 @@ test('a log that is closed is not opened again', async () => {
   expect(openFiles()).toBe(open);
 });
 
-test('of a key that is as long as a request only the beginning is kept', async () => {
+test('truncates a request-sized key', async () => {
   await read();
   etcd.put(1, `/a/a/${'k'.repeat(1_000_000)}`);
   const [writer] = (await read()).writers;
@@ -190,7 +190,7 @@ test.each([
   ['the next entry', 3, false],
   ['entries that a snapshot has replaced', 9, true],
   ['an entry that is written again', 2, true],
-])('who listens is told whether writes were missed: %s', async (_, index, expected) => {
+])('tells listeners whether writes were missed: %s', async (_, index, expected) => {
   etcd.put(2, '/a/b/1');
   await read();
   etcd.put(index, '/a/b/2');

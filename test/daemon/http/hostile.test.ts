@@ -138,7 +138,7 @@ describe('clients that are slow', () => {
     expect(statusOf(await exchange(port, `HEAD /member HTTP/1.1\r\n${host}\r\n`))).toBe(200);
   });
 
-  test('to read long answers keep others from them, and from nothing else', async () => {
+  test('to read large responses block only other large responses', async () => {
     const limits = { answerMs: 120_000, inFlight: 3 };
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { ...longPage, limits });
     await slowReaders(port, 3);
@@ -159,7 +159,7 @@ describe('clients that are slow', () => {
   });
 });
 
-describe('clients that ask for too much', () => {
+describe('clients that send too many requests', () => {
   test('on one connection lose it', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), { limits: { inFlight: 8 } });
     for (let round = 0; round < 5; round++) {
@@ -224,7 +224,7 @@ describe('clients that ask for too much', () => {
     expect(traffic.openConnections).toBe(2);
   });
 
-  test('from many addresses are limited in all', async () => {
+  test('from many addresses hit a global limit', async () => {
     const { port, traffic } = await listenerFor(daemonStateOf(healthyView()), {
       limits: { connections: 4, connectionsPerAddress: 100 },
     });

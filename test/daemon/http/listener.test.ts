@@ -48,7 +48,7 @@ describe('an address that cannot be used', () => {
   });
 });
 
-test('closing ends connections that ask for nothing', async () => {
+test('closing ends idle connections', async () => {
   const listener = await openListener(
     { listen: { host: '127.0.0.1', port: 0 }, version: '1' },
     daemonStateOf(healthyView()),
@@ -67,7 +67,7 @@ test('closing ends connections that ask for nothing', async () => {
   await again.close();
 });
 
-test('closing waits for answers under way, and ends their connections', async () => {
+test('closing waits for in-flight responses, then closes their connections', async () => {
   const length = 20_000_000;
   const { port, close, traffic } = await listenerFor(daemonStateOf(healthyView()), {
     memberPage: () => 'x'.repeat(length),

@@ -52,7 +52,7 @@ describe('/health', () => {
     expect(await health(daemonState)).toMatchObject({ code: 200, status: 'healthy' });
   });
 
-  test('is as bad as the worst cause that has lasted', async () => {
+  test('reflects the worst sustained cause', async () => {
     const daemonState = daemonStateOf(troubledView());
     daemonState.firing = daemonState.firing.filter(({ severity }) => severity === 'warning');
     expect(daemonState.view?.causes[0]).toMatchObject({ severity: 'critical', since: expect.any(Number) });
@@ -115,7 +115,7 @@ describe('the probes', () => {
 });
 
 describe('/member', () => {
-  test('is what is given', async () => {
+  test('serves the supplied page', async () => {
     let page: string | undefined;
     const { url } = await listenerFor(daemonStateOf(healthyView()), { memberPage: () => page });
     expect(await get(`${url}/member`)).toMatchObject({ status: 503, text: expect.stringMatching(/^no sample .*\n$/) });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { limitPendingAnswers } from '../../../src/daemon/http/answer-requests.ts';
 import { listenerLimits } from '../../../src/daemon/http/limits.ts';
 
-test('answers that wait behind another one are no longer counted when their connection ends', () => {
+test('queued responses stop counting when their connection closes', () => {
   const underWay = limitPendingAnswers({ ...listenerLimits, inFlight: 3 }, () => undefined);
   const socket = new EventEmitter();
   // Node.js 22 closes the answer that is being sent and the next one, and no other.

@@ -2,7 +2,7 @@ import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { listening } from '../../../src/daemon/http/transport.ts';
 
-test('every address means those of IPv4 where the kernel has no IPv6', async () => {
+test('the wildcard address falls back to IPv4 without kernel IPv6 support', async () => {
   const server = createServer();
   onTestFinished(() => void server.close());
   const listen = server.listen.bind(server);

@@ -70,7 +70,7 @@ describe('an alert line', () => {
   );
 
   test.each(['json', 'logfmt', 'text'] as const)(
-    'lets no foreign text break a line of %s, nor a secret through',
+    'keeps untrusted text from breaking a %s line, and leaks no secret',
     (format) => {
       const text = line(
         {

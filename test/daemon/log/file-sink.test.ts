@@ -10,7 +10,7 @@ import { eventually } from '../../lab/wait.ts';
 /** A limit on the size of files in place of a full disk: the kernel cuts a write in the same way, and the test can lift it without root. */
 const limit = 1024;
 
-test('lines to a file on a full disk are written, complete, when there is room again', async () => {
+test('writes complete lines once a full disk has space again', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-full-'));
   const file = join(directory, 'lines');
   const listen = `127.0.0.1:${await freePort()}`;

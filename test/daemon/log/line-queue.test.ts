@@ -73,7 +73,7 @@ describe('lines', () => {
     expect(written).toEqual(['a\n']);
   });
 
-  test('count as stuck from the first one that is not taken until there is room; for ever when the stream is closed', () => {
+  test('count as stuck from the first blocked write until drain, or forever if the stream is closed', () => {
     const { sink, read } = pipe(2);
     let now = 0;
     const lines = createLineQueue(sink, gap, 10, () => now);

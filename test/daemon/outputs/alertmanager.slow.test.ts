@@ -41,7 +41,7 @@ const theOne = (name: string) =>
 const gone = (name: string) => eventually(async () => (await server.active(name)).length === 0, longWait);
 
 describe('a real Alertmanager', () => {
-  test('shows an alert with all its labels and annotations, and passes its end on', async () => {
+  test('shows an alert with all labels and annotations, and forwards its resolution', async () => {
     const firing: AlertNotice[] = [noticeOf({ cause: slowDisk })];
     const output = open(
       { labels: { team: 'storage' } },

@@ -3,13 +3,13 @@ import { backoffMs, retryAfterMs } from '../../../src/daemon/outputs/backoff.ts'
 
 const bounds = { firstMs: 1_000, mostMs: 60_000 };
 
-test('pauses double up to their bound', () => {
+test('delays double up to the maximum', () => {
   expect([1, 2, 3, 6, 7, 500].map((failures) => backoffMs(failures, bounds, 1))).toEqual([
     1_000, 2_000, 4_000, 32_000, 60_000, 60_000,
   ]);
 });
 
-test('chance takes up to half of a pause', () => {
+test('jitter removes up to half of a delay', () => {
   expect(backoffMs(3, bounds, 0)).toBe(2_000);
   expect(backoffMs(3, bounds, 0.5)).toBe(3_000);
 });

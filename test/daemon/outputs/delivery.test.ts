@@ -56,7 +56,7 @@ describe('a delivery', () => {
     await delivery.close(0);
   });
 
-  test('tries again what may work later, and forgets the problem then', async () => {
+  test('retries transient failures and then clears the error', async () => {
     const problems: (string | undefined)[] = [];
     const { delivery } = deliveryTo((attempt) => {
       problems.push(delivery.problem());
@@ -69,7 +69,7 @@ describe('a delivery', () => {
     await delivery.close(0);
   });
 
-  test('gives up after so many tries', async () => {
+  test('gives up after the maximum attempts', async () => {
     const { delivery, attempts } = deliveryTo(() => later);
     delivery.take([message('a')]);
     await eventually(() => delivery.delivered().failed === 1);
@@ -77,14 +77,14 @@ describe('a delivery', () => {
     await delivery.close(0);
   });
 
-  test('gives up what is too old', async () => {
+  test('drops expired messages', async () => {
     const { delivery } = deliveryTo(() => later, { tries: 1_000_000, ageMs: 50 });
     delivery.take([message('a')]);
     await eventually(() => delivery.delivered().failed === 1);
     await delivery.close(0);
   });
 
-  test('sends what is refused only once', async () => {
+  test('does not retry rejected messages', async () => {
     const { delivery, attempts } = deliveryTo((attempt) => (attempt === 1 ? { kind: 'refused', why: 'bad' } : sent));
     delivery.take([message('a')]);
     await eventually(() => delivery.delivered().failed === 1);

@@ -51,7 +51,7 @@ test('an output that cannot be opened leaves none open', async () => {
   }
 });
 
-describe('what the config file may say', () => {
+describe('output configuration', () => {
   const { alertmanager, webhook, kubernetes_events } = outputRows;
 
   test('is understood', () => {
@@ -111,7 +111,7 @@ describe('receivers that misbehave', () => {
     return server.url;
   }
 
-  test.each(kinds)('%s: nobody waits, nothing grows, the other output has everything', async (kind) => {
+  test.each(kinds)('%s: nothing blocks or grows, and the other output gets everything', async (kind) => {
     const good = await startHostileHttp('empty');
     servers.push(good);
     const [bad, fine] = open({
@@ -135,7 +135,7 @@ describe('receivers that misbehave', () => {
     expect(after.sent + after.failed + after.dropped).toBe(2_000);
   });
 
-  test('do not keep the process alive once they are closed, nor does a proxy of the environment hear of them', async () => {
+  test('do not keep the process alive after close or use proxy variables', async () => {
     const proxy = await startHostileHttp('good');
     const silent = await startSilentTcp();
     servers.push(proxy, silent);

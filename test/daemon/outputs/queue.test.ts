@@ -27,25 +27,25 @@ describe('a full queue', () => {
     expect(queue.begin(9)).toEqual(['b raised', 'c raised']);
   });
 
-  test('drops the end of an alert with its begin', () => {
+  test('drops a resolution together with its firing notification', () => {
     const queue = filled(3, ['a', 'raised'], ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
     expect(queue.begin(9)).toEqual(['b raised']);
     expect(queue.dropped()).toBe(3);
   });
 
-  test('drops that end also when it comes later', () => {
+  test('also drops a resolution that arrives later', () => {
     const queue = filled(1, ['a', 'raised'], ['b', 'raised'], ['a', 'cleared']);
     expect(queue.begin(9)).toEqual(['b raised']);
     const again = filled(1, ['a', 'raised'], ['b', 'raised'], ['a', 'worse'], ['b', 'cleared']);
     expect(again.begin(9)).toEqual(['a worse']);
   });
 
-  test('keeps the end of an alert that the receiver has heard of', () => {
+  test('keeps the resolution of a delivered alert', () => {
     const queue = filled(2, ['a', 'worse'], ['a', 'cleared'], ['b', 'raised']);
     expect(queue.begin(9)).toEqual(['a cleared', 'b raised']);
   });
 
-  test('keeps what is under way', () => {
+  test('keeps in-flight messages', () => {
     const queue = filled(2, ['a', 'repeated'], ['b', 'raised']);
     queue.begin(1);
     queue.add(message('c', 'raised'), 0);
@@ -60,7 +60,7 @@ test('a repeat of a message that still waits is left out, and not counted as dro
   expect(queue.dropped()).toBe(0);
 });
 
-test('a message that was tried too often or is too old is given up, with the end of its alert', () => {
+test('drops an expired or over-retried message together with its resolution', () => {
   const queue = createQueue<string>(9);
   queue.add(message('a', 'raised'), 10);
   queue.add(message('a', 'cleared'), 20);
@@ -73,7 +73,7 @@ test('a message that was tried too often or is too old is given up, with the end
   expect(queue.size()).toBe(0);
 });
 
-test('it is always bounded, and never sends an end without the begin', () => {
+test('stays bounded and never sends a resolution without its firing notification', () => {
   const step = fc.record({
     key: fc.constantFrom('a', 'b', 'c', 'd'),
     deed: fc.constantFrom('say', 'say', 'say', 'end', 'again', 'begin', 'expire'),

@@ -45,7 +45,7 @@ function open(config: Partial<WebhookConfig> = {}): Output {
 }
 
 describe('a webhook', () => {
-  test('gets one post per notice: the object of the alert line', async () => {
+  test("gets one POST per notification, with the alert line's object", async () => {
     const notices = [
       noticeOf({ cause: slowDisk, name: 'cp-1\u001b[2J', text: 'asked https://user:secret@host/?key=hidden' }),
       noticeOf({ check: 'no-leader', subject: 'cluster' }),
@@ -81,7 +81,7 @@ describe('a webhook', () => {
     expect(headers.map(({ authorization }) => authorization)).toEqual(['Bearer first', 'Bearer second']);
   });
 
-  test('that fails for a moment gets every notice later, in order', async () => {
+  test('gets every notification in order after a brief failure', async () => {
     statuses.push(503, 429);
     const output = open();
     output.take([noticeOf(), noticeOf({ occasion: 'cleared' })]);
@@ -89,7 +89,7 @@ describe('a webhook', () => {
     expect(bodies.map((body) => JSON.parse(body).state)).toEqual(['firing', 'firing', 'firing', 'resolved']);
   });
 
-  test('whose token file is missing or bad gets its notices once the file is good; the bad token is never logged', async () => {
+  test('gets its notifications once a missing or bad token file is fixed, and the bad token is never logged', async () => {
     const bearer_token_file = join(directory, 'token');
     writeFileSync(bearer_token_file, 'good');
     const output = open({ bearer_token_file });

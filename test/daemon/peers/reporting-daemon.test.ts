@@ -21,7 +21,7 @@ function spoken(over: Parameters<typeof threeAt>[1], answers: (id: string) => bo
   );
 }
 
-describe('of the daemons on the hosts of three members', () => {
+describe('with a daemon on each of three member hosts', () => {
   test('the one of the lowest id reports the cluster, and each its own member', () => {
     const all = spoken({}, () => true);
     expect(all).toEqual({ a: 'cluster a', b: 'b', c: 'c' });

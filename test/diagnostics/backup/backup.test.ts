@@ -83,7 +83,7 @@ describe('on a host of RKE2', () => {
     expect((await run(rke2)).states).toEqual(['intact']);
   });
 
-  test('compressed ones are unpacked, as far as their checksum needs it', async () => {
+  test('compressed snapshots are decompressed as far as the checksum requires', async () => {
     write(`${snapshots}/mine-cp-1-1766390400.zip`, zipOf('mine', whole), 1);
     write(`${snapshots}/mine-cp-1-1766380400.zip`, zipOf('mine', changed(whole)), 2);
     write(`${snapshots}/mine-cp-1-1766370400.zip`, zipOf('mine', whole).subarray(0, 200), 3);
@@ -136,7 +136,7 @@ describe('elsewhere', () => {
   });
 
   test.each(['talos', 'kops', 'openshift'] as const)(
-    '%s has them on another host: none here is not known to be bad',
+    '%s stores snapshots on another host, so having none locally is inconclusive',
     async (distribution) => {
       expect(await run({ distribution })).toMatchObject({
         verdict: 'unknown',
@@ -146,7 +146,7 @@ describe('elsewhere', () => {
   );
 });
 
-describe('the newest whole snapshot is no good', () => {
+describe('the newest intact snapshot is flagged', () => {
   const named = () => run({}, join(root, 'mine'));
 
   test.each<[string, Buffer]>([
@@ -188,7 +188,7 @@ describe('the newest whole snapshot is no good', () => {
   });
 });
 
-describe('in a directory that is named', () => {
+describe('in an explicit directory', () => {
   const mine = join(root, 'mine');
   const named = (place: Partial<HostPlace> = {}) => run(place, mine);
   const encrypted = Buffer.from('age-encryption.org/v1\n-> X25519 abc\n');
@@ -197,7 +197,7 @@ describe('in a directory that is named', () => {
     ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressed(program, whole)]),
     ['2026/12/22/03/snap', () => whole],
     ['cluster/daily/monday.tar', () => tarOf({ 'notes.txt': 'a', 'backup/monday': whole })],
-  ])('%s is found by its bytes', async (name, bytes) => {
+  ])('%s is detected by content', async (name, bytes) => {
     write(`mine/${name}`, bytes());
     expect(await named()).toMatchObject({
       verdict: 'ok',
@@ -210,7 +210,7 @@ describe('in a directory that is named', () => {
     ['monday', Buffer.from('7z\xbc\xaf\x27\x1c\0\x04', 'latin1')],
     ['monday.bin', Buffer.from([9, 0, 200, 31, 0, 0, 7, 99])],
     ['two.tar', tarOf({ 'a.db': whole, 'b.db': changed(whole) })],
-  ])('%s is not looked into, which is not the same as no snapshot', async (name, bytes) => {
+  ])('%s is reported as not inspected rather than missing', async (name, bytes) => {
     write(`mine/${name}`, bytes);
     expect(await named()).toMatchObject({
       verdict: 'unknown',
@@ -219,7 +219,7 @@ describe('in a directory that is named', () => {
     });
   });
 
-  test('a new one that is not looked into is neither called whole nor missed', async () => {
+  test('a recent uninspected snapshot is reported as neither intact nor missing', async () => {
     write('mine/new.age', encrypted);
     write('mine/old.db', whole, 5);
     expect((await named()).summary).toBe('the newest snapshot that was verified is intact and 5h00m old: 40 keys');
@@ -264,7 +264,7 @@ describe('in a directory that is named', () => {
     expect(await named()).toMatchObject({ states: ['intact'], data: { notSearched: [] } });
   });
 
-  test('a search that has met its bound says so', async () => {
+  test('reports when the search hits its limit', async () => {
     write(`mine/${'a/'.repeat(15)}snapshot.db`, whole);
     expect(await named()).toMatchObject({
       verdict: 'unknown',

@@ -30,7 +30,7 @@ afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const view = clusterView([memberView('a', { role: 'leader' })]);
 
-test('the file lies beside the data of etcd while it is written, within its size, and is gone when cancelled', async () => {
+test("the test file is next to etcd's data, stays within its size and is removed on cancel", async () => {
   const cancel = new AbortController();
   let seen = 0;
   const took = await probeDisk(root, cancel.signal, (count) => {
@@ -54,7 +54,7 @@ test('it is gone after an error, and a link in its place is not followed', async
   expect(statSync(other).size).toBe(4);
 });
 
-test('where nothing may be written it asks nothing and says so in one line', async () => {
+test('without write permission, prints one line and does not prompt', async () => {
   const context = {
     ...fakeContext(view),
     agreed: false,
@@ -70,7 +70,7 @@ test('where nothing may be written it asks nothing and says so in one line', asy
 
 const module = new URL('../../../src/diagnostics/fsync/place.ts', import.meta.url);
 
-test.skipIf(process.getuid?.() !== 0)('who is not root is told to be', () => {
+test.skipIf(process.getuid?.() !== 0)('advises a non-root user to run as root', () => {
   for (const path of [root, dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'wal')]) chmodSync(path, 0o755);
   // The user changes after the import: the checkout may lie where only root can read.
   const script = `import { findPlace } from ${JSON.stringify(module.href)}; process.setgid(65534); process.setuid(65534); console.log(findPlace(${JSON.stringify({ dataDir })}).why)`;
@@ -81,7 +81,7 @@ test.skipIf(process.getuid?.() !== 0)('who is not root is told to be', () => {
   );
 });
 
-test.skipIf(process.getuid?.() !== 0)('a disk that is nearly full is left to etcd', () => {
+test.skipIf(process.getuid?.() !== 0)('does not write to a nearly full disk', () => {
   const run = `import { findPlace } from ${JSON.stringify(module.href)}; console.log(findPlace({ dataDir: process.argv[1] }).why)`;
   const script = 'mount -t tmpfs -o size=8m none "$0" && mkdir -p "$0/etcd/member/wal" && exec "$@" "$0/etcd"';
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', run];
@@ -91,7 +91,7 @@ test.skipIf(process.getuid?.() !== 0)('a disk that is nearly full is left to etc
 
 // A directory that is a disk of its own has none beside it there.
 test.skipIf(process.getuid?.() !== 0).each([['etcd'], ['']])(
-  'a log on another disk is what counts, in its directory "%s"',
+  'tests a separate WAL disk, in its directory "%s"',
   (name) => {
     const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
     const place = { dataDir, walDir: sub };
@@ -112,7 +112,7 @@ const place = ${JSON.stringify(place)}; console.log(findPlace(place).directory);
   },
 );
 
-test('it is never inside of what belongs to etcd alone', () => {
+test("never writes inside etcd's private directories", () => {
   expect(findPlace({ dataDir })).toEqual({ directory: root });
   // Some name the directory `member` itself.
   expect(findPlace({ dataDir: join(dataDir, 'member') })).toEqual({ directory: dataDir });

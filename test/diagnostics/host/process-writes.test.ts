@@ -16,7 +16,7 @@ function running(pid: number, name: string, parent: number, bytes: number): void
   writeFileSync(join(directory, 'io'), `read_bytes: 1\nwrite_bytes: ${bytes}\ncancelled_write_bytes: 0\n`);
 }
 
-test('what a child wrote before it was watched is not its parent’s when it ends', async () => {
+test("does not attribute a child's earlier writes to its parent when it exits", async () => {
   const watch = watchProcessWrites(openHost(root), new AbortController().signal);
   running(4_000_001, 'a) b (shell', 1, 10);
   running(4_000_002, 'backup', 4_000_001, 5000);

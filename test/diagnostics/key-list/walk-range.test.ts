@@ -61,7 +61,7 @@ test.each<[string, (at: number) => string]>([
   ['many small namespaces', (at) => `/registry/pods/team-${at % 900}/web-${scattered(at)}`],
   ['large namespaces', (at) => `/registry/pods/team-${at % 20}/a-long-name-of-a-deployment-${scattered(at)}`],
   ['resources', (at) => `/registry/${['events', 'pods', 'secrets'][at % 3]}/${scattered(at % 40)}/${scattered(at)}`],
-])('100,000 keys (%s) cost etcd a few looks at each, not one for each page', async (_, name) => {
+])('with 100,000 keys (%s) etcd scans each key a few times, not once per page', async (_, name) => {
   const all = Array.from({ length: 100_000 }, (__, at) => Buffer.from(name(at)));
   const { found, requests, counted } = await walk(all);
   expect(found).toHaveLength(all.length);

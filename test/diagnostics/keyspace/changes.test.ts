@@ -22,7 +22,7 @@ const now = [
   { resource: 'leases', count: 5, size: size(500) },
 ];
 
-test('what grew most comes first, and what is gone is told, too', () => {
+test('sorts by growth and also reports removals', () => {
   const changes = changesOf(now, earlier).map(({ resource, keys, bytes }) => [resource, keys, Math.round(bytes)]);
   expect(changes).toEqual([
     ['events', 0, 20_000],
@@ -46,4 +46,4 @@ test.each([
   { ...data, at: 'yesterday' },
   { ...data, keys: -1 },
   { ...data, resources: [{ resource: 'pods', count: '7' }] },
-])('other data is none to compare with: %j', (other) => expect(earlierIn(other)).toBeUndefined());
+])('rejects other data as a baseline: %j', (other) => expect(earlierIn(other)).toBeUndefined());

@@ -4,12 +4,12 @@ import { estimate } from '../../../src/diagnostics/keyspace/estimate.ts';
 const large = { isLarge: true };
 const other = { isLarge: false };
 
-test('what was read to its end is exact', () => {
+test('a complete read is exact', () => {
   expect(estimate([{ ...large, count: 3, parts: [[10], [20], [60]] }], 3)).toEqual({ bytes: 90, error: 0 });
   expect(estimate([], 0)).toEqual({ bytes: 0, error: 0 });
 });
 
-test('objects of one size leave no doubt, of different sizes they do', () => {
+test('only objects of varying size have a margin of error', () => {
   expect(estimate([{ ...large, count: 100, parts: [[50], [50], [50]] }], 100)).toEqual({ bytes: 5000, error: 0 });
   const { bytes, error } = estimate([{ ...large, count: 100, parts: [[40], [50], [60]] }], 100);
   expect(bytes).toBe(5000);
@@ -17,7 +17,7 @@ test('objects of one size leave no doubt, of different sizes they do', () => {
   expect(error / (100 * Math.sqrt((100 * 0.97) / 3))).toBeCloseTo(4.3, 0);
 });
 
-test('objects that were read together count as one look', () => {
+test('objects read together count as one observation', () => {
   const errorOf = (parts: readonly (readonly number[])[]) => estimate([{ ...large, count: 1000, parts }], 1000).error;
   const apart = errorOf([[40], [40], [40], [60], [60], [60]]);
   const together = errorOf([
@@ -27,7 +27,7 @@ test('objects that were read together count as one look', () => {
   expect(together).toBeGreaterThan(2 * apart);
 });
 
-test('places that were chosen for their size do not stand for the others', () => {
+test('does not extrapolate from locations selected for their size', () => {
   const places = [
     { ...large, count: 1000, parts: [[900], [900]] },
     { ...other, count: 10, parts: [[100], [100]] },

@@ -9,7 +9,7 @@ test('an object near the limit of one request is a warning, the largest ConfigMa
   expect(judged().notes.filter(Boolean)).toEqual([]);
 });
 
-test('an object above it shows that the limit is another one', () => {
+test('a larger object implies a different request limit', () => {
   const { warning, notes } = judged(1.3, 4);
   expect(warning).toBeUndefined();
   expect(notes.join()).toContain('. Check --max-request-bytes');

@@ -59,7 +59,7 @@ function memberWith(objects: readonly Stored[]): AskKeys {
 
 const cases = Object.keys(kinds).flatMap((kind) => [1, 4, 40].map((namespaces) => [kind, namespaces] as const));
 
-test.each(cases)('with %s in %i namespaces the error holds as often as it is said to', async (kind, namespaces) => {
+test.each(cases)('with %s in %i namespaces the error margin meets its stated confidence', async (kind, namespaces) => {
   const random = createRandom(7);
   const trials = 150;
   let within = 0;

@@ -11,7 +11,7 @@ const lines = (...parts: readonly (string | Uint8Array)[]) =>
   Buffer.concat(parts.flatMap((part) => [Buffer.from(part), Buffer.from('\n')]));
 const runs = { numRuns: 200 };
 
-test('keys and values are told apart, whatever follows what', () => {
+test('separates keys from values in any order', () => {
   const others = [storedEncrypted(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) => Buffer.from(one));
   const key = fc.stringMatching(/^[a-z/.-]{1,20}$/).map((rest) => `/registry/${rest}`);
   const keys = fc.array(fc.record({ key, value: fc.constantFrom(...objects, ...others) }), { minLength: 1 });
@@ -23,7 +23,7 @@ test('keys and values are told apart, whatever follows what', () => {
   );
 });
 
-test.each(objects)('so are the keys of other programs before and behind an object: %#', (value) => {
+test.each(objects)("separates other programs' keys before and after an object: %#", (value) => {
   const given = [
     { key: '/other/size', value: Buffer.from('3') },
     { key: '/registry/a', value },
@@ -32,7 +32,7 @@ test.each(objects)('so are the keys of other programs before and behind an objec
   expect(keysIn(lines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
 });
 
-test('so are objects without their keys', () =>
+test('separates objects without keys', () =>
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...objects), { minLength: 1 }), (values) => {
       expect(keysIn(lines(...values))).toEqual(values.map((value) => ({ key: undefined, value })));
@@ -40,7 +40,7 @@ test('so are objects without their keys', () =>
     runs,
   ));
 
-test('of any bytes nothing is lost but line breaks', () =>
+test('preserves all bytes except line breaks', () =>
   fc.assert(
     fc.property(fc.array(fc.constantFrom('\n', '/a/', 'k8s\0', 'k8s:enc:', '{"a":1}', 'b', '\x12\x01')), (parts) => {
       const read = keysIn(Buffer.from(parts.join(''))).map(({ key = '', value }) => key + Buffer.from(value));

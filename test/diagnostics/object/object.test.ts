@@ -242,7 +242,7 @@ test.each([
   ['a text without its key', Buffer.from('three'), '-', 'three'],
   ['a text among the keys of Kubernetes', Buffer.from('{"health":"true"}'), '/registry/health', '{"health":"true"}'],
   ['bytes', Buffer.of(0, 255, 7), '/service/blob', { base64: 'AP8H' }],
-])('so is %s', async (_, value, key, body) => {
+])('shows %s on request', async (_, value, key, body) => {
   expect(load((await printed(value, false, key)).text)).not.toHaveProperty('body');
   expect(load((await printed(value, true, key)).text)).toMatchObject({ body });
 });
@@ -268,7 +268,7 @@ test('a custom resource shows its body as YAML', () => {
   });
 });
 
-test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('what is no object is described without an error: %j', (text) => {
+test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('describes a non-object without an error: %j', (text) => {
   const value = Buffer.from(text, 'latin1');
   expect(describeObject({ key: '/x', value }, false)).toMatchObject({ encoding: 'other', bytes: value.length });
 });

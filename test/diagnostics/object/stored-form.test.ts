@@ -66,7 +66,7 @@ describe.each([
 });
 
 test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|lost/.test(name)))(
-  '%s of Kubernetes 1.20 comes back byte for byte, though it has other empty fields than today',
+  '%s from Kubernetes 1.20 round-trips byte for byte despite different empty fields',
   (name) => {
     const value = fixture(`objects/${name}`);
     expect(resultOf(value).notes).toEqual([]);
@@ -74,7 +74,7 @@ test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|
   },
 );
 
-test('of bytes that no API server wrote it is said that they do not come back, and their content does', () => {
+test('reports that bytes no API server wrote do not round-trip, but preserves their content', () => {
   const text = shown(fixture('objects/node-cp-1-cordoned.pb'));
   expect(text).toContain('does not reproduce the exact stored bytes');
   expect(load(text)).toMatchObject({ spec: { unschedulable: true } });
@@ -101,7 +101,7 @@ test('a mode with a 0 in front is octal, and a quantity that is left out is 0, a
   expect(shown(encoded(text))).toMatch(/divisor: "0".*defaultMode: 420/s);
 });
 
-test('fields of a newer Kubernetes stand by number, also within an inlined struct or a time, and are kept', () => {
+test('preserves newer Kubernetes fields by number, even in an inlined struct or a time', () => {
   const spec = {
     'field 900': { 'field 1': 'text', 'field 2': [1, -2], 'field 3': { base64: '/wA=' } },
     'field 901': { fixed32: 'AAAAAQ==' },
@@ -143,7 +143,7 @@ test.each([
   [`${pod('{}')}---\n${pod('{}')}`, /^it has 2 documents/],
   ['name: a', /^it is not a Kubernetes/],
   [fixture('from-go/deployment.pb'), /remove --encode to read/],
-])('what cannot be stored is refused with its place: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
+])('rejects unencodable input with its location: %#', (text, error) => expect(() => encoded(text)).toThrow(error));
 
 test('every field of the definitions has a type that is known', () => {
   const plain = ['string', 'bytes', 'bool', 'int32', 'int64', 'double'];
@@ -154,7 +154,7 @@ test('every field of the definitions has a type that is known', () => {
   expect(fields.filter(({ number, type }) => !(number > 0 && isKnown(type)))).toEqual([]);
 });
 
-describe('whatever is stored', () => {
+describe('round trips', () => {
   const runs = { numRuns: 300 };
   const text = fc.oneof(
     fc.string({ unit: 'binary' }),
@@ -174,7 +174,7 @@ describe('whatever is stored', () => {
     ),
   );
 
-  test('texts come back as they were, and none of them can command a terminal', () =>
+  test('strings round-trip and cannot inject terminal escapes', () =>
     fc.assert(
       fc.property(fc.dictionary(text, text), fc.constantFrom('protobuf', 'json', 'cbor'), (data, encoding) => {
         const value = Buffer.from(storedBytes({ apiVersion: 'v1', data, kind: 'ConfigMap' }, { encoding }));
@@ -185,7 +185,7 @@ describe('whatever is stored', () => {
       runs,
     ));
 
-  test('any JSON comes back', () =>
+  test('any JSON round-trips', () =>
     fc.assert(
       fc.property(fc.jsonValue(), (spec) => {
         const value = Buffer.from(storedBytes({ apiVersion: 'a/v1', kind: 'A', spec }, { encoding: 'json' }));
@@ -194,7 +194,7 @@ describe('whatever is stored', () => {
       runs,
     ));
 
-  test('any fields of protobuf come back', () => {
+  test('any protobuf fields round-trip', () => {
     const { message } = fc.letrec<{ message: Uint8Array }>((tie) => ({
       message: fc
         .array(
@@ -217,7 +217,7 @@ describe('whatever is stored', () => {
     );
   });
 
-  test('a damaged object comes back, or it is said that it does not', () => {
+  test('a corrupt object round-trips or is reported as lossy', () => {
     const whole = fixture('from-go/deployment.pb');
     fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {

@@ -47,7 +47,7 @@ test.each([
   `${head}"Reflector ListAndWatch" name:a.go:1 (22-Dec-2026 07:19:17.131) (total time: 10001ms):`,
 ])('%s is no request', (line) => expect(traceIn(line)).toBeUndefined());
 
-test('whatever stands in a trace, what is kept of it is short and has numbers', () => {
+test('any trace yields a short result with valid numbers', () => {
   const damaged = fc
     .tuple(fc.nat(newest.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 200 }))
     .map(([at, gone, put]) => newest.slice(0, at) + put + newest.slice(at + gone));

@@ -24,7 +24,7 @@ function linesOf(release: string): { readonly id: string; readonly text: string 
 describe.each(releases)('the log of etcd %s', (release) => {
   const lines = linesOf(release);
 
-  test('has each line known for what it is', () => {
+  test('has every line classified correctly', () => {
     const found = lines.map(({ text }) => {
       const line = readLine(text) ?? expect.fail(`no line of etcd: ${text}`);
       return { id: patternOf(line)?.id ?? 'none', text };

@@ -63,5 +63,5 @@ test('writes are told apart', () => {
   expect(apply(txn)).toMatchObject({ method: 'Txn', resource: 'leases' });
 });
 
-test('other lines tell of no request', () =>
+test('other lines yield no request', () =>
   expect(requestOf(zap({ msg: 'slow fdatasync', took: '1s' }))).toBeUndefined());

@@ -27,7 +27,7 @@ test('entries belong to the time of the objects in them, those without one to th
   expect(spans[0]?.to).toBe(spans[1]?.from);
 });
 
-test('a long time is told in a dozen spans at most, and nothing is lost', () => {
+test('summarizes a long period in at most 12 spans without loss', () => {
   const timeline = createTimeline();
   for (let at = 0; at < 5000; at += 1) timeline.add(entry(at, start + at * 5 * minute));
   const spans = timeline.spans();
@@ -36,7 +36,7 @@ test('a long time is told in a dozen spans at most, and nothing is lost', () => 
   expect(spans.reduce((sum, { entries }) => sum + entries, 0)).toBe(5000);
 });
 
-test('without objects of Kubernetes nothing is said of the time', () => {
+test('reports no times without Kubernetes objects', () => {
   const timeline = createTimeline();
   timeline.add(entry(1));
   expect(timeline.spans()).toEqual([]);

@@ -28,7 +28,7 @@ const own = '/etc/systemd/system';
 const vendor = '/usr/lib/systemd/system';
 const start = (words: string) => `[Service]\nExecStart=/usr/bin/etcd ${words}\n`;
 
-describe('the words of the command', () => {
+describe('command arguments', () => {
   test.each([
     ['a comment within continued lines is no part of it', '--a=A \\\n# --a=B \\\n; --a=C\n --b=1', ['--a=A', '--b=1']],
     ['a line without text ends them', '--a=A \\\n\n--b=1', ['--a=A']],
@@ -43,7 +43,7 @@ describe('the words of the command', () => {
     expect(read()?.words).toEqual(['/usr/bin/etcd', ...words]);
   });
 
-  test('those of a shell script are the words of the script', () => {
+  test('are taken from the script for a shell script', () => {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: it is the unit that has it
     const script = 'ExecStart=/bin/sh -c "GOMAXPROCS=$$(nproc) exec /usr/bin/etcd --name=\\"$$A\\" --data-dir ${B}"';
     place({ [`${own}/etcd.service`]: `[Service]\nEnvironment=A=1 B=/b\n${script}\n` });
@@ -55,27 +55,27 @@ describe('drop-ins', () => {
   const sets = (value: string) => `[Service]\nEnvironment=A=${value}\n`;
   const valueOfA = () => read()?.environment.A;
 
-  test('count by their names, whatever directory they are in', () => {
+  test('apply in name order, regardless of directory', () => {
     place({ [`${vendor}/etcd.service`]: start(''), [`${own}/etcd.service.d/10-a.conf`]: sets('early') });
     place({ [`${vendor}/etcd.service.d/50-b.conf`]: sets('late') });
     expect(valueOfA()).toBe('late');
   });
 
-  test('an empty one, or a link to /dev/null, takes away the one of the package', () => {
+  test('an empty file or a link to /dev/null masks the packaged drop-in', () => {
     place({ [`${vendor}/etcd.service`]: start(''), [`${vendor}/etcd.service.d/a.conf`]: sets('vendor') });
     place({ [`${vendor}/etcd.service.d/b.conf`]: sets('vendor'), [`${own}/etcd.service.d/a.conf`]: '' });
     link('/dev/null', `${own}/etcd.service.d/b.conf`);
     expect(valueOfA()).toBeUndefined();
   });
 
-  test('those of all services count before those of the same name that are for this one', () => {
+  test("a unit's drop-in overrides one of the same name for all services", () => {
     place({ [`${own}/etcd.service`]: start(''), [`${own}/service.d/50.conf`]: sets('all') });
     expect(valueOfA()).toBe('all');
     place({ [`${vendor}/etcd.service.d/50.conf`]: sets('this') });
     expect(valueOfA()).toBe('this');
   });
 
-  test('an empty value takes away what was said before', () => {
+  test('an empty value resets earlier values', () => {
     place({
       [`${vendor}/etcd.service`]: `${start('--old')}EnvironmentFile=/etc/old\nEnvironment=A=1\n`,
       '/etc/old': 'B=1\n',
@@ -86,14 +86,14 @@ describe('drop-ins', () => {
 });
 
 describe('the unit', () => {
-  test('that is masked is none, whatever the package has', () => {
+  test('is ignored if masked, despite the packaged file', () => {
     place({ [`${vendor}/etcd.service`]: start('') });
     expect(read()).toBeDefined();
     link('/dev/null', `${own}/etcd.service`);
     expect(read()).toBeUndefined();
   });
 
-  test('by an alias is the one behind it, with its own name', () => {
+  test('resolves an alias to the target and its name', () => {
     place({
       [`${vendor}/etcd3.service`]: start('--name=%p'),
       [`${own}/etcd3.service.d/a.conf`]: '[Service]\nEnvironment=A=1',
@@ -124,7 +124,7 @@ describe('environment files', () => {
     });
   });
 
-  test('with the name of a host that is mounted: its own, not ours', () => {
+  test("use the mounted host's hostname, not the local one", () => {
     place({ [`${own}/etcd.service`]: `[Service]\nEnvironment=A=%H`, '/etc/hostname': 'node-1.example.net\n' });
     expect(read()?.environment.A).toBe('node-1.example.net');
     expect(hostname()).not.toBe('node-1.example.net');
@@ -141,7 +141,7 @@ describe('environment files', () => {
 
 const anyText = fc.string({ unit: fc.constantFrom(...`ab \t\n"'\\$%#;=é`) });
 
-test('words come back from their quotes, whatever is in them', () => {
+test('quoted arguments round-trip', () => {
   const quoted = (word: string) => `"${word.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;
   fc.assert(
     fc.property(fc.array(anyText), (words) => {
@@ -150,7 +150,7 @@ test('words come back from their quotes, whatever is in them', () => {
   );
 });
 
-test('variables come back from an environment file, whatever is in them', () => {
+test('variables round-trip through an environment file', () => {
   const quotes = [
     (value: string) => `'${value.replaceAll("'", `'"'"'`)}'`,
     (value: string) => `"${value.replace(/[\\"$`]/g, '\\$&')}"`,
@@ -164,7 +164,7 @@ test('variables come back from an environment file, whatever is in them', () => 
   );
 });
 
-test('no unit ends the reading, whatever is in it', () => {
+test('no unit file content makes parsing throw', () => {
   fc.assert(
     fc.property(writtenUnit, ({ unit, environmentFiles }) => {
       place({ [`${own}/etcd.service`]: unit });

@@ -57,7 +57,7 @@ test('whether a password is sent is decided once for each connection', async () 
   expect(server.calls).not.toContain('Auth/Authenticate');
 });
 
-describe('an answer', () => {
+describe('a response', () => {
   test('has 64-bit numbers and hex ids, and undefined for fields that the version does not have', async () => {
     const message = encodeMessage([
       [1, header],
@@ -88,7 +88,7 @@ describe('an answer', () => {
     });
   });
 
-  test('of 3.6 tells of a downgrade that is enabled, and only then', async () => {
+  test('from 3.6 reports a downgrade only when enabled', async () => {
     const telling = (info: Uint8Array) => ({
       'Maintenance/Status': {
         message: encodeMessage([
@@ -121,7 +121,7 @@ describe('an answer', () => {
   });
 });
 
-test('an answer tells since when its connection stands: the same until the server ends it', async () => {
+test('responses carry the same connection start time until the server disconnects', async () => {
   const server = await fake({ 'Maintenance/Status': { message: encodeMessage([[1, header]]) } });
   const client = clientOf(server.url);
   const connected = async () => (await client.status(3_000)).status.connectedMono ?? Number.NaN;

@@ -40,7 +40,7 @@ async function firstSample(url: string) {
   return value ?? expect.fail('there is no sample');
 }
 
-test('the long texts of a member are cut where they come in', async () => {
+test("truncates a member's long strings on receipt", async () => {
   const long = 'http://'.repeat(9000);
   const errors = Array.from({ length: 2000 }, (): Field => [8, long.slice(0, 200)]);
   const urls = Array.from({ length: 2000 }, (_, port): Field => [3, `http://127.0.0.1:${port}`]);
@@ -63,7 +63,7 @@ test('the long texts of a member are cut where they come in', async () => {
   );
 });
 
-test('of ten thousand members the first are looked at, and a notice says so', async () => {
+test('uses only the first of 10,000 members and adds a notice', async () => {
   const members = Array.from({ length: 10_000 }, (_, index) =>
     member(index + 1, `m${index}`, [3, 'http://127.0.0.1:2'], [4, 'http://127.0.0.1:1']),
   );

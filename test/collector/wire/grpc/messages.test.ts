@@ -30,7 +30,7 @@ test.each<[string, DescMessage, Fields]>([
   expect(readMessage(fields, toBinary(schema, create(schema, filled)))).toEqual(filled);
 });
 
-test('of a value that a range holds only the length is read', () => {
+test('reads only the length of range values', () => {
   const schema = generated.RangeResponseSchema;
   const kvs = [{ key: Uint8Array.of(47, 97), value: new Uint8Array(300).fill(7) }];
   const bytes = toBinary(schema, create(schema, { ...filledIn(schema), kvs }));
@@ -40,7 +40,7 @@ test('of a value that a range holds only the length is read', () => {
   });
 });
 
-test('of what a watch brings, key and value are read', () => {
+test('reads the key and value of watch events', () => {
   const schema = generated.WatchResponseSchema;
   const filled = filledIn(schema);
   const events = [{ type: 1, kv: { key: Uint8Array.of(47), value: Uint8Array.of(7) } }];
@@ -48,7 +48,7 @@ test('of what a watch brings, key and value are read', () => {
   expect(readMessage(answers.watchResponse, bytes)).toEqual({ ...filled, events });
 });
 
-test('what is missing has the value that protobuf gives it', () => {
+test('missing fields get protobuf defaults', () => {
   expect(readMessage(answers.statusResponse, new Uint8Array())).toMatchObject({
     header: undefined,
     version: '',

@@ -85,7 +85,7 @@ test('a wrong password is tried once, however many calls there are', async () =>
   expect(server.calls).toEqual(['Auth/Authenticate']);
 });
 
-test('a member that refuses its Status says who it is with its member list', async () => {
+test('identifies a member that denies Status by its member list', async () => {
   const header = encodeMessage([
     [1, 0xc1n],
     [2, 0xa1n],
@@ -103,7 +103,7 @@ test('a member that refuses its Status says who it is with its member list', asy
   );
 });
 
-test('who may not change the cluster reads which user may', async () => {
+test('a permission error says which user can change the cluster', async () => {
   const server = await serverWith({ 'KV/Compact': { status: 7, text: 'etcdserver: permission denied' } });
   const compacted = clientsOf(server).writer.compact(7n, 10_000, { everyMs: 10_000, timeoutMs: 10_000 });
   await expect(compacted).rejects.toMatchObject({ kind: 'auth', message: expect.stringContaining('--user') });

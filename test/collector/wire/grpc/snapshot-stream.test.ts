@@ -30,7 +30,7 @@ const part = (remaining: number, blob: Uint8Array) =>
 const piece = new Uint8Array(32 * 1024).fill(7);
 const patient = { silenceMs: 20_000 };
 
-test('the parts come one after the other, and the end is the end', async () => {
+test('delivers chunks in order and then ends', async () => {
   const client = await clientOf({
     messages: (async function* () {
       for (let left = 200; left >= 0; left -= 1) yield part(left, Uint8Array.of(left));
@@ -46,7 +46,7 @@ test('the parts come one after the other, and the end is the end', async () => {
   expect(seen).toEqual(Array.from({ length: 201 }, (_, at) => [`${200 - at} ${200 - at}`, 'taken']).flat());
 });
 
-test('a member waits until what it sent was taken, and the time of that is no silence', async () => {
+test('applies backpressure without counting it as idle time', async () => {
   const all = 3000;
   let sent = 0;
   const client = await clientOf({
@@ -72,7 +72,7 @@ test('a member waits until what it sent was taken, and the time of that is no si
   expect(most).toBeLessThan(12 * 2 ** 20);
 });
 
-test('a member that sends nothing for too long, or only empty parts, is given up', async () => {
+test('times out on a member that sends nothing or only empty chunks', async () => {
   const forever = new Promise(() => undefined);
   const silent = await clientOf({
     messages: (async function* () {
@@ -96,7 +96,7 @@ test('a member that sends nothing for too long, or only empty parts, is given up
     });
 });
 
-test('an error of the one who takes the parts ends the call, and is passed on', async () => {
+test('a consumer error cancels the call and propagates', async () => {
   let ended = false;
   const client = await clientOf({
     messages: (async function* () {

@@ -158,7 +158,7 @@ test.each([
     ' etcd: ',
   ],
   ...['value:\\', '\x1b[', '> ', `${iso} `, '"hits":[{', '{\n', 'a\n', '"a"=>'],
-])('no text takes long: %j again and again', (part) => {
+])('parses repeated %j quickly', (part) => {
   const text = part.repeat((part.includes('\n') ? 5000 : 100_000) / part.length);
   const prefixes = ['', '{"', '[', older, `${iso}\twarn\t`, 'Dec 22 07:19:19 cp-1 etcd[8]: ', 'log,a\n"', 'panic: '];
   expect(measureCpuSeconds(() => prefixes.map((prefix) => read(prefix + text)))).toBeLessThan(3);

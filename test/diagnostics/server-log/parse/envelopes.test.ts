@@ -25,7 +25,7 @@ describe.each([...named, ...unnamed])('inside of %s', (_, wrap, source, hasTime)
     ]);
   });
 
-  test('it is the same in any pieces', () => {
+  test('the result is independent of chunking', () => {
     const whole = read(text);
     const inPieces = (size: number) => read(text.match(new RegExp(`[^]{1,${size}}`, 'g')) ?? []);
     fc.assert(
@@ -43,7 +43,7 @@ test.each(named)('inside of %s, the lines of another program are not those of et
   for (const name of ['etcd-backup', 'etcdoc']) expect(gistOf(read(wrap(lines, name)).entries)).toEqual([]);
 });
 
-test.each(named)('inside of %s, etcd is found under a name that says nothing', (_, wrap) => {
+test.each(named)('inside %s, etcd is detected under a generic name', (_, wrap) => {
   expect(gistOf(read(wrap(lines, 'db')).entries)).toEqual(gists);
   expect(gistOf(read(wrap([panic, slow], 'db')).entries)).toEqual([gists[2], gists[0]]);
 });

@@ -15,7 +15,7 @@ const older = (time: string) => `${time}:00.100000 W | wal: sync duration of 2s,
 const systemd = (time: string) => `${time}:00 cp-1 systemd[1]: Started etcd.`;
 const changed = (day: string): LogOrigin => ({ isOfHost: false, changedAt: Date.parse(day) });
 
-test('a time without a zone is UTC in a named file, and of the host in its own log', () => {
+test("a time without a zone is UTC in an explicit file, and host time in the host's log", () => {
   expect(timesOf([older('2025-03-04 12:15')])).toEqual({
     times: ['2025-03-04T12:15'],
     notes: ['Some timestamps have no time zone and are assumed to be UTC.'],
@@ -26,7 +26,7 @@ test('a time without a zone is UTC in a named file, and of the host in its own l
   });
 });
 
-test('nothing is said where nothing that counts was filled in', () => {
+test('adds no note when nothing relevant was inferred', () => {
   const inContainer = `2025-03-04T12:15:00.2Z stderr F ${older('2025-03-04 14:15')}`;
   expect(timesOf([inContainer], { isOfHost: true })).toEqual({ times: ['2025-03-04T12:15'], notes: [] });
   expect(timesOf([`Dec 22 07:19:19 cp-1 etcd[1]: ${slow}`, 'Dec 22 07:19:20 cp-1 cron[2]: a']).notes).toEqual([]);
@@ -63,7 +63,7 @@ test('a log goes over New Year in both orders', () => {
   expect(timesOf(lines.toReversed(), changed('2026-08-01')).times).toEqual(times.toReversed());
 });
 
-test('a log is not torn where the date of its file lies', () => {
+test("a log is not split at its file's date", () => {
   const { times, notes } = timesOf([systemd('Dec 20 10:00'), systemd('Dec 30 10:00')], changed('2026-12-24'));
   expect(times).toEqual(['2025-12-20T10:00', '2025-12-30T10:00']);
   expect(notes[0]).toBe(

@@ -52,7 +52,7 @@ describe('one crash is one line', () => {
   });
 });
 
-test('a program whose name says nothing is etcd when its usage text or its stack says so', () => {
+test('recognizes a generically named etcd by its usage text or stack trace', () => {
   expect(etcdLines(...inJournal('bash[8]', flag, ...usage))).toHaveLength(1);
   expect(etcdLines(...inJournal('bash[8]', panic, 'go.etcd.io/etcd/server/v3/etcdmain.Main()'))).toHaveLength(1);
   expect(etcdLines(...inJournal('bash[8]', panic, 'go.etcd.io/etcd/client/v3.New()'))).toEqual([]);
